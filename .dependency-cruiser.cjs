@@ -74,7 +74,7 @@ const layers = {
   "runtime/durable": ["storage", "durability"],
   "runtime/network": ["cluster", "transport", "relay", "process"],
   tools: ["simulator", "cluster", "performance", "verify", "testing", "build", "viz", "cli"],
-  "tools/cluster": ["repartition", "data", "load", "process", "deploy", "supervisor", "local"],
+  "tools/cluster": ["repartition", "data", "load", "process", "deploy", "local"],
   "tools/performance": ["measure", "bench", "optimizer"],
   "tools/verify": ["durability", "refinement", "campaign", "counterexample", "worker"],
   "tools/simulator": ["workload", "host", "trace", "schedulers", "faults"],

@@ -5,15 +5,15 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
-import { connect, temporaryDirectory } from "../runtime/index.ts";
+import { connect, type SystemDefinition, temporaryDirectory } from "../runtime/index.ts";
 import { Client, Directory } from "../samples/lock-server/protocol.ts";
 import lockRewrite from "../samples/lock-server/rewritten/index.ts";
 import lockServer from "../samples/lock-server/run.ts";
 import paxosRewrite from "../samples/paxos/rewritten/index.ts";
 import { describeMachine } from "../tools/performance/bench/machine.ts";
 import { median } from "../tools/performance/measure/statistics.ts";
-import { launch } from "../tools/cluster/supervisor/launch.ts";
-import { RunningSystem } from "../tools/cluster/supervisor/runningSystem.ts";
+import { createBundle } from "../tools/cluster/deploy/bundle.ts";
+import { ClusterUnderLoad } from "../tools/cluster/local/clusterUnderLoad.ts";
 import paxos from "./cluster/paxos.run.ts";
 import twopc from "./cluster/twopc.run.ts";
 import { startLocalCluster, stopAll } from "./localCluster.ts";
@@ -24,6 +24,11 @@ type Row = { readonly [column: string]: string | number };
 
 function residentMegabytes(pid: number | undefined): number {
   return Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${String(pid)}/status`, "utf8"))?.[1]) / 1024;
+}
+
+async function bundleOf(module: string, { schema }: SystemDefinition, rewrite?: string): Promise<string> {
+  const paths = { modulePath: resolve(module), rewrittenPath: rewrite && resolve(rewrite) };
+  return (await createBundle({ ...paths, schema, tsconfig: resolve("tsconfig.json") })).text;
 }
 
 /** Calls a process of an idle cluster. A call that waited for any timer would take at least as long as the shortest one. */
@@ -64,23 +69,19 @@ async function idle(): Promise<readonly Row[]> {
 /** Measures the peak under closed-loop load, and then offers five times as much. */
 async function overload(): Promise<readonly Row[]> {
   const rows: Row[] = [];
+  const bundle = await bundleOf("bench/cluster/twopc.run.ts", twopc);
   for (let round = 0; round < ROUNDS; round++) {
-    const running = await RunningSystem.start(twopc, {
-      modulePath: resolve("bench/cluster/twopc.run.ts"),
-      inflight: 256,
-      log: () => undefined,
-    });
+    const running = await ClusterUnderLoad.start(twopc, { bundle, inflight: 256, log: () => undefined });
+    const { cluster } = running;
     const window = async (
       settling: number,
       seconds: number,
     ): Promise<readonly [commits: number, megabytes: number]> => {
       await running.elapse(settling);
-      running.beginWindow();
-      await running.elapse(seconds);
-      const { commandsPerSecond } = await running.endWindow();
+      const { commandsPerSecond } = await running.measure(seconds);
       return [
         commandsPerSecond,
-        Math.max(...running.processes.map((name) => residentMegabytes(running.pids.get(name)))),
+        Math.max(...cluster.file.processes.map(({ name }) => residentMegabytes(cluster.pidOf(name)))),
       ];
     };
     try {
@@ -97,11 +98,9 @@ async function overload(): Promise<readonly Row[]> {
 
 /** Measures the longest interval without a completed command of Multi-Paxos, under a light load. */
 async function failover(): Promise<readonly Row[]> {
-  const rewrite = {
-    rewritten: paxosRewrite,
-    rewrittenPath: resolve("samples/paxos/rewritten/index.ts"),
-    partitions: 1,
-  };
+  const system = { ...paxos, schema: paxosRewrite.schema };
+  const bundle = await bundleOf("bench/cluster/paxos.run.ts", system, "samples/paxos/rewritten/index.ts");
+  const options = { bundle, clients: 1, inflight: 4, giveUpSeconds: 0.1, log: () => undefined };
   const rows: Row[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     for (const [form, component] of [
@@ -109,23 +108,21 @@ async function failover(): Promise<readonly Row[]> {
       ["rewritten", "main"],
       ["rewritten", "collector"],
     ] as const) {
-      const { longestPauseSeconds } = await launch(paxos, {
-        ...(form === "rewritten" && rewrite),
-        ...{ clients: 1, inflight: 4, warmUpSeconds: 1, seconds: 0, giveUpSeconds: 0.1, log: () => undefined },
-        modulePath: resolve("bench/cluster/paxos.run.ts"),
-        injectFaults: async (running) => {
-          await running.elapse(0.5);
-          const { processes } = await running.endWindow();
-          const proposers = processes.filter(
-            ({ name }) => name.startsWith("Proposer/") && name.includes(`#${component}`),
-          );
-          const [leader] = proposers.toSorted((a, b) => b.activations - a.activations);
-          running.beginWindow();
-          await running.kill(leader?.name ?? "");
-          await running.elapse(component === "main" ? 5 : 8);
-        },
-      });
-      rows.push({ form, killed: component, secondsWithoutService: longestPauseSeconds });
+      const isRewritten = form === "rewritten";
+      const rewrite = isRewritten ? { rewritten: paxosRewrite, partitions: 1 } : {};
+      const running = await ClusterUnderLoad.start(system, { ...options, ...rewrite });
+      try {
+        await running.elapse(1);
+        const { processes } = await running.measure(0.5);
+        const candidate = isRewritten ? new RegExp(`^proposer-\\d+-${component}-`) : /^proposer-/;
+        const proposers = processes.filter(({ name }) => candidate.test(name));
+        const [leader] = proposers.toSorted((a, b) => b.activations - a.activations);
+        const kill = (): Promise<void> => running.cluster.kill(leader?.name ?? "");
+        const { longestPauseSeconds } = await running.measure(component === "main" ? 5 : 8, kill);
+        rows.push({ form, killed: component, secondsWithoutService: longestPauseSeconds });
+      } finally {
+        await running.stop();
+      }
     }
   }
   return rows;

@@ -45,7 +45,12 @@ const ATTEMPTS = 150;
 /** The caller must pass the servers to {@link stopAll}. */
 export async function startLocalCluster(options: LocalClusterOptions): Promise<LocalCluster> {
   const { folder, module, program, schema, cwd, client, core } = options;
-  const cluster = planCluster(program, { target: "local", port: options.firstPort });
+  const planned = planCluster(program, {});
+  const processes = planned.processes.map((process, index) => {
+    const port = options.firstPort + 2 * index;
+    return { ...process, address: `127.0.0.1:${String(port)}`, monitor: port + 1 };
+  });
+  const cluster = { ...planned, processes };
   const rewrittenPath = resolve(folder, "rewritten/index.ts");
   const { text } = await createBundle({
     modulePath: resolve(folder, module),

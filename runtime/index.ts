@@ -9,6 +9,7 @@ export {
   SUFFIX_MARK,
   type ClusterFile,
   type ClusterProcess,
+  type KubernetesSettings,
   nodeOfInstance,
   nodeOfProcess,
   parseAddress,
@@ -38,13 +39,11 @@ export { replayFields } from "./durable/durability/durableReplay.ts";
 export { listJournalEntries } from "./durable/durability/readJournal.ts";
 export { DurableState } from "./durable/durability/durableState.ts";
 export {
-  describeLostLogs,
   describeProblems,
   inspectData,
   quote,
   readRecords,
 } from "./durable/durability/inspectData.ts";
-export { dependsOnSiblings, CLUSTER_REPAIR } from "./durable/durability/sharedLogs.ts";
 export type { JournalEntry } from "./kernel/state/journals.ts";
 export { ComponentHost } from "./kernel/host/componentHost.ts";
 export { createCounters, type Guard, type DeadLetter, type HostCounters } from "./kernel/host/hostOptions.ts";
@@ -54,7 +53,7 @@ export { CONTINUATIONS, INITIAL_PROMISES } from "./async/continuations.ts";
 export type { InputKind, InputSource, InputValues, Named } from "./kernel/scope/inputs.ts";
 export { OwnershipError } from "./kernel/host/ownershipError.ts";
 export { createTcpRuntime, type TcpRuntime } from "./network/process/tcpRuntime.ts";
-export { NodeProcess, nodeShapeOf } from "./network/process/nodeProcess.ts";
+export { nodeShapeOf } from "./network/process/nodeProcess.ts";
 export {
   initCluster,
   openCommand,
@@ -72,6 +71,7 @@ export {
   writeProcessRecord,
 } from "./network/process/processDirectory.ts";
 export { jsonLog, startNode, type StartNodeOptions } from "./network/process/startNode.ts";
+export { type Usage, usageOf } from "./network/process/usage.ts";
 export { standBy } from "./network/process/standBy.ts";
 export { BackPressure } from "./network/relay/backPressure.ts";
 export { Relay } from "./network/relay/relay.ts";
@@ -98,7 +98,7 @@ export { isWidening } from "./durable/durability/isWidening.ts";
 export { printMismatch } from "./kernel/schema/printMismatch.ts";
 export { FieldSlot } from "./kernel/state/changes.ts";
 export type { CellAspect, CellPath, CellStep, StateObserver } from "./kernel/state/stateObserver.ts";
-export { holdLock, lockDirectory } from "./durable/storage/directoryLock.ts";
+export { lockDirectory } from "./durable/storage/directoryLock.ts";
 export {
   type ExchangeOptions,
   type ExchangeResult,
@@ -115,6 +115,7 @@ export {
   compareComponents,
   compareKeyCode,
   componentName,
+  LAYOUT_FILE,
   layoutOf,
   readLayout,
   writeLayout,

@@ -57,7 +57,7 @@ const parts = {
   },
   crashes: {
     about: "the samples as real processes, killed at random",
-    command: tsx("test/samples/crashes/explore.ts"),
+    command: ["--import", "./test/support/loader/register.mjs", "test/samples/crashes/explore.ts"],
   },
   faults: {
     about: "clusters in network namespaces, under crashes, pauses, cuts and skewed clocks; needs root",

@@ -1,6 +1,6 @@
 /**
  * The result of `riven plan`, as plain JSON. The latest result is stored, so that the viewer, the editor and
- * `riven cluster plan` can use it without measuring.
+ * `riven deploy` can use it without measuring.
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";

@@ -34,9 +34,9 @@ export async function connect<C extends object>(role: RoleClass<C>, options: Con
 }
 
 /**
- * Hosts one process of a cluster, as `riven start` does. It resolves once the process listens and has recovered its
+ * Hosts one process of a cluster, as a bundle's `start` does. It resolves once the process listens and has recovered its
  * state; the other processes may start in any order. With an empty directory, the process waits for
- * `riven cluster init`.
+ * `riven admit`.
  *
  * @throws Error when the cluster file, the certificate, the data or a port is unusable. Nothing is changed then.
  * @example

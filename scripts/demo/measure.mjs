@@ -4,9 +4,10 @@
  * Arguments: the protocol's folder, and the seconds to measure each version.
  */
 import { resolve } from "node:path";
+import { bundleProgram } from "../../dist/tools/cli/clusterOptions.js";
 import { importUserModule } from "../../dist/tools/cli/importUserModule.js";
-import { loadSystem, modulesOf, systemFile } from "../../dist/tools/cli/loadModules.js";
-import { RunningSystem } from "../../dist/tools/cluster/supervisor/runningSystem.js";
+import { loadSystem } from "../../dist/tools/cli/loadModules.js";
+import { ClusterUnderLoad } from "../../dist/tools/cluster/local/clusterUnderLoad.js";
 
 const [CLIENTS, IN_FLIGHT, TURNS] = [4, 128, 8];
 /** In seconds. The queues fill before a window, and drain after it. */
@@ -19,9 +20,7 @@ const { system, rewritten } = await loadSystem(folder, io);
 async function takeTurn(running) {
   running.load({ kind: "closed", inflight: IN_FLIGHT });
   await running.elapse(FILL);
-  running.beginWindow();
-  await running.elapse(seconds / TURNS);
-  const window = await running.endWindow();
+  const window = await running.measure(seconds / TURNS);
   running.load({ kind: "closed", inflight: 0 });
   await running.elapse(DRAIN);
   return window;
@@ -38,11 +37,12 @@ function total(windows) {
   };
 }
 
-const common = { modulePath: systemFile(folder), clients: CLIENTS, inflight: IN_FLIGHT / CLIENTS };
+const { text: bundle } = await bundleProgram(folder, io, { system, rewritten }, {});
+const common = { bundle, clients: CLIENTS, inflight: IN_FLIGHT / CLIENTS };
 const systems = [];
 try {
-  for (const version of [{}, { rewritten, rewrittenPath: modulesOf(folder, rewritten).rewrittenPath }])
-    systems.push(await RunningSystem.start(system, { ...common, ...version }));
+  for (const version of [{}, { rewritten }])
+    systems.push(await ClusterUnderLoad.start(system, { ...common, ...version }));
   await systems[0].elapse(WARM_UP);
   for (const running of systems) running.load({ kind: "closed", inflight: 0 });
   await systems[0].elapse(2 * DRAIN);

@@ -22,18 +22,18 @@ function commandsOf(page: string): readonly string[] {
 async function exists(line: string): Promise<boolean> {
   const script = /\bnpm run (\w[\w:]*)/.exec(line)?.[1];
   if (script !== undefined && !(script in scripts)) return false;
-  const found = /(?:^|[ /])(riven|bundle\.mjs|cluster\.sh)(?: --)? ((?:cluster )?[a-z]+)( .*)?$/.exec(line);
+  const found = /(?:^|[ /])(riven|bundle\.mjs|cluster\.sh)(?: --)? ([a-z]+)( .*)?$/.exec(line);
   if (found === null) return true;
   const [, program, command = "", rest = ""] = found;
   const options = rest.match(/(?<= )--[\w-]+/g) ?? [];
   const missingFrom = (usage: string): string[] => options.filter((one) => !new RegExp(`${one}(?![\\w-])`).test(usage));
   if (program === "bundle.mjs" || program === "cluster.sh")
     return USAGES[program].includes(`\n  ${command} `) && missingFrom(USAGES[program]).length === 0;
-  const { out } = await riven([...command.split(" "), "--help"]);
+  const { out } = await riven([command, "--help"]);
   if (!out.startsWith(`Usage: riven ${command} `)) return false;
   // The help omits the tuning options, all of which take an argument.
   const unlisted = missingFrom(out.match(/^ {2}(-\w, )?--[\w-]+/gm)?.join() ?? "");
-  const probes = await Promise.all(unlisted.map((option) => riven([...command.split(" "), option])));
+  const probes = await Promise.all(unlisted.map((option) => riven([command, option])));
   return probes.every(({ err }) => err.includes("argument missing"));
 }
 
@@ -49,10 +49,10 @@ test("every documented command exists, with its options", async () => {
 
 test.each([
   "npx riven compile voting",
-  "riven cluster launch",
+  "riven launch",
   "npm run riven -- verify voting --fault",
   "npm run missing",
-  "node deploy/bundle.mjs cluster plan",
+  "node deploy/bundle.mjs plan",
   "node deploy/bundle.mjs start main --base",
   "sh deploy/cluster.sh upgrade",
 ])("notices that %s does not exist", async (line) => {

@@ -56,9 +56,9 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
   const { sample, root } = options;
   const workload: Workload = WORKLOADS[sample];
   const { program, folder = join("samples", sample) } = workload;
-  const rewritten = planCluster(program, { target: "local", ...LAYOUTS[sample] });
+  const rewritten = planCluster(program, { ...LAYOUTS[sample] });
   const original = { system: { ...program.system, schema: program.rewritten?.schema } };
-  const planned = options.version === "rewritten" ? rewritten : planCluster(original, { target: "local" });
+  const planned = options.version === "rewritten" ? rewritten : planCluster(original, {});
   const file = {
     ...planned,
     processes: planned.processes.map((one, index) => ({ ...one, address: `${hostOf(index)}:7400` })),

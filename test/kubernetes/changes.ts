@@ -5,12 +5,12 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
-import { readClusterFile } from "../../runtime/network/cluster/clusterFile.ts";
 import {
   buildImage,
   bundleClients,
   clusterSh,
-  generate,
+  deployFirst,
+  editCluster,
   kubectl,
   report,
   requireNoExits,
@@ -23,12 +23,11 @@ import type { Audit } from "./store/client.ts";
 
 const HANDLER = "@Ask() contains(m: { key: string }): boolean { return this.values.has(m.key); }\n";
 
-async function bundleStore(folder: string, added: string): Promise<void> {
+async function buildStore(folder: string, added: string): Promise<void> {
   cpSync(resolve("test/kubernetes/store"), join(root, folder), { recursive: true });
   const protocol = join(root, folder, "protocol.ts");
   writeFileSync(protocol, readFileSync(protocol, "utf8").replace("@Ask()", `${added}@Ask()`));
   await riven("build", folder, "--no-verify");
-  await riven("bundle", folder);
 }
 
 async function storePassword(password: string): Promise<string> {
@@ -40,15 +39,13 @@ async function deploy(): Promise<void> {
   writeFileSync(join(root, "package.json"), JSON.stringify({ type: "module" }));
   writeFileSync(join(root, "tsconfig.json"), JSON.stringify({ extends: resolve("tsconfig.json"), include: ["v*"] }));
   symlinkSync(resolve("node_modules"), join(root, "node_modules"));
-  await bundleStore("v1", "");
-  await riven("cluster", "plan", "v1", "--for", "kubernetes");
-  await riven("cluster", "certs", "--client", "Client/test");
+  await buildStore("v1", "");
+  await deployFirst("v1");
   await bundleClients(`import { runClient } from "${root}/v1/client.ts";
     import system from "${root}/v1/run.ts";
     import rewritten from "${root}/v1/rewritten/index.ts";
     await runClient({ system, rewritten });`);
-  const image = await buildImage("store-1");
-  await clusterSh("certs certs");
+  const image = await buildImage();
   await storePassword("old");
   await clusterSh("apply");
   await startPod("store", "client-test", image);
@@ -57,11 +54,6 @@ async function deploy(): Promise<void> {
 async function builds(): Promise<readonly string[]> {
   const { result } = JSON.parse(await clusterSh("status --json")) as { result: { processes: { build: string }[] } };
   return result.processes.map(({ build }) => build);
-}
-
-async function planPartitions(count: number): Promise<void> {
-  await riven("cluster", "plan", "v2", "--partitions", String(count), "--force");
-  await generate("store-2");
 }
 
 export async function testChanges(): Promise<void> {
@@ -84,17 +76,17 @@ export async function testChanges(): Promise<void> {
   };
 
   const [oldBuild] = await builds();
-  await bundleStore("v2", HANDLER);
-  await buildImage("store-2");
+  await buildStore("v2", HANDLER);
+  assert.match(await riven("deploy", "v2"), /: node by node\n/);
+  await buildImage();
   await check("no change");
   await clusterSh("apply");
   await check("added handler");
   assert((await builds()).every((build) => build !== oldBuild));
 
-  const path = join(root, "riven.cluster.json");
   const roles = { Store: { nodes: ["store"], configuration: ["second"] } };
-  writeFileSync(path, JSON.stringify({ ...readClusterFile(path), roles }));
-  await generate("store-2");
+  editCluster((file) => ({ ...file, roles }));
+  await riven("deploy", "v2");
   await clusterSh("apply");
   expected.mottos = ["second"];
   await check("changed configuration");
@@ -103,9 +95,9 @@ export async function testChanges(): Promise<void> {
   await storePassword(password);
   await check("rotated secret");
 
-  await planPartitions(4);
-  await assert.rejects(clusterSh("apply"), /reshard/);
-  assert.match(await clusterSh("reshard"), /entries per partition:( [1-9]\d*){4}\n/);
+  await riven("deploy", "v2", "--partitions", "4");
+  await assert.rejects(clusterSh("apply"), /migrate/);
+  assert.match(await clusterSh("migrate"), /entries per partition:( [1-9]\d*){4}\n/);
   const beforeBackup = await check("resharding from 2 to 4");
 
   await clusterSh("backup first");
@@ -121,11 +113,11 @@ export async function testChanges(): Promise<void> {
   );
   expected.missing = missing;
 
-  await planPartitions(3);
+  await riven("deploy", "v2", "--partitions", "3");
   // The script dies after the data has moved, and before it has updated any pod.
   writeFileSync(join(root, "dying.sh"), 'case "$*" in *nodes/store.yaml) exit 1 ;; esac; exec kubectl "$@"');
-  await assert.rejects(clusterSh("reshard", "sh dying.sh"), /Resharded the cluster/);
-  assert.match(await clusterSh("reshard"), /fits the cluster already/);
+  await assert.rejects(clusterSh("migrate", "sh dying.sh"), /Migrated the cluster/);
+  assert.match(await clusterSh("migrate"), /fits already/);
   await check("interrupted and repeated resharding from 4 to 3");
   assert.equal((await kubectl("get statefulsets --output name")).trim().split("\n").length, 3);
   report("PASS: one client ran throughout, and only the writes between the backup and its restore are gone");

@@ -1,10 +1,11 @@
 /** Runs Riven, buildah and kubectl in a temporary directory and a namespace of their own. */
 import { execFile, spawn, type ChildProcess } from "node:child_process";
-import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs, promisify } from "node:util";
+import { type ClusterFile, readClusterFile } from "../../runtime/network/cluster/clusterFile.ts";
 import { main } from "../../tools/cli/main.ts";
 import { bundleModules } from "../../tools/cluster/bundleModules.ts";
 
@@ -52,9 +53,9 @@ export async function riven(...argv: readonly string[]): Promise<string> {
   return output;
 }
 
-export async function buildImage(tag: string): Promise<string> {
-  const image = await generate(tag);
-  appendFileSync(join(root, "deploy/Containerfile"), "COPY clients.mjs /app/clients.mjs\n");
+/** Builds the image that the last `riven deploy` has named, and returns that name. */
+export async function buildImage(): Promise<string> {
+  const image = /image: "?([^"\n]+)/.exec(readFileSync(join(root, "deploy/jobs/status.yaml"), "utf8"))?.[1] ?? "";
   const buildah = `buildah --root ${root}/images --runroot ${root}/run --storage-driver vfs`;
   const base = values.base === undefined ? "" : `--build-arg BASE='${values.base}'`;
   await shell(`${buildah} bud --isolation chroot ${base} --tag ${image} deploy
@@ -85,17 +86,23 @@ export function clusterSh(args: string, program = "kubectl"): Promise<string> {
   return shell(`KUBECTL='${program} --namespace ${namespace}' sh deploy/cluster.sh ${args}`);
 }
 
-/** Writes the files for an image, whose name it returns. The pods request little, so that one machine suffices. */
-export async function generate(tag: string): Promise<string> {
-  const image = `localhost/${namespace}:${tag}`;
-  await riven("deploy", "kubernetes", "--image", image, "--cpu", "50m");
-  return image;
+export function editCluster(edit: (file: ClusterFile) => object): void {
+  const path = join(root, "riven.cluster.json");
+  writeFileSync(path, JSON.stringify(edit(readClusterFile(path))));
+}
+
+/** Writes the files of a new cluster. Its pods request little, so that one machine suffices. */
+export async function deployFirst(folder: string, ...options: readonly string[]): Promise<void> {
+  await riven("deploy", folder, "--image", `localhost/${namespace}`, "--client", "Client/test", ...options);
+  editCluster((file) => ({ ...file, kubernetes: { ...file.kubernetes, cpu: "50m" } }));
+  await riven("deploy", folder);
 }
 
 /** Adds the clients' program to the image. Copying it through kubectl exec can truncate it. */
 export async function bundleClients(entry: string): Promise<void> {
   const outfile = join(root, "deploy/clients.mjs");
   await bundleModules({ entry, outfile, tsconfig: resolve("tsconfig.json"), standaloneRoot: resolve() });
+  appendFileSync(join(root, "deploy/Containerfile"), "COPY clients.mjs /app/clients.mjs\n");
 }
 
 export function startClients(): ChildProcess {

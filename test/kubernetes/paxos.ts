@@ -1,5 +1,5 @@
 /** Deletes pods of Multi-Paxos and rolls an upgrade under load, checks the history, and scrapes the metrics. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
@@ -8,12 +8,14 @@ import type { ExternalEvent } from "riven/runtime";
 import { readClusterFile } from "../../runtime/network/cluster/clusterFile.ts";
 import type { ProcessStatus } from "../../runtime/network/process/operator.ts";
 import { historyInvariants } from "../../runtime/kernel/system/invariants.ts";
+import type { Upgrade } from "../../tools/cluster/deploy/diff.ts";
 import { WORKLOADS } from "../faults/workloads.ts";
 import {
   background,
   buildImage,
   bundleClients,
   clusterSh,
+  deployFirst,
   kubectl,
   namespace,
   report,
@@ -46,7 +48,7 @@ async function progress(when: string): Promise<void> {
 /** Asks from a pod that holds the operator's certificate. */
 async function statuses(): Promise<readonly ProcessStatus[]> {
   const access = "--cluster /etc/riven/cluster/riven.cluster.json --tls /etc/riven/tls";
-  const json = await kubectl(`exec operator -- sh -c 'node /app/bundle.mjs cluster status ${access} --json || true'`);
+  const json = await kubectl(`exec operator -- sh -c 'node /app/bundle.mjs status ${access} --json || true'`);
   return (JSON.parse(json) as { result: { processes: readonly ProcessStatus[] } }).result.processes;
 }
 
@@ -60,12 +62,9 @@ function healthy(
 }
 
 async function deploy(): Promise<void> {
-  await riven("cluster", "plan", sample, "--for", "kubernetes", "--partitions", "1");
-  await riven("cluster", "certs", "--client", "Client/test");
-  report((await riven("bundle", sample)).trim());
+  await deployFirst(sample, "--partitions", "1");
   await bundleClients(`import ${JSON.stringify(resolve("test/kubernetes/clients.ts"))};`);
-  const image = await buildImage("paxos-1");
-  await clusterSh("certs certs");
+  const image = await buildImage();
   await clusterSh("apply");
   await startPod("paxos", "operator", image);
   await startPod("paxos", "client-test", image);
@@ -92,16 +91,15 @@ async function deletePods(): Promise<void> {
 }
 
 async function upgrade(): Promise<void> {
-  const path = join(root, "deploy/bundle.mjs");
-  const text = readFileSync(path, "utf8");
-  writeFileSync(join(root, "old.mjs"), text);
-  writeFileSync(path, text.replace(/build: "\w{16}"/, 'build: "upgraded"'));
-  const diff = await riven("cluster", "diff", "old.mjs", "deploy/bundle.mjs");
-  if (!diff.startsWith("node by node")) throw new Error(`The upgrade is not a rolling one: ${diff}`);
-  await buildImage("paxos-2");
+  // A migration that no command applies changes the build, and nothing else.
+  writeFileSync(join(root, "unused.mjs"), "export default { Acceptor: (stored) => stored };");
+  const deployed = await riven("deploy", sample, "--migration", "unused.mjs", "--json");
+  const { result } = JSON.parse(deployed) as { result: { build: string; upgrade: Upgrade } };
+  if (result.upgrade.verdict !== "node by node") throw new Error(`The upgrade is not a rolling one: ${deployed}`);
+  await buildImage();
   await clusterSh("apply");
   await progress("after the upgrade");
-  await healthy("every process has the new build", ({ build }) => build === "upgraded");
+  await healthy("every process has the new build", ({ build }) => build === result.build);
 }
 
 async function scrape(): Promise<void> {

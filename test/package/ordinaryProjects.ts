@@ -28,7 +28,7 @@ export const ordinaryProjects: { readonly [name: string]: Files } = {
       keys: 'import { normal } from "lib";',
       setUp: `import { one } from "computed";
         import fs = require("fs");
-        if (one !== 1 || !fs.existsSync(__dirname + "/run.ts")) throw new Error("not loaded as CommonJS");`,
+        if (one !== 1 || !fs.existsSync(__dirname)) throw new Error("not loaded as CommonJS");`,
     }),
   },
   "ESM with a solution-style tsconfig, paths and .cts": {

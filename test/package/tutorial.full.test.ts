@@ -78,8 +78,8 @@ test("produces the output that the tutorial shows, starting in an empty folder",
   run("npx tsc");
 });
 
-test("riven cluster up refuses a second start, and leaves no process behind when it or a server is killed", async () => {
-  const UP = "npx riven cluster up accounts";
+test("riven up refuses a second start, and leaves no process behind when it or a server is killed", async () => {
+  const UP = "npx riven up accounts";
   await serve(UP, "Ctrl-C");
   run(UP, "error: The cluster in .riven-local is still running.");
   await stopServers("SIGKILL");
@@ -101,7 +101,7 @@ describe("shipped without the compiler", () => {
   const CALLED = "user-…true\nfalse";
 
   beforeAll(async () => {
-    for (const command of commands("cluster plan")) run(command);
+    for (const command of commands("riven deploy")) run(command);
     writeFiles(project, {
       "riven.cluster.json": await withFreePorts(readClusterFile(join(project, "riven.cluster.json"))),
       "build.mjs": guide.find(({ caption }) => caption === "build.mjs")?.text ?? "",
@@ -141,8 +141,8 @@ describe("shipped without the compiler", () => {
   });
 
   it("serves and calls a cluster, without node_modules or sources", async () => {
-    for (const command of commands("bundle.mjs start")) await serve(command.replace(/&$/, ""), "init", machine);
-    for (const command of commands("cluster init"))
+    for (const command of commands("bundle.mjs start")) await serve(command.replace(/&$/, ""), "admit", machine);
+    for (const command of commands("riven admit"))
       await until(() => spawnSync(command, { cwd: project, env, shell: true }).status === 0);
     run("node deploy/connect.mjs", CALLED, machine);
   });

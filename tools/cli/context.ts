@@ -73,7 +73,7 @@ export async function perform(
     const sources = sourceFiles(outcome.root ?? io.cwd, io.cwd);
     const diagnostics = (outcome.diagnostics ?? []).map((diagnostic) => diagnosticToJson(diagnostic, sources.name));
     const report = {
-      command: command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name(),
+      command: command.name(),
       ok: code === 0,
       exitCode: code,
       error: null,

@@ -1,4 +1,4 @@
-/** Imports the user's TypeScript into this process, compiled in the same way as for a run's child processes. */
+/** Imports the user's TypeScript into this process, compiled in the same way as for a bundle. */
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { temporaryDirectory } from "../../runtime/index.ts";

@@ -11,7 +11,7 @@ const { version } = createRequire(import.meta.url)("riven/package.json") as { re
 const underTsx = import.meta.url.endsWith(".ts");
 
 /** The commands that mostly compile or verify, and measure nothing in this process. */
-const SHORT_COMMANDS = new Set(["check", "explain", "plan", "build", "verify", "viz", "bundle"]);
+const SHORT_COMMANDS = new Set(["check", "explain", "plan", "build", "verify", "viz", "deploy"]);
 
 const argv = process.argv.slice(2);
 

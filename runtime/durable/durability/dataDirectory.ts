@@ -1,5 +1,4 @@
 /** The directory that holds a deployment's write-ahead logs: one for each instance that stores anything. */
-import type { Server } from "node:net";
 import { resolve, sep } from "node:path";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import { findOpaque } from "./findOpaque.ts";
@@ -18,16 +17,13 @@ import { requireWholeSystem } from "../storage/processFile.ts";
 
 export interface DataDirectory {
   readonly path: string;
-  /** The lock, which every other process that writes here must also hold. A temporary directory has none. */
-  readonly lock: Server | undefined;
   /**
    * Records which logs exist, so that a later start notices when one is gone or exchanged. Must be called after the
    * instances have opened their logs, and before they handle anything.
    *
-   * @param starting True while other instances may still be opening their logs.
    * @param stamp Replaces {@link Layout.stamp}.
    */
-  recordLogs(starting?: boolean, stamp?: string): void;
+  recordLogs(stamp?: string): void;
   /**
    * Must be called before instances open their logs again during a run.
    *
@@ -57,7 +53,7 @@ export async function takeDataDirectory(
       deployment.roles.get(role)?.components.some(({ durable }) => durable.length > 0) === true;
     checkLogPaths(deployment.instances.filter(isDurable));
     const nothing = (): void => undefined;
-    return { ...temporaryDirectory("riven-data-"), lock: undefined, recordLogs: nothing, requireLogs: nothing };
+    return { ...temporaryDirectory("riven-data-"), recordLogs: nothing, requireLogs: nothing };
   }
   requireComparableTypes(deployment);
   const directory = resolve(path);
@@ -74,7 +70,7 @@ export async function takeDataDirectory(
       isHeld = false;
       lock.release();
     };
-    return { path: directory, lock: lock.server, ...claim, release };
+    return { path: directory, ...claim, release };
   } catch (error) {
     forgetInspection(directory);
     if (held === undefined) lock.release();
@@ -125,15 +121,15 @@ function claimLayout(deployment: Deployment, directory: string, isHost: boolean)
   const announceStart = (): void => record({ ...markLogs(directory, layout), starting: true });
   announceStart();
   return {
-    recordLogs: (starting = false, stamp = layout.stamp) =>
-      record({ ...layoutOf(deployment, markLogs(directory, layout)), starting, stamp }),
+    recordLogs: (stamp = layout.stamp) =>
+      record({ ...layoutOf(deployment, markLogs(directory, layout)), starting: false, stamp }),
     requireLogs: (instances) => {
       const lost = instances.flatMap((instance) => {
         const path = logPath(instance);
         const found = layout.logs.includes(path) ? identifyLog(directory, layout, path) : undefined;
         return found instanceof DamagedLogError ? [{ instance, text: found.message }] : [];
       });
-      if (lost.length > 0) throw new Error(describeLostLogs(lost, directory));
+      if (lost.length > 0) throw new Error(describeLostLogs(lost, deployment, directory));
       announceStart();
     },
     recordEnds: () => {

@@ -8,7 +8,6 @@ import { ContainerNumbers } from "./containerNumbers.ts";
 import { DurableReplay, replayFields } from "./durableReplay.ts";
 import { inspectedLogs, inspectedReplays } from "./inspectedLogs.ts";
 import { ANY_CLASS } from "./storedClasses.ts";
-import { dependsOnSiblings, CLUSTER_REPAIR } from "./sharedLogs.ts";
 import { printInstance, type InstanceAddress } from "../../kernel/wire/address.ts";
 import { listStrayEntries } from "../../kernel/system/ownership.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
@@ -28,7 +27,7 @@ import {
 } from "../storage/layout.ts";
 import { identifyLog } from "../storage/logMark.ts";
 import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
-import { holdsOneProcess, PROCESS_FILE } from "../storage/processFile.ts";
+import { PROCESS_FILE } from "../storage/processFile.ts";
 
 /** The order in which problems must be resolved. */
 const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "changed", "misplaced"];
@@ -204,9 +203,8 @@ export function describeProblems(
   const texts = first.kind === "changed" ? problems.filter(({ kind }) => kind === "changed") : [first];
   const reasons = [...new Set(texts.map(({ text }) => text))].join("; ");
   const refusal = `The data in ${directory} does not fit this run: ${reasons}. Nothing was changed.`;
-  const isOfCluster = existsSync(join(directory, PROCESS_FILE));
   const misfit = `${refusal} Run the version that wrote it, or`;
-  const options = `<folder of the protocol> --data ${quote(directory)}${partitionsOption(deployment)}`;
+  const command = migrateCommand(deployment, directory);
   switch (first.kind) {
     case "foreign":
       return (
@@ -216,34 +214,41 @@ export function describeProblems(
     case "lost":
       return describeLostLogs(
         problems.filter((problem) => problem.kind === "lost"),
+        deployment,
         directory,
       );
     case "pending":
       return `${refusal} Start the system once with the previous code and number of clients, and stop it cleanly.`;
     case "changed":
-      if (isOfCluster)
-        return `${misfit} convert the state: write a bundle with riven bundle --migration <file>, and run its cluster reshard or restore with --migrate.`;
-      return `${misfit} convert the state: riven migrate ${options}${deployment.rewritten ? "" : " --base"} --with <file>`;
+      if (isOfCluster(directory))
+        return `${misfit} convert the state: write a bundle with riven deploy --migration <file>, and run its migrate or restore with --convert.`;
+      return `${misfit} convert the state: ${command} --migration <file>`;
     case "misplaced":
-      if (isOfCluster) return `${misfit} move the state: riven cluster reshard`;
-      return `${misfit} move the state: riven repartition ${options}${deployment.rewritten ? "" : " --partitions 1"}`;
+      return `${misfit} move the state: ${command}`;
   }
 }
 
 export function describeLostLogs(
   lost: readonly { readonly instance: InstanceAddress; readonly text: string }[],
+  deployment: Deployment,
   directory: string,
 ): string {
-  const names = lost.map(({ instance }) => quote(printInstance(instance))).join(" ");
-  const layout = holdsOneProcess(directory) ? readLayout(directory) : undefined;
-  const needsSiblings = layout !== undefined && lost.some(({ instance }) => dependsOnSiblings(layout, instance));
   return [
     ...lost.map(({ instance, text }) => `The log of ${printInstance(instance)} cannot be read: ${text}`),
     "Nothing was changed. Restore these files, restore the whole directory from a backup, or discard these logs: " +
-      (needsSiblings
-        ? `${CLUSTER_REPAIR}.`
-        : `riven cluster replace ${names} --data ${quote(directory)} --accept-data-loss`),
+      `${migrateCommand(deployment, directory)} --accept-data-loss`,
   ].join("\n");
+}
+
+function isOfCluster(directory: string): boolean {
+  return existsSync(join(directory, PROCESS_FILE));
+}
+
+/** Returns the command line that makes a directory fit this deployment. A cluster's file describes the deployment. */
+function migrateCommand(deployment: Deployment, directory: string): string {
+  if (isOfCluster(directory)) return "riven migrate";
+  const form = deployment.rewritten ? partitionsOption(deployment) : " --base";
+  return `riven migrate <folder of the protocol> --data ${quote(directory)}${form}`;
 }
 
 function partitionsOption({ table }: Deployment): string {

@@ -19,7 +19,7 @@ import {
   symlinkSync,
   unlinkSync,
 } from "node:fs";
-import { connect, createServer, type Server } from "node:net";
+import { connect, createServer } from "node:net";
 import { join, resolve } from "node:path";
 
 /** Role names are percent-encoded in paths, so no directory of logs begins with `@`. */
@@ -28,8 +28,6 @@ const LOCK = "@lock";
 const LONGEST_DIRECTORY_BYTES = 60;
 
 export interface DirectoryLock {
-  /** A child process that receives this server holds the lock until it exits, even if this process is killed. */
-  readonly server: Server;
   release(): void;
 }
 
@@ -41,8 +39,8 @@ export interface DirectoryLock {
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const name = randomBytes(8).toString("hex");
   const [lock, draft] = [join(directory, LOCK), `${LOCK}.${name}`];
-  const server = createServer();
-  holdLock(server);
+  // It answers the probes of contenders, without keeping the process alive.
+  const server = createServer((socket) => socket.destroy()).unref();
   mkdirSync(join(directory, draft));
   try {
     await withShortPath(directory, async (short) => {
@@ -59,18 +57,12 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
     throw error;
   }
   return {
-    server,
     release: () => {
       rmSync(join(lock, name), { force: true });
       succeeds(() => rmdirSync(lock), "ENOENT", "ENOTEMPTY", "EEXIST");
       server.close();
     },
   };
-}
-
-/** Answers the probes of contenders, without keeping the process alive. */
-export function holdLock(server: Server): void {
-  server.on("connection", (socket) => socket.destroy()).unref();
 }
 
 /** Removes the socket of a dead holder, and never any other file. Returns false if the holder is alive. */

@@ -276,7 +276,7 @@ export function count(partitions: number): string {
 export type DataProblem =
   /** The data belongs to another system, or to a node that no longer exists. No command resolves this. */
   | { readonly kind: "foreign"; readonly text: string }
-  /** A log is missing, damaged or not the recorded one. `riven cluster replace` discards it. */
+  /** A log is missing, damaged or not the recorded one. `riven migrate --accept-data-loss` discards it. */
   | { readonly kind: "lost"; readonly text: string; readonly instance: InstanceAddress }
   /**
    * A partition has yet to apply a decision that this deployment cannot deliver. A run of the old version resolves
@@ -285,5 +285,5 @@ export type DataProblem =
   | { readonly kind: "pending"; readonly text: string }
   /** The durable fields of a role have changed. `riven migrate` converts them. */
   | { readonly kind: "changed"; readonly text: string; readonly role: string }
-  /** State is not on the partitions that own it. `riven repartition` moves it. */
+  /** State is not on the partitions that own it. `riven migrate` moves it. */
   | { readonly kind: "misplaced"; readonly text: string; readonly component: string };

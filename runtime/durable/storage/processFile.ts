@@ -32,6 +32,6 @@ export function requireWholeSystem(directory: string): void {
   if (!isOne && !holdsProcesses(directory)) return;
   throw new Error(
     `${directory} holds ${isOne ? "only one process" : "the directories of the processes"} of a cluster. Nothing was changed. ` +
-      "Use riven cluster reshard to convert its data, or riven cluster backup to copy it into one directory.",
+      "Use riven migrate to convert its data, or riven backup to copy it into one directory.",
   );
 }

@@ -204,7 +204,7 @@ function openMembership(role: string, at: (id: string) => NodeReference): Member
   const get = (): never => {
     throw new Error(
       `The protocol counts or iterates over the nodes of ${role}, or has a peer() in it, but any client may connect in that role. ` +
-        `List their ids: with riven cluster plan --client ${role}/<id>, under "clients" in riven.cluster.json, or in the clients option of start().`,
+        `List their ids: with riven deploy --listed-client ${role}/<id>, under "clients" in riven.cluster.json, or in the clients option of start().`,
     );
   };
   const properties = { size: { get }, ids: { get }, others: { get }, at: { value: at } };

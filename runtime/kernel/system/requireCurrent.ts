@@ -20,7 +20,7 @@ export function requireCurrent(rewritten: RewrittenSystem | undefined): void {
     if (mayBeAbsent) return;
     throw new Error(
       `The rewrite may be out of date: its source ${first} was not found. Run riven build if that file has moved. ` +
-        "To run without the sources, compile with riven/transformer, riven/unplugin or riven bundle.",
+        "To run without the sources, compile with riven/transformer, riven/unplugin or riven deploy.",
     );
   }
   const changed = Object.keys(digests).find((file) => digestOf(join(root, file)) !== digests[file]);

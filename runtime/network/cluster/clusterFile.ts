@@ -22,6 +22,19 @@ export interface ClusterFile extends Membership {
   /** Distinguishes the data and the processes of two clusters with one name. */
   readonly id: string;
   readonly processes: readonly ClusterProcess[];
+  /** Present if `riven deploy` writes the files for Kubernetes. No process reads it. */
+  readonly kubernetes?: KubernetesSettings;
+}
+
+export interface KubernetesSettings {
+  /** The image that the Containerfile is built as. Without a tag, it gets the digest of the bundle. */
+  readonly image: string;
+  /** The cores that each process requests, such as `250m`. */
+  readonly cpu: string;
+  /** The size of each volume, such as `1Gi`. */
+  readonly storage: string;
+  /** Requires the nodes of a role to run on different machines, instead of preferring that. */
+  readonly requireSpread: boolean;
 }
 
 export interface ClusterProcess {
@@ -72,6 +85,7 @@ const SHAPE = objectOf({
   processes: listOf(
     objectOf({ name: STRING, address: STRING, "monitor?": NUMBER, "budgetMiB?": NUMBER, instances: listOf(STRING) }),
   ),
+  "kubernetes?": objectOf({ image: STRING, cpu: STRING, storage: STRING, requireSpread: BOOLEAN }),
 });
 
 const DNS_LABEL = /^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
@@ -85,7 +99,7 @@ export function readClusterFile(path: string): ClusterFile {
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
     const problem = isMissing
-      ? "does not exist; riven cluster plan writes one, and riven cluster up keeps one in .riven-local while it runs"
+      ? "does not exist; riven deploy writes one, and riven up keeps one in .riven-local while it runs"
       : `cannot be read: ${String(error)}`;
     throw new Error(`The cluster file ${path} ${problem}.`, { cause: error });
   }
@@ -195,7 +209,7 @@ export interface Placement {
 /** @throws Error unless the processes host exactly the instances of the deployment. */
 export function placeProcesses(deployment: Deployment, { processes }: ClusterFile): readonly Placement[] {
   const unplaced = new Map(serverInstances(deployment).map((instance) => [printInstance(instance), instance]));
-  const fix = "Correct the file, or write it again with riven cluster plan.";
+  const fix = "Correct the file, or update it with riven deploy.";
   const placements = processes.map(({ name, address, instances }) => ({
     name,
     address: parseAddress(address),

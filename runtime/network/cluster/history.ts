@@ -13,7 +13,7 @@ export interface History {
    * never has the mark that a peer saw under that number.
    */
   readonly lineage?: readonly string[] | undefined;
-  /** Names the `riven cluster reshard` or `restore` that wrote the directory. A later one sorts higher. */
+  /** Names the `riven migrate` or `restore` that wrote the directory. A later one sorts higher. */
   readonly generation?: string | undefined;
 }
 
@@ -43,7 +43,7 @@ export function findAgeProblem(
   witness: string,
 ): string | undefined {
   const [own = "", other = ""] = [history.generation, generation];
-  if (own < other) return `${witness} has a directory from a later riven cluster reshard or restore`;
+  if (own < other) return `${witness} has a directory from a later riven migrate or restore`;
   if (own > other || recalls === undefined) return undefined;
   const { incarnation, lineage = [] } = history;
   const mark = lineage[lineage.length - 1 - (incarnation - recalls.incarnation)];

@@ -72,9 +72,7 @@ export function certifiedId(role: string, { security }: Access): string | undefi
 function defaultId(role: string, access: Access): string {
   const id = certifiedId(role, access);
   if (id === undefined)
-    throw new Error(
-      `The certificate is not for a node of ${role}. Issue one: riven cluster certs --client ${role}/<id>.`,
-    );
+    throw new Error(`The certificate is not for a node of ${role}. Issue one: riven deploy --client ${role}/<id>.`);
   return access.file.clients[role] === "any" ? id + SUFFIX_MARK + randomBytes(6).toString("hex") : id;
 }
 
@@ -104,7 +102,7 @@ export class Clients {
     const { file, security } = this.#access;
     const addresses = addressesOf(this.#access);
     if (addresses.length === 0)
-      throw new Error("The certificate is not for a client. Issue one with riven cluster certs --client.");
+      throw new Error("The certificate is not for a client. Issue one with riven deploy --client.");
     this.#view = createView({ program: options, addresses }, file);
     this.#name = addresses.slice(0, 1).map(printLogical).join();
     const forbidden = addresses.find(
@@ -224,5 +222,5 @@ function explainFailure(neighbours: readonly Neighbour[]): string {
   if (reason.includes("certificate"))
     return `${reason} The client and the processes need valid certificates from one authority.`;
   if (failed.problem instanceof RefusedError) return reason;
-  return `${reason} riven cluster status shows whether the processes are running and initialised.`;
+  return `${reason} riven status shows whether the processes are running and initialised.`;
 }

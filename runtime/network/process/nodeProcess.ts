@@ -1,6 +1,4 @@
-/**
- * One server process, through all of its incarnations. `riven start`, `riven run` and `riven relay` all run this class.
- */
+/** One server process, through all of its incarnations. */
 import {
   advance,
   awaitedSiblings,
@@ -32,9 +30,9 @@ export interface ProcessStore {
   /** The data directory. */
   readonly path: string;
   /** Checks the logs before they are opened, and returns the next process incarnation once it is durable. */
-  beginIncarnation(): number | Promise<number>;
+  beginIncarnation(): number;
   /** Is called after the logs have been opened, and before anything is handled. */
-  recordLogs(): void | Promise<void>;
+  recordLogs(): void;
   /**
    * True until {@link ProcessStore.recordJoin}. The logs of a new process do not mean that its node has
    * run. @defaultValue false
@@ -57,8 +55,6 @@ export interface NodeProcessOptions
   readonly onFailure: (error: Error) => void;
   /** Answers an operator's command. */
   readonly onCommand?: ((connection: Connection, command: unknown) => Promise<void>) | undefined;
-  /** Called when the state of the process or of a link may have changed. */
-  readonly onChange?: (() => void) | undefined;
   readonly onSync?: ((milliseconds: number) => void) | undefined;
   /** Delays the first handler until it resolves. */
   readonly gate?: Promise<void> | undefined;
@@ -198,13 +194,6 @@ export class NodeProcess {
     this.#current?.transport.place(placements);
   }
 
-  /** Accepts no more requests, and completes the decided barrier rounds. */
-  async settle(): Promise<void> {
-    const current = this.#current;
-    current?.transport.flow.drain({ isEnding: false, work: "none", suspending: [] });
-    if (current?.isStarted === true) await current.runtime.settle();
-  }
-
   /**
    * Disconnects, and syncs and seals the logs.
    *
@@ -238,7 +227,7 @@ export class NodeProcess {
     const store = this.#store;
     if (store === undefined || this.#stopping !== undefined) return;
     const { name, deployment, instances, onFailure, log } = this.#options;
-    const number = await store.beginIncarnation();
+    const number = store.beginIncarnation();
     const role = deployment.roles.get((instances[0] as DeployedInstance).role) as DeployedRole;
     const exchangeMessages = [...role.handlers.values()].some(({ internal }) => internal);
     const nodeClock = this.shape.processes.length > 1 ? new NodeClock({ ...this.shape, exchangeMessages }) : undefined;
@@ -267,7 +256,7 @@ export class NodeProcess {
     const silence = new SilenceWatch(this.shape.stopsTogether);
     const incarnation: Incarnation = { ...created, nodeClock, number, agreement, drain, isStarted: false, silence };
     try {
-      await store.recordLogs();
+      store.recordLogs();
       // Otherwise a sibling could serve, and recover after a power failure, while this process would start afresh.
       await created.runtime.opened();
       this.#recordJoin(agreement);
@@ -279,7 +268,6 @@ export class NodeProcess {
     incarnation.transport.place(this.#placements);
     if (agreement.isRunning) this.#startHosts(incarnation);
     else log(`Incarnation ${String(number)} waits for ${awaitedSiblings(agreement).join(", ")}.`, "info");
-    this.#options.onChange?.();
   }
 
   #advance(incarnation: Incarnation, event: AgreementEvent): void {
@@ -310,7 +298,7 @@ export class NodeProcess {
   }
 
   #startHosts(incarnation: Incarnation): void {
-    const { gate = Promise.resolve(), log, onChange } = this.#options;
+    const { gate = Promise.resolve(), log } = this.#options;
     void gate.then(() => {
       if (incarnation !== this.#current || this.#stopping !== undefined) return;
       const node = nodeIncarnation(incarnation.agreement);
@@ -319,7 +307,6 @@ export class NodeProcess {
       incarnation.runtime.start(node, incarnation.agreement.recovers);
       incarnation.transport.flow.serve();
       log(`Incarnation ${String(incarnation.number)} is running, in node incarnation ${String(node)}.`, "info");
-      onChange?.();
     });
   }
 
@@ -353,12 +340,11 @@ export class NodeProcess {
     silence.observe(ticks, siblingsOf(current), runtime.logs);
     const { suspension } = silence;
     if (suspension === before && trouble.misses === silence.trouble.misses) return;
-    const { log, onChange } = this.#options;
+    const { log } = this.#options;
     if (suspension === undefined) log("Resumed with its state.", "info");
     else if (suspension !== before) log(`Suspended, because ${suspension}. No state is lost.`);
     transport.flow.suspend(suspension !== undefined);
     runtime.suspend(suspension !== undefined);
-    onChange?.();
   }
 }
 

@@ -12,6 +12,7 @@ import { openAccess, type Access, type AccessOptions } from "../transport/cluste
 import { dial, type Connection } from "../transport/connection.ts";
 import { greetingOf } from "../transport/handshake.ts";
 import { identityOf, OPERATOR } from "../transport/security.ts";
+import type { Usage } from "./usage.ts";
 
 export type Command =
   | { readonly kind: "status" }
@@ -25,7 +26,7 @@ export type Command =
 /** A process's answer to every command. */
 export interface ProcessReport {
   readonly name: string;
-  /** `empty` and `formatted` precede `riven cluster init`. A process is `waiting` for its siblings. */
+  /** `empty` and `formatted` precede `riven admit`. A process is `waiting` for its siblings. */
   readonly state: "empty" | "formatted" | "waiting" | "running" | "suspended";
   /** The reason why the process is suspended. */
   readonly suspension?: string | undefined;
@@ -46,6 +47,7 @@ export interface ProcessReport {
   readonly isDurable: boolean;
   /** The processes whose logs must agree with this one's, because they share durable replicated state. */
   readonly sharesStateWith: readonly string[];
+  readonly usage: Usage;
 }
 
 export type ProcessStatus =
@@ -183,10 +185,10 @@ export async function initCluster(options: AccessOptions): Promise<readonly stri
   if (empty.length > 0 && reports.some(hasServed)) {
     throw new Error(
       `The cluster has served before, but the directories of ${empty.join(", ")} are empty. Nothing was changed. ` +
-        `Restore them, or run riven cluster replace ${empty.join(" ")}.`,
+        `Restore them, or run riven admit ${empty.join(" ")}.`,
     );
   }
-  const again = "Run riven cluster init again.";
+  const again = "Run riven admit again.";
   const unformatted = processes.filter(({ name }) => empty.includes(name));
   requireAnswers(await askAll(access, unformatted, { kind: "format", incarnation: 0 }), again);
   const unadmitted = processes.filter((_, index) => !hasServed(reports[index] as ProcessReport));
@@ -229,7 +231,7 @@ export async function replaceProcesses(
       );
     }
   }
-  const again = "Run riven cluster replace again.";
+  const again = "Run riven admit again.";
   const generations = statuses.flatMap((one) => (one.state === "unreachable" ? [] : (one.generation ?? [])));
   const generation = generations.sort().at(-1);
   for (const process of replaced) {

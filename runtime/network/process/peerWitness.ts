@@ -125,8 +125,8 @@ export class PeerWitness implements Witness {
     this.#fail(
       new Error(
         `The data directory ${directory.path} is an old copy: ${problem}. Start ${name} on its current directory, or ` +
-          `run riven cluster restore, or empty this one and run riven cluster replace ${name}. ` +
-          "To keep the old state beside the newer, run riven cluster reshard --accept-data-loss.",
+          `run riven restore, or empty this one and run riven admit ${name}. ` +
+          "To keep the old state beside the newer, run riven migrate --accept-data-loss.",
       ),
     );
     try {

@@ -45,7 +45,7 @@ export interface ProcessRecord extends History {
   readonly stamps?: readonly string[] | undefined;
   /** True from the formatting until the process has first been connected to all of its siblings. */
   readonly isNew?: boolean | undefined;
-  /** False until `riven cluster init` has formatted every process. */
+  /** False until `riven admit` has formatted every process. */
   readonly admitted: boolean;
 }
 
@@ -88,7 +88,7 @@ export function findStampProblem({ stamps, process }: ProcessRecord, { stamp = "
   if (stamps === undefined || stamps.includes(stamp)) return undefined;
   return (
     `has a ${LAYOUT_FILE} and a ${PROCESS_FILE} that come from different directories or times. Nothing was changed. ` +
-    `Restore the whole directory, or empty it and run riven cluster replace ${process}.`
+    `Restore the whole directory, or empty it and run riven admit ${process}.`
   );
 }
 
@@ -165,7 +165,7 @@ export class ProcessDirectory implements ProcessStore {
 
   recordLogs(): void {
     const stamps = this.#record?.stamps?.slice(-1);
-    this.#data?.recordLogs(false, stamps?.[0]);
+    this.#data?.recordLogs(stamps?.[0]);
     this.update({ stamps });
   }
 
@@ -194,12 +194,12 @@ export class ProcessDirectory implements ProcessStore {
   #findProblem(): string | undefined {
     const [record, expected] = [this.#record, this.#blank];
     if (existsSync(join(this.path, PREPARED_FILE)))
-      return "was being replaced by riven cluster reshard or restore. Run that command again.";
+      return "was being replaced by riven migrate or restore. Run that command again.";
     if (record === undefined) {
       if (holdsProcesses(this.path))
         return `holds the directories of several processes. Nothing was changed. Name that of ${expected.process}.`;
       if (findLogs(this.path).length === 0) return undefined;
-      return `has logs, but no ${PROCESS_FILE}. Nothing was changed. riven cluster restore gives a cluster the data of a backup or of riven run.`;
+      return `has logs, but no ${PROCESS_FILE}. Nothing was changed. riven restore gives a cluster the data of a backup or of riven run.`;
     }
     if (record.cluster !== expected.cluster)
       return `belongs to the cluster with the id ${record.cluster}. Nothing was changed.`;
@@ -207,12 +207,11 @@ export class ProcessDirectory implements ProcessStore {
     if (record.instances.toSorted().join() !== expected.instances.toSorted().join()) {
       return (
         `holds ${record.instances.join(", ") || "no instance"}, but the cluster file places ${expected.instances.join(", ")} here. ` +
-        "Nothing was changed. riven cluster reshard makes all data fit the file. " +
-        "riven cluster move transfers an instance with its data, and edits the cluster file itself."
+        "Nothing was changed. riven migrate makes all data fit the file."
       );
     }
     const layout = existsSync(join(this.path, LAYOUT_FILE)) ? readLayout(this.path) : undefined;
     if (layout !== undefined) return findStampProblem(record, layout);
-    return `has lost ${LAYOUT_FILE}. Nothing was changed. Restore the directory, or empty it and run riven cluster replace ${record.process}.`;
+    return `has lost ${LAYOUT_FILE}. Nothing was changed. Restore the directory, or empty it and run riven admit ${record.process}.`;
   }
 }

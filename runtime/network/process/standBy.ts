@@ -12,7 +12,7 @@ export type OnHold = (connection: Connection) => boolean;
 
 export interface StandByOptions extends AccessOptions {
   readonly process: string;
-  /** The reason that `cluster status` shows. */
+  /** The reason that `riven status` shows. */
   readonly problem: string;
   readonly log: Log;
   readonly onHold: OnHold;

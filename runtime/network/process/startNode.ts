@@ -25,6 +25,7 @@ import { SiblingGate } from "./siblingGate.ts";
 import { PeerWitness } from "./peerWitness.ts";
 import { ProcessDirectory } from "./processDirectory.ts";
 import { offerHold, type OnHold } from "./standBy.ts";
+import { usageOf } from "./usage.ts";
 
 /** The options of {@link startNode}. */
 export interface StartNodeOptions extends Program, AccessOptions {
@@ -130,6 +131,7 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
       name,
       state: record === undefined ? "empty" : !record.admitted ? "formatted" : isRunning ? "running" : idle,
       suspension,
+      usage: usageOf(current?.runtime),
       incarnation: record?.incarnation ?? 0,
       nodeIncarnation: isRunning && current ? nodeIncarnation(current.agreement) : undefined,
       generation: record?.generation,
@@ -206,7 +208,7 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
     else {
       log(
         `The data directory ${directory.path} is ${directory.record ? "not admitted yet" : "empty"}, so this process does not serve. ` +
-          `Run riven cluster init for a new cluster, or riven cluster replace ${name} after the loss of a disk.`,
+          `Run riven admit for a new cluster, or riven admit ${name} after the loss of a disk.`,
       );
     }
   };

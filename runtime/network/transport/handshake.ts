@@ -138,7 +138,7 @@ interface ExpectedServer {
   readonly link: Link;
 }
 
-export const SEE_DIFF = "; riven cluster diff compares two versions";
+export const SEE_DIFF = "; riven deploy --dry-run compares two versions";
 
 /** Introduces one process incarnation to its peers, and decides which of them it admits. A refusal throws. */
 export class Handshake {

@@ -12,7 +12,7 @@ import type { Log } from "../../kernel/wire/transport.ts";
 /** The names of the files in a TLS directory, which are those of a Kubernetes secret. */
 export const TLS_FILES = { ca: "ca.crt", cert: "tls.crt", key: "tls.key" } as const;
 
-/** The identity that may run `riven cluster`. */
+/** The identity that may send the commands of an operator, such as `riven status`. */
 export const OPERATOR = "operator";
 
 /** Returns the path of a node's URI. */
@@ -131,7 +131,7 @@ export class Credentials {
     this.#lastWarning = warning;
     log(
       `The certificate in ${this.#directory} ${left < 0 ? "expired" : "expires"} at ${new Date(expires).toISOString()}, ` +
-        "which ends its connections. Renew it: riven cluster certs --renew.",
+        "which ends its connections. Renew it: riven deploy --renew.",
     );
   }
 
@@ -171,12 +171,9 @@ function readFiles(directory: string): Files {
       return readFileSync(join(directory, name), "utf8");
     } catch (error) {
       const reason = (error as NodeJS.ErrnoException).code ?? "";
-      throw new Error(
-        `${join(directory, name)} cannot be read (${reason}). riven cluster certs creates the TLS files.`,
-        {
-          cause: error,
-        },
-      );
+      throw new Error(`${join(directory, name)} cannot be read (${reason}). riven deploy creates the TLS files.`, {
+        cause: error,
+      });
     }
   };
   return { ca: read(TLS_FILES.ca), cert: read(TLS_FILES.cert), key: read(TLS_FILES.key) };

@@ -1,4 +1,5 @@
-import { heardEvent } from "./recordedEvent.ts";
+import { decodePayload } from "../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import type { ExternalEvent } from "../../../runtime/kernel/system/system.ts";
 
 /** The time for which clients may receive nothing before the system is considered stuck. */
@@ -10,17 +11,14 @@ export class ClientsView {
   #received = 0;
   #waiting: { readonly until: number; readonly resolve: () => void } | undefined;
 
-  /** Consumes a log line. Returns true if it described a client event. */
-  hear(line: string): boolean {
-    const event = heardEvent(line);
-    if (event === undefined) return false;
-    this.history.push(event);
+  /** Records a copy of an event, because a client may change its payload later. */
+  record(event: ExternalEvent): void {
+    this.history.push(decodePayload(encodePayload(event)) as ExternalEvent);
     if (event.kind === "received") this.#received++;
     if (this.#waiting !== undefined && this.#received >= this.#waiting.until) {
       this.#waiting.resolve();
       this.#waiting = undefined;
     }
-    return true;
   }
 
   /** Waits until clients have received the given number of further messages. @throws Error on timeout. */

@@ -1,15 +1,15 @@
 /** Runs a sample as processes and kills them with SIGKILL at points set by a seed and the clients' progress. */
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import { historyInvariants } from "../../../runtime/kernel/system/invariants.ts";
-import { temporaryDirectory } from "../../../runtime/durable/storage/temporaryDirectory.ts";
-import { launch } from "../../../tools/cluster/supervisor/launch.ts";
+import { gather } from "../../../tools/cluster/data/transfer.ts";
+import { restart, startUnderLoad } from "../../support/cluster/underLoad.ts";
 import { folderOfSample } from "../sampleNames.ts";
-import type { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
+import type { ClusterUnderLoad } from "../../../tools/cluster/local/clusterUnderLoad.ts";
 import type { ExternalEvent, RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
 import { ClientsView } from "./clientsView.ts";
+import { withRecordingClients } from "./recordingClients.ts";
 
 export interface CrashRun {
   /** The sample's name. */
@@ -17,7 +17,7 @@ export interface CrashRun {
   readonly system: SystemDefinition;
   /** Undefined to run the original. */
   readonly rewritten: RewrittenSystem | undefined;
-  /** The folder for durable state. */
+  /** The directory that receives the durable state of all processes at the end. */
   readonly data: string;
   readonly seed: number;
   readonly kills: number;
@@ -32,15 +32,6 @@ const MESSAGES_BETWEEN_KILLS = 60;
 /** The number of messages that clients must receive after the last kill. */
 const MESSAGES_AFTERWARDS = 40;
 
-/** Builds the module that the processes import: the sample, with clients that log their messages. */
-function printRecorded(sample: string): string {
-  const here = (file: string): string => JSON.stringify(join(process.cwd(), "test/samples/crashes", file));
-  return `import sample from ${JSON.stringify(join(process.cwd(), folderOfSample(sample), "run.ts"))};
-    import { tellEvent } from ${here("recordedEvent.ts")};
-    import { withRecordingClients } from ${here("recordingClients.ts")};
-    export default withRecordingClients(sample, tellEvent);`;
-}
-
 /**
  * Runs a sample, kills and restarts its processes, and checks its invariants on the clients' history.
  *
@@ -51,28 +42,26 @@ export async function surviveCrashes(run: CrashRun): Promise<void> {
   const killed: string[] = [];
   const view = new ClientsView();
   const said: string[] = [];
-  const directory = temporaryDirectory("riven-recorded-");
-  const recorded = join(directory.path, "run.ts");
+  const folder = folderOfSample(run.sample);
+  const system = withRecordingClients(run.system, (event) => view.record(event));
+  const running = await startUnderLoad(system, {
+    modulePath: join(folder, "run.ts"),
+    ...(run.rewritten !== undefined && {
+      rewritten: run.rewritten,
+      rewrittenPath: join(folder, "rewritten/index.ts"),
+      partitions: 1,
+    }),
+    clients: 2,
+    inflight: 2,
+    giveUpSeconds: 0.4,
+    log: (line) => void said.push(line),
+  });
+  const { cluster } = running;
   try {
-    writeFileSync(recorded, printRecorded(run.sample));
-    const { processes } = await launch(run.system, {
-      modulePath: recorded,
-      ...(run.rewritten !== undefined && {
-        rewritten: run.rewritten,
-        rewrittenPath: join(process.cwd(), folderOfSample(run.sample), "rewritten/index.ts"),
-        partitions: 1,
-      }),
-      clients: 2,
-      inflight: 2,
-      warmUpSeconds: 0,
-      seconds: 0,
-      giveUpSeconds: 0.4,
-      log: (line) => {
-        if (!view.hear(line)) said.push(line);
-      },
-      data: run.data,
-      injectFaults: (running) => havoc(running, run, view, killed),
-    });
+    await cluster.unlessFailed(havoc(running, run, view, killed));
+    const { processes } = await running.measure(0);
+    await cluster.stop();
+    await gather(cluster.file, cluster.data, run.data);
     const failing = processes.filter(({ failures }) => failures > 0).map(({ name }) => name);
     if (failing.length > 0) throw new Error(`handlers failed in ${failing.join(", ")}.`);
     const broken = historyInvariants(run.system)
@@ -85,23 +74,22 @@ export async function surviveCrashes(run: CrashRun): Promise<void> {
     const why = error instanceof Error ? error.message : String(error);
     throw new Error([`${what}: ${why}`, victims, ...said.slice(-20)].join("\n"), { cause: error });
   } finally {
-    directory.release();
+    await running.stop();
   }
 }
 
-/** Kills one process or two. Two processes restart in reverse order. */
-async function havoc(running: RunningSystem, run: CrashRun, view: ClientsView, killed: string[]): Promise<void> {
+/** Kills one process or two at a time. */
+async function havoc(running: ClusterUnderLoad, run: CrashRun, view: ClientsView, killed: string[]): Promise<void> {
   const generator = xoroshiro128plus(run.seed);
   const draw = (n: number): number => uniformInt(generator, 0, n - 1);
-  const { processes } = running;
+  const processes = running.cluster.file.processes.map(({ name }) => name);
   const victim = (): string => processes[draw(processes.length)] ?? "";
   for (let kill = 1; kill <= run.kills; kill++) {
     await view.received(1 + draw(MESSAGES_BETWEEN_KILLS));
     const victims = run.victims?.(processes, view.history) ?? (draw(4) === 0 ? [victim(), victim()] : [victim()]);
     run.progress?.(kill, victims);
     killed.push(victims.join(" with "));
-    for (const name of victims.slice(1)) await running.kill(name);
-    for (const name of victims) await running.restart(name);
+    await restart(running, ...victims);
   }
   await view.received(MESSAGES_AFTERWARDS);
 }

@@ -16,7 +16,7 @@ afterAll(() => {
 /** The leader is the proposer that clients send to. Killing any of its stateful processes loses its ballot's state. */
 function leader(processes: readonly string[], history: readonly ExternalEvent[]): readonly string[] {
   const asked = history.findLast(({ kind }) => kind === "sent")?.other.id ?? "";
-  return processes.filter((name) => name.startsWith(`Proposer/${asked}#main.`));
+  return processes.filter((name) => name === asked || name.startsWith(`${asked}-main-`));
 }
 
 it.each(["as written", "rewritten"])(

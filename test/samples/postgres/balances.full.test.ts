@@ -9,7 +9,9 @@ import { ACCOUNTS, OPENING_CENTS, PostgresLedger } from "../../../samples/twopc-
 import { Coordinator, Customer } from "../../../samples/twopc-postgres/protocol.ts";
 import rewritten from "../../../samples/twopc-postgres/rewritten/index.ts";
 import system from "../../../samples/twopc-postgres/run.ts";
-import { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
+import { gather } from "../../../tools/cluster/data/transfer.ts";
+import { restart, startUnderLoad } from "../../support/cluster/underLoad.ts";
+import { itNightly } from "../../support/tier.ts";
 import { startPostgres, type Postgres } from "./server.ts";
 
 const BANKS = ["east", "west"];
@@ -101,39 +103,36 @@ it(
   TIMEOUT,
 );
 
-it(
-  "conserves money while the coordinator, a bank and the database are killed under load",
-  async () => {
-    const data = join(directory, "processes");
-    const running = await RunningSystem.start(system, {
-      modulePath: resolve("samples/twopc-postgres/run.ts"),
-      rewrittenPath: resolve("samples/twopc-postgres/rewritten/index.ts"),
-      rewritten,
-      data,
-      log,
-      clients: 2,
-      inflight: 8,
-      giveUpSeconds: 1,
-    });
-    try {
-      for (const victim of ["Coordinator/coordinator#main.0", "Bank/west#main.1", "Coordinator/coordinator#main.1"]) {
-        await running.unlessFailed(untilMoneyMoves());
-        await running.restart(victim);
-      }
-      await running.unlessFailed(untilMoneyMoves());
-      postgres.crash();
-      postgres.start();
-      await running.unlessFailed(untilMoneyMoves());
-      for (const name of running.processes) await running.kill(name);
-    } finally {
-      await running.stop();
+itNightly("conserves money while the coordinator, a bank and the database are killed under load", async () => {
+  const data = join(directory, "processes");
+  const running = await startUnderLoad(system, {
+    modulePath: resolve("samples/twopc-postgres/run.ts"),
+    rewrittenPath: resolve("samples/twopc-postgres/rewritten/index.ts"),
+    rewritten,
+    log,
+    clients: 2,
+    inflight: 8,
+    giveUpSeconds: 1,
+  });
+  const { cluster } = running;
+  try {
+    for (const victim of ["coordinator-main-0", "bank-west-main-1", "coordinator-main-1"]) {
+      await cluster.unlessFailed(untilMoneyMoves());
+      await restart(running, victim);
     }
+    await cluster.unlessFailed(untilMoneyMoves());
+    postgres.crash();
+    postgres.start();
+    await cluster.unlessFailed(untilMoneyMoves());
+    await cluster.stop();
+    await gather(cluster.file, cluster.data, data);
+  } finally {
+    await running.stop();
+  }
 
-    // Without customers, the banks only recover.
-    const quiet = await start({ system, rewritten, data, log });
-    await until(async () => (await countPrepared()) === 0).finally(() => quiet.stop());
-    expect((await totalOf("east")) + (await totalOf("west"))).toBe(2 * ACCOUNTS * OPENING_CENTS);
-    for (const bank of BANKS) expect(await query(bank, "SELECT min(cents) FROM accounts")).toBeGreaterThanOrEqual(0);
-  },
-  TIMEOUT,
-);
+  // Without customers, the banks only recover.
+  const quiet = await start({ system, rewritten, data, log });
+  await until(async () => (await countPrepared()) === 0).finally(() => quiet.stop());
+  expect((await totalOf("east")) + (await totalOf("west"))).toBe(2 * ACCOUNTS * OPENING_CENTS);
+  for (const bank of BANKS) expect(await query(bank, "SELECT min(cents) FROM accounts")).toBeGreaterThanOrEqual(0);
+});

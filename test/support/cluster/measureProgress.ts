@@ -1,5 +1,5 @@
 import type { RunResult } from "../../../tools/cluster/load/runResult.ts";
-import type { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
+import type { ClusterUnderLoad } from "../../../tools/cluster/local/clusterUnderLoad.ts";
 
 type Condition = (result: RunResult) => boolean;
 
@@ -20,10 +20,6 @@ export async function measureProgress(
 }
 
 /** Applies {@link measureProgress} to a system that is already running. */
-export function progressOf(running: RunningSystem, isEnough?: Condition): Promise<RunResult> {
-  return measureProgress(async (seconds) => {
-    running.beginWindow();
-    await running.elapse(seconds);
-    return running.endWindow();
-  }, isEnough);
+export function progressOf(running: ClusterUnderLoad, isEnough?: Condition): Promise<RunResult> {
+  return measureProgress((seconds) => running.measure(seconds), isEnough);
 }

@@ -36,7 +36,7 @@ test.each([
     "argument '-1' is invalid. Expected a number of seconds, more than 0 and at most a day.",
   ],
   [["run", "--transport", "pigeon"], "argument 'pigeon' is invalid. Allowed choices are memory, tcp.\n"],
-  [["run", "--base-port", "70000"], "'70000' is invalid. Expected a whole number, from 1 to 65000.\n"],
+  [["up", "--relay", "70000"], "'70000' is invalid. Expected a whole number, from 0 to 65535.\n"],
   [["run", "."], "error: The protocol in . cannot be read: no `tsconfig.json` or `package.json`"],
   [["bench", "."], "error: The protocol in . cannot be read: no `tsconfig.json` or `package.json`"],
   [["bench", "--partitions", "1,x"], "argument '1,x' is invalid. Expected a whole number, from 1 to 256.\n"],

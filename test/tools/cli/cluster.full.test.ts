@@ -1,16 +1,7 @@
-/** Takes the HTTP sample from a plan to a running cluster, with the commands that its README shows. */
+/** Takes the HTTP sample from one `riven deploy` to a running cluster, with the commands that its README shows. */
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readClusterFile } from "../../../runtime/network/cluster/clusterFile.ts";
@@ -19,6 +10,8 @@ import { freePort, withFreePorts } from "../../runtime/network/process/localClus
 import { ForeignClient } from "../../runtime/network/relay/foreignClient.ts";
 import { until } from "../../runtime/network/transport/network.ts";
 import { typescriptLoaderUrl } from "../../support/loader/typescriptLoader.ts";
+import { isNightly } from "../../support/tier.ts";
+import { writeFiles } from "../../support/writeFiles.ts";
 import { repository, riven, type CommandResult } from "./riven.ts";
 
 const sample = join(repository, "samples/counter-service/counter");
@@ -26,6 +19,8 @@ const cwd = mkdtempSync(join(tmpdir(), "riven-cli-cluster-"));
 const children: ChildProcess[] = [];
 const run = (...argv: readonly string[]): Promise<CommandResult> => riven(argv, { cwd });
 const read = (path: string): string => readFileSync(join(cwd, path), "utf8");
+const OPERATOR = ["--tls", "certs/operator"];
+const healthy = (): Promise<void> => until(async () => (await run("status", ...OPERATOR)).exitCode === 0);
 
 function node(args: readonly string[], env = {}): ChildProcess {
   const child = spawn(process.execPath, args, { cwd, env: { ...process.env, ...env } });
@@ -34,93 +29,86 @@ function node(args: readonly string[], env = {}): ChildProcess {
 }
 
 beforeAll(async () => {
-  expect((await run("cluster", "plan", sample, "--partitions", "2")).out).toMatch(
-    /counters-main-1 +127\.0\.0\.1:7402 +restarts alone/,
+  writeFiles(cwd, { "clear.ts": "export default { Counters: () => ({ counts: new Map([['only', 7]]) }) };" });
+  const { out } = await run(
+    "deploy",
+    sample,
+    "--partitions",
+    "2",
+    "--client",
+    "Client/web",
+    "--migration",
+    "clear.ts",
   );
-  const file = await withFreePorts(readClusterFile(join(cwd, "riven.cluster.json")));
-  writeFileSync(join(cwd, "riven.cluster.json"), JSON.stringify(file));
-  expect((await run("cluster", "certs", "--client", "Client/web")).out).toContain("Issued 3 certificates.");
-  expect((await run("bundle", sample)).out).toMatch(/^Wrote deploy\/bundle\.mjs: \d+ kB/);
+  expect(out).toMatch(/counters-main-1 +127\.0\.0\.1:7402 +restarts alone[^]*Issued 3 certificates/);
+  writeFiles(cwd, { "riven.cluster.json": await withFreePorts(readClusterFile(join(cwd, "riven.cluster.json"))) });
 });
 afterAll(() => {
   for (const child of children) child.kill("SIGKILL");
   rmSync(cwd, { recursive: true });
 });
 
-it("serves HTTP and a relay from a bundle and from riven start, and stops with exit code 0", async () => {
-  const common = ["--tls", "certs/Counters/counters", "--data"];
-  const bundled = node(["deploy/bundle.mjs", "start", "counters-main-0", ...common, "data/0"]);
-  let [log, interrupt] = ["", (): void => undefined];
-  bundled.stderr?.on("data", (bytes: Buffer) => (log += bytes.toString()));
-  const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
-  const started = riven(["start", "counters-main-1", sample, ...common, "data/1"], {
-    cwd,
-    interrupted: () => interrupted,
-  });
-  await until(async () => (await run("cluster", "init", "--tls", "certs/operator")).exitCode === 0);
-  await until(async () => (await run("cluster", "status", "--tls", "certs/operator")).exitCode === 0);
-
+async function expectHttpService(): Promise<void> {
   const port = String(await freePort());
-  const service = node(["--import", typescriptLoaderUrl(), join(sample, "../service.ts")], {
-    TLS: "certs/Client/web",
-    PORT: port,
-  });
+  const env = { TLS: "certs/Client/web", PORT: port };
+  const service = node(["--import", typescriptLoaderUrl(), join(sample, "../service.ts")], env);
   await once(service.stdout ?? service, "data");
   const counts = [];
   for (const path of ["a", "b", "c", "a"]) counts.push(await (await fetch(`http://127.0.0.1:${port}/${path}`)).text());
   expect(counts).toEqual(["1\n", "1\n", "1\n", "2\n"]);
+}
+
+it("serves through a relay, survives the data commands, and stops with exit code 0", async () => {
+  const servers = ["counters-main-0", "counters-main-1"].map((name) =>
+    node(["deploy/bundle.mjs", "start", name, "--tls", "certs/Counters/counters", "--data", `data/${name}`]),
+  );
+  let log = "";
+  servers[0]?.stderr?.on("data", (bytes: Buffer) => (log += bytes.toString()));
+  await until(async () => (await run("admit", ...OPERATOR)).exitCode === 0);
+  await healthy();
+  if (isNightly) await expectHttpService();
 
   const relayPort = await freePort();
   const relay = node(["deploy/bundle.mjs", "relay", "--tls", "certs/Client/web", "--port", String(relayPort)]);
   expect(String(await once(relay.stderr ?? relay, "data"))).toContain("for the ids web~1 to web~16");
   const foreign = await ForeignClient.connect(relayPort);
   await foreign.hello("web~2");
-  foreign.write({
-    to: { role: "Counters", id: "counters" },
-    handler: "increment",
-    payload: { name: "/a" },
-    request: 7,
-  });
-  expect(await foreign.read()).toMatchObject({ request: 7, reply: 3 });
+  const to = { role: "Counters", id: "counters" };
+  foreign.write({ to, handler: "increment", payload: { name: "relayed" }, request: 7 });
+  expect(await foreign.read()).toMatchObject({ request: 7, reply: 1 });
   await foreign.end();
 
   for (const command of [
     ["backup", "monday"],
     ["restore", "monday", sample],
-    ["reshard", sample],
+    ["migrate", sample],
   ]) {
-    expect(await run("cluster", ...command, "--tls", "certs/operator")).toMatchObject({ exitCode: 0 });
-    await until(async () => (await run("cluster", "status", "--tls", "certs/operator")).exitCode === 0);
+    expect(await run(...command, ...OPERATOR)).toMatchObject({ exitCode: 0 });
+    await healthy();
   }
 
-  bundled.kill("SIGTERM");
-  interrupt();
-  expect([await once(bundled, "close"), (await started).exitCode]).toEqual([[0, null], 0]);
-  expect(
-    log
-      .trim()
-      .split("\n")
-      .map((line): unknown => JSON.parse(line))
-      .at(-1),
-  ).toMatchObject({ level: "info", process: "counters-main-0", message: "Stopped cleanly." });
-  const status = await run("cluster", "status", "--tls", "certs/operator");
-  expect([status.exitCode, status.out]).toEqual([
-    1,
-    expect.stringMatching(/counters-main-0 +unreachable +connect ECONNREFUSED/),
-  ]);
+  for (const server of servers) server.kill("SIGTERM");
+  for (const end of await Promise.all(servers.map((server) => once(server, "close")))) expect(end).toEqual([0, null]);
+  const last: unknown = JSON.parse(log.trim().split("\n").at(-1) ?? "");
+  expect(last).toMatchObject({ level: "info", process: "counters-main-0", message: "Stopped cleanly." });
+  expect(await run("status", ...OPERATOR)).toMatchObject({
+    exitCode: 1,
+    out: expect.stringMatching(/counters-main-0 +unreachable +connect ECONNREFUSED/) as unknown,
+  });
 
-  writeFileSync(join(cwd, "clear.mjs"), "export default { Counters: () => ({ counts: new Map([['only', 7]]) }) };");
-  await run("bundle", sample, "--migration", "clear.mjs", "--out", "migrating.mjs");
   mkdirSync(join(cwd, "fresh"));
-  const restoring = node(["migrating.mjs", "cluster", "restore", "monday", "--data", "fresh", "--migrate"]);
+  const restoring = node(["deploy/bundle.mjs", "restore", "monday", "--data", "fresh", "--convert"]);
   expect(await once(restoring, "close")).toEqual([0, null]);
-  const logs = ["0", "1"].map((n) => join(cwd, `fresh/counters-main-${n}/Counters/counters/main.${n}`));
-  expect(logs.map((path) => readPartitionState(path)?.fields.get("counts"))).toContainEqual(new Map([["only", 7]]));
+  expect(await run("migrate", sample, "--data", "data", "--migration", "clear.ts")).toMatchObject({ exitCode: 0 });
+  for (const data of ["fresh", "data"]) {
+    const logs = ["0", "1"].map((n) => join(cwd, data, `counters-main-${n}/Counters/counters/main.${n}`));
+    expect(logs.map((path) => readPartitionState(path)?.fields.get("counts"))).toContainEqual(new Map([["only", 7]]));
+  }
 });
 
 it("leaves nothing behind when a backup is interrupted", async () => {
   const parent = mkdtempSync(join(cwd, "interrupted-"));
-  const args = ["cluster", "backup", join(parent, "backup"), "--tls", "certs/operator", "--wait", "60"];
+  const args = ["backup", join(parent, "backup"), ...OPERATOR, "--wait", "60"];
   const child = node(["deploy/bundle.mjs", ...args], { TMPDIR: parent });
   await until(() => readdirSync(parent).some((name) => name.includes(".partial-")));
   child.kill("SIGINT");
@@ -130,54 +118,53 @@ it("leaves nothing behind when a backup is interrupted", async () => {
 it("writes a bundle without the compiler, and keys that only their owner can read", () => {
   expect(read("deploy/bundle.mjs").match(/^\/\/ .*(\/plugin\/|ts-morph|esbuild|x509).*/gm)).toBeNull();
   for (const key of ["certs/ca.key", "certs/operator/tls.key"]) expect(statSync(join(cwd, key)).mode & 0o077).toBe(0);
-  const { status, stderr } = spawnSync(
-    process.execPath,
-    ["deploy/bundle.mjs", "start", "nine", "--data", "d", "--insecure-loopback"],
-    { cwd, encoding: "utf8" },
-  );
-  expect([status, stderr]).toEqual([
-    2,
-    "error: The cluster counter has no process nine. It has: counters-main-0, counters-main-1.\n",
-  ]);
+  const args = ["deploy/bundle.mjs", "start", "nine", "--data", "d", "--insecure-loopback"];
+  expect(spawnSync(process.execPath, args, { cwd, encoding: "utf8" })).toMatchObject({
+    status: 2,
+    stderr: "error: The cluster counter has no process nine. It has: counters-main-0, counters-main-1.\n",
+  });
 });
 
-it("tells how to upgrade", async () => {
-  const bundle = read("deploy/bundle.mjs");
-  const diff = async (changed: string): Promise<string> => {
-    writeFileSync(join(cwd, "next.mjs"), changed);
-    return (await run("cluster", "diff", "deploy/bundle.mjs", "next.mjs")).out;
-  };
-  expect(await diff(bundle)).toBe("no change\n");
-  expect(await diff(bundle.replace(/build: "\w{16}"/, 'build: "next"'))).toMatch(/^node by node\n {2}the code differs/);
-  expect(
-    await diff(
-      bundle
-        .replaceAll('"kind":"number"', '"kind":"bigint"')
-        .replace(/if \(current\d* === void 0 \|\| built/, "if (true || built"),
-    ),
-  ).toMatch(/^stop everything\n/);
+it("tells in a dry run that other partitions need a full stop", async () => {
+  const before = [read("riven.cluster.json"), read("deploy/version.json")];
+  const { exitCode, out } = await run("deploy", sample, "--partitions", "3", "--dry-run");
+  expect([exitCode, out]).toEqual([1, expect.stringMatching(/: stop everything\n[^]*needs migrate/)]);
+  expect([read("riven.cluster.json"), read("deploy/version.json")]).toEqual(before);
+});
+
+it("deploys to Kubernetes, and keeps the identity, the certificates and the edits when it is repeated", async () => {
+  const deploy = (...options: readonly string[]): Promise<CommandResult> =>
+    run("deploy", sample, "--cluster", "shop/riven.cluster.json", "--out", "shop/deploy", ...options);
+  const first = await deploy("--image", "registry.example:5000/counter");
+  expect(first.out).toMatch(
+    /docker build .* --tag registry\.example:5000\/counter:\w{16} .*\n +sh shop.deploy.cluster\.sh apply\n$/,
+  );
+  expect(readdirSync(join(cwd, "shop/deploy")).sort()).toEqual([
+    ...["Containerfile", "backups.yaml", "bundle.mjs", "cluster.sh", "cluster.yaml", "jobs", "nodes", "service.yaml"],
+    "version.json",
+  ]);
+
+  const file = readClusterFile(join(cwd, "shop/riven.cluster.json"));
+  const edited = { ...file, kubernetes: { ...file.kubernetes, cpu: "250m" } };
+  writeFiles(cwd, { "shop/riven.cluster.json": edited, "shop/deploy/Containerfile": "FROM mine\n" });
+  const key = read("shop/certs/operator/tls.key");
+  expect((await deploy()).out).toMatch(/: no change\n[^]*Kept all certificates/);
+  expect(JSON.parse(read("shop/riven.cluster.json"))).toEqual(edited);
+  expect([read("shop/certs/operator/tls.key"), read("shop/deploy/Containerfile")]).toEqual([key, "FROM mine\n"]);
+  expect(read("shop/deploy/nodes/counters.yaml")).toContain('cpu: "250m"');
+
+  rmSync(join(cwd, "shop/certs"), { recursive: true });
+  expect((await deploy()).out).toContain("Issued no certificates");
+  expect(existsSync(join(cwd, "shop/certs"))).toBe(false);
 });
 
 it.each([
-  [["cluster", "plan", sample], "riven.cluster.json exists already"],
-  [["cluster", "certs", "--client", "Server/x"], "The cluster admits no client Server/x"],
-  [
-    ["cluster", "status", "--cluster", "none.json", "--insecure-loopback"],
-    "does not exist; riven cluster plan writes one",
-  ],
-  [["deploy", "kubernetes", "--out", "unwritten"], "Run riven cluster plan --for kubernetes --force"],
+  [["deploy", sample, "--client", "Server/x", "--out", "unwritten"], "The cluster admits no client Server/x"],
+  [["status", "--cluster", "none.json", "--insecure-loopback"], "does not exist; riven deploy writes one"],
+  [["migrate", sample, ...OPERATOR, "--convert"], "Only the new bundle can convert"],
+  [["migrate", sample, ...OPERATOR, "--partitions", "3"], "pass them to riven deploy"],
+  [["run", sample, "--transport", "tcp", "--data", "unwritten"], "--data requires --transport memory"],
 ])("answers %j with one usage error", async (argv, message) => {
   expect(await run(...argv)).toMatchObject({ exitCode: 2, out: "", err: expect.stringContaining(message) as unknown });
   expect(existsSync(join(cwd, "unwritten"))).toBe(false);
-});
-
-it.each([
-  ["kubernetes", [], ["Containerfile", "backups.yaml", "cluster.sh", "cluster.yaml", "jobs", "nodes", "service.yaml"]],
-  ["compose", [], ["Containerfile", "cluster", "compose.yaml"]],
-  ["systemd", ["--hosts", "a.example"], ["a.example"]],
-])("writes the files for %s", async (target, options, files) => {
-  const cluster = ["--cluster", `${target}.json`];
-  await run("cluster", "plan", sample, "--for", target, ...cluster, ...options);
-  expect((await run("deploy", target, "--out", target, ...cluster)).exitCode).toBe(0);
-  expect(readdirSync(join(cwd, target)).sort()).toEqual(files);
 });

@@ -12,26 +12,15 @@ test.each([
   "verify",
   "run",
   "bench",
-  "relay",
-  "repartition",
-  "migrate",
-  "cluster up",
-  "cluster plan",
-  "cluster certs",
-  "cluster init",
-  "cluster status",
-  "cluster diff",
-  "cluster replace",
-  "cluster reconcile",
-  "cluster move",
-  "cluster backup",
-  "cluster restore",
-  "cluster reshard",
-  "bundle",
-  "start",
+  "up",
   "deploy",
+  "admit",
+  "status",
+  "backup",
+  "restore",
+  "migrate",
 ])("riven %s --help shows examples", async (command) => {
-  const { exitCode, out } = await riven([...command.split(" "), "--help"]);
+  const { exitCode, out } = await riven([command, "--help"]);
   expect(exitCode).toBe(0);
   expect(out).toContain(`Usage: riven ${command} [options]`);
   expect(out).toContain(`\nExamples:\n  riven ${command} `);
@@ -40,7 +29,7 @@ test.each([
 
 test("riven --help groups the commands", async () => {
   const { out } = await riven(["--help"]);
-  expect(out).toMatch(/\nDevelop:\n {2}init .*\nMeasure:\n {2}plan .*\nOperate:\n {2}cluster /s);
+  expect(out).toMatch(/\nDevelop:\n {2}init .*\nMeasure:\n {2}plan .*\nOperate:\n {2}up /s);
   expect(out).not.toContain("Commands:");
 });
 
@@ -87,26 +76,15 @@ test("the reference names every command and option", async () => {
     "verify",
     "run",
     "bench",
-    "relay",
-    "repartition",
-    "migrate",
-    "cluster up",
-    "cluster plan",
-    "cluster certs",
-    "cluster init",
-    "cluster status",
-    "cluster diff",
-    "cluster replace",
-    "cluster reconcile",
-    "cluster move",
-    "cluster backup",
-    "cluster restore",
-    "cluster reshard",
-    "bundle",
-    "start",
+    "up",
     "deploy",
+    "admit",
+    "status",
+    "backup",
+    "restore",
+    "migrate",
   ]) {
-    const { out } = await riven([...command.split(" "), "--help"]);
+    const { out } = await riven([command, "--help"]);
     const options = [...out.matchAll(/^ +(?:-\w, )?(--[\w-]+)/gm)].map(([, option = ""]) => option);
     expect(options.length).toBeGreaterThan(3);
     const missing = options.filter((option) => option !== "--help" && !reference.includes(option));

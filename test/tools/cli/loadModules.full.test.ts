@@ -45,7 +45,7 @@ export default plan(Store, { main: { by: "key", into: 2 } });
   expect(JSON.parse((await run()).out)).toMatchObject({ ok: true, result: { rewritten: true } });
 
   writeProtocol(2);
-  for (const argv of [["run"], ["relay"], ["bench"], ["migrate", "--data", "d"], ["repartition", "--data", "d"]]) {
+  for (const argv of [["run"], ["bench"], ["migrate", "--data", "d"]]) {
     const { exitCode, err } = await inFolder(...argv);
     expect([exitCode, err]).toEqual([2, expect.stringMatching(/rewritten is out of date.*\n.*riven build/)]);
   }
@@ -57,7 +57,7 @@ export default plan(Store, { main: { by: "key", into: 2 } });
 });
 
 describe("when the types of a role cannot be read", () => {
-  const commands = [["run"], ["relay"], ["migrate", "--data", "d"], ["repartition", "--data", "d"]];
+  const commands = [["run"], ["up"], ["deploy"], ["migrate", "--data", "d"]];
   const systemOf = (protocol: string): string => `import { instances, system } from "riven/runtime";
 import { Client, Store } from "${protocol}";
 class Driver extends Client { request(): undefined {} value(): void {} }

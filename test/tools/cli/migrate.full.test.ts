@@ -1,4 +1,4 @@
-/** `riven migrate` and `riven cluster replace`, with types that come from the source. */
+/** `riven migrate`, with types that come from the source. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,23 +21,28 @@ test("a changed type is refused, and migrated by the command that the refusal na
   const refused = await run("after");
   expect(refused.exitCode).toBe(2);
   expect(refused.err).toContain("the type of the durable field Store.counts has changed");
-  expect(refused.err).toContain(`riven migrate <folder of the protocol> --data ${data} --base --with <file>`);
-  const argv = ["migrate", `${FIXTURES}/after`, "--data", data, "--base", "--with", `${FIXTURES}/wrapCounts.ts`];
+  expect(refused.err).toContain(`riven migrate <folder of the protocol> --data ${data} --base --migration <file>`);
+  const unconverted = await riven(["migrate", `${FIXTURES}/after`, "--data", data, "--base"]);
+  expect([unconverted.exitCode, unconverted.err]).toEqual([
+    2,
+    expect.stringContaining(`--data ${data} --base --migration`),
+  ]);
+  const argv = ["migrate", `${FIXTURES}/after`, "--data", data, "--base", "--migration", `${FIXTURES}/wrapCounts.ts`];
   const { out } = await riven([...argv, "--json"]);
   expect(JSON.parse(out)).toMatchObject({
     ok: true,
-    result: { nodes: [{ node: "Store/store-1", fields: ["counts"] }] },
+    result: { converted: [{ node: "Store/store-1", fields: ["counts"] }] },
   });
   expect(storedCount()).toEqual({ n });
 });
 
 test("a lost log is replaced only with --accept-data-loss", async () => {
   rmSync(log, { recursive: true });
-  const argv = ["cluster", "replace", "Store/store-1#main.0", "--data", data, "--json"];
-  expect((await riven(argv)).exitCode).toBe(2);
+  const argv = ["migrate", `${FIXTURES}/after`, "--data", data, "--base", "--json"];
+  expect((await riven(argv)).exitCode).toBe(1);
   expect(JSON.parse((await riven([...argv, "--accept-data-loss"])).out)).toMatchObject({
-    command: "cluster replace",
+    command: "migrate",
     ok: true,
-    result: { replaced: ["Store/store-1#main.0"] },
+    result: { repaired: ["Store/store-1#main.0"] },
   });
 });

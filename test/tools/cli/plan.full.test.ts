@@ -73,7 +73,7 @@ it.each([true, false])("mentions repartitioning only if the state is durable (%s
   const argv = ["plan", "--quick", "--in-flight", "1000000", "--machines", "3", "--write"];
   const { out } = await riven(argv, { cwd: project(isDurable ? durable : store) });
   expect(out).toContain("wrote riven.plan.ts");
-  expect(out.includes("run riven repartition")).toBe(isDurable);
+  expect(out.includes("run riven migrate")).toBe(isDurable);
 });
 
 it("refuses options that would be ignored", async () => {

@@ -57,7 +57,7 @@ errors     6 failures, dead letters and dropped messages
 process           CPU µs per command   activations   messages per write
 Server/a#main.0                 10.0          2000                 12.3
 Server/b#main.0                  5.0          2000                 12.3
-Server/b#main.0: 1 activation failed and had no effect
+Server/b#main.0: 1 activation failed
 Server/b#main.0: 2 messages had no recipient
 Server/b#main.0: 3 messages dropped`);
 });

@@ -75,10 +75,9 @@ it("tells a pause from a running program, so that an attached debugger hides no 
 });
 
 it("names the author's file in the log of a bundle", async () => {
-  const planned = await riven(["cluster", "plan", "locks", "--partitions", "1", "--client", "Webhook/hook"], { cwd });
+  const planned = await riven(["deploy", "locks", "--partitions", "1", "--listed-client", "Webhook/hook"], { cwd });
   expect(planned).toMatchObject({ err: "", exitCode: 0 });
   writeFiles(cwd, { "riven.cluster.json": await withFreePorts(readClusterFile(join(cwd, "riven.cluster.json"))) });
-  expect(await riven(["bundle", "locks"], { cwd })).toMatchObject({ exitCode: 0 });
   const command = ["deploy/bundle.mjs", "start", "locks", "--data", "data", "--insecure-loopback"];
   const server = spawn(process.execPath, command, { cwd });
   let log = "";
@@ -86,7 +85,7 @@ it("names the author's file in the log of a bundle", async () => {
   try {
     await until(async () => {
       if (server.exitCode !== null) throw new Error(log);
-      return (await riven(["cluster", "init", "--insecure-loopback"], { cwd })).exitCode === 0;
+      return (await riven(["admit", "--insecure-loopback"], { cwd })).exitCode === 0;
     });
     expect(node(...LOADERS, join(cwd, "caller.ts"))).toMatchObject({ stdout: "The key is empty.\n", stderr: "" });
   } finally {

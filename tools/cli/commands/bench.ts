@@ -7,6 +7,7 @@ import { readResult, renderResult, writeResult } from "../../performance/bench/r
 import type { Comparison } from "../../performance/bench/result.ts";
 import { isIncomplete } from "../../performance/bench/summary.ts";
 import { baseAndRewritten } from "../../performance/bench/contenders.ts";
+import { withExternalOption } from "../clusterOptions.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import { existingFolder } from "../folder.ts";
@@ -23,12 +24,13 @@ interface BenchOptions {
   readonly seconds: number;
   readonly clients: number;
   readonly data?: string;
+  readonly external?: readonly string[];
   readonly out?: string;
   readonly render?: string;
 }
 
 export function declare(command: RivenCommand): void {
-  command
+  withExternalOption(command)
     .description(
       "Compares the original and the rewritten protocol. The capacity with a core for each process comes from saturating " +
         "each process alone with its recorded traffic. All processes then run together, for the latency of one command " +
@@ -79,6 +81,7 @@ async function measure(folder: string, options: BenchOptions, context: Context):
       contenders,
       settings: { pairs, inFlight, plainTcp: options.plainTcp === true, seconds: options.seconds, clients },
       data,
+      external: options.external,
       command: describeCommand(relative(io.cwd, path), options),
       log: (line) => io.err(`${line}\n`),
       progress,

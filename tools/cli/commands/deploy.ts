@@ -1,42 +1,176 @@
-import { resolve } from "node:path";
-import { Argument } from "commander";
-import { generateFiles } from "../../cluster/deploy/kubernetes.ts";
-import { readCluster, withClusterOption, writeWhole, type ClusterOption } from "../cluster/options.ts";
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { count, renderTable } from "../../../plugin/diagnostics/index.ts";
+import { readPrediction } from "../../../plugin/internal.ts";
+import { type ClusterFile, readClusterFile } from "../../../runtime/index.ts";
+import { CERTIFICATE_DAYS } from "../../cluster/deploy/certificates.ts";
+import { compareVersions, describeVersion, type Release, type Upgrade } from "../../cluster/deploy/diff.ts";
+import { issueCertificates } from "../../cluster/deploy/issueCertificates.ts";
+import { CONTAINERFILE, type Files, generateFiles, imageOf } from "../../cluster/deploy/kubernetes.ts";
+import { planCluster, type RestartGroup, restartGroups } from "../../cluster/deploy/planCluster.ts";
+import {
+  bundleProgram,
+  type ClusterOption,
+  loadProgram,
+  type ProgramCommandOptions,
+  withClusterOption,
+  withProgramOptions,
+} from "../clusterOptions.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
+import { loadMigration } from "../conversionOptions.ts";
+import { displayPath, writeFiles } from "../folder.ts";
+import { wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 
-const TARGETS = ["kubernetes", "compose", "systemd"] as const;
-
-interface DeployCommandOptions extends ClusterOption {
+interface DeployCommandOptions extends ClusterOption, ProgramCommandOptions {
   readonly out: string;
   readonly image?: string;
-  readonly cpu: string;
-  readonly storage: string;
-  readonly requireSpread?: true;
+  readonly client?: readonly string[];
+  readonly processes?: number;
+  readonly migration?: string;
+  readonly name?: string;
+  readonly days: number;
+  readonly renew?: true;
+  readonly dryRun?: true;
 }
 
+const BUNDLE = "bundle.mjs";
+/** Describes the bundle and its cluster file, for the comparison with the next version. */
+const VERSION = "version.json";
+const KEPT =
+  "Kept the nodes, clients, partition count and addresses of the cluster file, which override run.ts and the plan.";
+
 export function declare(command: RivenCommand): void {
-  withClusterOption(command)
+  withClusterOption(withProgramOptions(command))
     .description(
-      "Writes the files that run the processes of the cluster file, and runs nothing. See docs/guides/deploy.md.",
+      "Writes everything that a cluster needs, and runs nothing: the cluster file, the certificates, the bundle that " +
+        "every process runs and, with --image, the files for Kubernetes. Run it again after any change. It keeps the " +
+        "cluster's id, its certificates and your edits, and tells how to upgrade. See docs/guides/deploy.md.",
     )
-    .addArgument(new Argument("<target>", "what runs the processes").choices(TARGETS))
-    .option("--out <dir>", "directory to write to", "deploy")
-    .option("--image <name>", "image that holds the bundle (default: the cluster's name, with the tag 1)")
-    .option("--storage <size>", "size of each Kubernetes volume", "1Gi")
-    .option("--cpu <cores>", "CPU that each pod requests, such as 250m; a plan assumes one core", "1")
-    .option("--require-spread", "on Kubernetes, never put two nodes of one role on the same machine")
-    .examples("riven deploy kubernetes --image registry.example/counter:1", "riven deploy systemd")
+    .option("--image <name>", "deploy to Kubernetes, from this image; its tag defaults to the bundle's digest")
+    .option("--client <Role/id...>", "issue certificates for these clients")
+    .option("--name <name>", "name of a new cluster (default: that of the system)")
+    .option("--processes <n>", "most processes for one node (default: one for each instance)", wholeNumber(1, 10_000))
+    .option("--migration <file>", "the module that the bundle's migrate --convert applies")
+    .option("--days <n>", "validity of new certificates", wholeNumber(1, 3650), CERTIFICATE_DAYS)
+    .option("--renew", "replace the certificates of the nodes, the operator and the given clients")
+    .option("--out <dir>", "directory of the bundle and the files for Kubernetes", "deploy")
+    .option("--dry-run", "only tell how to upgrade from the version in --out; fails unless that works node by node")
+    .examples(
+      "riven deploy counter --client Client/web",
+      "riven deploy counter --client Client/web --image registry.example/counter",
+      "riven deploy counter --partitions 12 --processes 3 --dry-run",
+    )
     .operates(deploy);
 }
 
-function deploy(target: (typeof TARGETS)[number], options: DeployCommandOptions, { io }: Context): Outcome {
-  const file = readCluster(options, io);
-  const { out, cpu, storage, image = `${file.name}:1`, requireSpread = false } = options;
-  if (!/^\d+(\.\d+|m)?$/.test(cpu)) throw new Error(`--cpu takes cores, such as 1, 0.5 or 250m, and not ${cpu}.`);
-  const files = Object.entries(generateFiles(target, file, { image, cpu, storage, requireSpread }));
-  for (const [path, text] of files) writeWhole(resolve(io.cwd, out, path), text);
-  const written = files.map(([path]) => `${out}/${path}`);
-  return { text: [...written, "docs/guides/deploy.md lists the next steps."].join("\n"), result: { written } };
+async function deploy(folder: string, options: DeployCommandOptions, { io, progress }: Context): Promise<Outcome> {
+  const clusterPath = resolve(io.cwd, options.cluster);
+  const out = resolve(io.cwd, options.out);
+  const before = existsSync(clusterPath) ? readClusterFile(clusterPath) : undefined;
+  progress("Reading the protocol ...");
+  const program = await loadProgram(folder, io, options.base);
+  const file = planCluster(program, {
+    before,
+    name: options.name,
+    image: options.image,
+    partitions: options.partitions,
+    processes: options.processes,
+    clients: options.listedClient,
+    prediction: readPrediction(resolve(io.cwd, folder)),
+  });
+  const nodes = restartGroups(program, file);
+
+  progress("Bundling ...");
+  const path = options.migration === undefined ? undefined : resolve(io.cwd, options.migration);
+  const migration = path === undefined ? undefined : { path, digest: (await loadMigration(path, io)).digest };
+  const { text, build, locating } = await bundleProgram(folder, io, program, { external: options.external, migration });
+  const release = { ...describeVersion(program, file, build), file };
+  const upgrade = compareWithPrevious(join(out, VERSION), release);
+  const image = file.kubernetes && imageOf(file.kubernetes, build);
+  const certificates = join(dirname(clusterPath), "certs");
+  const files: Files = {
+    [BUNDLE]: text,
+    [VERSION]: `${JSON.stringify(release)}\n`,
+    ...generateFiles(file, build, displayPath(certificates, out)),
+    // The user may have added to it.
+    ...(image !== undefined && !existsSync(join(out, "Containerfile")) && { Containerfile: CONTAINERFILE }),
+  };
+  const result = { cluster: file, nodes, build, image: image ?? null, upgrade: upgrade ?? null };
+  const report = [renderProcesses(file, nodes), ...renderUpgrade(upgrade, options.out), ...warnOf(locating)];
+  if (options.dryRun === true) {
+    const failed = upgrade?.verdict === "clients first" || upgrade?.verdict === "stop everything";
+    return { text: [...report, "Nothing was written: this was a dry run."].join("\n\n"), result, failed };
+  }
+
+  const certified = await certify(file, certificates, before === undefined, options);
+  writeFiles([
+    { path: clusterPath, text: `${JSON.stringify(file, null, 2)}\n` },
+    ...Object.entries(files).map(([name, content]) => ({ path: join(out, name), text: content })),
+  ]);
+  const size = `${(Buffer.byteLength(text) / 1000).toFixed(0)} kB`;
+  const written = `Wrote ${options.cluster}, and ${options.out}/${BUNDLE} with ${size}, build ${build}.`;
+  const kept = before === undefined ? [] : [KEPT];
+  const summary = [written, ...kept, certified].join("\n");
+  return { text: [...report, summary, renderNextSteps(image, options.out)].join("\n\n"), result };
+}
+
+function compareWithPrevious(path: string, release: Release): Upgrade | undefined {
+  if (!existsSync(path)) return undefined;
+  return compareVersions(JSON.parse(readFileSync(path, "utf8")) as Release, release);
+}
+
+/** Issues the missing certificates, and returns a line that says so. */
+async function certify(
+  file: ClusterFile,
+  directory: string,
+  isNew: boolean,
+  { client: clients, days, renew }: DeployCommandOptions,
+): Promise<string> {
+  // A checkout has the cluster file without the certificates, and the cluster would not trust a second authority.
+  if (!isNew && renew === undefined && !existsSync(directory)) {
+    const help = "Put that directory back, or start a new authority with --renew.";
+    if (clients !== undefined) throw new Error(`There is no ${directory}. Nothing was changed. ${help}`);
+    return `Issued no certificates, because there is no ${directory}. If the cluster needs some: ${help}`;
+  }
+  const issued = await issueCertificates(file, { directory, clients, days, renew });
+  if (issued.length === 0) return "Kept all certificates.";
+  return `Issued ${count(issued.length, "certificate")} in certs: ${issued.join(", ")}.`;
+}
+
+function renderProcesses({ processes }: ClusterFile, nodes: readonly RestartGroup[]): string {
+  const rows = processes.map(({ name, address }) => [name, address, describeRestart(name, nodes)]);
+  return renderTable([["process", "address", "after a crash"], ...rows], "", 3);
+}
+
+function describeRestart(process: string, nodes: readonly RestartGroup[]): string {
+  const group = nodes.find(({ processes }) => processes.includes(process)) as RestartGroup;
+  const hasSiblings = group.processes.length > 1;
+  if (hasSiblings && group.volatile.includes(process)) return `all of ${group.node} restarts`;
+  if (hasSiblings && group.stopsTogether) return `restarts alone; ${group.node} pauses if that takes over 3 s`;
+  return "restarts alone";
+}
+
+function renderUpgrade(upgrade: Upgrade | undefined, out: string): readonly string[] {
+  if (upgrade === undefined) return [];
+  const reasons = upgrade.reasons.map((reason) => `  ${reason}`);
+  return [[`Upgrade from the previous version in ${out}: ${upgrade.verdict}`, ...reasons].join("\n")];
+}
+
+function warnOf(packages: readonly string[]): readonly string[] {
+  if (packages.length === 0) return [];
+  return [
+    `warning: ${packages.join(", ")} may load files that the bundle lacks, as pino does for a transport.\n` +
+      `help: if the bundle cannot find a file, add --external ${packages.join()}, and install those packages beside it.`,
+  ];
+}
+
+function renderNextSteps(image: string | undefined, out: string): string {
+  if (image === undefined) return "docs/guides/deploy.md shows how to start the processes.";
+  return [
+    "Next:",
+    `  docker build --push --file ${out}/Containerfile --tag ${image} ${out}`,
+    `  sh ${out}/cluster.sh apply`,
+  ].join("\n");
 }

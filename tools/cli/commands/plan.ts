@@ -39,7 +39,7 @@ interface PlanOptions {
 const GOOD_ENOUGH = 0.85;
 
 const REPARTITION =
-  "The protocol has durable state. If a cluster has stored it with other components or partitions, run riven repartition\nbefore you start the new build.";
+  "The protocol has durable state. If a cluster has stored it with other components or partitions, run riven migrate\nbefore you start the new build.";
 
 export function declare(command: RivenCommand): void {
   command

@@ -1,14 +1,16 @@
 import { resolve } from "node:path";
 import { Option } from "commander";
 import { runInMemory } from "../../cluster/load/runInMemory.ts";
-import { hasFailed } from "../../cluster/load/runResult.ts";
-import { launch } from "../../cluster/supervisor/launch.ts";
+import { hasFailed, type RunResult } from "../../cluster/load/runResult.ts";
+import { manifestIn } from "../../cluster/bundleModules.ts";
+import { runAsCluster } from "../../cluster/local/clusterUnderLoad.ts";
+import { bundleProgram, withExternalOption } from "../clusterOptions.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
-import { loadSystem, modulesOf, systemFile } from "../loadModules.ts";
+import { loadSystem, systemFile } from "../loadModules.ts";
 import { seconds, wholeNumber } from "../numbers.ts";
-import { withUsageErrors } from "../../usageError.ts";
+import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { renderRun } from "../run/renderRun.ts";
 
@@ -20,7 +22,7 @@ interface RunCommandOptions {
   readonly inflight?: number;
   readonly seconds: number;
   readonly warmUp: number;
-  readonly basePort?: number;
+  readonly external?: readonly string[];
   readonly data?: string;
   readonly giveUp?: number;
 }
@@ -33,12 +35,12 @@ const GENERATED_NOTE =
   "Write a driver to measure a real workload.";
 
 export function declare(command: RivenCommand): void {
-  command
+  withExternalOption(command)
     .description(
       "Runs the system that run.ts describes under closed-loop clients, and reports throughput, latency and CPU " +
         "time. Uses the code in rewritten/, or the original protocol if there is no plan. Without a driver, Riven " +
-        "generates clients from the payload types. Over TCP, each instance is a separate process that exits with " +
-        "the command.",
+        "generates clients from the payload types. Over TCP, the system runs as a temporary cluster, with the " +
+        "processes that riven deploy would give it.",
     )
     .folderArgument()
     .addOption(new Option("--transport <kind>", "message transport").choices(["memory", "tcp"]).default("memory"))
@@ -48,22 +50,28 @@ export function declare(command: RivenCommand): void {
     .option("--inflight <n>", "concurrent operations per client", wholeNumber(1, 10_000))
     .option("--seconds <s>", "time to measure", seconds, 5)
     .tuningOption("--warm-up <s>", seconds, 2)
-    .option("--base-port <port>", "first TCP port to listen on (default: free ports)", wholeNumber(1, 65_000))
-    .option("--data <dir>", "directory that stores durable state across runs (default: a temporary directory)")
+    .option("--data <dir>", "in memory: directory that stores durable state across runs (default: a temporary one)")
     .tuningOption("--give-up <s>", seconds)
     .examples(
       "riven run voting",
       "riven run voting --transport tcp --partitions 3",
       "riven run voting --transport tcp --base --seconds 10",
-      "riven run twopc --transport tcp --data /tmp/twopc",
+      "riven run twopc --data /tmp/twopc",
     )
-    .performs(runSystem);
+    .operates(runSystem);
 }
 
 async function runSystem(folder: string, options: RunCommandOptions, context: Context): Promise<Outcome> {
   const { io, colours, progress } = context;
+  if (options.transport === "tcp" && options.data !== undefined) {
+    throw new UsageError(
+      "--data requires --transport memory.",
+      "The data of a run over TCP is temporary. For a cluster that keeps its data, use riven deploy.",
+    );
+  }
   const path = existingFolder(folder, io.cwd);
-  const { system, rewritten } = await loadSystem(path, io, options.base, systemFile(path));
+  const program = await loadSystem(path, io, options.base, systemFile(path));
+  const { system, rewritten } = program;
   const { clients, inflight, partitions } = options;
   const log = (line: string): void => io.err(`${line}\n`);
   const common = {
@@ -74,15 +82,16 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
     seconds: options.seconds,
     warmUpSeconds: options.warmUp,
     giveUpSeconds: options.giveUp ?? (system.generated === undefined ? undefined : GENERATED_TIMEOUT),
-    data: options.data === undefined ? undefined : resolve(io.cwd, options.data),
     log,
   };
   progress(`running ${displayPath(path, io.cwd)} for ${String(options.seconds)} s ...`);
-  const run = await withUsageErrors(() =>
-    options.transport === "memory"
-      ? runInMemory(system, common)
-      : launch(system, { ...common, ...modulesOf(path, rewritten), basePort: options.basePort }),
-  );
+  let run: RunResult;
+  if (options.transport === "memory") {
+    run = await runInMemory(system, { ...common, data: options.data && resolve(io.cwd, options.data) });
+  } else {
+    const { text: bundle } = await bundleProgram(folder, io, program, { external: options.external });
+    run = await runAsCluster(system, { ...common, bundle, packages: manifestIn(path, "node_modules") });
+  }
   const text = [renderRun(run, colours), ...(system.generated === undefined ? [] : [GENERATED_NOTE])].join("\n\n");
   return { text, result: run, failed: hasFailed(run) };
 }

@@ -25,7 +25,7 @@ function processRow(process: ProcessResult): readonly string[] {
 /** Lists the failures and undelivered messages of each process. The list is empty for a healthy run. */
 function listProblems(processes: readonly ProcessResult[]): readonly string[] {
   return processes.flatMap(({ name, failures, deadLetters, dropped, rejected = 0 }) => [
-    ...(failures > 0 ? [`${name}: ${count(failures, "activation")} failed and had no effect`] : []),
+    ...(failures > 0 ? [`${name}: ${count(failures, "activation")} failed`] : []),
     ...(rejected > 0 ? [`${name}: ${count(rejected, "message")} rejected`] : []),
     ...(deadLetters > 0 ? [`${name}: ${count(deadLetters, "message")} had no recipient`] : []),
     ...(dropped > 0 ? [`${name}: ${count(dropped, "message")} dropped`] : []),

@@ -1,4 +1,4 @@
-/** `cluster backup`, `restore` and `reshard`, for `riven` and every bundle. They convert copies, never the data itself. */
+/** `backup`, `restore` and `migrate` on a cluster, for `riven` and every bundle. They convert copies, never the data itself. */
 import { existsSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
@@ -16,11 +16,10 @@ import {
   temporaryDirectory,
 } from "../../../runtime/index.ts";
 import { SIGNALS } from "../heldSignals.ts";
-import { migrate, type Migration } from "./migrate.ts";
+import { type Changes, describeChanges, DRY_RUN, fitData, type FitOptions, FITS_ALREADY } from "./fitData.ts";
 import { copyWholeSystem, gather, scatter } from "./transfer.ts";
 import { type HeldVolume, PREVIOUS } from "./volume.ts";
 import { fetchVolumes, replaceVolumes, type VolumeOptions, withVolumes } from "./volumes.ts";
-import { type ComponentMove, listWarnings, repartition } from "../repartition/repartition.ts";
 import type { Result } from "../result.ts";
 
 /** Names the only build that may make the first start on migrated data, whose types may still suit the old one. */
@@ -30,12 +29,13 @@ export interface DataOptions extends VolumeOptions {
   readonly cluster: string;
 }
 
-export interface ConversionOptions extends DataOptions {
+export interface ConversionOptions extends DataOptions, FitOptions {
   /** Lets `restore` replace existing data with that of another cluster, or of `riven run`. */
   readonly foreignBackup?: boolean | undefined;
-  readonly acceptDataLoss?: boolean | undefined;
-  /** Converts the durable fields for a build. Without a migration, their values must have its types already. */
-  readonly migrate?: { readonly build: string; readonly migration: Migration | undefined } | undefined;
+  /** The build for which the data is converted. A cluster that is stopped needs none. */
+  readonly build?: string | undefined;
+  /** Lets `migrate` only report its changes. */
+  readonly dryRun?: boolean | undefined;
 }
 
 /** Writes the state of the whole system at one instant. The directory appears only when it is complete. */
@@ -67,7 +67,7 @@ export function restore(program: Program, options: ConversionOptions, directory:
     const target = openTarget(program, options, scratch);
     await copyWholeSystem(directory, scratch.whole);
     const isForeign = readProcessRecord(scratch.whole)?.cluster !== target.file.id;
-    const { moves } = await convert(target);
+    const changes = await fitData(target.deployment, scratch.whole, options);
     const previous = await withVolumes(target.involved, options, async (volumes, records) => {
       if (isForeign && records.length > 0 && options.foreignBackup !== true)
         throw new Error(
@@ -77,7 +77,7 @@ export function restore(program: Program, options: ConversionOptions, directory:
       await requireAllHeld(target, volumes);
       return distribute(target, volumes, records);
     });
-    return report(`Restored ${directory}.`, moves, previous);
+    return report(`Restored ${directory}.`, changes, previous);
   });
 }
 
@@ -104,18 +104,21 @@ async function requireAllHeld({ file, old, options }: Target, volumes: readonly 
 }
 
 /** Makes the state of all processes fit the program and the cluster file. */
-export function reshard(program: Program, options: ConversionOptions): Promise<Result> {
+export function migrateCluster(program: Program, options: ConversionOptions): Promise<Result> {
   return withScratch((scratch) => {
     const target = openTarget(program, options, scratch);
     return withVolumes(target.involved, options, async (volumes, records) => {
       await fetchVolumes(volumes, scratch.fetched);
       await gather(target.file, scratch.fetched, scratch.whole, options.acceptDataLoss);
-      const { moves, isChanged } = await convert(target);
+      const changes = await fitData(target.deployment, scratch.whole, options);
       const stored = records.map(({ process, instances }) => ({ name: process, instances }));
       const isPlaced = printPlacement(stored) === printPlacement(target.file.processes);
-      if (isPlaced && !isChanged && options.acceptDataLoss !== true)
-        return { text: "The data fits the cluster already.", result: { moves, previous: null }, failed: false };
-      return report("Resharded the cluster.", moves, await distribute(target, volumes, records));
+      const result = { ...changes, previous: null };
+      const fits = isPlaced && !changes.isChanged && options.acceptDataLoss !== true;
+      if (fits) return { text: FITS_ALREADY, result, failed: false };
+      if (options.dryRun === true)
+        return { text: [...describeChanges(changes), DRY_RUN].join("\n"), result, failed: false };
+      return report("Migrated the cluster.", changes, await distribute(target, volumes, records));
     });
   });
 }
@@ -137,9 +140,10 @@ async function withScratch(work: (scratch: Scratch) => Promise<Result>): Promise
     return await work({ fetched, whole, divided });
   } catch (error) {
     // The operator knows the processes, and not their temporary copies.
-    const { message } = error as Error;
-    const plain = message.replaceAll(fetched + sep, "").replaceAll(whole + sep, "");
-    throw new Error(plain.replaceAll(fetched, "the cluster").replaceAll(whole, "the copy"), { cause: error });
+    const failure = error as Error;
+    const plain = failure.message.replaceAll(fetched + sep, "").replaceAll(whole + sep, "");
+    failure.message = plain.replaceAll(fetched, "the cluster").replaceAll(whole, "the copy");
+    throw failure;
   } finally {
     root.release();
   }
@@ -164,17 +168,6 @@ function openTarget(program: Program, options: ConversionOptions, scratch: Scrat
   return { options, scratch, file, old, deployment, involved: { ...file, processes: [...file.processes, ...removed] } };
 }
 
-async function convert({
-  deployment,
-  options,
-  scratch,
-}: Target): Promise<{ moves: readonly ComponentMove[]; isChanged: boolean }> {
-  const common = { deployment, data: scratch.whole };
-  const migrated = options.migrate && (await migrate({ ...common, migration: options.migrate.migration }));
-  const moved = await repartition({ ...common, acceptDataLoss: options.acceptDataLoss });
-  return { moves: moved.moves, isChanged: (migrated?.backup ?? moved.backup) !== undefined };
-}
-
 /** Returns the subdirectory in which each volume keeps its old data. */
 async function distribute(
   { file, options, scratch }: Target,
@@ -182,18 +175,17 @@ async function distribute(
   records: readonly ProcessRecord[],
 ): Promise<string> {
   const generation = await scatter(file, scratch.whole, scratch.divided, records);
-  if (options.migrate !== undefined)
-    for (const { name } of file.processes)
-      writeFileSync(join(scratch.divided, name, BUILD_FILE), options.migrate.build);
+  const { convert, build } = options;
+  if (convert !== undefined && build !== undefined)
+    for (const { name } of file.processes) writeFileSync(join(scratch.divided, name, BUILD_FILE), build);
   await replaceVolumes(volumes, scratch.divided, generation);
   return `${PREVIOUS}/${generation}`;
 }
 
-function report(summary: string, moves: readonly ComponentMove[], previous: string): Result {
+function report(summary: string, changes: Changes, previous: string): Result {
   const lines = [
-    ...moves.map(({ component, entries }) => `${component}: entries per partition: ${entries.join(" ")}`),
-    ...listWarnings(moves),
+    ...describeChanges(changes),
     `${summary} Each data directory keeps its old data in ${previous}; delete that once the system runs correctly.`,
   ];
-  return { text: lines.join("\n"), result: { moves, previous }, failed: false };
+  return { text: lines.join("\n"), result: { ...changes, previous }, failed: false };
 }

@@ -1,10 +1,9 @@
-/** Transfers logs between the data directories of stopped processes. */
+/** Gathers the logs of all processes in one directory, and scatters them again. */
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import {
   addressOfLog,
-  checkClusterFile,
   type ClusterFile,
   type InstanceAddress,
   DamagedLogError,
@@ -18,15 +17,12 @@ import {
   type Layout,
   lockDirectory,
   nextGeneration,
-  nodeOfInstance,
-  nodeOfProcess,
   PREPARED_FILE,
   printInstance,
   type ProcessRecord,
   readLayout,
   readProcessRecord,
   readRecords,
-  requireProcess,
   requireWholeSystem,
   testimonyOf,
   writeLayout,
@@ -89,8 +85,8 @@ function requireEmpty(directory: string): void {
   if (names.some((name) => name !== "lost+found")) throw new Error(`${directory} is not empty. Nothing was changed.`);
 }
 
-function requireIntact({ directory, layout }: Pick<Source, "directory" | "layout">, logs = layout.logs): void {
-  for (const path of logs) {
+function requireIntact({ directory, layout }: Pick<Source, "directory" | "layout">): void {
+  for (const path of layout.logs) {
     const records = readRecords(directory, layout, path);
     if (records instanceof DamagedLogError) throw new Error(`${records.message} Nothing was changed.`);
   }
@@ -109,7 +105,7 @@ function restrict(layout: Layout, logs: readonly string[]): Layout {
   };
 }
 
-function copyLogs(from: string, to: string, logs: readonly string[]): void {
+export function copyLogs(from: string, to: string, logs: readonly string[]): void {
   diskFiles.makeDirectory(to);
   for (const path of logs) {
     const target = join(to, path);
@@ -119,119 +115,6 @@ function copyLogs(from: string, to: string, logs: readonly string[]): void {
       diskFiles.write(join(target, name), readFileSync(join(from, path, name)));
     diskFiles.syncDirectory(target);
   }
-}
-
-export interface MoveOptions {
-  /** `Role/id#component.partition` */
-  readonly instance: string;
-  /** The name of the process that receives it. */
-  readonly process: string;
-  /** The address of that process, if it is new. Its monitor gets the next port. */
-  readonly address?: string | undefined;
-  /** The data directories of the process that has the instance, and of the one that receives it. */
-  readonly from: string;
-  readonly to: string;
-}
-
-/**
- * Transfers an instance, with its log if it has one. A process starts only if its record lists exactly the instances
- * that the cluster file gives it, so no interruption lets an instance run twice, and running the command again finishes
- * it.
- *
- * @returns the new cluster file, which the caller must write.
- * @throws Error when a process is running, or the directories or processes are not those of the instance's node.
- */
-export async function moveInstance(file: ClusterFile, options: MoveOptions): Promise<ClusterFile> {
-  const { instance, process: name, from, to } = options;
-  const owner = file.processes.find(({ instances }) => instances.includes(instance));
-  if (owner === undefined) throw new Error(`No process hosts ${instance}. The cluster file lists the instances.`);
-  if (owner.name === name) throw new Error(`${name} hosts ${instance} already.`);
-  const moved = withMove(file, options);
-  const { instances } = requireProcess(moved, name);
-  const isNew = !file.processes.some((process) => process.name === name);
-  await withLocks([from], () => openSource(from, file));
-  if (isNew && readProcessRecord(to) === undefined) {
-    requireEmpty(to);
-    diskFiles.makeDirectory(to);
-  }
-  return withLocks([from, to], () => {
-    const source = openSource(from, file);
-    // Peers may remember an earlier process of this name.
-    const earlier = testimonyOf(source.record, name).recalls?.incarnation ?? 0;
-    const blank: ProcessRecord = { ...source.record, process: name, instances: [], incarnation: earlier, lineage: [] };
-    const target =
-      isNew && readProcessRecord(to) === undefined
-        ? { directory: to, layout: restrict(source.layout, []), record: blank }
-        : openSource(to, file);
-    for (const [{ record }, expected, directory] of [
-      [source, owner.name, from],
-      [target, name, to],
-    ] as const) {
-      if (record.process !== expected)
-        throw new Error(`${directory} belongs to ${record.process}, not to ${expected}. Nothing was changed.`);
-    }
-    const logs = logsOf(source.layout, [instance]);
-    if (source.record.instances.includes(instance)) {
-      if (JSON.stringify(source.layout.types) !== JSON.stringify(target.layout.types))
-        throw new Error(
-          `${from} and ${to} were last used by different versions. Nothing was changed. Upgrade the whole node first.`,
-        );
-      requireIntact(source, logs);
-      requireSameAge([source, target], "Use the current directories.");
-      // The node incarnation is a sum over the processes, and must not decrease if the source is removed.
-      const incarnation = source.record.incarnation + target.record.incarnation;
-      if (target.record === blank) {
-        writeLayout(diskFiles, to, target.layout);
-        writeProcessRecord(to, blank);
-      }
-      copyLogs(from, to, logs);
-      const marks = { ...target.layout.marks, ...restrict(source.layout, logs).marks };
-      const starting = source.layout.starting || target.layout.starting;
-      writeLayout(diskFiles, to, {
-        ...target.layout,
-        marks,
-        starting,
-        logs: [...new Set([...target.layout.logs, ...logs])],
-      });
-      const isNew = source.record.isNew && target.record.isNew;
-      writeProcessRecord(to, { ...target.record, instances, incarnation, lineage: [], isNew });
-      writeProcessRecord(from, { ...source.record, instances: owner.instances.filter((one) => one !== instance) });
-    } else if (!target.record.instances.includes(instance))
-      throw new Error(`Neither ${from} nor ${to} holds ${instance}.`);
-    for (const path of logs) {
-      diskFiles.remove(join(from, path));
-      diskFiles.syncDirectory(dirname(join(from, path)));
-    }
-    writeLayout(
-      diskFiles,
-      from,
-      restrict(
-        source.layout,
-        source.layout.logs.filter((path) => !logs.includes(path)),
-      ),
-    );
-    return moved;
-  });
-}
-
-function withMove(file: ClusterFile, { instance, process: name, address }: MoveOptions): ClusterFile {
-  const target = file.processes.find((process) => process.name === name);
-  if ((target === undefined) === (address === undefined))
-    throw new Error(
-      target === undefined ? `${name} is a new process, so it needs --address.` : `${name} has an address already.`,
-    );
-  if (target !== undefined && nodeOfProcess(target) !== nodeOfInstance(instance))
-    throw new Error(`${name} belongs to ${nodeOfProcess(target)}, and a process hosts the instances of only one node.`);
-  const added =
-    address === undefined ? [] : [{ name, address, monitor: Number(address.split(":").at(-1)) + 1, instances: [] }];
-  const processes = [...file.processes, ...added]
-    .map((process) => ({
-      ...process,
-      instances:
-        process.name === name ? [...process.instances, instance] : process.instances.filter((one) => one !== instance),
-    }))
-    .filter(({ instances }) => instances.length > 0);
-  return checkClusterFile({ ...file, processes }, "after the move");
 }
 
 /**
@@ -247,7 +130,7 @@ export async function gather(file: ClusterFile, from: string, to: string, accept
   const accept = (problem: string): void => {
     if (!acceptDataLoss)
       throw new Error(
-        `${problem} Nothing was changed. Restore the data if you can; otherwise add --accept-data-loss to riven cluster reshard.`,
+        `${problem} Nothing was changed. Restore the data if you can; otherwise add --accept-data-loss to riven migrate.`,
       );
   };
   const names = readdirSync(from);
@@ -277,7 +160,7 @@ export async function gather(file: ClusterFile, from: string, to: string, accept
       const damaged = sources.flatMap((source) => listLostLogs(source.directory, source.layout));
       for (const { text } of damaged) accept(text);
       if (!acceptDataLoss)
-        requireSameAge(sources, "Use the current directory, or add --accept-data-loss to riven cluster reshard.");
+        requireSameAge(sources, "Use the current directory, or add --accept-data-loss to riven migrate.");
       const lost = [...damaged.map(({ instance }) => instance), ...vanished].map(logPath);
       const directoryOf = (path: string): string =>
         sources.find((source) => source.layout.logs.includes(path))?.directory ?? from;
@@ -324,9 +207,7 @@ function listVanished(layout: Layout, sources: readonly Source[]): readonly Inst
   );
   const [misplaced] = [...strays, ...held.filter((one, index) => held.indexOf(one) !== index)];
   if (misplaced !== undefined)
-    throw new Error(
-      `${misplaced} is in a directory that should not hold it. Nothing was changed. If riven cluster move was interrupted, run it again.`,
-    );
+    throw new Error(`${misplaced} is in a directory that should not hold it. Nothing was changed.`);
   return listStoringInstances(layout).filter((one) => !held.includes(printInstance(one)));
 }
 

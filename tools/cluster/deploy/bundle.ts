@@ -1,9 +1,9 @@
 /** Compiles a system and the runtime into one JavaScript file that needs only Node. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ProtocolSchema } from "../../../decorators/schema.ts";
-import { digest, temporaryDirectory } from "../../../runtime/index.ts";
+import { digest, type SystemDefinition, temporaryDirectory } from "../../../runtime/index.ts";
 import { BUNDLE_URL, bundleModules } from "../bundleModules.ts";
 import { isProjectModule, withInlineMap } from "../../../plugin/loader/bindModule.ts";
 import { selectSources } from "../../../plugin/loader/sourceMaps.ts";
@@ -11,6 +11,8 @@ import { selectSources } from "../../../plugin/loader/sourceMaps.ts";
 export interface BundleSources {
   /** The absolute path of the module whose default export is the system. */
   readonly modulePath: string;
+  /** Describes the system that the command line has generated. The bundle generates it too if that module is absent. */
+  readonly generated?: SystemDefinition["generated"];
   /** The absolute path of the module whose default export is the rewrite, if there is one. */
   readonly rewrittenPath: string | undefined;
   readonly schema: ProtocolSchema | undefined;
@@ -29,25 +31,28 @@ export interface Bundle {
   readonly locating: readonly string[];
 }
 
-const MAIN = fileURLToPath(new URL(`../process/bundleMain${extname(import.meta.url)}`, import.meta.url));
+const MAIN = pathOf("../process/bundleMain");
+const GENERATOR = pathOf("../../simulator/workload/generateSystem");
 const PLACEHOLDER = "riven-build-digest";
 
 /** @throws Error with the source location when a module cannot be compiled. */
 export async function createBundle({
   modulePath,
+  generated,
   rewrittenPath,
   schema,
   tsconfig,
   external,
   migration,
 }: BundleSources): Promise<Bundle> {
-  const quote = (value: unknown): string => JSON.stringify(value);
   const migrating =
     migration &&
     `import roles from ${quote(migration.path)};
     program.migration = { digest: ${quote(migration.digest)}, roles: new Map(Object.entries(roles)) };`;
+  const isDeclared = generated === undefined || existsSync(modulePath);
+  const system = isDeclared ? `import system from ${quote(modulePath)};` : printGenerated(generated);
   const entry = `import { runBundle } from ${quote(MAIN)};
-    import system from ${quote(modulePath)};
+    ${system}
     ${rewrittenPath === undefined ? "const rewritten = undefined;" : `import rewritten from ${quote(rewrittenPath)};`}
     const schema = ${schema === undefined ? "system.schema" : `JSON.parse(${quote(quote(schema))})`};
     const program = { system: { ...system, schema }, rewritten, build: "${PLACEHOLDER}" };
@@ -72,6 +77,23 @@ export async function createBundle({
   } finally {
     directory.release();
   }
+}
+
+/** Locates one of Riven's modules, which is TypeScript in the repository and JavaScript in the package. */
+function pathOf(stem: string): string {
+  return fileURLToPath(new URL(stem + extname(import.meta.url), import.meta.url));
+}
+
+function quote(value: unknown): string {
+  return JSON.stringify(value);
+}
+
+function printGenerated({ spec, style, modules = [] }: NonNullable<BundleSources["generated"]>): string {
+  const names = modules.map((_, index) => `roles${String(index)}`);
+  const imports = modules.map((path, index) => `import * as ${String(names[index])} from ${quote(path)};`);
+  return `import { generateSystem } from ${quote(GENERATOR)};
+    ${imports.join("\n")}
+    const system = generateSystem(JSON.parse(${quote(quote(spec))}), [${names.join()}], ${quote(style)});`;
 }
 
 function listLocating(files: readonly string[]): readonly string[] {

@@ -7,7 +7,13 @@ export interface ScriptedNode {
   readonly own: readonly ClusterProcess[];
 }
 
-export function clusterScript(file: ClusterFile, placement: string, nodes: readonly ScriptedNode[]): string {
+/** @param certificates The path from the script to the directory of the certificates. */
+export function clusterScript(
+  file: ClusterFile,
+  placement: string,
+  nodes: readonly ScriptedNode[],
+  certificates: string,
+): string {
   const calls = nodes.map(({ label, identity, own }) => {
     const sets = own.map(({ name }) => `statefulset/${file.name}-${name}`);
     return `  "$1" ${label} ${quote(identity)} ${sets.join(" ")}`;
@@ -18,6 +24,8 @@ set -eu
 cluster=${file.name}
 revision=${digest(file)}
 planned=${placement}
+here=$(dirname "$0")
+certs=$here/${quote(certificates)}
 client_roles=${quote(Object.keys(file.clients).map(encodeURIComponent).join(" "))}
 
 # Calls a function with the name, the identity and the StatefulSets of each node.
@@ -30,21 +38,20 @@ ${COMMANDS}`;
 
 const COMMANDS = `usage="Usage: sh cluster.sh <command>
 
-  certs <dir>                  store the certificates of riven cluster certs as Secrets
-  apply [<node>...]            start the cluster, or roll out a change node by node, these nodes first
+  apply [<node>...]            store the certificates, and start the cluster or roll out a change node by node,
+                               these nodes first
   secret [<file>]              store NAME=value lines as the Secret $cluster-env, and restart node by node
-  reshard [--migrate] [--accept-data-loss]
+  migrate [--convert] [--accept-data-loss]
                                make the data fit these files, and then apply them
   backup <name>                copy all data to the claim $cluster-backups
-  restore <name> [--migrate] [--foreign-backup]
+  restore <name> [--convert] [--foreign-backup]
                                return to that backup, and then apply these files
   status                       query every process
-  replace <process...> [--accept-data-loss]
+  admit <process...> [--accept-data-loss]
                                readmit processes that lost their disks
 
 An interrupted command can be run again. Example:
   KUBECTL='kubectl --namespace shop' sh cluster.sh backup monday"
-here=$(dirname "$0")
 
 kube() { \${KUBECTL:-kubectl} "$@"; }
 fail() { echo "error: $*" >&2; exit 2; }
@@ -65,6 +72,28 @@ store_certificate() {
   stored="$stored $1 "
   store_secret "$cluster-$1-tls" \\
     --from-file "$certs/$2/ca.crt" --from-file "$certs/$2/tls.crt" --from-file "$certs/$2/tls.key"
+}
+# The first line of a certificate holds its random serial number.
+first_lines() { sed -n '/BEGIN/{n;p;}'; }
+# A checkout has no certificates, and leaves those of the cluster as they are.
+store_certificates() {
+  trusted=$(kube get secret $cluster-operator-tls --ignore-not-found --output 'go-template={{index .data "ca.crt" | base64decode}}')
+  if [ ! -d "$certs" ]; then
+    [ -n "$trusted" ] || fail "the cluster has no certificates, and there is no $certs. Run riven deploy with --renew."
+    return
+  fi
+  [ -z "$trusted" ] || grep -qxF "$(echo "$trusted" | first_lines)" "$certs/operator/ca.crt" ||
+    fail "$certs is from another authority than the cluster's certificates. Nothing was changed."
+  stored=
+  each_node store_certificate
+  store_certificate operator operator
+  for role in $client_roles; do
+    for path in "$certs/$role"/*/; do
+      [ -d "$path" ] || continue
+      client=$role/$(basename "$path")
+      store_certificate "$(printf %s "$client" | tr A-Z a-z | tr -c a-z0-9 -)" "$client"
+    done
+  done
 }
 
 # Runs jobs/$1.yaml with further arguments. A Job cannot be changed, so this replaces the previous one.
@@ -101,29 +130,17 @@ switch_all() { each_node apply_node; each_node await_node; publish; }
 require_placement() {
   placement=$(published placement)
   case $placement in '' | "$planned") return ;; esac
-  fail "these files place the data differently than the cluster does. Nothing was changed. Run: sh $0 reshard"
+  fail "these files place the data differently than the cluster does. Nothing was changed. Run: sh $0 migrate"
 }
 
 case \${1-}:$# in
-  certs:2)
-    certs=$2 stored=
-    each_node store_certificate
-    store_certificate operator operator
-    for role in $client_roles; do
-      for path in "$certs/$role"/*/; do
-        [ -d "$path" ] || continue
-        client=$role/$(basename "$path")
-        store_certificate "$(printf %s "$client" | tr A-Z a-z | tr -c a-z0-9 -)" "$client"
-      done
-    done
-    ;;
   apply:*)
     shift
     for first; do [ -f "$here/nodes/$first.yaml" ] || fail "there is no $here/nodes/$first.yaml."; done
     require_placement
-    kube get secret $cluster-operator-tls >/dev/null || fail "store the certificates first: sh $0 certs <dir>"
+    store_certificates
     kube apply --filename "$here/service.yaml"
-    if [ -z "$placement" ]; then each_node apply_node; run_job init; fi
+    if [ -z "$placement" ]; then each_node apply_node; run_job admit; fi
     for first; do each_node update_first; done
     each_node update_node
     publish
@@ -133,9 +150,12 @@ case \${1-}:$# in
     [ $# = 1 ] || store_secret $cluster-env --from-env-file "$2"
     [ -z "$placement" ] || each_node restart_node
     ;;
-  reshard:*)
+  migrate:*)
+    # The pods would change to files that the data does not fit.
+    case " $* " in *" --dry-run "*) fail "this script takes no --dry-run." ;; esac
     running=$(published processes)
     [ -n "$running" ] || fail "the cluster has not been started. Run: sh $0 apply"
+    store_certificates
     # The running processes keep their version until the data has moved, so they resume if the Job refuses.
     each_node add_processes
     run_job "$@"
@@ -147,7 +167,7 @@ case \${1-}:$# in
     run_job "$@"
     if [ "$1" = restore ]; then switch_all; else each_node await_node; fi >&2
     ;;
-  status:* | replace:*) run_job "$@" ;;
+  status:* | admit:*) run_job "$@" ;;
   --help:1) echo "$usage" ;;
   *) echo "$usage" >&2; exit 2 ;;
 esac

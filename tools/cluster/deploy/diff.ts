@@ -1,20 +1,46 @@
 /** Decides how a cluster can be upgraded from one version to another. */
+import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import {
   type ClusterFile,
+  type Contract,
+  contractOf,
+  deployAwayFromServers,
+  type Layout,
+  layoutOf,
+  placeProcesses,
+  type Program,
   compareComponents,
   compareKeyCode,
   findConflicts,
   findLayoutDifference,
   isWidening,
 } from "../../../runtime/index.ts";
-import type { Version } from "../process/processCommands.ts";
+
+/** The properties of a bundle that decide how it can be upgraded, as JSON. */
+export interface Version {
+  readonly contract: Contract;
+  readonly schema: ProtocolSchema | undefined;
+  /** The components that store state. */
+  readonly stored: Layout["components"];
+}
+
+/** @throws Error when the cluster file does not fit the program. */
+export function describeVersion(program: Program, file: ClusterFile, build: string): Version {
+  const deployment = deployAwayFromServers(program, file);
+  placeProcesses(deployment, file);
+  return {
+    contract: contractOf(deployment, build),
+    schema: deployment.schema,
+    stored: layoutOf(deployment).components,
+  };
+}
 
 export interface Upgrade {
   readonly verdict: "no change" | "node by node" | "clients first" | "stop everything";
   readonly reasons: readonly string[];
 }
 
-type Release = Version & { readonly file: ClusterFile };
+export type Release = Version & { readonly file: ClusterFile };
 
 export function compareVersions(before: Release, after: Release): Upgrade {
   const incompatibility = findLayoutDifference(before.contract, after.contract);
@@ -27,10 +53,10 @@ export function compareVersions(before: Release, after: Release): Upgrade {
       ? []
       : ["the cluster files describe different clusters"]),
     ...(incompatibility === undefined ? [] : [incompatibility]),
-    ...(partitions ? ["the partitioning differs, so durable state needs cluster reshard"] : []),
+    ...(partitions ? ["the partitioning differs, so durable state needs migrate"] : []),
     ...(partitions ? [] : changedComponents(before, after)),
     ...changedFields(before, after).map(
-      (field) => `the durable field ${field} has changed, and needs cluster reshard --migrate`,
+      (field) => `the durable field ${field} has changed, and needs migrate --convert`,
     ),
   ];
   const misfits = [...new Set([...cycles, ...ofOldClients])].map(
@@ -48,8 +74,7 @@ export function compareVersions(before: Release, after: Release): Upgrade {
         `upgrade ${first} before ${second}${isBinding ? "" : " uses the addition"}: ${reason}`,
     ),
     ...changedFields(after, before).map(
-      (field) =>
-        `the durable field ${field} is new or has a wider type, so going back will need cluster reshard --migrate`,
+      (field) => `the durable field ${field} is new or has a wider type, so going back will need migrate --convert`,
     ),
     ...(differ(({ file }) => [
       file.roles,
@@ -58,7 +83,7 @@ export function compareVersions(before: Release, after: Release): Upgrade {
       ? ["the configuration differs, so the processes of each node must restart together"]
       : []),
     ...(differ(({ file }) => file.processes.map((one) => ({ ...one, budgetMiB: undefined })))
-      ? ["the placement differs; riven cluster move transfers an instance's data"]
+      ? ["the placement differs; if an instance changes its process, the data needs migrate"]
       : []),
   ];
   if (ofOldClients.length > 0) return { verdict: "clients first", reasons };
@@ -105,10 +130,10 @@ function findCycles(all: readonly Precedence[]): readonly Precedence[] {
 function changedComponents({ stored: before }: Version, { stored: after }: Version): readonly string[] {
   return Object.entries({ ...before, ...after }).flatMap(([name]) => {
     const [old, now] = [before[name], after[name]];
-    if (old === undefined) return [`${name} has durable state now, which needs cluster reshard --migrate`];
+    if (old === undefined) return [`${name} has durable state now, which needs migrate --convert`];
     if (now === undefined) return [`${name} no longer has durable state`];
     const change = compareComponents(name, old, now) ?? compareKeyCode(name, old, now);
-    return change === undefined ? [] : [`${change}, so durable state needs cluster reshard`];
+    return change === undefined ? [] : [`${change}, so durable state needs migrate`];
   });
 }
 

@@ -1,4 +1,4 @@
-/** Writes the first version of a cluster file, and derives the names that the deployment targets use. */
+/** Writes or updates a cluster file, and derives the names that Kubernetes uses. */
 import { randomUUID } from "node:crypto";
 import { findPredictedPlan, type Prediction } from "../../../plugin/internal.ts";
 import {
@@ -20,37 +20,31 @@ import {
   serverInstances,
   ALL_PARTS,
 } from "../../../runtime/index.ts";
-import { balance, shareMachines } from "./balance.ts";
-
-export const TARGETS = ["local", "kubernetes", "compose", "systemd"] as const;
-export type Target = (typeof TARGETS)[number];
+import { balance } from "./balance.ts";
 
 export interface PlanOptions {
-  /** @defaultValue that of `before`, or `local` */
-  readonly target?: Target | undefined;
   /**
-   * The file in use. Its nodes, configuration, partition count, placement and addresses are kept where they still
-   * apply.
+   * The file in use. Its name and id are kept, and so are its nodes, configuration, partition count, placement,
+   * addresses and settings for Kubernetes, where they still apply.
    */
   readonly before?: ClusterFile | undefined;
-  /** @defaultValue the system's name */
+  /** @defaultValue that of `before`, or of the system */
   readonly name?: string | undefined;
-  /** @defaultValue a random id */
+  /** Plans for Kubernetes, with this image. */
+  readonly image?: string | undefined;
+  /** @defaultValue that of `before`, or a random id */
   readonly id?: string | undefined;
   readonly partitions?: number | undefined;
   /** The most processes for one node. @defaultValue one for each instance */
   readonly processes?: number | undefined;
   /** Clients as `Role/id`. Their roles admit no other ids. */
   readonly clients?: readonly string[] | undefined;
-  /** The first port. */
-  readonly port?: number | undefined;
-  /** The machines for the target `systemd`. */
-  readonly hosts?: readonly string[] | undefined;
   /** The result of `riven plan`. If it describes this rewrite, instances are placed by their predicted loads. */
   readonly prediction?: Prediction | undefined;
 }
 
 const PORT = 7400;
+const KUBERNETES_DEFAULTS = { cpu: "1", storage: "1Gi", requireSpread: false };
 
 /** Converts a name to a DNS label. */
 export function labelOf(...words: readonly string[]): string {
@@ -67,16 +61,21 @@ export function nodeLabel(role: string, id: string): string {
   return `${labelOf(id)}-`.startsWith(`${labelOf(role)}-`) ? labelOf(id) : labelOf(role, id);
 }
 
-/** Returns the host name that a target gives to a process. Machines are the operator's choice. */
-export function hostOf(target: "kubernetes" | "compose", cluster: string, process: string): string {
-  return target === "compose" ? process : `${cluster}-${process}-0.${cluster}`;
+/** Returns the host name that Kubernetes gives to a process. */
+function hostOf(cluster: string, process: string): string {
+  return `${cluster}-${process}-0.${cluster}`;
+}
+
+/** Tests whether the address of a process resolves in Kubernetes. The user may have added the namespace. */
+function hasKubernetesHost(cluster: string, { name, address }: ClusterProcess): boolean {
+  return `${parseAddress(address).host}.`.startsWith(`${hostOf(cluster, name)}.`);
 }
 
 /**
  * Returns the membership of a program, in which the entries of an existing cluster file replace those of `run.ts`. It
  * copies no argument, because any may be a secret from the planner's environment.
  */
-export function keepMembership(program: Program, before?: ClusterFile, partitions = before?.partitions): Membership {
+function keepMembership(program: Program, before?: ClusterFile, partitions = before?.partitions): Membership {
   const declared = declaredMembership(program);
   const roles = Object.entries(declared.roles).map(([role, nodes]) => [role, before?.roles[role] ?? nodes] as const);
   const clients = Object.entries(declared.clients).map(([role, ids]) => [role, before?.clients[role] ?? ids] as const);
@@ -90,18 +89,19 @@ export function keepMembership(program: Program, before?: ClusterFile, partition
 
 /** @throws Error when the system cannot be deployed with these options. */
 export function planCluster(program: Program, options: PlanOptions): ClusterFile {
-  const { before, port = PORT, hosts = ["127.0.0.1"] } = options;
-  const target = options.target ?? (before && namedTargetOf(before)) ?? "local";
-  const name = options.name ?? labelOf(program.system.name);
+  const { before, image } = options;
+  const name = options.name ?? before?.name ?? labelOf(program.system.name);
+  if (before !== undefined && name !== before.name)
+    throw new Error(`The cluster keeps its name ${before.name}, which its certificates contain.`);
+  const kubernetes =
+    image === undefined ? before?.kubernetes : { ...KUBERNETES_DEFAULTS, ...before?.kubernetes, image };
   const kept = keepMembership(program, before, options.partitions);
   const membership = { ...kept, clients: { ...kept.clients, ...idsByRole(options.clients ?? []) } };
   const deployment = deployAwayFromServers(program, membership);
   const servers = serverInstances(deployment);
   const loadOf = predictedLoads(deployment, options.prediction);
-  const nodes = [...new Set(servers.map(({ node }) => node))].map((node) => {
+  const groups = [...new Set(servers.map(({ node }) => node))].flatMap((node) => {
     const instances = servers.filter((instance) => instance.node === node);
-    const loadOfAll = (hosted: readonly DeployedInstance[]): number =>
-      hosted.reduce((sum, instance) => sum + (loadOf?.(instance) ?? 0), 0);
     const old = before?.processes.filter((one) => nodeOfProcess(one) === printLogical(node)) ?? [];
     const placed = old.flatMap((one) => one.instances);
     const most = options.processes ?? (old.length < placed.length ? old.length : Infinity);
@@ -110,7 +110,7 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
     if (count === old.length && placed.toSorted().join() === instances.map(printInstance).sort().join()) {
       return old.map((one) => {
         const hosted = instances.filter((instance) => one.instances.includes(printInstance(instance)));
-        return { process: one.name, hosted, load: loadOfAll(hosted) };
+        return { process: one.name, hosted };
       });
     }
     const packed =
@@ -118,18 +118,12 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
     return packed.map((hosted, index) => {
       const { component, partition } = hosted[0] as DeployedInstance;
       const suffix = count === 1 ? [] : count < instances.length ? [String(index)] : [component, String(partition)];
-      return { process: labelOf(nodeLabel(node.role, node.id), ...suffix), hosted, load: loadOfAll(hosted) };
+      return { process: labelOf(nodeLabel(node.role, node.id), ...suffix), hosted };
     });
   });
-  // Without loads, a node gets one machine. Consecutive nodes get different machines, so the nodes of a role fail
-  // independently if there are enough.
-  const machines = shareMachines(nodes, loadOf === undefined ? 0 : hosts.length, ({ load }) => load).flat();
-  const processes = nodes.flat().map((group, index) => {
-    const { process, hosted } = group;
-    const hasOwnHost = target === "kubernetes" || target === "compose";
-    const position = machines.findIndex((some) => some.includes(group));
-    const host = hasOwnHost ? hostOf(target, name, process) : (hosts[position % hosts.length] ?? "");
-    const first = hasOwnHost ? port : port + 2 * index;
+  const processes = groups.map(({ process, hosted }, index) => {
+    const host = kubernetes === undefined ? "127.0.0.1" : hostOf(name, process);
+    const first = kubernetes === undefined ? PORT + 2 * index : PORT;
     return {
       name: process,
       address: `${host}:${String(first)}`,
@@ -141,9 +135,10 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
     {
       riven: 1,
       name,
-      id: options.id ?? randomUUID(),
+      id: options.id ?? before?.id ?? randomUUID(),
       ...membership,
-      processes: before === undefined ? processes : keepAddresses(processes, before, options),
+      processes: before === undefined ? processes : keepAddresses(processes, before, kubernetes !== undefined),
+      ...(kubernetes !== undefined && { kubernetes }),
     },
     "that was planned",
   );
@@ -159,32 +154,23 @@ function idsByRole(clients: readonly string[]): Membership["clients"] {
   return Object.fromEntries(ids);
 }
 
-/** Returns the target whose host names a file has, if there is one. */
-function namedTargetOf({ name: cluster, processes }: ClusterFile): Target | undefined {
-  return (["kubernetes", "compose"] as const).find((target) =>
-    processes.every(({ name, address }) => parseAddress(address).host === hostOf(target, cluster, name)),
-  );
-}
-
 /**
- * Gives each process its earlier address, unless the options ask for other hosts. A new process joins the machine of
- * its node, on the next free ports.
+ * Gives each process its earlier address, unless Kubernetes could not resolve it. Elsewhere, a new process joins the
+ * machine of its node, on the next free ports.
  */
 function keepAddresses(
   planned: readonly ClusterProcess[],
   before: ClusterFile,
-  { target, hosts }: PlanOptions,
+  isForKubernetes: boolean,
 ): readonly ClusterProcess[] {
   const hostIn = ({ address }: ClusterProcess): string => address.slice(0, address.lastIndexOf(":"));
-  const choosesHosts = (target ?? namedTargetOf(before)) !== undefined;
-  const allowed = hosts ?? planned.map(hostIn);
-  const kept = before.processes.filter((one) => !choosesHosts || allowed.includes(hostIn(one)));
+  const kept = before.processes.filter((process) => !isForKubernetes || hasKubernetesHost(before.name, process));
   const taken = [...kept];
   return planned.map((process) => {
     const same = kept.find(({ name }) => name === process.name);
     if (same !== undefined) return { ...same, instances: process.instances };
     const sibling = kept.find((one) => nodeOfProcess(one) === nodeOfProcess(process));
-    const host = hostIn(choosesHosts ? process : (sibling ?? kept[0] ?? process));
+    const host = hostIn(isForKubernetes ? process : (sibling ?? kept[0] ?? process));
     const ports = taken.flatMap((one) =>
       hostIn(one) === host ? [parseAddress(one.address).port, one.monitor ?? 0] : [],
     );

@@ -1,14 +1,14 @@
-import { build, decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
+import { build, type Histogram } from "hdr-histogram-js";
 
 /** Longer latencies are clamped to this value. */
 const LONGEST_MICROSECONDS = 60_000_000;
 
-/** The measurements of one window, as plain data that can be sent between processes. */
+/** The commands that completed in one window. */
 export interface LoadMeasurement {
   readonly seconds: number;
   readonly commands: number;
-  /** A compressed HDR histogram of microseconds. */
-  readonly latencies: string;
+  readonly commandsPerSecond: number;
+  readonly latency: LatencySummary;
   /** The longest time in which no command completed. */
   readonly longestPauseSeconds: number;
 }
@@ -52,11 +52,17 @@ export class LoadMeter {
     this.#histogram = undefined;
     const now = performance.now();
     this.#pauseEnds(now);
+    const seconds = (now - this.#begun) / 1000;
     return {
-      seconds: (now - this.#begun) / 1000,
+      seconds,
       longestPauseSeconds: this.#longestPause / 1000,
       commands: histogram.totalCount,
-      latencies: encodeIntoCompressedBase64(histogram),
+      commandsPerSecond: histogram.totalCount / seconds,
+      latency: {
+        p50Microseconds: histogram.getValueAtPercentile(50),
+        p99Microseconds: histogram.getValueAtPercentile(99),
+        maxMicroseconds: histogram.maxValue,
+      },
     };
   }
 
@@ -64,27 +70,6 @@ export class LoadMeter {
     if (now - this.#last > this.#longestPause) this.#longestPause = now - this.#last;
     this.#last = now;
   }
-}
-
-/** Merges the concurrent measurements of several client processes. */
-export function mergeMeasurements(measurements: readonly LoadMeasurement[]): {
-  readonly commands: number;
-  readonly commandsPerSecond: number;
-  readonly latency: LatencySummary;
-  readonly longestPauseSeconds: number;
-} {
-  const merged = createHistogram();
-  for (const { latencies } of measurements) merged.add(decodeFromCompressedBase64(latencies));
-  return {
-    commands: merged.totalCount,
-    commandsPerSecond: measurements.reduce((rate, { commands, seconds }) => rate + commands / seconds, 0),
-    longestPauseSeconds: Math.max(0, ...measurements.map((measurement) => measurement.longestPauseSeconds)),
-    latency: {
-      p50Microseconds: merged.getValueAtPercentile(50),
-      p99Microseconds: merged.getValueAtPercentile(99),
-      maxMicroseconds: merged.maxValue,
-    },
-  };
 }
 
 function createHistogram(): Histogram {

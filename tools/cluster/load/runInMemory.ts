@@ -13,11 +13,11 @@ import {
   requireCurrent,
   takeDataDirectory,
   ALL_PARTS,
+  usageOf,
 } from "../../../runtime/index.ts";
 import { HeldSignals } from "../heldSignals.ts";
 import { printRunResult } from "./printRunResult.ts";
-import { ProcessMeter } from "./processMeter.ts";
-import { summariseRun, type Load, type RunResult, hasFailed } from "./runResult.ts";
+import { measureProcess, summariseRun, type Load, type RunResult, hasFailed } from "./runResult.ts";
 
 /** The deployment, load and duration of a measured run. */
 export interface RunOptions extends DeploymentOptions {
@@ -119,18 +119,16 @@ async function runDeployment(
     },
   });
   const pool = new ClientPool(runtime.hosts, options.giveUpSeconds);
-  const meter = new ProcessMeter(() => runtime, "everything", "everything");
   try {
     data.recordLogs();
     runtime.start();
     pool.load({ kind: "closed", inflight: load.clients * load.inflight });
     await elapse((options.warmUpSeconds ?? RUN_DEFAULTS.warmUpSeconds) * 1000, undefined, { signal });
     pool.meter.begin();
-    meter.begin();
+    const before = usageOf(runtime);
     await elapse((options.seconds ?? RUN_DEFAULTS.seconds) * 1000, undefined, { signal });
-    const processes = [meter.end()];
-    const loads = [pool.meter.end()];
-    return summariseRun(deployment, "memory", load, { processes, loads });
+    const everything = measureProcess("everything", "everything", before, usageOf(runtime));
+    return summariseRun(deployment, "memory", load, [everything], pool.meter.end());
   } finally {
     pool.stop();
     await runtime.settle();

@@ -1,8 +1,8 @@
 /** The measurements of a run, as JSON-serializable data. */
-import { mergeMeasurements, type LatencySummary, type LoadMeasurement } from "./loadMeter.ts";
-import { type Deployment, type HostCounters, roleSchemaOf } from "../../../runtime/index.ts";
+import type { LoadMeasurement } from "./loadMeter.ts";
+import { type Deployment, type HostCounters, roleSchemaOf, type Usage } from "../../../runtime/index.ts";
 
-export interface RunResult {
+export interface RunResult extends LoadMeasurement {
   readonly system: string;
   readonly transport: "memory" | "tcp";
   readonly rewritten: boolean;
@@ -15,15 +15,7 @@ export interface RunResult {
   /** The number of instances of each component, named `Role.component`. */
   readonly topology: readonly ComponentCount[];
   readonly load: Load;
-  readonly seconds: number;
-  readonly commands: number;
-  readonly commandsPerSecond: number;
-  readonly latency: LatencySummary;
-  /** The longest interval in which one client process completed no command. */
-  readonly longestPauseSeconds: number;
   readonly processes: readonly ProcessResult[];
-  /** The number of times that a process crashed or was killed. Omitted when it is zero. */
-  readonly restarts?: number;
   /** The protocol process with the most CPU time per command. With one core per process, it bounds throughput. */
   readonly busiest: { readonly name: string; readonly cpuMicrosecondsPerCommand: number };
 }
@@ -36,7 +28,7 @@ export interface ComponentCount {
 
 /** The measurements of one process. Optional counters are omitted when they are zero. */
 export interface ProcessMeasurement extends Readonly<Partial<HostCounters>> {
-  /** A name such as `Leader/leader#collector.2` or `clients.1`, or `everything` for an in-memory run. */
+  /** A name in the cluster file, `clients`, or `everything` for an in-memory run. */
   readonly name: string;
   readonly kind: "protocol" | "clients" | "everything";
   /** The length of this process's window. A busy process begins and ends its window late. */
@@ -66,21 +58,47 @@ export interface Load {
   readonly inflight: number;
 }
 
+/**
+ * Measures a process between two readings. CPU time, activations, messages and writes cover that window, and the other
+ * counters the whole incarnation.
+ */
+export function measureProcess(
+  name: string,
+  kind: ProcessMeasurement["kind"],
+  before: Usage,
+  after: Usage,
+): ProcessMeasurement {
+  return {
+    ...Object.fromEntries(Object.entries(after).filter(([, count]) => count > 0)),
+    name,
+    kind,
+    seconds: after.seconds - before.seconds,
+    cpuMicroseconds: after.cpuMicroseconds - before.cpuMicroseconds,
+    activations: after.activations - before.activations,
+    messages: after.messages - before.messages,
+    writes: after.writes - before.writes,
+    failures: after.failures,
+    deadLetters: after.deadLetters,
+    dropped: after.dropped,
+  };
+}
+
 /** Combines the measurements of all processes of a run. */
 export function summariseRun(
   deployment: Deployment,
   transport: RunResult["transport"],
   load: Load,
-  measured: { readonly processes: readonly ProcessMeasurement[]; readonly loads: readonly LoadMeasurement[] },
+  measured: readonly ProcessMeasurement[],
+  commands: LoadMeasurement,
 ): RunResult {
-  const { commands, commandsPerSecond, latency, longestPauseSeconds } = mergeMeasurements(measured.loads);
-  const processes = measured.processes.map((process): ProcessResult => ({
+  const processes = measured.map((process): ProcessResult => ({
     ...process,
-    cpuMicrosecondsPerCommand: ratio(ratio(process.cpuMicroseconds, process.seconds), commandsPerSecond),
+    cpuMicrosecondsPerCommand: ratio(ratio(process.cpuMicroseconds, process.seconds), commands.commandsPerSecond),
     messagesPerWrite: ratio(process.messages, process.writes),
   }));
   const candidates = processes.filter(({ kind }) => kind !== "clients");
-  const busiest = candidates.reduce((most, next) => (next.cpuMicroseconds > most.cpuMicroseconds ? next : most));
+  const [busiest] = candidates.toSorted((a, b) => b.cpuMicroseconds - a.cpuMicroseconds);
+  if (busiest === undefined) throw new Error("No process ran throughout the measurement.");
   return {
     system: deployment.system.name,
     transport,
@@ -90,24 +108,15 @@ export function summariseRun(
     protocolProcesses: transport === "memory" ? 1 : candidates.length,
     topology: countComponents(deployment),
     load,
-    seconds: Math.max(0, ...measured.loads.map(({ seconds }) => seconds)),
-    commands,
-    commandsPerSecond,
-    latency,
-    longestPauseSeconds,
+    ...commands,
     processes,
     busiest: { name: busiest.name, cpuMicrosecondsPerCommand: busiest.cpuMicrosecondsPerCommand },
   };
 }
 
-/**
- * Tests whether activations failed, or messages were rejected or dropped without a crash. That invalidates the
- * measurements.
- */
-export function hasFailed({ processes, restarts = 0 }: Pick<RunResult, "processes" | "restarts">): boolean {
-  return processes.some(
-    ({ failures, rejected = 0, dropped }) => failures + rejected + (restarts > 0 ? 0 : dropped) > 0,
-  );
+/** Tests whether activations failed, or messages were rejected or dropped. That invalidates the measurements. */
+export function hasFailed({ processes }: Pick<RunResult, "processes">): boolean {
+  return processes.some(({ failures, rejected = 0, dropped }) => failures + rejected + dropped > 0);
 }
 
 /** Counts the instances of each component, excluding external roles. */

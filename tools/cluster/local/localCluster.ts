@@ -1,87 +1,168 @@
-/** Performs the steps of a first deployment on this machine, and undoes them afterwards. */
+/** Performs the steps of a first deployment on this machine: every process runs the bundle, as it does in production. */
 import { fork, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as elapse } from "node:timers/promises";
 import {
   type AccessOptions,
+  addressOfNode,
   type ClusterFile,
-  type ClusterProcess,
   identityOf,
-  nodeOfProcess,
   OPERATOR,
   queryCluster,
+  requireProcess,
 } from "../../../runtime/index.ts";
-import { issueCertificates } from "../deploy/issueCertificates.ts";
-import { init, status } from "../process/processCommands.ts";
+import { type Authority, createAuthority, writeCertificate } from "../deploy/certificates.ts";
+import { init, isHealthy, renderStatuses } from "../process/processCommands.ts";
 
-export const LOCAL_DIRECTORY = ".riven-local";
-export const LOCAL_FILE = `${LOCAL_DIRECTORY}/cluster.json`;
-const BUNDLE = `${LOCAL_DIRECTORY}/bundle.mjs`;
+export const LOCAL_FILE = "cluster.json";
+const BUNDLE = "bundle.mjs";
 const START_SECONDS = 120;
 
-/** Ends a child whose parent has been killed. */
-const EXIT_WITH_PARENT = "--import=data:text/javascript,process.on('disconnect',()=>process.exit())";
+/** Ends a child whose parent has been killed, even if that happened while the child was loading. */
+const EXIT_WITH_PARENT =
+  "--import=data:text/javascript,process.on('disconnect',process.exit);process.connected||process.exit()";
+
+/** Matches the lines in which a process reports its progress, or asks for the admission that this class performs. */
+const PROGRESS = /^\{"time":"[^"]*","level":("info","process":|.* Run riven admit )/;
 
 export interface LocalOptions {
-  readonly cwd: string;
+  /** An empty directory for the cluster file, the bundle, the certificates and the data. The caller deletes it. */
+  readonly directory: string;
+  /** Its addresses are replaced with free ports. */
   readonly file: ClusterFile;
   /** The text of the bundle. */
   readonly bundle: string;
   /** Receives the output of the processes. */
   readonly log: (line: string) => void;
-  /** Receives the processes once they serve, and the TLS directory of each client. */
-  readonly onReady: (processes: readonly LocalProcess[], clients: readonly string[]) => void;
+  /** Also passes on the lines that report no problem. */
+  readonly verbose?: boolean | undefined;
+  /** Uses plain TCP, for a comparison with a system that has no TLS. */
+  readonly insecureLoopback?: boolean | undefined;
 }
 
-type LocalProcess = ClusterProcess & { readonly child: ChildProcess };
+/** The processes of a cluster, as children of this one. The cluster fails when one of them ends by itself. */
+export class LocalCluster {
+  readonly file: ClusterFile;
+  /** The parent of the data directories. */
+  readonly data: string;
+  readonly #options: LocalOptions;
+  readonly #authority: Authority;
+  /** The live processes, by name. */
+  readonly #children = new Map<string, ChildProcess>();
+  readonly #failure: Promise<never>;
+  #fail: (error: Error) => void = () => undefined;
 
-/**
- * Runs a cluster with new certificates and empty data until `interrupted` resolves.
- *
- * @throws Error when a cluster is running in the directory already, or a process ends.
- */
-export async function runLocalCluster(options: LocalOptions, interrupted: Promise<void>): Promise<void> {
-  const { cwd } = options;
-  const directory = join(cwd, LOCAL_DIRECTORY);
-  const operator = { cluster: join(cwd, LOCAL_FILE), tls: join(directory, OPERATOR) };
-  if (existsSync(operator.cluster) && (await queryCluster(operator)).some(({ state }) => state !== "unreachable"))
-    throw new Error(`The cluster in ${LOCAL_DIRECTORY} is still running. Stop it with Ctrl-C first.`);
-  const file = await withFreePorts(options.file);
-  const clients = Object.entries(file.clients).flatMap(([role, ids]) =>
-    (ids === "any" ? ["local"] : ids).map((id) => `${role}/${id}`),
-  );
-  rmSync(directory, { recursive: true, force: true });
-  mkdirSync(directory, { mode: 0o700 });
-  await issueCertificates(file, { directory, clients });
-  writeFileSync(join(cwd, BUNDLE), options.bundle);
-  writeFileSync(operator.cluster, JSON.stringify(file, null, 2));
-
-  const processes = file.processes.map((process) => ({ ...process, child: startProcess(process, options) }));
-  const exits = processes.map(({ name, child }) => once(child, "close").then(() => name));
-  const serve = async (): Promise<void> => {
-    await initialize(operator);
-    options.onReady(processes, clients.map(tlsOf));
-    await interrupted;
-  };
-  try {
-    const ended = await Promise.race([interrupted, serve(), ...exits]);
-    if (ended !== undefined) throw new Error(`${ended} has ended, so the cluster was stopped.`);
-  } finally {
-    // The data is about to be deleted, so there is nothing to drain.
-    for (const { child } of processes) child.kill("SIGKILL");
-    await Promise.allSettled(exits);
-    rmSync(directory, { recursive: true, force: true });
+  private constructor(options: LocalOptions, file: ClusterFile, authority: Authority) {
+    this.file = file;
+    this.data = join(options.directory, "@data");
+    this.#options = options;
+    this.#authority = authority;
+    this.#failure = new Promise((_, reject) => (this.#fail = reject));
+    this.#failure.catch(() => undefined); // the caller need not be waiting yet
   }
-}
 
-/** @param node Has the form `Role/id`. */
-function tlsOf(node: string): string {
-  const [role = "", ...id] = node.split("/");
-  return `${LOCAL_DIRECTORY}/${identityOf({ role, id: id.join("/") })}`;
+  /** Writes the files of the cluster, and starts nothing. */
+  static async prepare(options: LocalOptions): Promise<LocalCluster> {
+    const file = await withFreePorts(options.file);
+    const cluster = new LocalCluster(options, file, await createAuthority(file.name));
+    const nodes = new Set(file.processes.map((process) => identityOf(addressOfNode(process))));
+    for (const identity of [...nodes, OPERATOR]) await cluster.certify(identity);
+    writeFileSync(join(options.directory, BUNDLE), options.bundle);
+    writeFileSync(join(options.directory, LOCAL_FILE), JSON.stringify(file, null, 2));
+    return cluster;
+  }
+
+  get operator(): AccessOptions {
+    return this.#accessOf(OPERATOR);
+  }
+
+  /** Issues a certificate into the subdirectory `name`, and returns the options that connect with it. */
+  async certify(name: string, identities: readonly string[] = [name]): Promise<AccessOptions> {
+    await writeCertificate(this.#authority, identities, join(this.#options.directory, name));
+    return this.#accessOf(name);
+  }
+
+  /**
+   * Starts the processes that do not run, and resolves when all are serving and connected.
+   *
+   * @throws Error when a process ends, or they do not connect.
+   */
+  async start(): Promise<void> {
+    for (const { name } of this.file.processes) if (!this.#children.has(name)) this.#fork(name);
+    const end = performance.now() + START_SECONDS * 1000;
+    for (;;) {
+      // This fails until all processes listen, and changes nothing once they are admitted.
+      const problem = await this.unlessFailed(init(this.operator).then(() => undefined, String));
+      const statuses = await this.unlessFailed(queryCluster(this.operator));
+      if (statuses.every(isHealthy)) return;
+      // A deployed cluster waits for an operator to correct a process that its peers refuse, but this one has none.
+      const [refusal] = statuses.flatMap((status) => (status.state === "unreachable" ? [] : status.refusals));
+      if (refusal !== undefined) throw new Error(refusal);
+      if (performance.now() > end)
+        throw new Error(`The cluster did not start:\n${problem ?? renderStatuses(statuses)}`);
+      await elapse(200);
+    }
+  }
+
+  pidOf(name: string): number | undefined {
+    return this.#children.get(name)?.pid;
+  }
+
+  /** Waits for `work`, or rejects if a process ends by itself first. */
+  unlessFailed<T>(work: Promise<T>): Promise<T> {
+    return Promise.race([this.#failure, work]);
+  }
+
+  /** Ends a process, if it is alive. The cluster continues without it until the next {@link start}. */
+  async kill(name: string, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
+    const child = this.#children.get(requireProcess(this.file, name).name);
+    if (child === undefined) return;
+    this.#children.delete(name);
+    child.kill(signal);
+    await once(child, "close");
+  }
+
+  /** Ends all processes. By default they do not drain, because their data is about to be deleted. */
+  async stop(signal?: NodeJS.Signals): Promise<void> {
+    this.#fail(new Error("The cluster has been stopped."));
+    await Promise.all(this.file.processes.map(({ name }) => this.kill(name, signal)));
+  }
+
+  #accessOf(certificate: string): AccessOptions {
+    const { directory, insecureLoopback = false } = this.#options;
+    const cluster = join(directory, LOCAL_FILE);
+    return insecureLoopback ? { cluster, insecureLoopback } : { cluster, tls: join(directory, certificate) };
+  }
+
+  #fork(name: string): void {
+    const { directory, log, verbose = false } = this.#options;
+    const { tls } = this.#accessOf(identityOf(addressOfNode(requireProcess(this.file, name))));
+    const security = tls === undefined ? ["--insecure-loopback"] : ["--tls", tls];
+    const files = ["--cluster", join(directory, LOCAL_FILE), "--data", join(this.data, name)];
+    const child = fork(join(directory, BUNDLE), ["start", name, ...files, ...security], {
+      execArgv: [EXIT_WITH_PARENT],
+      env: process.env, // under Jest, this differs from the real environment that fork uses by default
+      silent: true,
+      // A detached child does not receive the terminal's Ctrl-C, so its end is always a failure.
+      detached: true,
+    });
+    this.#children.set(name, child);
+    const onLine = (line: string): void => {
+      if (verbose || !PROGRESS.test(line)) log(line);
+    };
+    for (const input of [child.stdout, child.stderr]) if (input !== null) createInterface({ input }).on("line", onLine);
+    child.on("error", this.#fail);
+    child.on("close", (code, signal) => {
+      if (this.#children.get(name) !== child) return;
+      this.#children.delete(name);
+      const how = signal === null ? `with exit code ${String(code)}` : `by ${signal}`;
+      this.#fail(new Error(`${name} has ended ${how}, so the cluster was stopped.`));
+    });
+  }
 }
 
 async function withFreePorts(file: ClusterFile): Promise<ClusterFile> {
@@ -93,22 +174,4 @@ async function withFreePorts(file: ClusterFile): Promise<ClusterFile> {
   });
   await Promise.all(held.map(({ server }) => once(server.close(), "close")));
   return { ...file, processes };
-}
-
-function startProcess(process: ClusterProcess, { cwd, log }: LocalOptions): ChildProcess {
-  const data = `${LOCAL_DIRECTORY}/@data/${process.name}`;
-  const args = ["start", process.name, "--cluster", LOCAL_FILE, "--tls", tlsOf(nodeOfProcess(process)), "--data", data];
-  // A detached child does not receive the terminal's Ctrl-C, so its end is always a failure.
-  const child = fork(BUNDLE, args, { cwd, execArgv: [EXIT_WITH_PARENT], silent: true, detached: true });
-  for (const input of [child.stdout, child.stderr]) if (input !== null) createInterface({ input }).on("line", log);
-  return child;
-}
-
-async function initialize(operator: AccessOptions): Promise<void> {
-  const end = performance.now() + START_SECONDS * 1000;
-  await init(operator, START_SECONDS);
-  for (let report = await status(operator); report.failed; report = await status(operator)) {
-    if (performance.now() > end) throw new Error(`The cluster did not start:\n${report.text}`);
-    await elapse(100);
-  }
 }

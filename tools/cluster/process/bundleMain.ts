@@ -1,23 +1,21 @@
-/** The command line of a bundle. Its commands take the same arguments as those of `riven`. */
+/** The command line of a bundle. The commands that `riven` also has take the same arguments. */
 import { parseArgs } from "node:util";
-import { CLUSTER_FILE, type Program, readClusterFile } from "../../../runtime/index.ts";
-import type { Migration } from "../data/migrate.ts";
-import { backup, reshard, restore } from "../data/dataCommands.ts";
+import { CLUSTER_FILE, type Program } from "../../../runtime/index.ts";
+import type { Migration } from "../data/convertFields.ts";
+import { backup, migrateCluster, restore } from "../data/dataCommands.ts";
 import { mapStackTraces } from "./mapStackTraces.ts";
-import { describeVersion, init, replace, serveRelay, status } from "./processCommands.ts";
+import { admit, RELAY_CLIENTS, serveRelay, status } from "./processCommands.ts";
 import type { Result } from "../result.ts";
 import { serve } from "./serve.ts";
 
 const USAGE = `Usage:
-  start <process> --data <dir> [--retry]            run one process until SIGTERM
-  cluster status                                    query every process
-  cluster init                                      format a new cluster
-  cluster replace <process...> [--accept-data-loss] readmit processes that lost their disks
-  cluster backup <dir>                              copy the data of all processes
-  cluster restore <dir> [--migrate]                 return all processes to a backup
-  cluster reshard [--migrate] [--accept-data-loss]  make the data fit this bundle and the cluster file
-  relay [--port <port>] [--clients <n>]             serve clients in other languages
-  describe                                          print what riven cluster diff compares
+  start <process> --data <dir> [--retry]     run one process until SIGTERM
+  relay [--port <port>] [--clients <n>]      serve clients in other languages
+  admit [<process>...] [--accept-data-loss]  let a new cluster serve, or processes that lost their disks
+  status                                     query every process
+  backup <dir>                               copy the data of all processes
+  restore <dir> [--convert]                  return all processes to a backup
+  migrate [--convert] [--accept-data-loss]   make the data fit this bundle and the cluster file
 
 Options:
   --cluster <file>      the cluster file (default: ${CLUSTER_FILE})
@@ -27,13 +25,14 @@ Options:
   --data <dir>          for the data commands of a stopped cluster: the parent of its data directories
   --old-cluster <file>  the cluster file in use, if the new one omits some of its processes
   --foreign-backup      let restore replace existing data with that of another cluster, or of riven run
-  --migrate             convert the durable fields, with the module of riven bundle --migration
-  --wait <seconds>      let init and the data commands wait for processes that do not answer yet
+  --convert             convert the durable fields, with the module of riven deploy --migration
+  --dry-run             let migrate convert and check the data without writing it
+  --wait <seconds>      let admit and the data commands wait for processes that do not answer yet
   --json                print the result as JSON
 
 Examples:
   node bundle.mjs start server-1-main-0 --data /var/lib/counter --tls certs/Server/server-1
-  node bundle.mjs cluster backup backups/monday --tls certs/operator
+  node bundle.mjs backup backups/monday --tls certs/operator
 
 Exit codes: 0 success, 1 storage failure or unhealthy cluster, 2 usage error.`;
 
@@ -42,13 +41,14 @@ const OPTIONS = {
   data: { type: "string" },
   tls: { type: "string" },
   port: { type: "string", default: "0" },
-  clients: { type: "string", default: "16" },
+  clients: { type: "string", default: String(RELAY_CLIENTS) },
   "insecure-loopback": { type: "boolean", default: false },
   "accept-data-loss": { type: "boolean", default: false },
   "old-cluster": { type: "string" },
   "foreign-backup": { type: "boolean", default: false },
   wait: { type: "string", default: "0" },
-  migrate: { type: "boolean", default: false },
+  convert: { type: "boolean", default: false },
+  "dry-run": { type: "boolean", default: false },
   retry: { type: "boolean", default: false },
   json: { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
@@ -82,36 +82,36 @@ function execute(program: BuiltProgram, args: readonly string[]): Result | Promi
     new Promise((resolve) => {
       for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => resolve());
     });
-  const [command, first, ...names] = positionals;
   if (values.help) return { text: USAGE, result: null, failed: false };
-  if (command === "start" && first !== undefined && names.length === 0 && data !== undefined)
-    return serve({ ...program, ...access, process: first, data, retry }, interrupted());
-  if (command === "cluster" && first === "status" && names.length === 0) return status(access);
-  if (command === "cluster" && first === "init" && names.length === 0) return init(access, wait);
-  if (command === "cluster" && first === "replace" && names.length > 0)
-    return replace(access, names, values["accept-data-loss"]);
-  const migrate = values.migrate ? { build: program.build, migration: program.migration } : undefined;
+  const acceptDataLoss = values["accept-data-loss"];
   const conversion = {
     ...access,
     data,
     wait,
-    migrate,
+    acceptDataLoss,
+    build: program.build,
+    convert: values.convert ? { migration: program.migration } : undefined,
+    dryRun: values["dry-run"],
     foreignBackup: values["foreign-backup"],
     oldCluster: values["old-cluster"],
-    acceptDataLoss: values["accept-data-loss"],
   };
-  const directory = command === "cluster" && names.length === 1 ? names[0] : undefined;
-  if (first === "backup" && directory !== undefined) return backup(conversion, directory);
-  if (first === "restore" && directory !== undefined) return restore(program, conversion, directory);
-  if (command === "cluster" && first === "reshard" && names.length === 0) return reshard(program, conversion);
-  if (command === "relay" && first === undefined && /^\d+ [1-9]\d*$/.test(`${values.port} ${values.clients}`)) {
+  const [command, ...operands] = positionals;
+  if (conversion.dryRun && command !== "migrate") throw new Error("Only migrate takes --dry-run.");
+  const hasNone = operands.length === 0;
+  const operand = operands.length === 1 ? operands[0] : undefined;
+  if (command === "start" && operand !== undefined && data !== undefined)
+    return serve({ ...program, ...access, process: operand, data, retry }, interrupted());
+  if (command === "admit") return admit({ ...access, wait, acceptDataLoss }, operands);
+  if (command === "status" && hasNone) return status(access);
+  if (command === "backup" && operand !== undefined) return backup(conversion, operand);
+  if (command === "restore" && operand !== undefined) return restore(program, conversion, operand);
+  if (command === "migrate" && hasNone) return migrateCluster(program, conversion);
+  if (command === "relay" && hasNone && /^\d+ [1-9]\d*$/.test(`${values.port} ${values.clients}`)) {
     const log = (line: string): void => void process.stderr.write(`${line}\n`);
     return serveRelay(
       { ...program, ...access, port: Number(values.port), clients: Number(values.clients), log },
       interrupted(),
     );
   }
-  if (command !== "describe") throw new Error(`The command is unknown or incomplete.\n${USAGE}`);
-  const version = describeVersion(program, readClusterFile(cluster), program.build);
-  return { text: JSON.stringify(version), result: version, failed: false };
+  throw new Error(`The command is unknown or incomplete.\n${USAGE}`);
 }

@@ -1,20 +1,15 @@
 /** The commands that `riven` and every bundle have in common. A bundle contains this file, but not the compiler. */
-import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import {
+  type Access,
   type AccessOptions,
+  identityOf,
+  type LogicalAddress,
   BackPressure,
   certifiedId,
-  type ClusterFile,
-  type Contract,
-  contractOf,
-  deployAwayFromServers,
   initCluster,
-  type Layout,
-  layoutOf,
   type Log,
   Clients,
   openOperator,
-  placeProcesses,
   type ProcessStatus,
   type Program,
   queryCluster,
@@ -25,6 +20,9 @@ import {
   ALL_PARTS,
 } from "../../../runtime/index.ts";
 import type { Result } from "../result.ts";
+
+/** The default of {@link RelayOptions.clients}. */
+export const RELAY_CLIENTS = 16;
 
 export interface RelayOptions extends Program, AccessOptions {
   readonly port: number;
@@ -43,7 +41,7 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
     Object.entries(access.file.clients).flatMap(([role, listed]) => {
       const id = certifiedId(role, access);
       if (id === undefined) return [];
-      if (listed !== "any") return (listed.includes(id) ? [id] : listed).map((one) => ({ role, id: one }));
+      if (listed !== "any") return permittedClients(role, listed, access);
       return Array.from({ length: options.clients }, (_, index) => ({
         role,
         id: id + SUFFIX_MARK + String(index + 1),
@@ -70,16 +68,35 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
     await interrupted;
     relay.isStopping = true;
     await opened.runtime.finish();
-    return { text: "Stopped the relay.", result: { port, processes: [] }, failed: false };
+    return { text: "Stopped the relay.", result: { port }, failed: false };
   } finally {
     relay.close();
     await clients.close();
   }
 }
 
+/** @throws Error when the certificate is for none of the listed clients of a role. */
+function permittedClients(role: string, listed: readonly string[], { security }: Access): readonly LogicalAddress[] {
+  const clients = listed.map((id) => ({ role, id }));
+  if (security === "insecure-loopback") return clients;
+  const permitted = clients.filter((client) => security.identities.includes(identityOf(client)));
+  if (permitted.length > 0) return permitted;
+  throw new Error(
+    `The certificate is for none of the clients of ${role} that the cluster lists: ${listed.join(", ")}.`,
+  );
+}
+
 /** Fails unless every process is running and connected. */
 export async function status(options: AccessOptions): Promise<Result> {
   const processes = await queryCluster(options);
+  return { text: renderStatuses(processes), result: { processes }, failed: !processes.every(isHealthy) };
+}
+
+export function isHealthy(process: ProcessStatus): boolean {
+  return process.state === "running" && process.disconnected.length === 0;
+}
+
+export function renderStatuses(processes: readonly ProcessStatus[]): string {
   const rows = [["process", "state", "incarnation", "node incarnation", "build", ""], ...processes.map(statusRow)];
   const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0));
   const lines = rows.map((row) =>
@@ -88,10 +105,9 @@ export async function status(options: AccessOptions): Promise<Result> {
       .join("   ")
       .trimEnd(),
   );
-  const failed = processes.some((one) => one.state !== "running" || one.disconnected.length > 0);
   const refusals = new Set(processes.flatMap((one) => (one.state === "unreachable" ? [] : one.refusals)));
   if (refusals.size > 0) lines.push("", ...refusals);
-  return { text: lines.join("\n"), result: { processes }, failed };
+  return lines.join("\n");
 }
 
 function statusRow(process: ProcessStatus): readonly string[] {
@@ -108,40 +124,26 @@ function statusRow(process: ProcessStatus): readonly string[] {
   return [name, state, String(incarnation), String(nodeIncarnation), build, process.suspension ?? note];
 }
 
+/** Admits all processes of a new cluster. */
 export async function init(options: AccessOptions, waitSeconds = 0): Promise<Result> {
   const access = openOperator(options);
   if (waitSeconds > 0) await requireReachable(access, access.file.processes, waitSeconds);
   const admitted = await initCluster(options);
   const noun = admitted.length === 1 ? "process" : "processes";
   const text =
-    admitted.length === 0 ? "The cluster is initialized already." : `Initialized ${String(admitted.length)} ${noun}.`;
+    admitted.length === 0 ? "All processes are admitted already." : `Admitted ${String(admitted.length)} ${noun}.`;
   return { text, result: { admitted }, failed: false };
 }
 
-export async function replace(
-  options: AccessOptions,
-  processes: readonly string[],
-  acceptDataLoss: boolean,
-): Promise<Result> {
-  await replaceProcesses(options, processes, acceptDataLoss);
-  return { text: `Readmitted ${processes.join(", ")}.`, result: { replaced: processes }, failed: false };
+interface AdmitOptions extends AccessOptions {
+  readonly acceptDataLoss?: boolean | undefined;
+  /** The seconds for which a new cluster may take to answer. */
+  readonly wait?: number | undefined;
 }
 
-/** What `riven cluster diff` compares. */
-export interface Version {
-  readonly contract: Contract;
-  readonly schema: ProtocolSchema | undefined;
-  /** The components that store state. */
-  readonly stored: Layout["components"];
-}
-
-/** @throws Error when the cluster file does not fit the program. */
-export function describeVersion(program: Program, file: ClusterFile, build: string): Version {
-  const deployment = deployAwayFromServers(program, file);
-  placeProcesses(deployment, file);
-  return {
-    contract: contractOf(deployment, build),
-    schema: deployment.schema,
-    stored: layoutOf(deployment).components,
-  };
+/** Admits a new cluster, or else the named processes, which have lost their disks. */
+export async function admit(options: AdmitOptions, processes: readonly string[]): Promise<Result> {
+  if (processes.length === 0) return init(options, options.wait);
+  await replaceProcesses(options, processes, options.acceptDataLoss === true);
+  return { text: `Readmitted ${processes.join(", ")}.`, result: { admitted: processes }, failed: false };
 }

@@ -122,7 +122,7 @@ async function lend(context: Context, file: ClusterFile, connection: Connection)
   void ended.then(() => connection.close("the process is stopping"));
   const isReplaced = await serveVolume(connection, () => holdDirectory(process, data));
   close();
-  // After a refused `reshard`, the file on disk describes partitions that the data does not have.
+  // After a refused `migrate`, the file on disk describes partitions that the data does not have.
   const keepsFile = !isReplaced && hasChanged(context, file);
   if (keepsFile) log("The previous cluster file remains in use until a restart.");
   return Promise.race([

@@ -60,7 +60,7 @@ export function resolveDuplicates(
       if (!seen.has(identity)) seen.add(identity);
       else if (!discards) {
         throw new MaintenanceRefusal(
-          `${name} has the entry ${keys.map(String).join(", ")} on two partitions. riven repartition --accept-data-loss ` +
+          `${name} has the entry ${keys.map(String).join(", ")} on two partitions. riven migrate --accept-data-loss ` +
             "keeps the copy on the partition that the current key function selects.",
         );
       } else removeEntry(container, keys.at(-1));
@@ -144,6 +144,6 @@ function requireEqualReplicas(name: string, values: readonly unknown[]): void {
   if (different < 0) return;
   throw new MaintenanceRefusal(
     `The replica of ${name} on partition ${String(different)} differs from that on partition 0. ` +
-      "riven cluster reconcile gives all partitions the same replica.",
+      "riven migrate gives all partitions the same replica.",
   );
 }

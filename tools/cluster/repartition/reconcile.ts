@@ -6,14 +6,12 @@ import {
   addressOfLog,
   componentName,
   DamagedLogError,
-  describeLostLogs,
   exchangeLogs,
   instanceDirectory,
   logPath,
   memberOf,
   partOf,
   printInstance,
-  quote,
   readRecords,
   requireWholeSystem,
   type ComponentLayout,
@@ -76,7 +74,7 @@ export function listPartitions(name: string, { partitions }: ComponentLayout): r
 }
 
 /** Lists the logs of a directory that are missing, damaged or not the recorded ones. */
-export function listLostLogs(data: string, layout: Layout): Parameters<typeof describeLostLogs>[0] {
+export function listLostLogs(data: string, layout: Layout): readonly { instance: InstanceAddress; text: string }[] {
   return layout.logs.flatMap((path) => {
     const records = readRecords(data, layout, path);
     return records instanceof DamagedLogError ? [{ instance: addressOfLog(path), text: records.message }] : [];
@@ -93,26 +91,20 @@ export function requireAgreement(data: string, layout: Layout): void {
   const [first] = planRepairs({ layout, directoryOf: () => data });
   if (first === undefined) return;
   throw new MaintenanceRefusal(
-    `${first.reason} Make the logs agree first: riven cluster reconcile --data ${quote(data)} --accept-data-loss`,
+    `${first.reason} Restore the data if you can; otherwise add --accept-data-loss to riven migrate.`,
   );
 }
 
-/**
- * Repairs the logs of a whole system.
- *
- * @throws Error when a log is damaged, or the loss was not accepted. The data is then unchanged.
- */
+/** Discards the lost logs of a whole system, and makes the others agree. The caller must have accepted that loss. */
 export function reconcile(
-  options: ExchangeOptions & { readonly acceptDataLoss: boolean },
+  options: ExchangeOptions,
 ): Promise<ExchangeResult & { readonly repaired: readonly string[] }> {
-  const { data, acceptDataLoss } = options;
+  const { data } = options;
   return exchangeLogs(options, (exchange) => {
     const layout = exchange.stored;
     requireWholeSystem(data);
-    const lost = listLostLogs(data, layout);
-    if (lost.length > 0) throw new MaintenanceRefusal(describeLostLogs(lost, data));
-    if (!acceptDataLoss) requireAgreement(data, layout);
-    const repairs = planRepairs({ layout, directoryOf: () => data });
+    const lost = listLostLogs(data, layout).map(({ instance }) => logPath(instance));
+    const repairs = planRepairs({ layout, directoryOf: () => data, lost });
     stageRepairs(exchange, repairs);
     const repaired = repairs.map(({ instance }) => printInstance(instance));
     return { layout: repairs.length === 0 ? undefined : layout, result: { repaired } };
@@ -199,7 +191,7 @@ function withReplicas(
     } else {
       throw new MaintenanceRefusal(
         `${field} is replicated inside a durable object, which cannot be copied in part. Restore any copy of the lost ` +
-          "partition's directory, or delete the logs of the other partitions too, and run the command again for all of them.",
+          "partition's directory, or delete the logs of the other partitions too, and run the command again.",
       );
     }
   }

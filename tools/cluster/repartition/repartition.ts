@@ -24,14 +24,11 @@ import { requireAgreement } from "./reconcile.ts";
 export interface RepartitionOptions extends ExchangeOptions {
   /** The deployment with the new partition counts. */
   readonly deployment: Deployment;
-  /** Restricts the command to the components of this name. */
-  readonly component?: string | undefined;
   /**
    * Keeps one copy of an entry that two partitions have, and accepts a key function that moves no entry that can be
    * checked.
    */
   readonly acceptDataLoss?: boolean | undefined;
-  readonly progress?: ((text: string) => void) | undefined;
 }
 
 export interface RepartitionResult extends ExchangeResult {
@@ -59,7 +56,7 @@ export interface ComponentMove {
 export function repartition(options: RepartitionOptions): Promise<RepartitionResult> {
   return exchangeLogs(options, (exchange) => {
     requireWholeSystem(options.data);
-    const { deployment, data, progress } = options;
+    const { deployment, data } = options;
     const { stored } = exchange;
     const expected = layoutOf(deployment);
     const problems = inspectData(deployment, data, stored);
@@ -67,12 +64,11 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
     requireAgreement(data, stored);
     const components = { ...stored.components };
     const moves: ComponentMove[] = [];
-    for (const [index, address] of misplaced.entries()) {
+    for (const address of misplaced) {
       const name = componentName(address);
       const [before, after] = [stored.components[name], expected.components[name]];
       const route = deployment.table.roles[address.role]?.components[address.component];
       if (before === undefined || after === undefined || route === undefined) continue;
-      progress?.(`${name} (${String(index + 1)} of ${String(misplaced.length)}) ...`);
       components[name] = after;
       // Entries whose owners cannot be computed would otherwise rule out even a harmless change to a key function.
       const found = problems.filter((problem) => problem.kind === "misplaced" && problem.component === name);
@@ -103,26 +99,17 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
   });
 }
 
-/** Lists the components whose state must move. @throws Error when no component has the name that was given. */
+/** Lists the components whose state must move. */
 function findMisplaced(
-  { deployment, data, component: only }: RepartitionOptions,
+  { deployment, data }: RepartitionOptions,
   problems: readonly DataProblem[],
 ): Deployment["instances"] {
-  const names = new Set(deployment.instances.map(({ component }) => component));
-  if (only !== undefined && !names.has(only)) {
-    throw new Error(`There is no component ${only}. There are: ${[...names].join(", ")}.`);
-  }
   // `endCoordination` refuses pending decisions, whether or not they can be delivered.
   const others = problems.filter(({ kind }) => kind !== "misplaced" && kind !== "pending");
   const refusal = describeProblems(others, deployment, data);
   if (refusal !== undefined) throw others[0]?.kind === "lost" ? new MaintenanceRefusal(refusal) : new Error(refusal);
   const misplaced = new Set(problems.flatMap((problem) => (problem.kind === "misplaced" ? problem.component : [])));
-  return deployment.instances.filter(
-    (instance) =>
-      instance.partition === 0 &&
-      misplaced.has(componentName(instance)) &&
-      (only === undefined || only === instance.component),
-  );
+  return deployment.instances.filter((instance) => instance.partition === 0 && misplaced.has(componentName(instance)));
 }
 
 const COPIES =

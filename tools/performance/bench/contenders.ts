@@ -1,5 +1,4 @@
 import { dirname } from "node:path";
-import type { LaunchOptions } from "../../cluster/supervisor/runningSystem.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
 import { nearestConfig } from "../../../plugin/internal.ts";
 
@@ -9,7 +8,16 @@ export interface Contender {
   /** 0 for the original protocol. */
   readonly partitions: number;
   readonly system: SystemDefinition;
-  readonly launch: Pick<LaunchOptions, "modulePath" | "tsconfig" | "rewritten" | "rewrittenPath" | "partitions">;
+  readonly launch: Launch;
+}
+
+/** The form in which a system runs, and the absolute paths from which other processes load it. */
+interface Launch {
+  readonly modulePath: string;
+  readonly tsconfig: string | undefined;
+  readonly rewritten?: RewrittenSystem | undefined;
+  readonly rewrittenPath?: string;
+  readonly partitions?: number;
 }
 
 interface Module<T> {

@@ -1,9 +1,9 @@
 /** Measures the latency of one command at a time with real processes, which shows the cost of the hops that a rewrite adds. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname } from "node:path";
+import { manifestIn } from "../../cluster/bundleModules.ts";
+import { createBundle } from "../../cluster/deploy/bundle.ts";
 import type { RunResult } from "../../cluster/load/runResult.ts";
-import { RunningSystem } from "../../cluster/supervisor/runningSystem.ts";
+import { ClusterUnderLoad } from "../../cluster/local/clusterUnderLoad.ts";
 import type { Contender } from "./contenders.ts";
 import type { IdleLatency, Settings } from "./result.ts";
 
@@ -11,6 +11,8 @@ export interface LatencyOptions {
   readonly settings: Settings;
   /** The parent of the directories for logs. @defaultValue the system's temporary directory */
   readonly data?: string | undefined;
+  /** The packages that the bundle of the processes omits. */
+  readonly external?: readonly string[] | undefined;
   readonly log: (line: string) => void;
 }
 
@@ -30,30 +32,33 @@ export async function measureIdleLatency(
   contender: Contender,
   options: LatencyOptions,
 ): Promise<IdleLatency | undefined> {
-  const directory = mkdtempSync(join(options.data ?? tmpdir(), "riven-bench-"));
-  try {
-    const result = await runIdle(contender, directory, options);
-    if (result === undefined) return undefined;
-    const hasErrors = result.processes.some(({ failures, rejected = 0 }) => failures > 0 || rejected > 0);
-    return hasErrors ? undefined : { contender: contender.name, ...result.latency };
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  const result = await runIdle(contender, options);
+  if (result === undefined) return undefined;
+  const hasErrors = result.processes.some(({ failures, rejected = 0 }) => failures > 0 || rejected > 0);
+  return hasErrors ? undefined : { contender: contender.name, ...result.latency };
 }
 
-async function runIdle(
-  { system, launch }: Contender,
-  data: string,
-  options: LatencyOptions,
-): Promise<RunResult | undefined> {
+async function runIdle({ system, launch }: Contender, options: LatencyOptions): Promise<RunResult | undefined> {
   const { clients, plainTcp, seconds } = options.settings;
-  const running = await RunningSystem.start(system, {
-    ...launch,
+  const { modulePath, tsconfig, rewritten, rewrittenPath, partitions } = launch;
+  const { text: bundle } = await createBundle({
+    modulePath,
+    generated: system.generated,
+    rewrittenPath,
+    schema: system.schema,
+    tsconfig,
+    external: options.external,
+  });
+  const running = await ClusterUnderLoad.start(system, {
+    bundle,
+    packages: manifestIn(dirname(modulePath), "node_modules"),
+    rewritten,
+    partitions,
     clients,
     inflight: Math.ceil(WARM_UP_IN_FLIGHT / clients),
     giveUpSeconds: GIVE_UP_SECONDS,
-    plainTcp,
-    data,
+    insecureLoopback: plainTcp,
+    parent: options.data,
     log: options.log,
   });
   try {
@@ -65,14 +70,12 @@ async function runIdle(
 }
 
 /** Lowers the load to one command, and returns the first window whose commands were all issued afterwards. */
-async function firstIdleWindow(running: RunningSystem, seconds: number): Promise<RunResult | undefined> {
+async function firstIdleWindow(running: ClusterUnderLoad, seconds: number): Promise<RunResult | undefined> {
   running.load({ kind: "closed", inflight: 1 });
   const lowered = performance.now();
   for (let attempt = 0; attempt < MAX_WINDOWS; attempt++) {
     const microsecondsSinceLowered = 1000 * (performance.now() - lowered);
-    running.beginWindow();
-    await running.elapse(seconds);
-    const result = await running.endWindow();
+    const result = await running.measure(seconds);
     if (result.commands > 0 && result.latency.maxMicroseconds < microsecondsSinceLowered) return result;
   }
   return undefined;

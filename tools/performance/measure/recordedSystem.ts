@@ -2,11 +2,11 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { createAuthority, writeCertificate } from "../../cluster/deploy/certificates.ts";
-import { RUN_CLUSTER } from "../../cluster/supervisor/ipc.ts";
 import type { Cores } from "./cores.ts";
 import type { Configuration, RecordedProcess, Recordings, Replay, Workload } from "./measurements.ts";
 import type { MeasuringProgram } from "./measuringProgram.ts";
 import { Turns } from "./turns.ts";
+import { REPLAY_CLUSTER } from "./replayLinks.ts";
 
 export interface RecordingOptions extends Configuration {
   readonly workload: Workload;
@@ -44,7 +44,7 @@ export async function recordSystem(program: MeasuringProgram, options: Recording
     { progress: (share) => progress(`recording, ${share}`) },
   );
   const tls = options.plainTcp === true ? undefined : join(directory, "tls");
-  if (tls !== undefined) await writeCertificate(await createAuthority(RUN_CLUSTER), identities, tls);
+  if (tls !== undefined) await writeCertificate(await createAuthority(REPLAY_CLUSTER), identities, tls);
   const { data = directory, warmUpSeconds, replaySeconds: seconds } = options;
   const job = { kind: "replay", ...system, tls, data, warmUpSeconds, seconds, standInCore: cores.standIns } as const;
   const processes = recordings.processes.map(({ file, ...process }): ReplayableProcess => ({

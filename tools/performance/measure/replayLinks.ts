@@ -1,6 +1,8 @@
 /** The names and link settings that the measured process and its stand-ins share. */
 import { contractOf, Credentials, type Deployment, type Endpoint } from "../../../runtime/index.ts";
-import { RUN_CLUSTER } from "../../cluster/supervisor/ipc.ts";
+
+/** The name and the id of the cluster that a replay forms. */
+export const REPLAY_CLUSTER = "local";
 
 export const HOST = "127.0.0.1";
 /** Of two servers, the one whose name sorts first dials, so only the measured process listens. */
@@ -17,9 +19,9 @@ const SLOWDOWN = 100;
 export function endpointOf(deployment: Deployment, tls: string | undefined): Omit<Endpoint, "name" | "instances"> {
   return {
     deployment,
-    cluster: RUN_CLUSTER,
-    contract: contractOf(deployment, RUN_CLUSTER),
-    security: tls === undefined ? "insecure-loopback" : new Credentials(tls, RUN_CLUSTER),
+    cluster: REPLAY_CLUSTER,
+    contract: contractOf(deployment, REPLAY_CLUSTER),
+    security: tls === undefined ? "insecure-loopback" : new Credentials(tls, REPLAY_CLUSTER),
     slowdown: SLOWDOWN,
     log: () => undefined,
   };

@@ -1,15 +1,14 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { replayFields } from "../../../../runtime/durable/durability/durableReplay.ts";
 import { printRunResult } from "../../../../tools/cluster/load/printRunResult.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { instanceDirectory } from "../../../../runtime/durable/storage/instanceDirectory.ts";
 import { findLog } from "../../../../runtime/durable/storage/storedLog.ts";
-import { RunningSystem, type LaunchOptions } from "../../../../tools/cluster/supervisor/runningSystem.ts";
+import type { ClusterUnderLoad } from "../../../../tools/cluster/local/clusterUnderLoad.ts";
 import { register, rewrittenRegister } from "./register.ts";
-import { nightlyOnly } from "../../../support/tier.ts";
+import { itNightly, nightlyOnly } from "../../../support/tier.ts";
 import { measureProgress, progressOf } from "../../../support/cluster/measureProgress.ts";
+import { restart, startUnderLoad, type UnderLoadOptions } from "../../../support/cluster/underLoad.ts";
 import {
   checkFixture,
   loadBoth,
@@ -18,35 +17,35 @@ import {
   writeToScratchFolder,
 } from "../../../support/fixtures.ts";
 
-const data = mkdtempSync(join(tmpdir(), "riven-register-"));
 const log: string[] = [];
-const options: LaunchOptions = {
+const options: UnderLoadOptions = {
   modulePath: join(__dirname, "register.run.ts"),
   rewritten: rewrittenRegister({ durable: true, timer: true }),
   rewrittenPath: join(__dirname, "register.rewritten.ts"),
   clients: 2,
   inflight: 8,
   giveUpSeconds: 0.3,
-  data,
   log: (line) => log.push(line),
 };
-const processNames = ["main.0", "main.1", "main.2", "coordinator.0"].map((instance) => `Register/register#${instance}`);
 
 /** Replays the log of an instance. */
-function stored(component: string, partition: number, role = "Register"): ReadonlyMap<unknown, unknown> {
+function stored(
+  running: ClusterUnderLoad,
+  component: string,
+  partition: number,
+  role = "Register",
+): ReadonlyMap<unknown, unknown> {
   const address = { role, id: role.toLowerCase(), component, partition };
+  const data = join(running.cluster.data, [address.id, component, partition].join("-"));
   return replayFields(findLog(instanceDirectory(data, address)) ?? []);
 }
 
 describe("partitions and their coordinator, as processes", () => {
-  let running: RunningSystem;
+  let running: ClusterUnderLoad;
   beforeAll(async () => {
-    running = await RunningSystem.start(register, options);
+    running = await startUnderLoad(register, options);
   });
-  afterAll(async () => {
-    await running.stop();
-    rmSync(data, { recursive: true, force: true });
-  });
+  afterAll(() => running.stop());
 
   async function expectProgress(): Promise<void> {
     const result = await progressOf(
@@ -55,55 +54,53 @@ describe("partitions and their coordinator, as processes", () => {
     );
     expect(result.commands).toBeGreaterThan(0);
     expect(result.processes.map(({ failures, deadLetters }) => failures + deadLetters)).toEqual([0, 0, 0, 0, 0]);
-    const coordinator = result.processes.find(({ name }) => name === "Register/register#coordinator.0");
-    const clients = result.processes.find(({ name }) => name === "clients.1");
+    const coordinator = result.processes.find(({ name }) => name === "register-coordinator-0");
+    const clients = result.processes.find(({ name }) => name === "clients");
     expect(coordinator?.rounds).toBeGreaterThan(0);
     expect(clients?.fragments).toBeGreaterThan(0);
     expect(clients?.fragmentsDropped).toBeUndefined();
   }
 
-  it.each(["Register/register#coordinator.0", ...nightlyOnly("Register/register#main.1")])(
+  it.each(["register-coordinator-0", ...nightlyOnly("register-main-1")])(
     "restart as one node and make progress after %s is killed during rounds",
     async (name) => {
-      expect(running.processes).toEqual(processNames);
       await expectProgress();
-      await running.kill(name);
-      await running.elapse(0.2);
-      expect(await running.restart(name)).toEqual(processNames);
+      const sibling = running.cluster.pidOf("register-main-0");
+      await restart(running, name);
+      expect(running.cluster.pidOf("register-main-0")).toBe(sibling);
       await expectProgress();
       expect(log.filter((line) => !/is closed|has restarted|Discarding the volatile state/.test(line))).toEqual([]);
     },
   );
 
   it("have applied every decision after a clean stop under load", async () => {
-    await running.stop();
-    const rounds = stored("coordinator", 0).get("#round");
+    await running.cluster.stop("SIGTERM");
+    const rounds = stored(running, "coordinator", 0).get("#round");
     expect(rounds).toBeGreaterThan(0);
-    const replicas = [0, 1, 2].map((partition) => stored("main", partition));
+    const replicas = [0, 1, 2].map((partition) => stored(running, "main", partition));
     expect(replicas.map((replica) => replica.get("#round"))).toEqual([rounds, rounds, rounds]);
     expect(new Set(replicas.map((replica) => replica.get("epoch"))).size).toBe(1);
   });
 });
 
-it("applies a recovery handler once on every partition for each restart of the processes", async () => {
+itNightly("applies a recovery handler once on every partition for each restart of the processes", async () => {
   const fixture = readFixture("recovery-raises-epochs");
   const checked = checkFixture(fixture);
   const folder = writeToScratchFolder(fixture, checked);
   const { system, rewritten } = await loadBoth(fixture, checked);
   const paths = { modulePath: join(folder, "run.ts"), rewrittenPath: join(folder, "rewritten/index.ts") };
-  const running = await RunningSystem.start(system, { ...options, ...paths, rewritten });
+  const running = await startUnderLoad(system, { ...options, ...paths, rewritten });
   try {
     await progressOf(running, ({ commands }) => commands > 100);
-    await running.kill("Locks/locks#main.1");
-    await running.restart("Locks/locks#main.1");
+    await restart(running, "locks-main-1");
     await progressOf(running, ({ commands }) => commands > 100);
+    await running.cluster.stop("SIGTERM");
+    const epochs = [0, 1, 2].map((n) => stored(running, "main", n, "Locks").get("epochs") as Map<string, number>);
+    expect(epochs.flatMap((own) => [...own.values()])).toEqual([1, 1, 1]);
   } finally {
     await running.stop();
+    removeScratchFolder();
   }
-  const epochs = [0, 1, 2].map((partition) => stored("main", partition, "Locks").get("epochs") as Map<string, number>);
-  rmSync(data, { recursive: true, force: true });
-  removeScratchFolder();
-  expect(epochs.flatMap((own) => [...own.values()])).toEqual([1, 1, 1]);
 });
 
 describe("a run", () => {

@@ -16,7 +16,7 @@ import { takeDataDirectory } from "../../../../runtime/durable/durability/dataDi
 import { diskFiles } from "../../../../runtime/durable/storage/fileOperations.ts";
 import { readLayout, writeLayout } from "../../../../runtime/durable/storage/layout.ts";
 import { instanceDirectory } from "../../../../runtime/durable/storage/instanceDirectory.ts";
-import { replaceLogs } from "../../../../tools/cluster/data/replaceLogs.ts";
+import { migrateDirectory } from "../../../../tools/cluster/data/migrateDirectory.ts";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { partitionedSaving, saving } from "./vault.ts";
@@ -51,7 +51,7 @@ describe("a data directory", () => {
     const partitioned = deploy(saving, { rewritten: partitionedSaving });
     for (let i = 0; i < 2; i++) {
       await expect(start(partitioned, path)).rejects.toThrow(
-        /Vault\/vault#main stored its state in one partition, and now has 2 partitions\. Nothing was changed\..*riven repartition <folder of the protocol> --data \S+ --partitions 2$/,
+        /Vault\/vault#main stored its state in one partition, and now has 2 partitions\. Nothing was changed\..*riven migrate <folder of the protocol> --data \S+ --partitions 2$/,
       );
     }
     await start(deployment, path);
@@ -166,7 +166,7 @@ describe("a data directory after two clean runs", () => {
     const before = contentsOf(files.data);
     const refusal = String(await run(files.data).catch((error: unknown) => error));
     expect(refusal).toMatch(reason);
-    expect(refusal).toContain(`riven cluster replace Vault/vault#main.0 --data ${files.data} --accept-data-loss`);
+    expect(refusal).toContain(`riven migrate <folder of the protocol> --data ${files.data} --base --accept-data-loss`);
     expect(contentsOf(files.data)).toEqual(before);
     cpSync(template, files.data, { recursive: true });
     await start(deployment, files.data);
@@ -189,14 +189,12 @@ describe("a data directory after two clean runs", () => {
 
   it("starts again once the loss of a log is accepted, and only then", async () => {
     const { data, segments } = copy();
-    const options = { data, processes: ["Vault/vault#main.0"], acceptDataLoss: true };
-    await expect(replaceLogs(options)).rejects.toThrow(/is intact/);
-    await expect(replaceLogs({ ...options, processes: ["vault"] })).rejects.toThrow(
-      /These processes do: Vault\/vault#main\.0/,
-    );
+    const options = { data, acceptDataLoss: true };
+    expect((await migrateDirectory(deployment, options)).text).toBe("The data fits already.");
     remove(...segments.slice(-1));
-    await expect(replaceLogs({ ...options, acceptDataLoss: false })).rejects.toThrow(/add --accept-data-loss/);
-    const { backup = "" } = await replaceLogs(options);
+    await expect(migrateDirectory(deployment, { data })).rejects.toThrow(`--data ${data} --base --accept-data-loss`);
+    await migrateDirectory(deployment, options);
+    const backup = join(data, "backup-1");
     expect(readdirSync(instanceDirectory(backup, vault))).toContain("000000000000001.log");
     expect(readJournal(data, vault, "ledger")).toEqual([]);
     await run(data);

@@ -2,8 +2,9 @@
 import { cpSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { migrate } from "../../../../tools/cluster/data/migrate.ts";
-import { replaceLogs } from "../../../../tools/cluster/data/replaceLogs.ts";
+import { convertFields } from "../../../../tools/cluster/data/convertFields.ts";
+import { migrateDirectory } from "../../../../tools/cluster/data/migrateDirectory.ts";
+import { reconcile } from "../../../../tools/cluster/repartition/reconcile.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { takeDataDirectory } from "../../../../runtime/durable/durability/dataDirectory.ts";
 import { FileLog } from "../../../../runtime/durable/storage/fileLog.ts";
@@ -36,7 +37,7 @@ function putBack(from: string, to: string): void {
 
 function migrateUnchanged(data: string): Promise<unknown> {
   const roles = new Map([["Store", (fields: unknown) => fields]]);
-  return migrate({ deployment, data, files: quickFiles, migration: { digest: "unchanged", roles } });
+  return convertFields({ deployment, data, files: quickFiles, migration: { digest: "unchanged", roles } });
 }
 
 function openLog(data: string): FileLog {
@@ -110,9 +111,10 @@ it.each<[string, (data: string) => Promise<void> | void, readonly number[], RegE
   const refusal = String(await run(data).catch((error: unknown) => error));
   const processes = partitions.map(processOf);
   expect(refusal).toMatch(reason);
-  expect(refusal).toContain(`riven cluster replace ${processes.join(" ")} --data`);
+  for (const process of processes) expect(refusal).toContain(`The log of ${process} cannot be read`);
+  expect(refusal).toMatch(/riven migrate .* --accept-data-loss$/);
   expect(contentsOf(data)).toEqual(before);
-  await replaceLogs({ data, processes, acceptDataLoss: true, files: quickFiles });
+  await migrateDirectory(deployment, { data, acceptDataLoss: true, files: quickFiles });
   await run(data);
 });
 
@@ -133,7 +135,7 @@ it("starts after any number of runs that were killed between opening a log and r
 it("accepts an undone command after the logs that it did not replace have been used", async () => {
   const data = copyOf(template);
   rmSync(join(logOf(data, 1), "manifest.json"));
-  await replaceLogs({ data, processes: [processOf(1)], acceptDataLoss: true, files: quickFiles });
+  await reconcile({ data, files: quickFiles });
   await run(data);
   putBack(join(data, "backup-1/layout.json"), join(data, "layout.json"));
   putBack(logOf(template, 1), logOf(data, 1));
@@ -145,7 +147,7 @@ describe("a replaced log", () => {
   async function withoutFirstPartition(): Promise<string> {
     const data = copyOf(template);
     rmSync(logOf(data, 0), { recursive: true });
-    await replaceLogs({ data, processes: [processOf(0)], acceptDataLoss: true, files: quickFiles });
+    await reconcile({ data, files: quickFiles });
     return data;
   }
   const survivors = (): readonly unknown[] => storedPartitions({}, template).slice(1);

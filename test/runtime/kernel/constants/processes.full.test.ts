@@ -69,7 +69,7 @@ it("refuses to start a bundle that was built without the plugin", () => {
 });
 
 it("refuses to run partitions that have each drawn a secret", () => {
-  expect(() => node("tools/cli/riven.ts", "relay", join(folder, "p"), "--port", "0")).toThrow(
+  expect(() => node("tools/cli/riven.ts", "up", join(folder, "p"))).toThrow(
     "differ in the argument secret of Till/till",
   );
 });

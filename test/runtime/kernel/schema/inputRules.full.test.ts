@@ -11,12 +11,12 @@ import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEnco
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { printRunResult } from "../../../../tools/cluster/load/printRunResult.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
-import { RunningSystem } from "../../../../tools/cluster/supervisor/runningSystem.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/kernel/system/system.ts";
 import { receivedBy, runScript, type ScriptedMessage } from "../../../support/scriptedClients.ts";
 import { Network, until } from "../../network/transport/network.ts";
 import { ForeignClient } from "../../network/relay/foreignClient.ts";
+import { startRelayed } from "../../network/relay/relayedCluster.ts";
 
 let folder: string;
 let names: SystemDefinition;
@@ -166,15 +166,14 @@ test("a server validates messages from a client process over TCP, and sends back
   }
 });
 
-test("a relay answers wrong input with an error, with the schema that it finds beside the module", async () => {
-  const options = { modulePath: join(folder, "run.ts"), relayPort: 0, log: () => undefined };
-  const running = await RunningSystem.start({ ...names, schema: undefined }, options);
+test("a relay answers wrong input with an error", async () => {
+  const running = await startRelayed({ system: names }, { clients: ["Client/client-1"] });
   try {
-    const client = await ForeignClient.connect(running.relayPort ?? 0);
+    const client = await ForeignClient.connect(running.port);
     const ask = (line: object | string): Promise<unknown> => (client.write(line), client.read());
     const claim = (payload: unknown): object => ({ to: { role: "Names", id: "n" }, handler: "claim", payload });
     const error = (text: string): object => ({ error: expect.stringContaining(text) as unknown });
-    const refused = await ForeignClient.connect(running.relayPort ?? 0);
+    const refused = await ForeignClient.connect(running.port);
     refused.write(`{"hello":0,"riven":${"[".repeat(1e5)}${"]".repeat(1e5)}}`);
     expect(await refused.read()).toMatchObject(error("the client requested"));
     await expect(refused.read()).rejects.toThrow("closed the connection");

@@ -78,7 +78,7 @@ describe("constructor arguments for each node", () => {
   });
 
   it("stay out of a new cluster file, which must name only the role's nodes", () => {
-    const file = planCluster({ system: greeting }, { target: "compose" });
+    const file = planCluster({ system: greeting }, {});
     expect(checkClusterFile(file, "file").roles["Greeter"]).toEqual({ nodes: roles[0]?.ids });
     const misspelt = { ...file, roles: { Greeter: { nodes: ["east"], configurations: { eats: [] } } } };
     expect(() => checkClusterFile(misspelt, "file")).toThrow("name eats, which is not among its nodes");

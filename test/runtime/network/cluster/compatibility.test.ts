@@ -9,9 +9,8 @@ import {
 import { contractOf, type Contract, type HandlerContract } from "../../../../runtime/network/cluster/contract.ts";
 import rewritten from "../../../../samples/voting/rewritten/index.ts";
 import system from "../../../../samples/voting/run.ts";
-import { compareVersions } from "../../../../tools/cluster/deploy/diff.ts";
+import { compareVersions, describeVersion } from "../../../../tools/cluster/deploy/diff.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
-import { describeVersion } from "../../../../tools/cluster/process/processCommands.ts";
 
 const [STRING, NUMBER] = [{ kind: "string" }, { kind: "number" }] as const;
 const list = (name: string, more = {}): Schema => objectOf({ "next?": { kind: "reference", name }, ...more });

@@ -1,6 +1,6 @@
 /** Runs the processes of a cluster inside this one, over TLS on loopback. */
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,6 +17,7 @@ import {
 import type { RoleClass } from "../../../../decorators/binding.ts";
 import { nodeOfProcess, readClusterFile, requireProcess } from "../../../../runtime/network/cluster/clusterFile.ts";
 import { initCluster, queryCluster, type ProcessStatus } from "../../../../runtime/network/process/operator.ts";
+import type { Authority } from "../../../../tools/cluster/deploy/certificates.ts";
 import { issueCertificates } from "../../../../tools/cluster/deploy/issueCertificates.ts";
 import { planCluster, type PlanOptions } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { until } from "../transport/network.ts";
@@ -56,7 +57,7 @@ export class LocalCluster {
 
   static async plan(program: Program, options: Partial<PlanOptions> = {}): Promise<LocalCluster> {
     const cluster = new LocalCluster(program);
-    cluster.file = await withFreePorts(planCluster(program, { target: "local", ...options }));
+    cluster.file = await withFreePorts(planCluster(program, options));
     const clients = Object.entries(cluster.file.clients).flatMap(([role, ids]) => (ids === "any" ? `${role}/web` : []));
     await issueCertificates(cluster.file, { directory: join(cluster.root, "certs"), clients });
     return cluster;
@@ -68,6 +69,11 @@ export class LocalCluster {
 
   set file(file: ClusterFile) {
     writeFileSync(this.path, JSON.stringify(file));
+  }
+
+  get authority(): Authority {
+    const read = (name: string): string => readFileSync(join(this.root, "certs", name), "utf8");
+    return { cluster: this.file.name, certificate: read("ca.crt"), key: read("ca.key") };
   }
 
   dataOf(name: string): string {

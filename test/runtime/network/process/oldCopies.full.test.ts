@@ -7,10 +7,8 @@ import { readProcessRecord } from "../../../../runtime/network/process/processDi
 import * as counter from "../../../../samples/counter-service/counter/protocol.ts";
 import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
 import system from "../../../../samples/counter-service/counter/run.ts";
-import { deployOnData } from "../../../../tools/cli/repartition/maintainData.ts";
-import { compareVersions } from "../../../../tools/cluster/deploy/diff.ts";
-import { describeVersion } from "../../../../tools/cluster/process/processCommands.ts";
-import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
+import { compareVersions, describeVersion } from "../../../../tools/cluster/deploy/diff.ts";
+import { migrateCluster } from "../../../../tools/cluster/data/dataCommands.ts";
 import { gather, scatter } from "../../../../tools/cluster/data/transfer.ts";
 import { until } from "../transport/network.ts";
 import { LocalCluster } from "./localCluster.ts";
@@ -93,9 +91,9 @@ it("refuses a directory from before a scatter, and lets a replacement join the n
   await gather(cluster.file, at("data"), at("gathered"));
   await scatter(cluster.file, at("gathered"), at("next"));
   copy(`next/${FIRST}`, `data/${FIRST}`);
-  await expect(gather(cluster.file, at("data"), at("mixed"))).rejects.toThrow("a later riven cluster reshard");
+  await expect(gather(cluster.file, at("data"), at("mixed"))).rejects.toThrow("a later riven migrate");
   await cluster.start(FIRST);
-  await expect(cluster.start(SECOND)).rejects.toThrow("a later riven cluster reshard");
+  await expect(cluster.start(SECOND)).rejects.toThrow("a later riven migrate");
   rmSync(cluster.dataOf(SECOND), { recursive: true });
   await cluster.start(SECOND);
   await replaceProcesses(cluster.operator, [SECOND], true);
@@ -116,7 +114,7 @@ it("refuses other key code in every process without a change, until the data is 
   for (const name of [FIRST, SECOND]) {
     const read = (): string => readFileSync(join(cluster.dataOf(name), "layout.json"), "utf8");
     const before = read();
-    await expect(cluster.start(name, { rewritten: changed })).rejects.toThrow(/key function .* riven cluster reshard/);
+    await expect(cluster.start(name, { rewritten: changed })).rejects.toThrow(/key function .* riven migrate/);
     expect(read()).toBe(before);
   }
   const program = {
@@ -126,13 +124,10 @@ it("refuses other key code in every process without a change, until the data is 
   const release = (one: Program) => ({ ...describeVersion(one, cluster.file, ""), file: cluster.file });
   expect(compareVersions(release({ system, rewritten }), release(program))).toEqual({
     verdict: "stop everything",
-    reasons: [expect.stringContaining("key functions"), expect.stringContaining("needs cluster reshard")],
+    reasons: [expect.stringContaining("key functions"), expect.stringContaining("needs migrate")],
   });
-  await gather(cluster.file, at("data"), at("gathered"));
   // The nodes come from the cluster file, and not from the system.
-  await repartition({ data: at("gathered"), deployment: deployOnData(program, { data: "gathered" }, cluster.root) });
-  rmSync(at("data"), { recursive: true });
-  await scatter(cluster.file, at("gathered"), at("data"));
+  await migrateCluster(program, { cluster: cluster.path, data: at("data") });
   for (const name of [FIRST, SECOND]) await cluster.start(name, { rewritten: changed });
   await expect(cluster.connect(counter.Client)).rejects.toThrow("key functions");
   const client = await cluster.connect(counter.Client, { rewritten: changed });

@@ -18,8 +18,7 @@ import counterSystem from "../../../../samples/counter-service/counter/run.ts";
 import { createAuthority, writeCertificate } from "../../../../tools/cluster/deploy/certificates.ts";
 import { issueCertificates } from "../../../../tools/cluster/deploy/issueCertificates.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
-import { reshard } from "../../../../tools/cluster/data/dataCommands.ts";
-import { moveInstance } from "../../../../tools/cluster/data/transfer.ts";
+import { migrateCluster } from "../../../../tools/cluster/data/dataCommands.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { historyInvariants } from "../../../../runtime/kernel/system/invariants.ts";
 import { runWorker, Session, WORKLOADS } from "../../../faults/workloads.ts";
@@ -54,7 +53,7 @@ describe("a partitioned, durable node", () => {
     for (const socket of idle) socket.destroy();
   });
 
-  it("serves only after riven cluster init, and reports that on its monitor", async () => {
+  it("serves only after riven admit, and reports that on its monitor", async () => {
     await cluster.start(FIRST);
     await expect(initCluster(cluster.operator)).rejects.toThrow(
       /counters-main-1 does not answer: .*\nNothing was changed/,
@@ -63,9 +62,7 @@ describe("a partitioned, durable node", () => {
       200, 503,
     ]);
     expect(readdirSync(cluster.dataOf(FIRST))).toEqual(["@lock"]);
-    expect(cluster.log).toEqual([
-      expect.stringMatching(/is empty, so this process does not serve\. Run riven cluster init/),
-    ]);
+    expect(cluster.log).toEqual([expect.stringMatching(/is empty, so this process does not serve\. Run riven admit/)]);
     await cluster.up();
     expect(await initCluster(cluster.operator)).toEqual([]);
     await expectCounts(await cluster.connect(counter.Client), 1);
@@ -110,9 +107,7 @@ describe("a partitioned, durable node", () => {
     await cluster.stop(SECOND);
     rmSync(cluster.dataOf(SECOND), { recursive: true });
     await cluster.start(SECOND);
-    await expect(initCluster(cluster.operator)).rejects.toThrow(
-      `Restore them, or run riven cluster replace ${SECOND}.`,
-    );
+    await expect(initCluster(cluster.operator)).rejects.toThrow(`Restore them, or run riven admit ${SECOND}.`);
     await expect(replaceProcesses(cluster.operator, [SECOND], false)).rejects.toThrow("add --accept-data-loss");
     await expect(replaceProcesses(cluster.operator, [FIRST], true)).rejects.toThrow("has its data");
     expect(await cluster.status(SECOND)).toMatchObject({ state: "empty" });
@@ -147,7 +142,7 @@ describe("a partitioned, durable node", () => {
       [placing({ ...first, address: second.address }, { ...second, address: first.address }), /is in use/],
       [
         placing({ ...first, instances: second.instances }, { ...second, instances: first.instances }),
-        /riven cluster move transfers/,
+        /riven migrate makes all data fit/,
       ],
       [
         { ...placing(first, { ...second, address: "db.example:1" }), tls: undefined, insecureLoopback: true },
@@ -224,32 +219,21 @@ describe("a partitioned, durable node", () => {
   });
 });
 
-it("moves an instance to a new process, and then reshards, without losing a count", async () => {
+it("spreads the instances over more processes, and then reshards, without losing a count", async () => {
   cluster = await LocalCluster.plan(program, { processes: 1 });
   await cluster.up();
   const client = await cluster.connect(counter.Client);
   await expectCounts(client, 1);
-  const address = `127.0.0.1:${String(await freePort())}`;
-  await freePort(); // for the monitor
-  const move = {
-    instance: "Counters/counters#main.1",
-    process: "extra",
-    address,
-    from: cluster.dataOf("counters"),
-    to: cluster.dataOf("extra"),
-  };
-  await expect(moveInstance(cluster.file, move)).rejects.toThrow("Another run uses the data");
-  expect(existsSync(move.to)).toBe(false);
-  await cluster.stop("counters");
-  await moveInstance(cluster.file, move);
-  // The command was interrupted before it wrote the cluster file.
-  await expect(cluster.start("counters")).rejects.toThrow("riven cluster move");
-  cluster.file = await moveInstance(cluster.file, move);
-  await cluster.up();
-  await expectCounts(client, 2);
-
-  await cluster.stop("counters", "extra");
   const data = join(cluster.root, "data");
+  const stopped = { cluster: cluster.path, data };
+  cluster.file = await withFreePorts(planCluster(program, { before: cluster.file, processes: 2 }));
+  await expect(migrateCluster(program, stopped)).rejects.toThrow("Another run uses the data");
+  await cluster.stop("counters");
+  await migrateCluster(program, stopped);
+  await cluster.up();
+  await expectCounts(await cluster.connect(counter.Client), 2);
+
+  await cluster.stop("counters-0", "counters-1");
   const counters = counterRewrite.routing.roles["Counters"];
   const main = { ...counters?.components["main"], owners: { counts: ([key]: [string]) => key.toUpperCase() } };
   const routing = { ...counterRewrite.routing, roles: { Counters: { ...counters, components: { main } } } };
@@ -257,15 +241,17 @@ it("moves an instance to a new process, and then reshards, without losing a coun
     { ...program, rewritten: { ...counterRewrite, routing } as typeof counterRewrite },
     cluster.file,
   );
-  const stored = readLayout(cluster.dataOf("extra"));
-  expect(stored && inspectData(rekeyed, cluster.dataOf("extra"), stored).at(-1)?.text).toMatch("the key function of");
+  const stored = readLayout(cluster.dataOf("counters-1"));
+  expect(stored && inspectData(rekeyed, cluster.dataOf("counters-1"), stored).at(-1)?.text).toMatch(
+    "the key function of",
+  );
   expect(contractOf(rekeyed, "").layout).not.toEqual(contractOf(deployMembership(program, cluster.file), "").layout);
-  const ofOneProcess = { data: cluster.dataOf("extra"), deployment: deployMembership(program, cluster.file) };
+  const ofOneProcess = { data: cluster.dataOf("counters-1"), deployment: deployMembership(program, cluster.file) };
   await expect(repartition(ofOneProcess)).rejects.toThrow("holds only one process of a cluster");
   await expect(start({ ...program, data: ofOneProcess.data })).rejects.toThrow("holds only one process of a cluster");
   await expect(start({ ...program, data })).rejects.toThrow("holds the directories of the processes");
-  cluster.file = await withFreePorts(planCluster(program, { target: "local", partitions: 2, id: cluster.file.id }));
-  await reshard(program, { cluster: cluster.path, data });
+  cluster.file = await withFreePorts(planCluster(program, { partitions: 2, id: cluster.file.id }));
+  await migrateCluster(program, stopped);
   await cluster.up();
   await expectCounts(await cluster.connect(counter.Client), 3);
 });

@@ -14,7 +14,8 @@ import { Connection, HANDSHAKE_LIMITS } from "../../../../runtime/network/transp
 import { greetingOf } from "../../../../runtime/network/transport/handshake.ts";
 import { Credentials } from "../../../../runtime/network/transport/security.ts";
 import { issueCertificates } from "../../../../tools/cluster/deploy/issueCertificates.ts";
-import { describeVersion, status } from "../../../../tools/cluster/process/processCommands.ts";
+import { describeVersion } from "../../../../tools/cluster/deploy/diff.ts";
+import { status } from "../../../../tools/cluster/process/processCommands.ts";
 import { jsonFrame, until } from "../transport/network.ts";
 import { LocalCluster } from "./localCluster.ts";
 import { addToAll, FIRST, release, SECOND } from "./release.ts";

@@ -3,9 +3,9 @@ import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { NotSent, type Client } from "riven/runtime";
 import { initCluster } from "../../../../runtime/network/process/operator.ts";
-import { compareVersions } from "../../../../tools/cluster/deploy/diff.ts";
+import { compareVersions, describeVersion } from "../../../../tools/cluster/deploy/diff.ts";
 import { planCluster, type PlanOptions } from "../../../../tools/cluster/deploy/planCluster.ts";
-import { describeVersion, serveRelay } from "../../../../tools/cluster/process/processCommands.ts";
+import { serveRelay } from "../../../../tools/cluster/process/processCommands.ts";
 import { ForeignClient } from "../relay/foreignClient.ts";
 import { until } from "../transport/network.ts";
 import { freePort, LocalCluster, withFreePorts } from "./localCluster.ts";
@@ -101,7 +101,7 @@ describe("an upgrade", () => {
 
   it("stops everything when the code behind an existing key changes", () => {
     const [old, next] = [lookingUp("normal(m.name)"), lookingUp("normal(m.name)", "name.trim()")];
-    expect(diff(next, old)).toMatch(/^stop everything,.*for the message has differ.*needs cluster reshard/);
+    expect(diff(next, old)).toMatch(/^stop everything,.*for the message has differ.*needs migrate/);
   });
 
   it("relaxes one payload, and names the other that it breaks", async () => {

@@ -1,11 +1,8 @@
 /** Runs voting through a relay, with clients that use only sockets and JSON. */
-import { join } from "node:path";
-import { RunningSystem } from "../../../../tools/cluster/supervisor/runningSystem.ts";
 import voting from "../../../../samples/voting/run.ts";
 import rewrittenVoting from "../../../../samples/voting/rewritten/index.ts";
 import { ForeignClient } from "./foreignClient.ts";
-
-const folder = join(__dirname, "..", "..", "..", "..", "samples", "voting");
+import { type RelayedCluster, startRelayed } from "./relayedCluster.ts";
 
 function proposal(id: string): object {
   return { to: { role: "Leader", id: "leader" }, handler: "propose", payload: { id, payload: { $bytes: "AAEC" } } };
@@ -16,7 +13,7 @@ function decision(id: string): object {
 }
 
 describe("a relay", () => {
-  let running: RunningSystem;
+  let running: RelayedCluster;
   let port: number;
   const clients: ForeignClient[] = [];
   const join_ = async (): Promise<ForeignClient> => {
@@ -26,16 +23,9 @@ describe("a relay", () => {
   };
 
   beforeAll(async () => {
-    running = await RunningSystem.start(voting, {
-      modulePath: join(folder, "run.ts"),
-      rewritten: rewrittenVoting,
-      rewrittenPath: join(folder, "rewritten", "index.ts"),
-      clients: 2,
-      partitions: 2,
-      relayPort: 0,
-      log: () => undefined,
-    });
-    port = running.relayPort ?? 0;
+    const listed = ["Client/client-1", "Client/client-2"];
+    running = await startRelayed({ system: voting, rewritten: rewrittenVoting }, { partitions: 2, clients: listed });
+    port = running.port;
   });
   afterAll(async () => {
     await running.stop();

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { NamedSchema, Schema } from "../../../../decorators/schema.ts";
-import { migrate, type Migration, type RoleMigration } from "../../../../tools/cluster/data/migrate.ts";
+import { convertFields, type Migration, type RoleMigration } from "../../../../tools/cluster/data/convertFields.ts";
 import { MaintenanceRefusal } from "../../../../tools/cluster/repartition/refusal.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
@@ -51,11 +51,7 @@ describe("a changed key function", () => {
     const data = await writtenBy(version);
     expect(storedPartitions(version, data)).toEqual(split(COUNTS, (key) => key.slice(0, 1)));
     length = 2;
-    await expectRefusal(
-      version,
-      data,
-      /holds the entry \w+ of counts.*key function.*riven repartition .* --partitions 3$/,
-    );
+    await expectRefusal(version, data, /holds the entry \w+ of counts.*key function.*riven migrate .* --partitions 3$/);
     await repartition({ deployment: deployVersion(version), data, files: quickFiles });
     await runVersion(version, data);
     expect(storedPartitions(version, data)).toEqual(split(COUNTS));
@@ -74,7 +70,7 @@ describe("a changed key function", () => {
     const after = { ...before, owner: (keys: readonly string[]) => keyOf(keys) + 1 };
     const data = await writtenBy(before);
     await runVersion(before, data);
-    await expectRefusal(after, data, /riven repartition/);
+    await expectRefusal(after, data, /riven migrate/);
     await repartition({ deployment: deployVersion(after), data, files: quickFiles });
     await runVersion(after, data);
     expect(storedPartitions(after, data)).toEqual(storedPartitions(after, await writtenBy(after)));
@@ -126,9 +122,11 @@ describe("a migration", () => {
     await expectRefusal(next, data, /riven migrate/);
     const options = { deployment: deployVersion(next), data, migration: rename, files: quickFiles };
     const before = contentsOf(data);
-    await migrate({ ...options, dryRun: true });
+    await convertFields({ ...options, dryRun: true });
     expect(contentsOf(data)).toEqual(before);
-    expect((await migrate(options)).nodes).toEqual([{ node: "Store/store", fields: ["totals"], removed: ["counts"] }]);
+    expect((await convertFields(options)).nodes).toEqual([
+      { node: "Store/store", fields: ["totals"], removed: ["counts"] },
+    ]);
     await runVersion(next, data);
     expect(storedPartitions(next, data)).toEqual(split(wrap(COUNTS)));
   });
@@ -147,7 +145,7 @@ describe("a migration", () => {
   ])("changes nothing when its result %s", async (_, version, convert, reason) => {
     const data = await writtenBy({});
     const before = contentsOf(data);
-    const outcome = migrate({ deployment: deployVersion(version), data, migration: migration(convert) });
+    const outcome = convertFields({ deployment: deployVersion(version), data, migration: migration(convert) });
     await expect(outcome).rejects.toThrow(reason);
     await expect(outcome).rejects.toBeInstanceOf(MaintenanceRefusal);
     expect(contentsOf(data)).toEqual(before);
@@ -159,7 +157,12 @@ describe("a migration", () => {
     const data = await writtenBy({ type: null, initial: new Map([["a", chain]]) });
     const deployment = deployVersion({ type: mapOf(LINK_REFERENCE) });
     await start(deployment, data);
-    const { nodes } = await migrate({ deployment, data, migration: migration((stored) => stored), files: quickFiles });
+    const { nodes } = await convertFields({
+      deployment,
+      data,
+      migration: migration((stored) => stored),
+      files: quickFiles,
+    });
     expect(nodes).toHaveLength(1);
   });
 
@@ -167,7 +170,7 @@ describe("a migration", () => {
     const data = await writtenBy({});
     const options = { deployment: deployVersion({ type: mapOf(LINK_REFERENCE) }), data, dryRun: true };
     const migrateTo = (value: unknown): Promise<unknown> =>
-      migrate({ ...options, migration: migration(() => ({ counts: new Map([["a", value]]) })) });
+      convertFields({ ...options, migration: migration(() => ({ counts: new Map([["a", value]]) })) });
     const chain = Array.from({ length: 10_000 }).reduce((previous) => ({ previous }), null);
     await expect(migrateTo(chain)).rejects.toThrow(/previous is null, but must be/);
     const ring: { previous?: unknown } = {};
@@ -187,11 +190,11 @@ describe("a migration", () => {
     for (let step = 0, isKilled = true; isKilled; step++) {
       const data = join(folder, `killed-${String(step)}`);
       cpSync(template, data, { recursive: true });
-      isKilled = await migrate({ ...options, data, files: killedAt(step) }).then(
+      isKilled = await convertFields({ ...options, data, files: killedAt(step) }).then(
         () => false,
         () => true,
       );
-      outcomes.add((await migrate({ ...options, data, files: quickFiles })).alreadyApplied);
+      outcomes.add((await convertFields({ ...options, data, files: quickFiles })).alreadyApplied);
       expect(storedPartitions({}, data)).toEqual(split(doubled(COUNTS)));
     }
     expect([...outcomes]).toEqual([false, true]);

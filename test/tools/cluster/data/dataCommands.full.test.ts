@@ -18,7 +18,7 @@ import { openAccess } from "../../../../runtime/network/transport/clusterAccess.
 import { Client, Counters } from "../../../../samples/counter-service/counter/protocol.ts";
 import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
 import system from "../../../../samples/counter-service/counter/run.ts";
-import { backup, reshard, restore } from "../../../../tools/cluster/data/dataCommands.ts";
+import { backup, migrateCluster, restore } from "../../../../tools/cluster/data/dataCommands.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { init, status } from "../../../../tools/cluster/process/processCommands.ts";
 import { serve } from "../../../../tools/cluster/process/serve.ts";
@@ -103,9 +103,9 @@ describe("a running cluster", () => {
     await backup(running(), at("backup"));
     await expect(backup(running(), at("backup"))).rejects.toThrow("exists already");
     await plan(4);
-    await expect(reshard(program, cluster.operator)).rejects.toThrow("counters-main-2 does not answer");
+    await expect(migrateCluster(program, cluster.operator)).rejects.toThrow("counters-main-2 does not answer");
     serveAll();
-    await reshard(program, running());
+    await migrateCluster(program, running());
     expect(await increment()).toEqual([2]);
     const before = readProcessRecord(cluster.dataOf(FIRST))?.incarnation ?? NaN;
     await restore(program, running(), at("backup"));
@@ -113,18 +113,18 @@ describe("a running cluster", () => {
     expect(readProcessRecord(cluster.dataOf(FIRST))?.incarnation).toBeGreaterThan(before);
 
     await plan(3);
-    await expect(reshard(program, { ...running(), acceptDataLoss: true })).rejects.toThrow("--old-cluster");
+    await expect(migrateCluster(program, { ...running(), acceptDataLoss: true })).rejects.toThrow("--old-cluster");
     await until(async () => !(await status({ ...cluster.operator, cluster: at("old.json") })).failed);
-    await reshard(program, { ...running(), oldCluster: at("old.json") });
+    await migrateCluster(program, { ...running(), oldCluster: at("old.json") });
     expect(await increment()).toEqual([3]);
-    expect((await reshard(program, running())).text).toBe("The data fits the cluster already.");
+    expect((await migrateCluster(program, running())).text).toBe("The data fits already.");
   });
 
   it("leaves no process out of a restore, and keeps the removed ones reachable", async () => {
     await backup(running(), at("backup"));
     await plan(3);
     serveAll();
-    await reshard(program, running());
+    await migrateCluster(program, running());
     await increment();
     await plan(2);
     await expect(restore(program, running(), at("backup"))).rejects.toThrow(/main\.2, .*--old-cluster/);
@@ -134,9 +134,9 @@ describe("a running cluster", () => {
     await restore(program, options, at("backup"));
     expect(await increment()).toEqual([2]);
     await until(async () => (await status(old)).text.includes("no longer lists this process"));
-    expect((await reshard(program, options)).text).toBe("The data fits the cluster already.");
+    expect((await migrateCluster(program, options)).text).toBe("The data fits already.");
     await servers.get("counters-main-2")?.();
-    await expect(reshard(program, { ...options, wait: 0 })).rejects.toThrow("omit --old-cluster");
+    await expect(migrateCluster(program, { ...options, wait: 0 })).rejects.toThrow("omit --old-cluster");
   });
 
   it("restores neither into a wrong parent nor, unless told to, another cluster's backup over data", async () => {
@@ -190,9 +190,9 @@ describe("a running cluster", () => {
     const tenfold = ({ counts }: Record<string, unknown>) => ({
       counts: new Map([...(counts as Map<string, number>)].map(([key, count]) => [key, count * 10])),
     });
-    const migrate = { build: "second", migration: { digest: "tenfold", roles: new Map([["Counters", tenfold]]) } };
+    const convert = { migration: { digest: "tenfold", roles: new Map([["Counters", tenfold]]) } };
     for (let run = 0; run < 2; run++) {
-      await reshard(program, { ...running(), migrate });
+      await migrateCluster(program, { ...running(), convert, build: "second" });
       await until(
         async () => (await status(cluster.operator)).text.match(/migrated for the build second/g)?.length === 2,
       );
@@ -236,11 +236,11 @@ describe("a running cluster", () => {
       cluster.file = next;
       serveAll();
       remaining = step;
-      isComplete = await reshard(program, running()).then(Boolean, () => false);
+      isComplete = await migrateCluster(program, running()).then(Boolean, () => false);
       expect([isComplete, isComplete && step < 30]).toEqual([remaining >= 0, false]);
       remaining = Infinity;
       await until(async () => !JSON.stringify(await queryCluster(cluster.operator)).includes("holds this process"));
-      await reshard(program, running());
+      await migrateCluster(program, running());
       expect([step, await increment()]).toEqual([step, [2]]);
       await stopAll();
     }
@@ -267,7 +267,7 @@ it("reshards partitions with a coordinator while rounds are in flight", async ()
   await until(() => load.acknowledged > 5);
   await plan(4);
   serveAll();
-  await reshard(program, running()).finally(() => (load.isOver = true));
+  await migrateCluster(program, running()).finally(() => (load.isOver = true));
   await opening;
   await healthy();
   const later = await connect();
@@ -295,8 +295,8 @@ describe("a stopped cluster", () => {
   }
 
   it.each([
-    ["growing", 4, 2, () => reshard(program, stopped())],
-    ["shrinking", 1, 2, () => reshard(program, stopped())],
+    ["growing", 4, 2, () => migrateCluster(program, stopped())],
+    ["shrinking", 1, 2, () => migrateCluster(program, stopped())],
     ["a restore", 2, 1, () => restore(program, stopped(), at("backup"))],
     ["a backup", 2, 2, async () => existsSync(at("second")) || backup(stopped(), at("second"))],
   ])(
@@ -343,9 +343,9 @@ describe("a stopped cluster", () => {
   );
 });
 
-it("reports one initialized process in the singular", async () => {
+it("reports one admitted process in the singular", async () => {
   program = { system, rewritten };
   cluster = await LocalCluster.plan(program, { partitions: 1 });
   serveAll();
-  expect((await init(cluster.operator, 60)).text).toBe("Initialized 1 process.");
+  expect((await init(cluster.operator, 60)).text).toBe("Admitted 1 process.");
 });

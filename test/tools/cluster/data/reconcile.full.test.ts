@@ -2,9 +2,8 @@
 import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
-import { backup, reshard } from "../../../../tools/cluster/data/dataCommands.ts";
+import { backup, migrateCluster } from "../../../../tools/cluster/data/dataCommands.ts";
 import { status } from "../../../../tools/cluster/process/processCommands.ts";
-import { replaceLogs } from "../../../../tools/cluster/data/replaceLogs.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { Editor, Register, register, rewrittenRegister } from "../../../runtime/coordination/barriers/register.ts";
 import { LocalCluster } from "../../../runtime/network/process/localCluster.ts";
@@ -41,8 +40,8 @@ describe("a cluster with a replicated field", () => {
       { system: register, rewritten },
       { cluster: cluster.path, data: at("data") },
     ];
-    await expect(reshard(program, options)).rejects.toThrow("add --accept-data-loss");
-    await reshard(program, { ...options, acceptDataLoss: true });
+    await expect(migrateCluster(program, options)).rejects.toThrow("add --accept-data-loss");
+    await migrateCluster(program, { ...options, acceptDataLoss: true });
     await backup(options, at("gathered"));
     await repartition({
       deployment: deploy(register, { rewritten, partitions: 3 }),
@@ -93,20 +92,15 @@ describe("a cluster with a replicated field", () => {
     expect(await runOnce(9)).toEqual([5]);
   });
 
-  it.each([
-    [SECOND, "main.1"],
-    [COORDINATOR, "coordinator.0"],
-  ])("does not replace the log of %s alone", async (name, instance) => {
+  it.each([SECOND, COORDINATOR])("does not start %s without its log", async (name) => {
     ACCIDENTS["a lost log"](name);
-    await expect(cluster.start(name)).rejects.toThrow("riven cluster reshard");
-    const options = { data: at("data", name), processes: [`Register/register#${instance}`], acceptDataLoss: true };
-    await expect(replaceLogs(options)).rejects.toThrow("riven cluster reshard");
+    await expect(cluster.start(name)).rejects.toThrow("riven migrate --accept-data-loss");
   });
 
   it.each([0, 9])("stops a partition at round %d beside a coordinator at round 2", async (round) => {
     overwrite(logOf(SECOND), { fields: new Map([["#round", round]]), journals: [] });
     for (const name of [FIRST, SECOND, COORDINATOR]) await cluster.start(name);
-    await expect(cluster.nodes.get(SECOND)?.stopped).rejects.toThrow(/do not belong together.*riven cluster reshard/);
+    await expect(cluster.nodes.get(SECOND)?.stopped).rejects.toThrow(/do not belong together.*riven migrate/);
     expect((await status(cluster.operator)).failed).toBe(true);
     await cluster.stop(FIRST, SECOND, COORDINATOR);
     await repair();

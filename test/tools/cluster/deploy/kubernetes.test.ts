@@ -1,13 +1,16 @@
 import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import type { ClusterFile } from "riven/runtime";
 import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
 import system from "../../../../samples/counter-service/counter/run.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { generateFiles } from "../../../../tools/cluster/deploy/kubernetes.ts";
+import { writeFiles } from "../../../support/writeFiles.ts";
 
-const planned = planCluster({ system, rewritten }, { target: "kubernetes", partitions: 2 });
-const OPTIONS = { image: "counter:1", storage: "1Gi", cpu: "2", requireSpread: false };
-const fileOf = (path: string, file = planned): string => generateFiles("kubernetes", file, OPTIONS)[path] ?? "";
+const planned = planCluster({ system, rewritten }, { image: "counter", partitions: 2 });
+const fileOf = (path: string, file = planned): string => generateFiles(file, "1", "certs")[path] ?? "";
 const templatesOf = (file: ClusterFile): readonly string[] =>
   fileOf("nodes/counters.yaml", file).match(/template:.*?volumeClaimTemplates/gs) ?? [];
 
@@ -18,13 +21,14 @@ it("changes the pod template of every sibling when the configuration changes", (
 
 it("requests CPU, refers to a Secret, and spreads siblings", () => {
   const [template] = templatesOf(planned);
-  expect(template).toContain('cpu: "2"');
+  expect(template).toContain('cpu: "1"');
+  expect(template).toContain('image: "counter:1"');
   expect(template).toMatch(/secretRef:\s+name: counter-env/);
   expect(template).toMatch(/podAntiAffinity:.*matchLabels:\s+riven\/cluster: counter\s+riven\/node: counters/s);
 });
 
 it("mounts the volume of no process in a Job", () => {
-  const jobs = ["backup", "restore", "reshard"].map((name) => fileOf(`jobs/${name}.yaml`));
+  const jobs = ["backup", "restore", "migrate"].map((name) => fileOf(`jobs/${name}.yaml`));
   expect(new Set(jobs.join().match(/claimName: .*/g))).toEqual(new Set(["claimName: counter-backups"]));
 });
 
@@ -32,7 +36,7 @@ it("does not apply files whose placement differs from that of the cluster", () =
   const env = { ...process.env, KUBECTL: "echo" };
   const result = spawnSync("sh", ["-c", fileOf("cluster.sh"), "cluster.sh", "apply"], { env, encoding: "utf8" });
   expect([result.status, result.stdout]).toEqual([2, ""]);
-  expect(result.stderr).toContain("Run: sh cluster.sh reshard");
+  expect(result.stderr).toContain("Run: sh cluster.sh migrate");
 });
 
 it("changes the pod templates when the budget changes", () => {
@@ -48,4 +52,18 @@ it.each([
   const script = `${stubs}; KUBECTL=fake\n${fileOf("cluster.sh")}`;
   const { status, stderr } = spawnSync("sh", ["-c", script, "cluster.sh", command, "monday"], { encoding: "utf8" });
   expect([status, stderr.match(/logs|nodes\/\S+|rollout|cluster\.yaml/g)]).toEqual([0, steps]);
+});
+
+it.each([
+  ["own", 0, "create secret generic counter-counters-tls"],
+  ["foreign", 2, "from another authority"],
+])("applies certificates to a cluster that trusts the %s authority", (trusted, status, message) => {
+  const cwd = mkdtempSync(join(tmpdir(), "riven-script-"));
+  writeFiles(cwd, { "certs/operator/ca.crt": "-----BEGIN CERTIFICATE-----\nown\nshared\n" });
+  const fake = `fake() { case "$*" in
+    "get secret"*) printf '%s\\n' BEGIN ${trusted} shared ;; "get job"*) echo Complete ;; get*) ;; *) echo "$*" >&2 ;; esac; }`;
+  const script = `sleep() { :; }; ${fake}; KUBECTL=fake\n${fileOf("cluster.sh")}`;
+  const result = spawnSync("sh", ["-c", script, "cluster.sh", "apply"], { cwd, encoding: "utf8" });
+  rmSync(cwd, { recursive: true });
+  expect(result).toMatchObject({ status, stderr: expect.stringContaining(message) as unknown });
 });

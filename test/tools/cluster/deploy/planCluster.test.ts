@@ -15,7 +15,7 @@ const edited = {
 };
 
 it("keeps every edit of a file that still fits", () => {
-  expect(planCluster(program, { before: edited, id: edited.id })).toEqual(edited);
+  expect(planCluster(program, { before: edited })).toEqual(edited);
 });
 
 it("lists the given clients, and refuses one without an id or of an unknown role", () => {
@@ -31,11 +31,25 @@ it("puts a new partition beside its siblings", () => {
   expect(processes.map(({ address }) => address)).toEqual(["db.example:9000", "db.example:9001", "db.example:9002"]);
 });
 
-it("keeps the target and the number of processes, unless others are given", () => {
-  const before = planCluster(program, { target: "compose", partitions: 4, processes: 2 });
+it("keeps the number of processes unless another is given, and moves to Kubernetes with an image", () => {
+  const before = planCluster(program, { partitions: 4, processes: 2 });
   const addresses = (options: object): readonly string[] =>
     planCluster(program, { before, partitions: 6, ...options }).processes.map(({ address }) => address);
-  expect(addresses({})).toEqual(["counters-0:7400", "counters-1:7400"]);
-  expect(addresses({ processes: 3 }).at(-1)).toBe("counters-2:7400");
-  expect(addresses({ target: "local" })).toEqual(["127.0.0.1:7400", "127.0.0.1:7402"]);
+  expect(addresses({})).toEqual(["127.0.0.1:7400", "127.0.0.1:7402"]);
+  expect(addresses({ processes: 3 }).at(-1)).toBe("127.0.0.1:7404");
+  expect(addresses({ image: "counter" })).toEqual([
+    "counter-counters-0-0.counter:7400",
+    "counter-counters-1-0.counter:7400",
+  ]);
+});
+
+it("keeps the settings for Kubernetes, and a namespace in an address", () => {
+  const first = planCluster(program, { image: "counter" });
+  const before = {
+    ...first,
+    processes: first.processes.map((process) => ({ ...process, address: process.address.replace(":", ".shop.svc:") })),
+    kubernetes: { image: "counter", cpu: "2", storage: "5Gi", requireSpread: true },
+  };
+  expect(planCluster(program, { before })).toEqual(before);
+  expect(planCluster(program, { before, image: "next" }).kubernetes).toEqual({ ...before.kubernetes, image: "next" });
 });

@@ -1,4 +1,4 @@
-import { LoadMeter, mergeMeasurements } from "../../../../tools/cluster/load/loadMeter.ts";
+import { LoadMeter } from "../../../../tools/cluster/load/loadMeter.ts";
 import { printRunResult } from "../../../../tools/cluster/load/printRunResult.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { banking, rewrittenBanking } from "../../../runtime/kernel/host/banking.ts";
@@ -74,18 +74,18 @@ describe("load measurements", () => {
     return meter.end();
   }
 
-  it("merge across processes", () => {
-    const merged = mergeMeasurements([measured(1, 2, 3), measured(100)]);
-    expect(merged.commands).toBe(4);
-    expect(merged.latency.p50Microseconds).toBe(2000);
-    expect(merged.latency.maxMicroseconds / 100_000).toBeCloseTo(1, 2);
+  it("count the commands and latencies of the window", () => {
+    const window = measured(1, 2, 3, 100);
+    expect(window.commands).toBe(4);
+    expect(window.latency.p50Microseconds).toBe(2000);
+    expect(window.latency.maxMicroseconds / 100_000).toBeCloseTo(1, 2);
   });
 
   it("are zero when no command completed", () => {
-    expect(mergeMeasurements([measured()])).toMatchObject({ commands: 0, commandsPerSecond: 0 });
+    expect(measured()).toMatchObject({ commands: 0, commandsPerSecond: 0 });
   });
 
   it("clamp latencies to the maximum", () => {
-    expect(mergeMeasurements([measured(1e9)]).latency.maxMicroseconds / 60e6).toBeCloseTo(1, 2);
+    expect(measured(1e9).latency.maxMicroseconds / 60e6).toBeCloseTo(1, 2);
   });
 });

@@ -1,9 +1,7 @@
-import { join } from "node:path";
 import { verifySystem } from "../../../../tools/verify/index.ts";
 import { RunReplayer } from "../../../../tools/verify/counterexample/recordedRun.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { instances, system } from "riven/runtime";
-import { RunningSystem } from "../../../../tools/cluster/supervisor/runningSystem.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { printLogical } from "../../../../runtime/kernel/wire/address.ts";
 import { randomScheduler } from "../../../../tools/simulator/schedulers/randomScheduler.ts";
@@ -12,6 +10,7 @@ import { Market } from "../../../fixtures/input/market/protocol.ts";
 import market, { Auditing, Buying } from "../../../fixtures/input/market/run.ts";
 import { rewritten } from "../../../fixtures/input/market/byItem.ts";
 import { ForeignClient } from "../../../runtime/network/relay/foreignClient.ts";
+import { startRelayed } from "../../../runtime/network/relay/relayedCluster.ts";
 
 describe("a system with several external roles", () => {
   it("has the requested number of nodes of each role whose entry has no nodes", () => {
@@ -47,10 +46,9 @@ describe("a system with several external roles", () => {
   });
 
   it("is relayed by role and id", async () => {
-    const modulePath = join(__dirname, "../../../fixtures/input/market/run.ts");
-    const running = await RunningSystem.start(market, { modulePath, relayPort: 0 });
+    const running = await startRelayed({ system: market }, { clients: ["Buyer/buyer-1"] });
     const connect = async (role: string, id: string): Promise<ForeignClient> => {
-      const client = await ForeignClient.connect(running.relayPort ?? 0);
+      const client = await ForeignClient.connect(running.port);
       await client.hello(id, role);
       return client;
     };

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Durable, OnRecover, OnStart, Role } from "../../../../decorators/index.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
-import { replaceLogs } from "../../../../tools/cluster/data/replaceLogs.ts";
+import { reconcile } from "../../../../tools/cluster/repartition/reconcile.ts";
 import { readPartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
@@ -123,7 +123,7 @@ it.each([["main.1"], ["coordinator.0"], ["main.0", "coordinator.0"], ["main.0", 
     };
     await runBeyond(0);
     for (const name of lost) rmSync(join(data, "Register", id, name), { recursive: true });
-    await replaceLogs({ data, processes: lost.map((name) => `Register/${id}#${name}`), acceptDataLoss: true });
+    await reconcile({ data });
     await repartition({ deployment: deploy(register, { rewritten, partitions: 3 }), data, dryRun: true });
     await runBeyond(Number(fieldOf("#round")[0] ?? 0));
     for (const [first, second] of [fieldOf("#round"), fieldOf("epoch")]) expect(first).toBe(second);

@@ -128,7 +128,7 @@ export function deployLibrary(partitions: number): Deployment {
 /** Replaces the log in a directory, and records it in the layout. */
 export function overwrite(path: string, state: PartitionState): void {
   quickFiles.remove(path);
-  const data = join(path, "../../../..");
+  const data = join(path, "../../..");
   const log = relative(data, path);
   const mark = markOf(writeWholeLog(quickFiles, path, encodePartitionState(state), log));
   const layout = readLayout(data);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
 import { MaintenanceRefusal } from "../../../../tools/cluster/repartition/refusal.ts";
+import { migrateDirectory } from "../../../../tools/cluster/data/migrateDirectory.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { readPartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
@@ -37,7 +38,7 @@ function stored(content = EXAMPLE): string {
 const desk = (data: string, id: string, partition: number): string =>
   instanceDirectory(data, { role: "Library", id, component: "desk", partition });
 
-describe("riven repartition", () => {
+describe("repartitioning", () => {
   it("moves every entry to its owner, and copies replicated fields to all partitions", async () => {
     const data = stored();
     const { moves, backup } = await repartition({ deployment: deployLibrary(3), data });
@@ -90,14 +91,6 @@ describe("riven repartition", () => {
     expect(contentsOf(data)).toEqual(before);
   });
 
-  it("moves only the named component", async () => {
-    const data = stored();
-    await expect(repartition({ deployment: deployLibrary(3), data, component: "attic" })).rejects.toThrow(
-      "There is no component attic. There are: desk, main.",
-    );
-    expect((await repartition({ deployment: deployLibrary(3), data, component: "desk" })).moves).toHaveLength(2);
-  });
-
   it("keeps every backup", async () => {
     const data = stored();
     for (const partitions of [2, 4]) await repartition({ deployment: deployLibrary(partitions), data });
@@ -106,7 +99,7 @@ describe("riven repartition", () => {
   });
 });
 
-describe("riven repartition of a component with a coordinator", () => {
+describe("repartitioning of a component with a coordinator", () => {
   const address = { role: "Library", component: "director", partition: 0 };
   const deployCoordinated = (partitions: number): Deployment =>
     deploy(library, { rewritten: coordinatedLibrary, partitions });
@@ -165,7 +158,7 @@ describe("riven repartition of a component with a coordinator", () => {
   });
 });
 
-describe("riven repartition changes nothing, and refuses", () => {
+describe("repartitioning changes nothing, and refuses", () => {
   async function expectRefusal(data: string, message: RegExp, partitions = 2): Promise<void> {
     const before = contentsOf(data);
     let thrown: unknown;
@@ -237,7 +230,7 @@ describe("riven repartition changes nothing, and refuses", () => {
   });
 });
 
-describe("a killed repartitioning", () => {
+describe("a killed riven migrate", () => {
   const template = join(folder, "template");
   beforeAll(async () => {
     store(template, EXAMPLE);
@@ -248,15 +241,13 @@ describe("a killed repartitioning", () => {
     const whole = join(folder, "whole");
     cpSync(template, whole, { recursive: true });
     const undisturbed = killedAt(Infinity);
-    await repartition({ deployment: deployLibrary(3), data: whole, files: undisturbed });
+    await migrateDirectory(deployLibrary(3), { data: whole, files: undisturbed });
     const expected = contentsOf(whole);
     let unchanged = 0;
     for (let step = 0; step < undisturbed.steps(); step++) {
       const data = join(folder, `killed ${String(step)}`);
       cpSync(template, data, { recursive: true });
-      await expect(repartition({ deployment: deployLibrary(3), data, files: killedAt(step) })).rejects.toThrow(
-        "killed",
-      );
+      await expect(migrateDirectory(deployLibrary(3), { data, files: killedAt(step) })).rejects.toThrow("killed");
       // A run finds either the old data or the new data.
       const copy = `${data} for a run`;
       cpSync(data, copy, { recursive: true });
@@ -265,7 +256,7 @@ describe("a killed repartitioning", () => {
       expect(read(copy, "east", isOld ? 2 : 3)).toEqual(read(isOld ? template : whole, "east", isOld ? 2 : 3));
       if (isOld) unchanged++;
       // Repeating the command gives the same result as an uninterrupted one.
-      await repartition({ deployment: deployLibrary(3), data, files: quickFiles });
+      await migrateDirectory(deployLibrary(3), { data, files: quickFiles });
       expect(contentsOf(data)).toEqual(expected);
     }
     expect(unchanged).toBeGreaterThan(0);

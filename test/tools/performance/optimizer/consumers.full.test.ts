@@ -49,27 +49,13 @@ it("shows the bottleneck, its limit and the loads until the protocol changes", a
   }
 });
 
-it("gives spare hosts to the busiest node, and never lets two nodes share one", async () => {
+it("places instances in processes by their predicted load", async () => {
   const { prediction } = await plannerFor(openFolder("samples/voting"), voting)({ machines: "existing" });
-  const nodesByHost = (count: number, known: typeof prediction | undefined): readonly string[] => {
-    const hosts = Array.from({ length: count }, (_, i) => `host-${String(i)}`);
-    const { processes } = planCluster({ system: voting, rewritten }, { target: "systemd", hosts, prediction: known });
-    const on = (host: string) =>
-      processes.filter(({ address }) => address.startsWith(`${host}:`)).flatMap(({ instances }) => instances);
-    return hosts.map((host) =>
-      [
-        ...new Set(on(host).map((instance) => instance.replace(/\/.*/, "") + (/-(\d)#/.exec(instance)?.[1] ?? ""))),
-      ].join("+"),
-    );
-  };
-  expect(nodesByHost(6, prediction)).toEqual([
-    "Leader",
-    "Leader",
-    "Leader",
-    "Participant1",
-    "Participant2",
-    "Participant3",
-  ]);
-  expect(nodesByHost(6, undefined)).toEqual(["Leader", "Participant1", "Participant2", "Participant3", "", ""]);
-  expect(nodesByHost(16, prediction)).not.toContain("");
+  const leaderIn = (known: typeof prediction | undefined): readonly (readonly string[])[] =>
+    planCluster({ system: voting, rewritten }, { processes: 2, prediction: known })
+      .processes.filter(({ name }) => name.startsWith("leader"))
+      .map(({ instances }) => instances);
+  expect(leaderIn(prediction)).toHaveLength(2);
+  expect(leaderIn(prediction).flat().sort()).toEqual(leaderIn(undefined).flat().sort());
+  expect(leaderIn(prediction)).not.toEqual(leaderIn(undefined));
 });

@@ -9,13 +9,9 @@ import { join } from "node:path";
 import { readJournal } from "../../../runtime/durable/durability/readJournal.ts";
 import { surviveCrashes } from "./crashRun.ts";
 import { loadSample } from "../sampleNames.ts";
-import { byTier, nightlyOnly } from "../../support/tier.ts";
 
 /** These samples cover volatile state, journals, ordered durable state, coordinated replicas, and timers. */
-const SAMPLES = byTier({
-  standard: ["twopc"] as const,
-  nightly: ["voting", "twopc", "kvs", "rset/partial", "lock-server"] as const,
-});
+const SAMPLES = ["voting", "twopc", "kvs", "rset/partial", "lock-server"] as const;
 const KILLS = 4;
 const SEED = Number(process.env["CRASH_SEED"] ?? randomInt(2 ** 31));
 
@@ -27,7 +23,7 @@ afterAll(() => {
 const directoryOf = (sample: string, form: string): string => join(data, `${sample.replace("/", "-")}, ${form}`);
 
 describe.each(SAMPLES)("samples/%s", (sample) => {
-  it.each([...nightlyOnly("as written"), "rewritten"])("survives kill -9 of its processes, %s", async (form) => {
+  it.each(["as written", "rewritten"])("survives kill -9 of its processes, %s", async (form) => {
     const { system, rewritten } = await loadSample(sample);
     await surviveCrashes({
       sample,
@@ -41,7 +37,10 @@ describe.each(SAMPLES)("samples/%s", (sample) => {
 });
 
 describe("the journals of samples/twopc", () => {
-  it.each([...nightlyOnly(["as written", "main", "main", "main"]), ["rewritten", "ender", "voter", "acker"] as const])(
+  it.each([
+    ["as written", "main", "main", "main"],
+    ["rewritten", "ender", "voter", "acker"],
+  ] as const)(
     "%s: every ended transaction was prepared and committed everywhere, and aborted nowhere",
     (form, ender, voter, acker) => {
       const read = (

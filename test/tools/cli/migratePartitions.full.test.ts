@@ -1,4 +1,4 @@
-/** Tests `riven repartition` on the data of a small hand-written system. */
+/** Tests `riven migrate` on the data of a small hand-written system. */
 import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
@@ -18,45 +18,42 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const repartition = (...argv: readonly string[]): Promise<CommandResult> =>
-  riven(["repartition", ...argv], {
+const migrate = (...argv: readonly string[]): Promise<CommandResult> =>
+  riven(["migrate", ...argv], {
     cwd: folder,
     importModule: (file) => Promise.resolve({ default: basename(file) === "run.ts" ? library : rewrittenLibrary }),
   });
 
 test("prints the planned moves in a dry run", async () => {
-  const { exitCode, out } = await repartition("--data", "data", "--dry-run");
+  const { exitCode, out } = await migrate("--data", "data", "--dry-run");
   expect(exitCode).toBe(0);
-  expect(out).toMatch(
-    /^component +from +to partitions +entries per partition +journal records\nLibrary\/east#desk +1 +3 /,
-  );
+  expect(out).toMatch(/^Library\/east#desk: entries per partition:( \d+){3}\n/);
   expect(out).toContain("Nothing was changed: this was a dry run.\n");
 });
 
 test("exits with 1 for state that cannot be moved, and with 2 for invalid arguments", async () => {
   store(join(folder, "odd"), { ...EXAMPLE, lent: JSON.parse('{"1":2,"2":3,"3":4}') as (typeof EXAMPLE)["lent"] });
-  const odd = await repartition("--data", "odd", "--json");
+  const odd = await migrate("--data", "odd", "--json");
   expect(odd.exitCode).toBe(1);
   expect(JSON.parse(odd.out)).toMatchObject({
-    command: "repartition",
+    command: "migrate",
     result: { refused: expect.stringMatching(/^Library\/east#desk: lent is a record/) as unknown },
   });
-  const nowhere = await repartition("--data", "nowhere");
+  const nowhere = await migrate("--data", "nowhere");
   expect([nowhere.exitCode, nowhere.err]).toEqual([
     2,
     `error: There is no data directory ${join(folder, "nowhere")}.\n`,
   ]);
-  expect((await repartition()).exitCode).toBe(2);
-  expect((await repartition("--data", "data", "--partitions", "0")).exitCode).toBe(2);
+  expect((await migrate()).exitCode).toBe(2);
+  expect((await migrate("--data", "data", "--partitions", "0")).exitCode).toBe(2);
 });
 
 test("moves the state, names the backup, and is idempotent", async () => {
-  const { exitCode, out } = await repartition("--data", "data", "--partitions", "5", "--json");
+  const { exitCode, out } = await migrate("--data", "data", "--partitions", "5", "--json");
   expect(exitCode).toBe(0);
   expect(JSON.parse(out)).toMatchObject({
     ok: true,
     result: {
-      dryRun: false,
       refused: null,
       backup: join(folder, "data", "backup-1"),
       moves: [
@@ -65,7 +62,5 @@ test("moves the state, names the backup, and is idempotent", async () => {
       ],
     },
   });
-  expect((await repartition("--data", "data", "--partitions", "5")).out).toBe(
-    "There is nothing to move: every entry is already in the right partition.\n",
-  );
+  expect((await migrate("--data", "data", "--partitions", "5")).out).toBe("The data fits already.\n");
 });

@@ -66,7 +66,7 @@ type Fields = ReadonlyMap<string, unknown>;
  * @throws Error when there is no data, or a run uses it.
  * @throws MaintenanceRefusal when the state belongs to another system, or cannot be converted.
  */
-export function migrate(options: MigrateOptions): Promise<MigrateResult> {
+export function convertFields(options: MigrateOptions): Promise<MigrateResult> {
   const { deployment, data, migration } = options;
   return exchangeLogs<Omit<MigrateResult, keyof ExchangeResult>>(options, async (exchange) => {
     requireWholeSystem(data);

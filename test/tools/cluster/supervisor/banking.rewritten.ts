@@ -1,3 +1,0 @@
-import { rewrittenBanking } from "../../../runtime/kernel/host/banking.ts";
-
-export default rewrittenBanking;

@@ -1,3 +1,0 @@
-import { banking } from "../../../runtime/kernel/host/banking.ts";
-
-export default banking;

@@ -1,3 +1,0 @@
-import { partitionedSaving } from "../../../runtime/durable/durability/vault.ts";
-
-export default partitionedSaving;

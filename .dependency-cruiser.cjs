@@ -215,8 +215,7 @@ module.exports = {
     ),
   ],
   options: {
-    // `riven/runtime` imports the load generator of tools/cluster on demand. test/runtime/loading checks what it loads.
-    doNotFollow: { path: ["node_modules", "^runtime/entry/"] },
+    doNotFollow: { path: "node_modules" },
     exclude: {
       path: "^(test/fixtures|test/mutation/stryker|test/package/toolchains|bench/latency/exchange|plugin/editor/vscode)/",
     },

@@ -38,12 +38,7 @@ export { decodeRecord, encodeRecord } from "./durable/durability/durableRecord.t
 export { replayFields } from "./durable/durability/durableReplay.ts";
 export { listJournalEntries } from "./durable/durability/readJournal.ts";
 export { DurableState } from "./durable/durability/durableState.ts";
-export {
-  describeProblems,
-  inspectData,
-  quote,
-  readRecords,
-} from "./durable/durability/inspectData.ts";
+export { describeProblems, inspectData, quote, readRecords } from "./durable/durability/inspectData.ts";
 export type { JournalEntry } from "./kernel/state/journals.ts";
 export { ComponentHost } from "./kernel/host/componentHost.ts";
 export { createCounters, type Guard, type DeadLetter, type HostCounters } from "./kernel/host/hostOptions.ts";
@@ -91,7 +86,6 @@ export type {
   StateShare,
 } from "./kernel/routing/routingTable.ts";
 export { digest } from "./kernel/routing/tableVersion.ts";
-export { readBuiltSchema } from "./kernel/schema/builtSchema.ts";
 export { createValidator, findMismatch } from "./kernel/schema/findMismatch.ts";
 export { roleSchemaOf } from "./kernel/schema/inputRules.ts";
 export { isWidening } from "./durable/durability/isWidening.ts";

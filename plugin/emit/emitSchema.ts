@@ -3,7 +3,7 @@ import type { Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { filesOf, outputExtension } from "./outputClasses.ts";
 
-/** Emits `schema.ts`. Its initializer is JSON, because the runtime also reads the file as text. */
+/** Emits `schema.ts`. */
 export function emitSchema(protocol: Protocol, schema: ProtocolSchema, folder: string): EmittedFile {
   const header = printHeader(filesOf(protocol), [
     ["The types against which the runtime validates messages, configuration and stored state."],

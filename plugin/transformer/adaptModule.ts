@@ -39,7 +39,7 @@ export function describesSystem(file: string): boolean {
  * @throws Error unless exactly one line begins with `export default`.
  */
 export function adaptSystem(text: string, file: string, options: AdaptOptions): AdaptedModule {
-  const code = disableRunWhenExecuted(new MagicString(text));
+  const code = new MagicString(text);
   if (options.rewrite !== false) {
     const [found, another] = text.matchAll(/^export default /gm);
     if (found === undefined || another !== undefined) {
@@ -58,14 +58,6 @@ export function printImport(clause: string, path: string, { importsJavaScript = 
   if (importsJavaScript) return `import ${clause} from ${JSON.stringify(path.replace(/tsx?$/, "js"))};`;
   // Every bundler resolves a path that ends with `.ts`, but a loader that checks types may not allow one (TS5097).
   return `\n// @ts-ignore\nimport ${clause} from ${JSON.stringify(path)};`;
-}
-
-/**
- * Disables `runWhenExecuted`. All modules of a bundle share the program's URL, so this module would otherwise act as
- * the entry point and start a load test.
- */
-export function disableRunWhenExecuted(code: MagicString): MagicString {
-  return code.replace(/(?<=\brunWhenExecuted\(\s*)import\.meta\.url/g, '""');
 }
 
 export function withMap(code: MagicString, file: string): AdaptedModule {

@@ -28,7 +28,6 @@ import {
   describesSystem,
   printImport,
   withMap,
-  disableRunWhenExecuted,
   type AdaptedModule,
   type AdaptOptions,
 } from "./adaptModule.ts";
@@ -61,10 +60,7 @@ export function adaptationOf(text: string, file: string, options: AdaptOptions):
   const imported = TYPESCRIPT.test(file) ? findImport(text, file, "system", "riven/runtime") : undefined;
   const files = imported === undefined ? [] : [...readImportedFiles(file).keys()];
   const reached = [...new Set(files.flatMap((one) => findProtocol(one, new Map()) ?? []))];
-  if (imported === undefined || reached.length === 0) {
-    const adapt = (): AdaptedModule => adaptSystem(text, file, { rewrite: false });
-    return describesSystem(file) ? { folders: [], asWritten: [], adapt } : undefined;
-  }
+  if (imported === undefined || reached.length === 0) return undefined;
   const folders = reached.filter((folder) => rewrite && hasPlan(folder));
   // If the module also imports another protocol, its own roles are usually test doubles rather than a protocol.
   const own = reached.length > 1 ? findProtocol(file, new Map()) : undefined;
@@ -121,7 +117,7 @@ function addRewrites(
     const classes = roles.map(({ name, file: module }) => `${name}: ${importAll(module)}.${name}`);
     return `{ roles: { ${classes.join(", ")} }, rewritten: ${importAll(outputIndex(folder))}.default }`;
   });
-  const code = disableRunWhenExecuted(new MagicString(text));
+  const code = new MagicString(text);
   if (protocols.length + schemas.length === 0) return withMap(code, file);
   code.update(imported.start, imported.end, "system as rivenSystem");
   code.appendLeft(imported.endOfStatement, `;${imports.join("")}`);

@@ -1,19 +1,15 @@
 /** The functions of `riven/runtime` whose code is imported by their first call. */
 import type { RoleClass } from "../../decorators/binding.ts";
-import type { RunOptions } from "../../tools/cluster/load/runInMemory.ts";
-import type { RunResult } from "../../tools/cluster/load/runResult.ts";
 import type { Client } from "../kernel/client/client.ts";
 import { PART_MODULES } from "../loading/loadParts.ts";
 import { OnDemand } from "../loading/onDemand.ts";
 import type { ConnectOptions } from "../network/process/connect.ts";
 import type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
-import type { SystemDefinition } from "../kernel/system/system.ts";
 import type { InstanceAddress } from "../kernel/wire/address.ts";
 
 export const DEFERRED = {
   client: new OnDemand(() => import("../network/process/connect.ts")),
   server: new OnDemand(() => import("../network/process/startNode.ts")),
-  loadGenerator: new OnDemand(() => import("../../tools/cluster/load/runInMemory.ts")),
 };
 
 /**
@@ -72,16 +68,4 @@ export async function readJournal(
   journal: string,
 ): Promise<readonly unknown[]> {
   return (await PART_MODULES.durable.load()).readJournal(data, instance, journal);
-}
-
-/**
- * Runs an original or rewritten system in this process under closed-loop load, and measures it.
- *
- * @throws Error when the deployment does not match the system or the stored data, or a class cannot be constructed.
- * @example
- * const result = await runInMemory(voting, { clients: 8, seconds: 5 });
- * console.log(result.commandsPerSecond);
- */
-export async function runInMemory(system: SystemDefinition, options: RunOptions = {}): Promise<RunResult> {
-  return (await DEFERRED.loadGenerator.load()).runInMemory(system, options);
 }

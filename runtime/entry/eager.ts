@@ -2,7 +2,6 @@
  * `riven/runtime` for `require` and for bundlers, with everything imported at once. There, `import()` fails in Jest,
  * gives tsx a second copy of the kernel, and makes Rollup split the bundle.
  */
-import * as loadGenerator from "../../tools/cluster/load/runInMemory.ts";
 import "../loading/allParts.ts";
 import * as client from "../network/process/connect.ts";
 import * as server from "../network/process/startNode.ts";
@@ -10,6 +9,5 @@ import { DEFERRED } from "./deferred.ts";
 
 DEFERRED.client.module = client;
 DEFERRED.server.module = server;
-DEFERRED.loadGenerator.module = loadGenerator;
 
 export * from "./index.ts";

@@ -4,8 +4,6 @@
  * @module riven/runtime
  */
 export type { ProtocolSchema } from "../../decorators/schema.ts";
-export type { RunOptions } from "../../tools/cluster/load/runInMemory.ts";
-export type { RunResult } from "../../tools/cluster/load/runResult.ts";
 export {
   NotSent,
   type Answer,
@@ -41,5 +39,4 @@ export {
 } from "../kernel/system/system.ts";
 export type { AccessOptions } from "../network/transport/clusterAccess.ts";
 export type { InstanceAddress } from "../kernel/wire/address.ts";
-export { readJournal, connect, startNode, runInMemory } from "./deferred.ts";
-export { runWhenExecuted } from "./runWhenExecuted.ts";
+export { readJournal, connect, startNode } from "./deferred.ts";

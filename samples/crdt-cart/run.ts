@@ -1,6 +1,6 @@
 /** The cart system: three replicas, a till, and shoppers that share carts. */
 import { peer, peers, self, type Peers, type Ref } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { Replica, Shopper, Till, type Addition } from "./protocol.ts";
 
 /** The number of operations per cart. The last one is the checkout. */
@@ -120,52 +120,49 @@ function orderedTags(history: readonly ExternalEvent[]): ReadonlyMap<string, Rea
   );
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "crdt-cart",
-    roles: [instances(Replica, 3), instances(Till, ["till"])],
-    clients: { driver: Family },
-    simulation: { operations: OPERATIONS },
-    invariants: [
-      {
-        name: "all shoppers receive the same order",
-        holds: (history) => {
-          const orders = messages(history, "received", "ordered").map((order) =>
-            JSON.stringify([order.cart, order.pieces]),
-          );
-          return new Set(orders).size === orderedTags(history).size;
-        },
+export default system({
+  name: "crdt-cart",
+  roles: [instances(Replica, 3), instances(Till, ["till"])],
+  clients: { driver: Family },
+  simulation: { operations: OPERATIONS },
+  invariants: [
+    {
+      name: "all shoppers receive the same order",
+      holds: (history) => {
+        const orders = messages(history, "received", "ordered").map((order) =>
+          JSON.stringify([order.cart, order.pieces]),
+        );
+        return new Set(orders).size === orderedTags(history).size;
       },
-      {
-        name: "carts and orders contain only items that were added",
-        holds: (history) => {
-          const added = new Set(messages(history, "sent", "add").map(({ cart, tag }) => JSON.stringify([cart, tag])));
-          return [...messages(history, "received", "ordered"), ...messages(history, "received", "contents")].every(
-            ({ cart, pieces }) => pieces.every(({ tag }) => added.has(JSON.stringify([cart, tag]))),
-          );
-        },
+    },
+    {
+      name: "carts and orders contain only items that were added",
+      holds: (history) => {
+        const added = new Set(messages(history, "sent", "add").map(({ cart, tag }) => JSON.stringify([cart, tag])));
+        return [...messages(history, "received", "ordered"), ...messages(history, "received", "contents")].every(
+          ({ cart, pieces }) => pieces.every(({ tag }) => added.has(JSON.stringify([cart, tag]))),
+        );
       },
-      {
-        name: "a confirmed addition is ordered unless it is removed",
-        holds: (history) => {
-          const removed = new Set(messages(history, "sent", "remove").flatMap(({ tags }) => tags));
-          const ordered = orderedTags(history);
-          return confirmedBeforeCheckout(history, "added").every(
-            ({ cart, tag }) => removed.has(tag) || (ordered.get(cart)?.has(tag) ?? true),
-          );
-        },
+    },
+    {
+      name: "a confirmed addition is ordered unless it is removed",
+      holds: (history) => {
+        const removed = new Set(messages(history, "sent", "remove").flatMap(({ tags }) => tags));
+        const ordered = orderedTags(history);
+        return confirmedBeforeCheckout(history, "added").every(
+          ({ cart, tag }) => removed.has(tag) || (ordered.get(cart)?.has(tag) ?? true),
+        );
       },
-      {
-        name: "a confirmed removal is not ordered",
-        holds: (history) => {
-          const removals = new Map(messages(history, "sent", "remove").map(({ request, tags }) => [request, tags]));
-          const ordered = orderedTags(history);
-          return confirmedBeforeCheckout(history, "removed").every(
-            ({ cart, request }) => !removals.get(request)?.some((tag) => ordered.get(cart)?.has(tag)),
-          );
-        },
+    },
+    {
+      name: "a confirmed removal is not ordered",
+      holds: (history) => {
+        const removals = new Map(messages(history, "sent", "remove").map(({ request, tags }) => [request, tags]));
+        const ordered = orderedTags(history);
+        return confirmedBeforeCheckout(history, "removed").every(
+          ({ cart, request }) => !removals.get(request)?.some((tag) => ordered.get(cart)?.has(tag)),
+        );
       },
-    ],
-  }),
-);
+    },
+  ],
+});

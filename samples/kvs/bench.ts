@@ -1,6 +1,6 @@
 /** The key-value store benchmark: each client puts one value after another. */
 import { peer, self } from "riven";
-import { runWhenExecuted, system } from "riven/runtime";
+import { system } from "riven/runtime";
 import { Client, Leader } from "./protocol.ts";
 import asTested from "./run.ts";
 
@@ -31,4 +31,4 @@ class Putter extends Client {
   }
 }
 
-export default runWhenExecuted(import.meta.url, system({ ...asTested, clients: { driver: Putter } }));
+export default system({ ...asTested, clients: { driver: Putter } });

@@ -1,6 +1,6 @@
 /** The key-value system: one leader, three storage nodes, and clients that put and look up values. */
 import { peer, peers, self } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { Client, Leader, receiptText, Storage, type Receipt } from "./protocol.ts";
 import { publicKeys, verify } from "./signatures.ts";
 
@@ -89,41 +89,38 @@ function isFound(history: readonly ExternalEvent[]): boolean {
   return true;
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "kvs",
-    roles: [
-      instances(Leader, LEADERS, LEADER_SECRET, STORAGE_KEYS),
-      instances(Storage, STORAGES, STORAGE_SECRET, publicKeys(LEADER_SECRET, LEADERS)),
-    ],
-    clients: { driver: Writer },
-    invariants: [
-      {
-        name: "a certificate verifies, and names every storage node",
-        holds: (history) =>
-          answers(history, "certified").every(
-            (answer) =>
-              areComplete(answer) && answer.receipts.every(({ collisions }) => collisions === answer.collisions),
-          ),
+export default system({
+  name: "kvs",
+  roles: [
+    instances(Leader, LEADERS, LEADER_SECRET, STORAGE_KEYS),
+    instances(Storage, STORAGES, STORAGE_SECRET, publicKeys(LEADER_SECRET, LEADERS)),
+  ],
+  clients: { driver: Writer },
+  invariants: [
+    {
+      name: "a certificate verifies, and names every storage node",
+      holds: (history) =>
+        answers(history, "certified").every(
+          (answer) =>
+            areComplete(answer) && answer.receipts.every(({ collisions }) => collisions === answer.collisions),
+        ),
+    },
+    {
+      name: "a disputed value has receipts with two different counts",
+      holds: (history) =>
+        answers(history, "disputed").every(
+          (answer) => areComplete(answer) && new Set(answer.receipts.map(({ collisions }) => collisions)).size > 1,
+        ),
+    },
+    {
+      name: "no value is both certified and inconsistent",
+      holds: (history) => {
+        const inconsistent = new Set(
+          ["inconsistent", "disputed"].flatMap((name) => answers(history, name).map(({ value }) => value)),
+        );
+        return answers(history, "certified").every(({ value }) => !inconsistent.has(value));
       },
-      {
-        name: "a disputed value has receipts with two different counts",
-        holds: (history) =>
-          answers(history, "disputed").every(
-            (answer) => areComplete(answer) && new Set(answer.receipts.map(({ collisions }) => collisions)).size > 1,
-          ),
-      },
-      {
-        name: "no value is both certified and inconsistent",
-        holds: (history) => {
-          const inconsistent = new Set(
-            ["inconsistent", "disputed"].flatMap((name) => answers(history, name).map(({ value }) => value)),
-          );
-          return answers(history, "certified").every(({ value }) => !inconsistent.has(value));
-        },
-      },
-      { name: "a certified value is found from then on", holds: isFound },
-    ],
-  }),
-);
+    },
+    { name: "a certified value is found from then on", holds: isFound },
+  ],
+});

@@ -1,6 +1,6 @@
 /** The lock system: a server, a store, two directories, and clients that contend for a few locks. */
 import { peer, peers, self } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { Client, Directory, LockServer, Store } from "./protocol.ts";
 
 /** Small enough to cause contention. */
@@ -128,16 +128,13 @@ function writesAreFenced(history: readonly ExternalEvent[]): boolean {
   });
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "lock-server",
-    roles: [instances(LockServer, ["server"]), instances(Store, ["store"]), instances(Directory, 2)],
-    clients: { driver: Worker },
-    invariants: [
-      { name: "each token is granted to one client, which requested it", holds: oneHolder },
-      { name: "a lock that was passed on is not held under an older token", holds: passedOnForGood },
-      { name: "an old holder does not write after a new one", holds: writesAreFenced },
-    ],
-  }),
-);
+export default system({
+  name: "lock-server",
+  roles: [instances(LockServer, ["server"]), instances(Store, ["store"]), instances(Directory, 2)],
+  clients: { driver: Worker },
+  invariants: [
+    { name: "each token is granted to one client, which requested it", holds: oneHolder },
+    { name: "a lock that was passed on is not held under an older token", holds: passedOnForGood },
+    { name: "an old holder does not write after a new one", holds: writesAreFenced },
+  ],
+});

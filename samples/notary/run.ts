@@ -1,6 +1,6 @@
 /** The notary system: one notary, three witnesses, and clients that submit one deed after another. */
 import { peer, self } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { Client, deedText, Notary, type Deed } from "./protocol.ts";
 import { publicKeyOf, sign } from "./signatures.ts";
 
@@ -55,12 +55,9 @@ function areNumbersUnique(history: readonly ExternalEvent[]): boolean {
   return new Set(entries).size === entries.length;
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "notary",
-    roles: [instances(Notary, ["notary"], NOTARY_SECRET, WITNESS_SECRETS.map(publicKeyOf))],
-    clients: { driver: Submitter },
-    invariants: [{ name: "no two deeds of a parcel have the same number", holds: areNumbersUnique }],
-  }),
-);
+export default system({
+  name: "notary",
+  roles: [instances(Notary, ["notary"], NOTARY_SECRET, WITNESS_SECRETS.map(publicKeyOf))],
+  clients: { driver: Submitter },
+  invariants: [{ name: "no two deeds of a parcel have the same number", holds: areNumbersUnique }],
+});

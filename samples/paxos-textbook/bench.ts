@@ -1,6 +1,6 @@
 /** The benchmark: clients append 16-byte values through a stable leader. */
 import { peers, self } from "riven";
-import { runWhenExecuted, system } from "riven/runtime";
+import { system } from "riven/runtime";
 import { Client, Proposer } from "./protocol.ts";
 import paxos from "./run.ts";
 
@@ -16,4 +16,4 @@ class Appender extends Client {
   }
 }
 
-export default runWhenExecuted(import.meta.url, system({ ...paxos, clients: { driver: Appender } }));
+export default system({ ...paxos, clients: { driver: Appender } });

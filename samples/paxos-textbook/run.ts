@@ -1,6 +1,6 @@
 /** Clients append values through either of two proposers, so that leaders preempt each other. */
 import { peers, self } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { Acceptor, Client, Learner, Proposer, type Value } from "./protocol.ts";
 
 /** An operation proposes a value, after an election if need be, and then asks the learners for its slot. */
@@ -43,13 +43,10 @@ function slotsAgree(history: readonly ExternalEvent[]): boolean {
   });
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "paxos-textbook",
-    roles: [instances(Proposer, 2), instances(Acceptor, 3), instances(Learner, 2)],
-    clients: { driver: Appender },
-    simulation: { operations: 8 },
-    invariants: [{ name: "a slot has one value", holds: slotsAgree }],
-  }),
-);
+export default system({
+  name: "paxos-textbook",
+  roles: [instances(Proposer, 2), instances(Acceptor, 3), instances(Learner, 2)],
+  clients: { driver: Appender },
+  simulation: { operations: 8 },
+  invariants: [{ name: "a slot has one value", holds: slotsAgree }],
+});

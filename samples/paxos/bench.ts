@@ -1,6 +1,6 @@
 /** The Multi-Paxos benchmark: clients put 16-byte values under a few keys, so the state is bounded. */
 import { peers, self } from "riven";
-import { runWhenExecuted, system, type SystemDefinition } from "riven/runtime";
+import { system, type SystemDefinition } from "riven/runtime";
 import { Outstanding } from "./outstanding.ts";
 import { Client, Proposer } from "./protocol.ts";
 import { paxos, type Size } from "./run.ts";
@@ -43,4 +43,4 @@ export function measuredPaxos(replicas: number, options: Pick<Size, "patience" |
   return system({ ...paxos(size), clients: { driver: Putter } });
 }
 
-export default runWhenExecuted(import.meta.url, measuredPaxos(3));
+export default measuredPaxos(3);

@@ -1,6 +1,6 @@
 /** The Multi-Paxos system: proposers, acceptors, replicas, and clients that fail over between proposers. */
 import { peers, self } from "riven";
-import { instances, runWhenExecuted, system, type SystemDefinition } from "riven/runtime";
+import { instances, system, type SystemDefinition } from "riven/runtime";
 import { clientInvariants } from "./invariants.ts";
 import { operation } from "./operation.ts";
 import { Outstanding } from "./outstanding.ts";
@@ -57,4 +57,4 @@ export function paxos(size: Size): SystemDefinition {
   });
 }
 
-export default runWhenExecuted(import.meta.url, paxos({ proposers: 2, acceptors: 3, replicas: 3 }));
+export default paxos({ proposers: 2, acceptors: 3, replicas: 3 });

@@ -1,6 +1,6 @@
 /** The PBFT system: four replicas, and clients that sign their requests and wait for two equal replies. */
 import { peers, self } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent, type SystemDefinition } from "riven/runtime";
+import { instances, system, type ExternalEvent, type SystemDefinition } from "riven/runtime";
 import { faults, requestText } from "./messages.ts";
 import { Client, Replica } from "./protocol.ts";
 import { publicKeyOf, sign } from "./signatures.ts";
@@ -71,4 +71,4 @@ export function pbft(patience: number, interval: number): SystemDefinition {
 }
 
 // Simulated runs are short, and must reach a checkpoint.
-export default runWhenExecuted(import.meta.url, pbft(2000, 2));
+export default pbft(2000, 2);

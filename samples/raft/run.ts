@@ -1,6 +1,6 @@
 /** Three Raft servers, and clients that read and write a few keys through any of them. */
 import { peers, self } from "riven";
-import { instances, runWhenExecuted, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
 import { Client, Server } from "./protocol.ts";
 
 class User extends Client {
@@ -19,7 +19,9 @@ class User extends Client {
   }
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({ name: "raft", roles: [instances(Server, 3)], clients: { driver: User }, simulation: { faults: true } }),
-);
+export default system({
+  name: "raft",
+  roles: [instances(Server, 3)],
+  clients: { driver: User },
+  simulation: { faults: true },
+});

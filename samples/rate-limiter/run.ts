@@ -1,6 +1,6 @@
 import { Logger } from "@nestjs/common";
 import { peer } from "riven";
-import { instances, runWhenExecuted, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
 import { Gateway, RateLimiter } from "./protocol.ts";
 import { MemoryStore } from "./store.ts";
 
@@ -16,11 +16,8 @@ class Driver extends Gateway {
   }
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "rate-limiter",
-    roles: [instances(RateLimiter, 1, { limit: 3, windowMs: 1000 }, new MemoryStore())],
-    clients: { driver: Driver },
-  }),
-);
+export default system({
+  name: "rate-limiter",
+  roles: [instances(RateLimiter, 1, { limit: 3, windowMs: 1000 }, new MemoryStore())],
+  clients: { driver: Driver },
+});

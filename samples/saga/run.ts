@@ -1,6 +1,6 @@
 /** Customers compete for two places in each of a few hotels and flights. */
 import { peer } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { Agency, Customer, Flights, Hotels, type Status } from "./protocol.ts";
 
 const CAPACITY = 2;
@@ -27,24 +27,21 @@ function confirmed(history: readonly ExternalEvent[]): readonly { hotel: string;
   });
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "saga",
-    roles: [
-      instances(Agency, ["agency"]),
-      instances(Hotels, ["hotels"], CAPACITY),
-      instances(Flights, ["flights"], CAPACITY),
-    ],
-    clients: { driver: Traveller },
-    invariants: [
-      {
-        name: "no hotel or flight is overbooked",
-        holds: (history) => {
-          const items = confirmed(history).flatMap(({ hotel, flight }) => [hotel, flight]);
-          return items.every((item) => items.filter((other) => other === item).length <= CAPACITY);
-        },
+export default system({
+  name: "saga",
+  roles: [
+    instances(Agency, ["agency"]),
+    instances(Hotels, ["hotels"], CAPACITY),
+    instances(Flights, ["flights"], CAPACITY),
+  ],
+  clients: { driver: Traveller },
+  invariants: [
+    {
+      name: "no hotel or flight is overbooked",
+      holds: (history) => {
+        const items = confirmed(history).flatMap(({ hotel, flight }) => [hotel, flight]);
+        return items.every((item) => items.filter((other) => other === item).length <= CAPACITY);
       },
-    ],
-  }),
-);
+    },
+  ],
+});

@@ -1,6 +1,6 @@
 /** Customers move money between two banks. */
 import { peer } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { ACCOUNTS, MemoryLedger, openLedger } from "./ports.ts";
 import { Bank, Coordinator, Customer, type Branch } from "./protocol.ts";
 
@@ -23,14 +23,11 @@ function isAtomic(history: readonly ExternalEvent[]): boolean {
   return calls.every((a) => calls.every((b) => a.branch.id !== b.branch.id || a.commit === b.commit));
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "twopc-postgres",
-    roles: [instances(Coordinator, ["coordinator"]), instances(Bank, ["east", "west"])],
-    clients: { driver: Payer },
-    ports: { ledger: ({ id }) => openLedger(id) },
-    simulation: { ports: { ledger: () => new MemoryLedger() } },
-    invariants: [{ name: "no transfer both commits and rolls back", holds: isAtomic }],
-  }),
-);
+export default system({
+  name: "twopc-postgres",
+  roles: [instances(Coordinator, ["coordinator"]), instances(Bank, ["east", "west"])],
+  clients: { driver: Payer },
+  ports: { ledger: ({ id }) => openLedger(id) },
+  simulation: { ports: { ledger: () => new MemoryLedger() } },
+  invariants: [{ name: "no transfer both commits and rolls back", holds: isAtomic }],
+});

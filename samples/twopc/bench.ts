@@ -1,6 +1,6 @@
 /** The two-phase commit benchmark: every transaction has 16 bytes of work per participant, and commits. */
 import { peer, peers, self } from "riven";
-import { runWhenExecuted, system } from "riven/runtime";
+import { system } from "riven/runtime";
 import { Client, Coordinator, Participant } from "./protocol.ts";
 import asTested from "./run.ts";
 
@@ -27,4 +27,4 @@ class Committer extends Client {
   }
 }
 
-export default runWhenExecuted(import.meta.url, system({ ...asTested, clients: { driver: Committer } }));
+export default system({ ...asTested, clients: { driver: Committer } });

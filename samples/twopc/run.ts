@@ -1,6 +1,6 @@
 /** The two-phase commit system: one coordinator, three participants, and clients that run transactions. */
 import { peer, peers, self } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { Client, Coordinator, Participant } from "./protocol.ts";
 
 const WORK = 16;
@@ -49,32 +49,29 @@ function agree(told: readonly Outcome[]): boolean {
   return told.every((outcome) => outcome.committed || !committed.has(outcome.id));
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "twopc",
-    roles: [instances(Coordinator, ["coordinator"]), instances(Participant, 3)],
-    clients: { driver: Issuer },
-    invariants: [
-      {
-        name: "no participant commits while another aborts",
-        holds: (history) => agree(outcomes(history, ["applied"])),
+export default system({
+  name: "twopc",
+  roles: [instances(Coordinator, ["coordinator"]), instances(Participant, 3)],
+  clients: { driver: Issuer },
+  invariants: [
+    {
+      name: "no participant commits while another aborts",
+      holds: (history) => agree(outcomes(history, ["applied"])),
+    },
+    {
+      name: "a decision survives",
+      holds: (history) => agree(outcomes(history, ["applied", "decided"])),
+    },
+    {
+      name: "every transaction that is decided was begun",
+      holds: (history) => {
+        const begun = new Set(
+          history
+            .filter(({ kind, message }) => kind === "sent" && message === "begin")
+            .map(({ payload }) => (payload as { readonly id: string }).id),
+        );
+        return outcomes(history, ["decided"]).every(({ id }) => begun.has(id));
       },
-      {
-        name: "a decision survives",
-        holds: (history) => agree(outcomes(history, ["applied", "decided"])),
-      },
-      {
-        name: "every transaction that is decided was begun",
-        holds: (history) => {
-          const begun = new Set(
-            history
-              .filter(({ kind, message }) => kind === "sent" && message === "begin")
-              .map(({ payload }) => (payload as { readonly id: string }).id),
-          );
-          return outcomes(history, ["decided"]).every(({ id }) => begun.has(id));
-        },
-      },
-    ],
-  }),
-);
+    },
+  ],
+});

@@ -1,6 +1,6 @@
 /** The voting system: one leader, three participants, and clients that propose one ballot after another. */
 import { peer, self } from "riven";
-import { instances, runWhenExecuted, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
 import { decidedOnce, decidedOnlyIfProposed, decidedOnlyWithEveryVote } from "./invariants.ts";
 import { Client, Leader, Participant } from "./protocol.ts";
 
@@ -20,12 +20,9 @@ class Proposer extends Client {
   }
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "voting",
-    roles: [instances(Leader, ["leader"]), instances(Participant, 3)],
-    clients: { driver: Proposer },
-    invariants: [decidedOnce, decidedOnlyIfProposed, decidedOnlyWithEveryVote],
-  }),
-);
+export default system({
+  name: "voting",
+  roles: [instances(Leader, ["leader"]), instances(Participant, 3)],
+  clients: { driver: Proposer },
+  invariants: [decidedOnce, decidedOnlyIfProposed, decidedOnlyWithEveryVote],
+});

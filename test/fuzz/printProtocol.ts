@@ -158,7 +158,7 @@ function printRun({ roles, answers, requests, simulation }: ProtocolTree): strin
   const fields = used.map(({ name }) => `  private readonly ${lower(name)}s = peers(() => ${name});\n`);
   const list = roles.map(({ name, nodes }) => `instances(${name}, ${String(nodes)})`);
   return `import { ${used.length > 0 ? "peers, " : ""}self } from "riven";
-import { instances, runWhenExecuted, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
 import { ${["Client", ...roles.map(({ name }) => name)].join(", ")} } from "./protocol.ts";
 
 class Driver extends Client {
@@ -167,15 +167,12 @@ ${fields.join("")}
 ${methods}
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "fuzzed",
-    roles: [${list.join(", ")}],
-    clients: { driver: Driver },
-    simulation: { clients: ${String(simulation.clients)}, operations: ${String(simulation.operations)}, faults: ${String(simulation.faults)} },
-  }),
-);
+export default system({
+  name: "fuzzed",
+  roles: [${list.join(", ")}],
+  clients: { driver: Driver },
+  simulation: { clients: ${String(simulation.clients)}, operations: ${String(simulation.operations)}, faults: ${String(simulation.faults)} },
+});
 `;
 }
 

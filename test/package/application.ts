@@ -1,5 +1,6 @@
 /** An application for the bundler tests. It runs a protocol and reports which version of it the bundle contains. */
-import { runInMemory } from "riven/runtime";
+import { InputError, start } from "riven/runtime";
+import { Client, Server as Original } from "./echo/protocol.ts";
 import echo from "./echo/run.ts";
 
 interface Handlers {
@@ -12,8 +13,13 @@ export async function runEcho(): Promise<{
   readonly validated: boolean;
   readonly failsAt: string | undefined;
 }> {
-  const { rewritten, validated, commands } = await runInMemory(echo, { clients: 1, seconds: 0.1, warmUpSeconds: 0 });
-  if (commands === 0) throw new Error("No command completed.");
+  const running = await start({ system: echo });
+  const client = running.connect(Client);
+  const say = async (id: string) => client.call(Original, "server", "say", { id }, { answers: ["echoed"], by: "id" });
+  await say("valid");
+  const validated = (await say(7 as never).catch((error: unknown) => error)) instanceof InputError;
+  await running.stop();
+  const rewritten = echo.rewritten !== undefined;
   const { role } = echo.roles[0] ?? {};
   const Server = (echo.rewritten?.components["Server"]?.["main"] ?? role) as unknown as new () => Handlers;
   try {

@@ -1,6 +1,6 @@
 /** An application that imports a role and builds its own systems from it. */
 import { Role } from "riven";
-import { instances, runInMemory, system as systemOf, type NodeClass } from "riven/runtime";
+import { instances, start, system as systemOf, type NodeClass } from "riven/runtime";
 import { Server } from "./echo/protocol.ts";
 import echo from "./echo/run.ts";
 
@@ -17,8 +17,8 @@ class Stranger {
 async function run(...classes: readonly NodeClass[]): Promise<string> {
   try {
     const own = systemOf({ name: "own", roles: classes.map((role) => instances(role, 1)), clients: echo.clients });
-    const { rewritten } = await runInMemory(own, { clients: 1, seconds: 0.01, warmUpSeconds: 0 });
-    return rewritten ? "rewritten" : "as written";
+    await (await start({ system: own })).stop();
+    return own.rewritten === undefined ? "as written" : "rewritten";
   } catch (error) {
     return (error as Error).message;
   }

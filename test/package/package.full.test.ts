@@ -113,7 +113,7 @@ test("loads only the kernel for a simple protocol, and everything at once for re
   const dist = join(project, "node_modules/riven/dist");
   expect(loadedFolders(node(outfile), dist)).toEqual(ALWAYS_LOADED);
   expect(loadedFolders(node("-e", `require("riven/runtime"); import("./listLoaded.js")`), dist)).toContain(
-    "tools/cluster",
+    "runtime/network",
   );
 });
 

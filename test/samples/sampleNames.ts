@@ -33,5 +33,7 @@ export async function loadSample(
   const [run, index] = (await Promise.all(
     ["run.ts", "rewritten/index.ts"].map((file) => import(join(process.cwd(), folderOfSample(name), file))),
   )) as { readonly default: unknown }[];
-  return { system: run?.default as SystemDefinition, rewritten: index?.default as RewrittenSystem };
+  const rewritten = index?.default as RewrittenSystem;
+  // The original needs the schema too, for its ports and to validate its input.
+  return { system: { ...(run?.default as SystemDefinition), schema: rewritten.schema }, rewritten };
 }

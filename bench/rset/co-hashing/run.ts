@@ -1,6 +1,6 @@
 /** The replicated set: one leader, three replicas, and clients that insert and look up elements. */
 import { peer, peers, self } from "riven";
-import { instances, runWhenExecuted, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
 import { seal } from "../cipher.ts";
 import { answeredOnce, answersAreGenuine, insertedIsFound } from "../invariants.ts";
 import { CLIENT_CIPHER, elementOf, looksFor, SERVER_CIPHER } from "../workload.ts";
@@ -33,12 +33,9 @@ class Inserter extends Client {
   }
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "rset",
-    roles: [instances(Leader, ["leader"], SERVER_CIPHER), instances(Replica, 3)],
-    clients: { driver: Inserter },
-    invariants: [answeredOnce, answersAreGenuine(CLIENT_CIPHER, ({ id }) => id), insertedIsFound(elementOf)],
-  }),
-);
+export default system({
+  name: "rset",
+  roles: [instances(Leader, ["leader"], SERVER_CIPHER), instances(Replica, 3)],
+  clients: { driver: Inserter },
+  invariants: [answeredOnce, answersAreGenuine(CLIENT_CIPHER, ({ id }) => id), insertedIsFound(elementOf)],
+});

@@ -1,6 +1,6 @@
 /** The replicated set with collision counts: one leader, three replicas, and clients. */
 import { peer, peers, self } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { hash } from "../hash.ts";
 import { answeredOnce, insertedIsFound } from "../invariants.ts";
 import { numberIn, type Receipt } from "../receipts.ts";
@@ -50,16 +50,13 @@ function numbersDiffer(history: readonly ExternalEvent[]): boolean {
   });
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "rset",
-    roles: [instances(Leader, ["leader"]), instances(Replica, 3, SERVER_CIPHER)],
-    clients: { driver: Inserter },
-    invariants: [
-      answeredOnce,
-      insertedIsFound(elementOf),
-      { name: "each replica numbers the elements of a hash distinctly", holds: numbersDiffer },
-    ],
-  }),
-);
+export default system({
+  name: "rset",
+  roles: [instances(Leader, ["leader"]), instances(Replica, 3, SERVER_CIPHER)],
+  clients: { driver: Inserter },
+  invariants: [
+    answeredOnce,
+    insertedIsFound(elementOf),
+    { name: "each replica numbers the elements of a hash distinctly", holds: numbersDiffer },
+  ],
+});

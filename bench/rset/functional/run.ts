@@ -1,6 +1,6 @@
 /** The set without replicas: one leader, and clients that occasionally raise its ballot. */
 import { peer, self } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { seal } from "../cipher.ts";
 import { answeredOnce, answersAreGenuine } from "../invariants.ts";
 import { CLIENT_CIPHER, elementOf, SERVER_CIPHER } from "../workload.ts";
@@ -47,16 +47,13 @@ function neverFalls(history: readonly ExternalEvent[]): boolean {
   });
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "rset",
-    roles: [instances(Leader, ["leader"], SERVER_CIPHER)],
-    clients: { driver: Inserter },
-    invariants: [
-      answeredOnce,
-      answersAreGenuine(CLIENT_CIPHER, ({ id, ballot = -1 }) => `${elementOf(id)} ${String(ballot)}`),
-      { name: "ballots never decrease", holds: neverFalls },
-    ],
-  }),
-);
+export default system({
+  name: "rset",
+  roles: [instances(Leader, ["leader"], SERVER_CIPHER)],
+  clients: { driver: Inserter },
+  invariants: [
+    answeredOnce,
+    answersAreGenuine(CLIENT_CIPHER, ({ id, ballot = -1 }) => `${elementOf(id)} ${String(ballot)}`),
+    { name: "ballots never decrease", holds: neverFalls },
+  ],
+});

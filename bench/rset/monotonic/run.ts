@@ -1,6 +1,6 @@
 /** The set with ballots: one leader, three replicas, and clients that occasionally raise the ballot. */
 import { peer, peers, self } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { seal } from "../cipher.ts";
 import { answeredOnce, answersAreGenuine, insertedIsFound } from "../invariants.ts";
 import { CLIENT_CIPHER, elementOf, looksFor, SERVER_CIPHER } from "../workload.ts";
@@ -52,17 +52,14 @@ function refusedForHigher(history: readonly ExternalEvent[]): boolean {
   });
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "rset",
-    roles: [instances(Leader, ["leader"], SERVER_CIPHER), instances(Replica, 3)],
-    clients: { driver: Inserter },
-    invariants: [
-      answeredOnce,
-      answersAreGenuine(CLIENT_CIPHER, ({ id }) => id),
-      insertedIsFound(elementOf),
-      { name: "a request is refused for a higher ballot", holds: refusedForHigher },
-    ],
-  }),
-);
+export default system({
+  name: "rset",
+  roles: [instances(Leader, ["leader"], SERVER_CIPHER), instances(Replica, 3)],
+  clients: { driver: Inserter },
+  invariants: [
+    answeredOnce,
+    answersAreGenuine(CLIENT_CIPHER, ({ id }) => id),
+    insertedIsFound(elementOf),
+    { name: "a request is refused for a higher ballot", holds: refusedForHigher },
+  ],
+});

@@ -1,6 +1,6 @@
 /** The replicated set with rounds: one leader, three replicas, and clients. */
 import { peer, peers, self } from "riven";
-import { instances, runWhenExecuted, system, type ExternalEvent } from "riven/runtime";
+import { instances, system, type ExternalEvent } from "riven/runtime";
 import { answeredOnce, insertedIsFound } from "../invariants.ts";
 import { numberIn, type Receipt } from "../receipts.ts";
 import { CLIENT_CIPHER, elementOf, looksFor, SERVER_CIPHER } from "../workload.ts";
@@ -56,16 +56,13 @@ function roundsNeverFall(history: readonly ExternalEvent[]): boolean {
   });
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "rset",
-    roles: [instances(Leader, ["leader"]), instances(Replica, 3, SERVER_CIPHER)],
-    clients: { driver: Inserter },
-    invariants: [
-      answeredOnce,
-      insertedIsFound(elementOf),
-      { name: "a replica's round never decreases", holds: roundsNeverFall },
-    ],
-  }),
-);
+export default system({
+  name: "rset",
+  roles: [instances(Leader, ["leader"]), instances(Replica, 3, SERVER_CIPHER)],
+  clients: { driver: Inserter },
+  invariants: [
+    answeredOnce,
+    insertedIsFound(elementOf),
+    { name: "a replica's round never decreases", holds: roundsNeverFall },
+  ],
+});

@@ -30,16 +30,7 @@ function node(args: readonly string[], env = {}): ChildProcess {
 
 beforeAll(async () => {
   writeFiles(cwd, { "clear.ts": "export default { Counters: () => ({ counts: new Map([['only', 7]]) }) };" });
-  const { out } = await run(
-    "deploy",
-    sample,
-    "--partitions",
-    "2",
-    "--client",
-    "Client/web",
-    "--migration",
-    "clear.ts",
-  );
+  const { out } = await run("deploy", sample, "--partitions", "2", "--client", "Client/web", "--migration", "clear.ts");
   expect(out).toMatch(/counters-main-1 +127\.0\.0\.1:7402 +restarts alone[^]*Issued 3 certificates/);
   writeFiles(cwd, { "riven.cluster.json": await withFreePorts(readClusterFile(join(cwd, "riven.cluster.json"))) });
 });

@@ -1,11 +1,6 @@
 import type { RunResult } from "./runResult.ts";
 
-/**
- * Formats a result as a short summary that ends with a newline.
- *
- * @example
- * process.stdout.write(printRunResult(await runInMemory(voting)));
- */
+/** Formats a result as a short summary that ends with a newline. */
 export function printRunResult(result: RunResult): string {
   const { load, latency, busiest } = result;
   const components = result.topology

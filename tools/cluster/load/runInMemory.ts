@@ -16,8 +16,7 @@ import {
   usageOf,
 } from "../../../runtime/index.ts";
 import { HeldSignals } from "../heldSignals.ts";
-import { printRunResult } from "./printRunResult.ts";
-import { measureProcess, summariseRun, type Load, type RunResult, hasFailed } from "./runResult.ts";
+import { measureProcess, summariseRun, type Load, type RunResult } from "./runResult.ts";
 
 /** The deployment, load and duration of a measured run. */
 export interface RunOptions extends DeploymentOptions {
@@ -66,7 +65,11 @@ export function logToStandardError(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
-/** Implements `runInMemory` of `riven/runtime`, which documents it. */
+/**
+ * Runs an original or rewritten system in this process under closed-loop load, and measures it.
+ *
+ * @throws Error when the deployment does not match the system or the stored data, or a class cannot be constructed.
+ */
 export async function runInMemory(system: SystemDefinition, options: RunOptions = {}): Promise<RunResult> {
   const clients = options.clients ?? RUN_DEFAULTS.clients;
   const layout = { rewritten: system.rewritten, ...options, clients };
@@ -85,18 +88,6 @@ export async function runInMemory(system: SystemDefinition, options: RunOptions 
   } finally {
     data.release();
     signals?.release();
-  }
-}
-
-/** Runs a system, prints the measurements or the error, and sets the exit code. */
-export async function runAsProgram(system: SystemDefinition, options: RunOptions): Promise<void> {
-  try {
-    const result = await runInMemory(system, options);
-    process.stdout.write(printRunResult(result));
-    if (hasFailed(result)) process.exitCode = 1;
-  } catch (error) {
-    logToStandardError(error instanceof Error ? error.message : String(error));
-    process.exitCode = 1;
   }
 }
 

@@ -1,6 +1,6 @@
 /** One till, and shoppers that use a new cart for each operation. */
 import { peer, self } from "riven";
-import { instances, runWhenExecuted, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
 import { Shopper, Till } from "./protocol.ts";
 
 /** An operation checks out a cart. */
@@ -19,7 +19,4 @@ class Family extends Shopper {
   }
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({ name: "numbered-orders", roles: [instances(Till, ["till"])], clients: { driver: Family } }),
-);
+export default system({ name: "numbered-orders", roles: [instances(Till, ["till"])], clients: { driver: Family } });

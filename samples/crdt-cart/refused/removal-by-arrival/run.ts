@@ -1,6 +1,6 @@
 /** One node, and shoppers that each add the same item to their carts and then remove it. */
 import { peer, self } from "riven";
-import { instances, runWhenExecuted, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
 import { Carts, Shopper } from "./protocol.ts";
 
 /** An operation adds an item to the shopper's cart and completes when the item has been removed. */
@@ -27,12 +27,9 @@ class Family extends Shopper {
   }
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({
-    name: "removal-by-arrival",
-    roles: [instances(Carts, ["carts"])],
-    clients: { driver: Family },
-    simulation: { clients: 3, operations: 2 },
-  }),
-);
+export default system({
+  name: "removal-by-arrival",
+  roles: [instances(Carts, ["carts"])],
+  clients: { driver: Family },
+  simulation: { clients: 3, operations: 2 },
+});

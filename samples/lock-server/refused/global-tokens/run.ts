@@ -1,6 +1,6 @@
 /** One server, and clients that take a lock each and release it. */
 import { peer, self } from "riven";
-import { instances, runWhenExecuted, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
 import { Client, LockServer } from "./protocol.ts";
 
 /** An operation acquires an uncontended lock and releases it. */
@@ -28,7 +28,8 @@ class Worker extends Client {
   }
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({ name: "global-tokens", roles: [instances(LockServer, ["server"])], clients: { driver: Worker } }),
-);
+export default system({
+  name: "global-tokens",
+  roles: [instances(LockServer, ["server"])],
+  clients: { driver: Worker },
+});

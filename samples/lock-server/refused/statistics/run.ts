@@ -1,6 +1,6 @@
 /** One server, and clients that take locks, release some, and ask how many are held. */
 import { peer, self } from "riven";
-import { instances, runWhenExecuted, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
 import { Client, LockServer } from "./protocol.ts";
 
 /** An operation acquires an uncontended lock, or asks how many locks are held. */
@@ -32,7 +32,4 @@ class Worker extends Client {
   }
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({ name: "statistics", roles: [instances(LockServer, ["server"])], clients: { driver: Worker } }),
-);
+export default system({ name: "statistics", roles: [instances(LockServer, ["server"])], clients: { driver: Worker } });

@@ -1,6 +1,6 @@
 /** One notary, and clients that submit a deed for one parcel after another. */
 import { peer, self } from "riven";
-import { instances, runWhenExecuted, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
 import { Client, Notary } from "./protocol.ts";
 
 class Submitter extends Client {
@@ -18,7 +18,8 @@ class Submitter extends Client {
   }
 }
 
-export default runWhenExecuted(
-  import.meta.url,
-  system({ name: "global-numbers", roles: [instances(Notary, ["notary"])], clients: { driver: Submitter } }),
-);
+export default system({
+  name: "global-numbers",
+  roles: [instances(Notary, ["notary"])],
+  clients: { driver: Submitter },
+});

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Durable, journal, On, peer, Role, type Ref } from "riven";
-import { instances, runInMemory, system, type SystemDefinition } from "riven/runtime";
+import { instances, system, type SystemDefinition } from "riven/runtime";
+import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
 
 @Role({ external: true })

@@ -1,5 +1,4 @@
 /** Input validation on every path by which a message can enter a system. */
-import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { hasGaps } from "../../../../tools/cli/verify/renderReach.ts";
@@ -14,6 +13,7 @@ import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/kernel/system/system.ts";
 import { receivedBy, runScript, type ScriptedMessage } from "../../../support/scriptedClients.ts";
+import { riven } from "../../../tools/cli/riven.ts";
 import { Network, until } from "../../network/transport/network.ts";
 import { ForeignClient } from "../../network/relay/foreignClient.ts";
 import { startRelayed } from "../../network/relay/relayedCluster.ts";
@@ -31,6 +31,7 @@ beforeAll(async () => {
   writeEmitted(root, join(folder, "rewritten").slice(root.length + 1), files);
   names = ((await import(join(folder, "run.ts"))) as { default: SystemDefinition }).default;
   rewritten = ((await import(join(folder, "rewritten/index.ts"))) as { default: RewrittenSystem }).default;
+  names = { ...names, schema: rewritten.schema };
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -126,11 +127,9 @@ test("a run in memory reports its rejections, and whether it validated input", a
   expect(printRunResult(await runInMemory({ ...names, schema: undefined }, options))).toContain("not validated");
 });
 
-test("run.ts as a program fails when messages are rejected", () => {
-  const { status, stderr } = spawnSync(process.execPath, ["--import", "tsx", join(folder, "run.ts")], {
-    encoding: "utf8",
-  });
-  expect([status, stderr]).toEqual([1, expect.stringContaining(NUMBER_AS_NAME)]);
+test("riven run fails when messages are rejected", async () => {
+  const { exitCode, err } = await riven(["run", folder, "--warm-up", "0.01", "--seconds", "0.05"]);
+  expect([exitCode, err]).toEqual([1, expect.stringContaining(NUMBER_AS_NAME)]);
 });
 
 test("a server validates messages from a client process over TCP, and sends back the reason for a rejection", async () => {

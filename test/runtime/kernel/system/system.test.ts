@@ -1,5 +1,6 @@
 import { On, peer, peers, Role, self, type Ref } from "riven";
-import { instances, runInMemory, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
+import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 
 @Role({ external: true })
 abstract class Asker {

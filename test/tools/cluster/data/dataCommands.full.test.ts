@@ -28,8 +28,11 @@ import { readPartitionState } from "../../../../tools/cluster/repartition/partit
 import { Editor, Register, register, rewrittenRegister } from "../../../runtime/coordination/barriers/register.ts";
 import { LocalCluster, withFreePorts } from "../../../runtime/network/process/localCluster.ts";
 import { until } from "../../../runtime/network/transport/network.ts";
+import { byTier } from "../../../support/tier.ts";
 
 const KEYS = Array.from("abcdefgh");
+/** The distance between two steps at which a command is interrupted. */
+const STRIDE = byTier({ standard: 7, nightly: 1 });
 const FIRST = "counters-main-0";
 let program: Program;
 let cluster: LocalCluster;
@@ -228,7 +231,7 @@ describe("a running cluster", () => {
       if (values.some((value) => "method" in value) && remaining-- <= 0) this.close("interrupted");
       else write.call(this, ...values);
     });
-    for (let step = 0, isComplete = false; !isComplete; step++) {
+    for (let step = 0, isComplete = false; !isComplete; step += STRIDE) {
       copy("saved", "data");
       cluster.file = old;
       serveAll();
@@ -318,7 +321,7 @@ describe("a stopped cluster", () => {
           if (operation !== "syncDirectory") Reflect.apply(perform, diskFiles, [path, ...rest]);
         });
       }
-      for (let step = 0, isComplete = false; !isComplete; step++) {
+      for (let step = 0, isComplete = false; !isComplete; step += STRIDE) {
         copy("saved", "data");
         rmSync(at("second"), { recursive: true, force: true });
         remaining = step;

@@ -54,6 +54,8 @@ export class LocalCluster {
   /** The live processes, by name. */
   readonly #children = new Map<string, ChildProcess>();
   readonly #failure: Promise<never>;
+  /** While the processes end, they would report the loss of each other. */
+  #isStopped = false;
   #fail: (error: Error) => void = () => undefined;
 
   private constructor(options: LocalOptions, file: ClusterFile, authority: Authority) {
@@ -128,6 +130,7 @@ export class LocalCluster {
 
   /** Ends all processes. By default they do not drain, because their data is about to be deleted. */
   async stop(signal?: NodeJS.Signals): Promise<void> {
+    this.#isStopped = true;
     this.#fail(new Error("The cluster has been stopped."));
     await Promise.all(this.file.processes.map(({ name }) => this.kill(name, signal)));
   }
@@ -152,7 +155,8 @@ export class LocalCluster {
     });
     this.#children.set(name, child);
     const onLine = (line: string): void => {
-      if (verbose || !PROGRESS.test(line)) log(line);
+      const isProblem = !this.#isStopped && !PROGRESS.test(line);
+      if (verbose || isProblem) log(line);
     };
     for (const input of [child.stdout, child.stderr]) if (input !== null) createInterface({ input }).on("line", onLine);
     child.on("error", this.#fail);

@@ -7,17 +7,15 @@ import { verifySystem } from "../../tools/verify/index.ts";
 import { builtPage, type BuiltPage } from "../../tools/viz/builtPage.ts";
 import { computeLayout } from "../../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../../tools/viz/picture/describePicture.ts";
-import { itNightly } from "../support/tier.ts";
+import { byTier, isNightly, itNightly } from "../support/tier.ts";
 import { folderOfSample, loadSample } from "./sampleNames.ts";
 
-/** These few seeds exercise all rewritten code; `riven verify` can run more. Runs with faults are longer. */
+/** The nightly seeds reach every instance; `riven verify` can run more. Runs with faults are longer. */
 const SEEDS = 30;
 const SEEDS_WITH_FAULTS = 15;
+const SEEDS_ON_PUSH = 5;
 /** Under faults, few runs of this sample keep a leader for long enough to reach every instance. */
 const MORE_SEEDS_WITH_FAULTS: ReadonlyMap<string, number> = new Map([["paxos-textbook", 80]]);
-
-/** The editor would analyse these large samples a second time, so only the nightly tier compares its diagnostics. */
-const LARGE: ReadonlySet<string> = new Set(["paxos", "raft"]);
 
 /** These samples keep no durable state, so a crash breaks their invariants in the original too. They must still refine it. */
 const VOLATILE: ReadonlySet<string> = new Set(["notary"]);
@@ -38,7 +36,8 @@ export function describeSample(name: string): void {
       expect(compiled(name).diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
     });
 
-    (LARGE.has(name) ? itNightly : it)("has the same diagnostics in the editor", () => {
+    // The editor analyses the sample a second time.
+    itNightly("has the same diagnostics in the editor", () => {
       const { folder, diagnostics } = compiled(name);
       expect(editor.analyse(folder).diagnostics).toEqual(diagnostics);
     });
@@ -61,12 +60,14 @@ function expectCommitted({ files, root }: CompileResult): void {
 }
 
 async function expectRefinement(name: string, faults: boolean): Promise<void> {
-  const seeds = faults ? (MORE_SEEDS_WITH_FAULTS.get(name) ?? SEEDS_WITH_FAULTS) : SEEDS;
+  const nightly = faults ? (MORE_SEEDS_WITH_FAULTS.get(name) ?? SEEDS_WITH_FAULTS) : SEEDS;
+  const seeds = byTier({ standard: SEEDS_ON_PUSH, nightly });
   const { system: declared, rewritten } = await loadSample(name);
   const system = faults && VOLATILE.has(name) ? { ...declared, invariants: [] } : declared;
   const { verdict, violations, coverage } = verifySystem({ system, rewritten, faults, seeds });
   expect(violations).toEqual([]);
   expect(verdict).toBe("refines");
+  if (!isNightly) return;
   expect(coverage.instancesTouched).toBe(coverage.instances);
   expect(coverage.crashes > 0).toBe(faults);
 }

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { compile } from "../../plugin/internal.ts";
+import { itNightly } from "../support/tier.ts";
 
 const folder = join(process.cwd(), "samples", "rate-limiter");
 
@@ -14,7 +15,7 @@ describe("samples/rate-limiter", () => {
     for (const { path, text } of files) expect([path, readFileSync(join(root, path), "utf8")]).toEqual([path, text]);
   });
 
-  it("refines the original", () => {
+  itNightly("refines the original", () => {
     const argv = ["run", "riven", "--", "verify", folder, "--seeds", "10", "--faults"];
     const env = { ...process.env, TSX_TSCONFIG_PATH: join(folder, "tsconfig.json") };
     expect(() => execFileSync("npm", argv, { env, stdio: "pipe" })).not.toThrow();

@@ -104,7 +104,7 @@ describe("accepts a correct decoupling with state in both components", () => {
   ];
 
   it.each(right)("$title", ({ system, rewritten, exercises, needsWitness }) => {
-    const result = verifySystem({ system, rewritten, seeds: 60, clients: 3 });
+    const result = verifySystem({ system, rewritten, seeds: byTier({ standard: 20, nightly: 60 }), clients: 3 });
     expectRefinement(result);
     const { channels, witnessRuns, completedOperations, issuedOperations } = result.coverage;
     expect(completedOperations).toBe(issuedOperations);
@@ -115,14 +115,21 @@ describe("accepts a correct decoupling with state in both components", () => {
   // Only the nightly tier injects faults into more than one rewrite of each system.
   const onePerSystem = right.filter(({ system }, i) => right.findIndex((other) => other.system === system) === i);
   it.each(byTier({ standard: onePerSystem, nightly: right }))("$title, under all faults", ({ system, rewritten }) => {
-    const result = verifySystem({ system, rewritten, seeds: 60, clients: 3, faults: true });
+    const result = verifySystem({
+      system,
+      rewritten,
+      seeds: byTier({ standard: 20, nightly: 60 }),
+      clients: 3,
+      faults: true,
+    });
     expectRefinement(result);
     const { crashes, losses, restarts } = result.coverage;
     expect(Math.min(crashes, losses, restarts)).toBeGreaterThan(10);
   });
 
   it.each([petition, bank, quietBank, ballots, assembly, registry, archive])("$name against itself", (system) => {
-    for (const faults of [false, true]) expectRefinement(verifySystem({ system, seeds: 20, faults }));
+    for (const faults of [false, true])
+      expectRefinement(verifySystem({ system, seeds: byTier({ standard: 8, nightly: 20 }), faults }));
   });
 
   it("sends fewer forwards when a bound makes them redundant", () => {

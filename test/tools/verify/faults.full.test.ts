@@ -16,7 +16,7 @@ import { shipping } from "../../fixtures/verify/shipping.ts";
 import * as vaults from "../../fixtures/verify/vault.ts";
 import * as voters from "../../fixtures/verify/voter.ts";
 import { rewrittenVoting, voting, votingByVoter } from "../../fixtures/verify/voting.ts";
-import { nightlyOnly } from "../../support/tier.ts";
+import { byTier, nightlyOnly } from "../../support/tier.ts";
 
 const { vault } = vaults;
 const { voter } = voters;
@@ -52,7 +52,13 @@ describe("under loss and delay", () => {
 
   it.each(right)("accepts %s", (_name, system, rewritten) => {
     const faults = { losses: true, clogs: true };
-    const result = verifySystem({ system, rewritten, seeds: 50, clients: 3, faults });
+    const result = verifySystem({
+      system,
+      rewritten,
+      seeds: byTier({ standard: 20, nightly: 50 }),
+      clients: 3,
+      faults,
+    });
     expectRefinement(result);
     expect(result.coverage.losses).toBeGreaterThan(10);
     expect(result.coverage.crashes).toBe(0);
@@ -76,14 +82,25 @@ describe("accepts a correct rewrite under all faults", () => {
   ];
 
   it.each(right)("%s", (_name, system, rewritten) => {
-    const result = verifySystem({ system, rewritten, seeds: 50, clients: 3, faults: true });
+    const result = verifySystem({
+      system,
+      rewritten,
+      seeds: byTier({ standard: 20, nightly: 50 }),
+      clients: 3,
+      faults: true,
+    });
     expectRefinement(result);
     const { crashes, losses, restarts } = result.coverage;
     expect(Math.min(crashes, losses, restarts)).toBeGreaterThan(10);
   });
 
   it("components that restart alone", () => {
-    const result = verifySystem({ system: counters, rewritten: countersByName, seeds: 100, faults: true });
+    const result = verifySystem({
+      system: counters,
+      rewritten: countersByName,
+      seeds: byTier({ standard: 30, nightly: 100 }),
+      faults: true,
+    });
     expectRefinement(result);
     expect(result.coverage.replacements).toBeGreaterThan(30);
     expect(result.coverage.restarts).toBe(0);

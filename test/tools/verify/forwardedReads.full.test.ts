@@ -4,6 +4,7 @@ import { verifySystem } from "../../../tools/verify/index.ts";
 import { checkFixture, readFixture, removeScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated } from "../../support/generatedClients.ts";
 import { serverFixture } from "../../support/serverFixture.ts";
+import { byTier } from "../../support/tier.ts";
 
 afterAll(removeScratchFolder);
 afterEach(() => jest.restoreAllMocks());
@@ -39,7 +40,10 @@ it("reports no counterexample for a forward that a crash discards while its send
   );
   const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
   for (const { system } of workloads)
-    expect(verifySystem({ system, rewritten, seeds: 200, maxSteps: 1500, faults: true }).violations).toEqual([]);
+    expect(
+      verifySystem({ system, rewritten, seeds: byTier({ standard: 50, nightly: 200 }), maxSteps: 1500, faults: true })
+        .violations,
+    ).toEqual([]);
 });
 
 it("reports no counterexample for an alias inside a durable entry", async () => {

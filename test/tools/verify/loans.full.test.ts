@@ -2,6 +2,7 @@ import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
 import { bank, OPERATIONS, type Sketch } from "../../fixtures/verify/lendingBank.bound.ts";
 import * as mutants from "../../support/runtimeMutants.ts";
+import { byTier } from "../../support/tier.ts";
 
 const SIZE = { clients: 3, operations: 5 };
 const LISTING: Sketch = { operations: [...OPERATIONS, "list"] };
@@ -17,7 +18,12 @@ describe.each([false, true])("accepts loans, escalation and shares (faults: %s)"
     ["in any order, on disk", { ...ANY_ORDER, isDurable: true }],
     ["the workload of the mutants", ON_DISK],
   ])("%s", (_name, sketch) => {
-    const { verdict, violations, coverage } = verifySystem({ ...bank(sketch), ...SIZE, seeds: 25, faults });
+    const { verdict, violations, coverage } = verifySystem({
+      ...bank(sketch),
+      ...SIZE,
+      seeds: byTier({ standard: 10, nightly: 25 }),
+      faults,
+    });
     expect(violations.map(({ seed, summary, trace }) => [seed, summary, ...trace])).toEqual([]);
     expect(verdict).toBe("refines");
     expect(Math.min(coverage.coordination.decided, coverage.coordination.stopped)).toBeGreaterThan(20);

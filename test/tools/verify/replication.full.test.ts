@@ -4,6 +4,7 @@ import * as mutants from "../../support/runtimeMutants.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
 import * as gather from "../../fixtures/verify/gather.ts";
 import * as keepers from "../../fixtures/verify/keeper.ts";
+import { byTier } from "../../support/tier.ts";
 
 const { keeper, durableKeeper, slotsInMemory, slotsOnDisk } = keepers;
 const SIZE = { clients: 3, operations: 6 };
@@ -29,7 +30,13 @@ describe("accepts a correct partial partitioning", () => {
   ];
 
   it.each(right)("%s", (_name, system, rewritten) => {
-    const result = verifySystem({ system, rewritten, seeds: 60, clients: 3, operations: 4 });
+    const result = verifySystem({
+      system,
+      rewritten,
+      seeds: byTier({ standard: 20, nightly: 60 }),
+      clients: 3,
+      operations: 4,
+    });
     expectRefinement(result);
     const { begun, decided, overlapping, stopped, merged } = result.coverage.coordination;
     expect(decided).toBe(begun);
@@ -37,7 +44,14 @@ describe("accepts a correct partial partitioning", () => {
   });
 
   it.each(right)("%s, under faults", (_name, system, rewritten) => {
-    const result = verifySystem({ system, rewritten, seeds: 60, faults: true, clients: 3, operations: 4 });
+    const result = verifySystem({
+      system,
+      rewritten,
+      seeds: byTier({ standard: 20, nightly: 60 }),
+      faults: true,
+      clients: 3,
+      operations: 4,
+    });
     expectRefinement(result);
     const { coverage } = result;
     expect(coverage.coordination.decided).toBeLessThan(coverage.coordination.begun);

@@ -13,6 +13,7 @@ import { archive, storedOnShelves, confirmedWhenStored, registry } from "../../f
 import { replica } from "../../fixtures/verify/replica.ts";
 import { boxesByBox, vault } from "../../fixtures/verify/vault.ts";
 import { voter, votersByQuestion } from "../../fixtures/verify/voter.ts";
+import { byTier } from "../../support/tier.ts";
 
 interface UnsafeCase {
   readonly title: string;
@@ -112,7 +113,13 @@ describe.each(wrong)("$title", ({ interceptor, systems, report }) => {
 });
 
 it("injects every kind of fault and still accepts a correct rewrite", () => {
-  const result = verifySystem({ system: vault, rewritten: boxesByBox, clients: 3, seeds: 200, faults: true });
+  const result = verifySystem({
+    system: vault,
+    rewritten: boxesByBox,
+    clients: 3,
+    seeds: byTier({ standard: 80, nightly: 200 }),
+    faults: true,
+  });
   expect(print(result)).toMatch(/^refines/);
   const { crashes, losses, tornWrites, slowSyncs, networkPartitions: partitions, omissions } = result.coverage;
   expect(Math.min(crashes, losses, tornWrites, slowSyncs, partitions, omissions)).toBeGreaterThan(10);

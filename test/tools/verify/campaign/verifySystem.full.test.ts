@@ -37,7 +37,7 @@ describe("accepts a correct rewrite", () => {
   ];
 
   it.each(right)("%s", (_name, system, rewritten) => {
-    const result = verifySystem({ system, rewritten, seeds: 300, clients: 3 });
+    const result = verifySystem({ system, rewritten, seeds: byTier({ standard: 60, nightly: 300 }), clients: 3 });
     expectRefinement(result);
     expect(result.coverage.instancesTouched).toBe(result.coverage.instances);
     expect(result.coverage.completedOperations).toBe(result.coverage.issuedOperations);

@@ -30,6 +30,8 @@ const RUNS = byTier({ standard: 8, nightly: 50 });
 const RUNS_WHEN_NOT_SHOWN = 30;
 /** Simulated steps with generated clients on each push. The nightly tier has the budget of a build. */
 const SHORT_BUDGET = 600;
+/** A fixture marked `refuted` may need a rare pair of values, such as 0 and -0, which the budget of a build can miss. */
+const REFUTATION_BUDGET = 30_000;
 /** The share of the fixtures whose replies must be deterministic, so that comparing them is a meaningful test. */
 const MIN_COMPARED_SHARE = 0.8;
 
@@ -133,6 +135,6 @@ async function expectBuilt(fixture: Fixture, checked: CheckedFixture): Promise<v
 }
 
 async function expectRefuted(fixture: Fixture, checked: CheckedFixture): Promise<void> {
-  const { counterexample } = await verifyGenerated(fixture, checked, buildBudget(checked.protocol));
+  const { counterexample } = await verifyGenerated(fixture, checked, REFUTATION_BUDGET);
   expect(counterexample).toBeDefined();
 }

@@ -54,9 +54,10 @@ export const COUNT = "this.counts.set(m.k, (this.counts.get(m.k) ?? 0) + 1);";
 
 export function diagnosticsOf(service: Service, hasPlan = true): readonly Diagnostic[] {
   const files = Object.entries(filesOf(service)).filter(([name]) => hasPlan || name === "protocol.ts");
-  return compileProject(
-    openInMemory({ ...Object.fromEntries(files), "packages.d.ts": PACKAGES, "@nestjs/common/index.d.ts": NEST }),
-  ).diagnostics;
+  // Ambient declarations need a type checker of their own.
+  const usesPackages = /"(pino|uuid|node:async_hooks|@nestjs\/common)"/.test(files.join());
+  const packages = usesPackages ? { "packages.d.ts": PACKAGES, "@nestjs/common/index.d.ts": NEST } : {};
+  return compileProject(openInMemory({ ...Object.fromEntries(files), ...packages })).diagnostics;
 }
 
 export const clocked = (parameters: string, reading: string): Service => ({

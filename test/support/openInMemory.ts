@@ -1,8 +1,8 @@
 /**
  * Opens protocols from strings, for tests of the compiler.
  *
- * All protocols share the syntax trees of TypeScript's library and of Riven. Those that are opened before any of them is
- * used also share a type checker, so it is much faster to open many protocols first and then compile them.
+ * All protocols share the syntax trees of TypeScript's library and of Riven, and most share a type checker with the
+ * earlier ones. Those that are opened before any of them is used form one program, which is a little faster still.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
@@ -12,11 +12,20 @@ import { openProgram } from "../../plugin/frontend/project/openProgram.ts";
 import { hostDeclarations } from "./hostDeclarations.ts";
 import { isProtocolFile, PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
 import type { OpenProject } from "../../plugin/frontend/project/project.ts";
+import { SharedChecker } from "./sharedChecker.ts";
 
 /** The number of protocols that a test should open at once. */
 export const MAX_OPEN = 24;
 
-let shared: ts.Program | undefined;
+/** A checker never forgets a file, so a new one starts after this many. */
+const MAX_FILES = 600;
+/** A longer file may be meant to overflow the stack, which would leave a checker in the middle of its work. */
+const MAX_LENGTH = 50_000;
+
+/** TypeScript's library and Riven. */
+let base: ts.Program | undefined;
+let common: SharedChecker | undefined;
+const checkers = new WeakMap<ts.Program, SharedChecker>();
 let opened = 0;
 let extraOptions: ts.CompilerOptions = {};
 let batch: { readonly texts: Map<string, string>; program?: ts.Program } = { texts: new Map() };
@@ -41,8 +50,7 @@ export function openInMemory(files: { readonly [path: string]: string }): OpenPr
 
   let project: OpenProject | undefined;
   const open = (): OpenProject => {
-    shared ??= createProject().getProgram().compilerObject;
-    own.program ??= extend(shared, own.texts);
+    own.program ??= createProgram(own.texts);
     return (project ??= openProgram(own.program, place, extend));
   };
   return {
@@ -71,9 +79,41 @@ export function setCompilerOptions(options: ts.CompilerOptions): void {
 }
 
 /** Derives a program with replaced or added files. */
-export function extend(program: ts.Program, texts: ReadonlyMap<string, string>): ts.Program {
+export function extend(before: ts.Program, texts: ReadonlyMap<string, string>): ts.Program {
+  return withChecker(withTexts(before, texts), checkers.get(before));
+}
+
+function createProgram(texts: ReadonlyMap<string, string>): ts.Program {
+  base ??= withTexts(createProject().getProgram().compilerObject, new Map(), {});
+  if (common === undefined || common.size > MAX_FILES) common = new SharedChecker(base);
+  const program = withTexts(base, texts);
+  const added = program.getSourceFiles().filter(({ fileName }) => texts.has(fileName));
+  const needsOwnChecker = added.some((file) => file.text.length > MAX_LENGTH || hasUnionOfLiterals(file));
+  return withChecker(program, needsOwnChecker ? undefined : common);
+}
+
+function withTexts(program: ts.Program, texts: ReadonlyMap<string, string>, options = extraOptions): ts.Program {
   const roots = new Set([...program.getRootFileNames(), ...texts.keys()]);
-  return programLike(program, [...roots], { ...program.getCompilerOptions(), ...extraOptions }, texts);
+  return programLike(program, [...roots], { ...program.getCompilerOptions(), ...options }, texts);
+}
+
+/** Gives a program an existing checker if that can check it, and otherwise a new one. */
+function withChecker(program: ts.Program, existing: SharedChecker | undefined): ts.Program {
+  const checker = existing?.canCheck(program) === true ? existing : new SharedChecker(program);
+  const attached = checker.attach(program);
+  checkers.set(attached, checker);
+  return attached;
+}
+
+/**
+ * A checker orders the members of a union by when it first met them. In a shared checker, earlier tests would thus
+ * decide the order of `"get" | "put"` in a schema.
+ */
+function hasUnionOfLiterals(node: ts.Node): boolean {
+  const isLiteral = (type: ts.TypeNode): boolean =>
+    ts.isLiteralTypeNode(type) && type.literal.kind !== ts.SyntaxKind.NullKeyword;
+  if (ts.isUnionTypeNode(node) && node.types.filter(isLiteral).length > 1) return true;
+  return ts.forEachChild(node, hasUnionOfLiterals) === true;
 }
 
 function createProject(): Project {

@@ -80,12 +80,9 @@ function locateIn(
   checker: ts.TypeChecker,
 ): readonly Located[] {
   const variables = file.statements.flatMap((statement) => variablesOf(statement, checker));
-  const anchors = variables.filter(({ root, statement }) => {
-    const isObject = (checker.getTypeOfSymbol(root).flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) !== 0;
-    return exportNames.has(root) && isObject && !ts.isEnumDeclaration(statement);
-  });
-  // Another module may hold the same object in a variable of its own, but declares no class or function again.
-  const anchor = anchors.find(({ statement }) => !ts.isVariableStatement(statement)) ?? anchors[0];
+  // The search needs the types of the variables, and that of a plan is costly.
+  const needsAnchor = variables.some(({ root }) => !exportNames.has(root));
+  const anchor = needsAnchor ? findAnchor(variables, exportNames, checker) : undefined;
   return variables.flatMap((variable) => {
     const { path, symbol, root, statement } = variable;
     const isExported = exportNames.has(root);
@@ -94,6 +91,20 @@ function locateIn(
     const names = { exportName: exportNames.get(exported.root) ?? "", localName: exported.path[0] ?? "" };
     return [{ path, root, statement, slot: slotOf(symbol), isExported, ...names }];
   });
+}
+
+/** Finds an exported object by which the runtime can recognise the module of these variables. */
+function findAnchor(
+  variables: readonly Variable[],
+  exportNames: ReadonlyMap<ts.Symbol, string>,
+  checker: ts.TypeChecker,
+): Variable | undefined {
+  const anchors = variables.filter(({ root, statement }) => {
+    if (!exportNames.has(root) || ts.isEnumDeclaration(statement)) return false;
+    return (checker.getTypeOfSymbol(root).flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) !== 0;
+  });
+  // Another module may hold the same object in a variable of its own, but declares no class or function again.
+  return anchors.find(({ statement }) => !ts.isVariableStatement(statement)) ?? anchors[0];
 }
 
 function variablesOf(statement: ts.Statement, checker: ts.TypeChecker): readonly Variable[] {

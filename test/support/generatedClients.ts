@@ -9,6 +9,9 @@ import { writeToScratchFolder, type Fixture, type CheckedFixture } from "./fixtu
 
 type Sources = Pick<Fixture, "name" | "files">;
 
+/** The simulated steps in which a test runs an accepted rewrite. */
+export const SHORT_BUDGET = 600;
+
 /** Loads the generated workloads of a compiled fixture, and its rewritten system. Long runs are slow, and optional. */
 export async function loadGenerated(
   fixture: Sources,

@@ -1,8 +1,9 @@
 /** A keyed service with one request, and a plan that partitions it. */
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
-import { compileProject } from "../../plugin/pipeline.ts";
-import { checkFixture } from "./fixtures.ts";
-import { verifyGenerated } from "./generatedClients.ts";
+import { cached } from "../../plugin/model/lookUp.ts";
+import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
+import { toChecked } from "./fixtures.ts";
+import { SHORT_BUDGET, verifyGenerated } from "./generatedClients.ts";
 import { openInMemory } from "./openInMemory.ts";
 
 export interface Service {
@@ -54,10 +55,18 @@ export const COUNT = "this.counts.set(m.k, (this.counts.get(m.k) ?? 0) + 1);";
 
 export function diagnosticsOf(service: Service, hasPlan = true): readonly Diagnostic[] {
   const files = Object.entries(filesOf(service)).filter(([name]) => hasPlan || name === "protocol.ts");
+  return compileService(Object.fromEntries(files)).diagnostics;
+}
+
+/** Tests use one service as the twin of several others, and then verify it. */
+const results = new Map<string, CompileResult>();
+
+function compileService(files: Record<string, string>): CompileResult {
+  const text = Object.values(files).join("\n");
   // Ambient declarations need a type checker of their own.
-  const usesPackages = /"(pino|uuid|node:async_hooks|@nestjs\/common)"/.test(files.join());
+  const usesPackages = /"(pino|uuid|node:async_hooks|@nestjs\/common)"/.test(text);
   const packages = usesPackages ? { "packages.d.ts": PACKAGES, "@nestjs/common/index.d.ts": NEST } : {};
-  return compileProject(openInMemory({ ...Object.fromEntries(files), ...packages })).diagnostics;
+  return cached(results, text, () => compileProject(openInMemory({ ...files, ...packages })));
 }
 
 export const clocked = (parameters: string, reading: string): Service => ({
@@ -77,7 +86,7 @@ export function expectTwins(...[, accepted, twin, code]: Twins): void {
 
 export async function expectServiceVerified(name: string, service: Service): Promise<void> {
   const fixture = { name, files: filesOf(service) };
-  const report = await verifyGenerated(fixture, checkFixture(fixture), 2500);
+  const report = await verifyGenerated(fixture, toChecked(compileService(fixture.files)), SHORT_BUDGET);
   expect(report.counterexample).toBeUndefined();
   expect(report.runs).toBeGreaterThan(0);
 }

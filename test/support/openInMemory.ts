@@ -76,6 +76,7 @@ export function openInMemory(files: { readonly [path: string]: string }): OpenPr
 /** Replaces the further compiler options of all later protocols. Test files share them, so each must reset them. */
 export function setCompilerOptions(options: ts.CompilerOptions): void {
   extraOptions = options;
+  common = undefined;
 }
 
 /** Derives a program with replaced or added files. */
@@ -84,17 +85,17 @@ export function extend(before: ts.Program, texts: ReadonlyMap<string, string>): 
 }
 
 function createProgram(texts: ReadonlyMap<string, string>): ts.Program {
-  base ??= withTexts(createProject().getProgram().compilerObject, new Map(), {});
-  if (common === undefined || common.size > MAX_FILES) common = new SharedChecker(base);
+  base ??= createProject().getProgram().compilerObject;
+  if (common === undefined || common.size > MAX_FILES) common = new SharedChecker(withTexts(base, new Map()));
   const program = withTexts(base, texts);
   const added = program.getSourceFiles().filter(({ fileName }) => texts.has(fileName));
   const needsOwnChecker = added.some((file) => file.text.length > MAX_LENGTH || hasUnionOfLiterals(file));
   return withChecker(program, needsOwnChecker ? undefined : common);
 }
 
-function withTexts(program: ts.Program, texts: ReadonlyMap<string, string>, options = extraOptions): ts.Program {
+function withTexts(program: ts.Program, texts: ReadonlyMap<string, string>): ts.Program {
   const roots = new Set([...program.getRootFileNames(), ...texts.keys()]);
-  return programLike(program, [...roots], { ...program.getCompilerOptions(), ...options }, texts);
+  return programLike(program, [...roots], { ...program.getCompilerOptions(), ...extraOptions }, texts);
 }
 
 /** Gives a program an existing checker if that can check it, and otherwise a new one. */

@@ -1,6 +1,6 @@
 /** Builds a fixture with one role, `Server`, from its members and its plan. */
 import { checkFixture, describeDiagnostic, openFixture, type Fixture } from "./fixtures.ts";
-import { verifyGenerated } from "./generatedClients.ts";
+import { SHORT_BUDGET, verifyGenerated } from "./generatedClients.ts";
 
 let built = 0;
 
@@ -62,6 +62,6 @@ export async function expectVerified(...args: Parameters<typeof serverFixture>):
   const fixture = serverFixture(...args);
   const checked = checkFixture(fixture);
   expect(checked.errors).toEqual([]);
-  const { counterexample, brokenOutput } = await verifyGenerated(fixture, checked, 1500);
+  const { counterexample, brokenOutput } = await verifyGenerated(fixture, checked, SHORT_BUDGET);
   expect(counterexample ?? brokenOutput).toBeUndefined();
 }

@@ -16,7 +16,7 @@ import {
   type CheckedFixture,
   type Fixture,
 } from "../support/fixtures.ts";
-import { verifyGenerated } from "../support/generatedClients.ts";
+import { SHORT_BUDGET, verifyGenerated } from "../support/generatedClients.ts";
 import { byTier, isNightly } from "../support/tier.ts";
 import { compileOnDisk, inBatches, openBatch, VERDICT_ONLY } from "./compileFixtures.ts";
 import { findAlteredByLsp } from "./lspConversion.ts";
@@ -28,8 +28,6 @@ import { findStyleViolations, readSnapshot, renderSnapshot } from "./snapshots.t
 const RUNS = byTier({ standard: 8, nightly: 50 });
 /** Enough runs to notice that a fixture marked `not shown` has a counterexample after all. */
 const RUNS_WHEN_NOT_SHOWN = 30;
-/** Simulated steps with generated clients on each push. The nightly tier has the budget of a build. */
-const SHORT_BUDGET = 600;
 /** A fixture marked `refuted` may need a rare pair of values, such as 0 and -0, which the budget of a build can miss. */
 const REFUTATION_BUDGET = 30_000;
 /** The share of the fixtures whose replies must be deterministic, so that comparing them is a meaningful test. */

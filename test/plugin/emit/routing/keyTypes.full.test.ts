@@ -4,17 +4,14 @@ import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
-it.each([
-  ["_ % 3", true],
-  ["1 / _", false],
-])("equates a number with the parse of its text under the function %s: %s", (image, isAccepted) => {
+it.each(["_ % 3", "1 / _"])("does not equate a number with the parse of its text under the function %s", (image) => {
   const count = (key: string): string => `this.counts.set(${key}, (this.counts.get(${key}) ?? 0) + 1);`;
   const members = `private counts = new Map<string, number>();
     @On() byKey(m: { key: string }): void { ${count("m.key")} }
     @On() byParts(m: { a: number; b: number }): void { ${count("`${m.a}/${m.b}`")} }`;
   const parsed = image.replace("_", 'Number(m.key.slice(0, m.key.indexOf("/")))');
   const by = `{ byKey: (m: { key: string }) => ${parsed}, byParts: (m: { a: number }) => ${image.replace("_", "m.a")} }`;
-  expect(codesOf(members, `{ main: { by: ${by}, into: 3 } }`).length === 0).toBe(isAccepted);
+  expect(codesOf(members, `{ main: { by: ${by}, into: 3 } }`)).not.toEqual([]);
 });
 
 it.each([

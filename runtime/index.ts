@@ -10,12 +10,10 @@ export {
   type ClusterFile,
   type ClusterProcess,
   type KubernetesSettings,
-  nodeOfInstance,
   nodeOfProcess,
   parseAddress,
   readClusterFile,
   requireProcess,
-  type Placement,
   placeProcesses,
   addressOfNode,
 } from "./network/cluster/clusterFile.ts";
@@ -41,7 +39,7 @@ export { DurableState } from "./durable/durability/durableState.ts";
 export { describeProblems, inspectData, quote, readRecords } from "./durable/durability/inspectData.ts";
 export type { JournalEntry } from "./kernel/state/journals.ts";
 export { ComponentHost } from "./kernel/host/componentHost.ts";
-export { createCounters, type Guard, type DeadLetter, type HostCounters } from "./kernel/host/hostOptions.ts";
+export { type Guard, type DeadLetter, type HostCounters } from "./kernel/host/hostOptions.ts";
 export { NodeRuntime } from "./kernel/host/nodeRuntime.ts";
 export { OutcomeUnknown } from "./kernel/system/replies.ts";
 export { CONTINUATIONS, INITIAL_PROMISES } from "./async/continuations.ts";

@@ -23,7 +23,6 @@ import {
   type DataProblem,
   type Layout,
   layoutOf,
-  readLayout,
 } from "../storage/layout.ts";
 import { identifyLog } from "../storage/logMark.ts";
 import { catchDamage, DamagedLogError } from "../storage/readLog.ts";

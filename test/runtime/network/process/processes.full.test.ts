@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createConnection } from "node:net";
 import { Gauge } from "prom-client";
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
 import { NotSent, start, type Client } from "riven/runtime";
@@ -23,7 +23,7 @@ import { repartition } from "../../../../tools/cluster/repartition/repartition.t
 import { historyInvariants } from "../../../../runtime/kernel/system/invariants.ts";
 import { runWorker, Session, WORKLOADS } from "../../../faults/workloads.ts";
 import { closed, jsonFrame, until } from "../transport/network.ts";
-import { freePort, LocalCluster, withFreePorts } from "./localCluster.ts";
+import { LocalCluster, withFreePorts } from "./localCluster.ts";
 
 const program = { system: counterSystem, rewritten: counterRewrite };
 const NAMES = ["a", "b", "c", "d", "e", "f", "g", "h"];

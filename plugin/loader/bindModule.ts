@@ -19,6 +19,8 @@ import { parseModule } from "./binding/syntax.ts";
 import { exposeState } from "./binding/exposeState.ts";
 import { traceToProtocol } from "./sourceMaps.ts";
 
+export { withCheapNames };
+
 export interface BoundModule {
   readonly code: string;
   /** A source map, as JSON. */

@@ -7,8 +7,13 @@ import { readFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, Plugin } from "esbuild";
-import { withCheapNames } from "../../plugin/loader/binding/keepNames.ts";
-import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../../plugin/loader/bindModule.ts";
+import {
+  bindModule,
+  isProjectModule,
+  isRivenFile,
+  withCheapNames,
+  withInlineMap,
+} from "../../plugin/loader/bindModule.ts";
 import { markCurrent } from "../../plugin/loader/markCurrent.ts";
 
 export interface BundleOptions {

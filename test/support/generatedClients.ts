@@ -6,11 +6,12 @@ import { verifyWithinBudget } from "../../tools/verify/worker/verifyWithinBudget
 import { workloadsOf, type Workload } from "../../tools/verify/index.ts";
 import type { RewrittenSystem } from "../../runtime/kernel/system/system.ts";
 import { writeToScratchFolder, type Fixture, type CheckedFixture } from "./fixtures.ts";
+import { byTier } from "./tier.ts";
 
 type Sources = Pick<Fixture, "name" | "files">;
 
-/** The simulated steps in which a test runs an accepted rewrite. */
-export const SHORT_BUDGET = 600;
+/** Simulated steps for each of many small protocols. Even the smaller budget reveals the common faults. */
+export const SHORT_BUDGET = byTier({ standard: 600, nightly: 2500 });
 
 /** Loads the generated workloads of a compiled fixture, and its rewritten system. Long runs are slow, and optional. */
 export async function loadGenerated(

@@ -47,14 +47,11 @@ export function describeFixtures(fixtures: readonly Fixture[]): void {
       const project = projects.get(fixture);
       // Otherwise every batch's type checker would stay in memory.
       projects.delete(fixture);
-      if (project === undefined) return checkOnDisk(fixture);
-      if (fixture.expectation.kind === "refused") return checkRefused(fixture, project, fixture.expectation.notShown);
-
-      const checked = toChecked(compileProject(project));
-      expectVerdict(fixture, checked);
-      if (fixture.expectation.refuted !== undefined) return expectRefuted(fixture, checked);
-      if (hasSystem(fixture)) comparisons.push(await expectRefinement(fixture, checked));
-      await expectBuilt(fixture, checked);
+      const { expectation } = fixture;
+      if (project === undefined) checkOnDisk(fixture);
+      else if (expectation.kind === "refused") await checkRefused(fixture, project, expectation.notShown);
+      else if (expectation.refuted !== undefined) await checkRefuted(fixture, project);
+      else await checkAccepted(fixture, project, comparisons);
     });
   }
 
@@ -79,6 +76,14 @@ function checkOnDisk(fixture: Fixture): void {
     expectVerdict(fixture, toChecked(compiled));
     expect(verifyOutput(compiled).diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   });
+}
+
+/** @param comparisons Receives the comparison of the replies, if the fixture has its own clients. */
+async function checkAccepted(fixture: Fixture, project: OpenProject, comparisons: ReplyComparison[]): Promise<void> {
+  const checked = toChecked(compileProject(project));
+  expectVerdict(fixture, checked);
+  if (hasSystem(fixture)) comparisons.push(await expectRefinement(fixture, checked));
+  await expectBuilt(fixture, checked);
 }
 
 /** Forcing the plan repeats only the rules, because the project keeps the analysis of its handlers. */
@@ -132,7 +137,9 @@ async function expectBuilt(fixture: Fixture, checked: CheckedFixture): Promise<v
   expect(runs).toBeGreaterThan(0);
 }
 
-async function expectRefuted(fixture: Fixture, checked: CheckedFixture): Promise<void> {
+async function checkRefuted(fixture: Fixture, project: OpenProject): Promise<void> {
+  const checked = toChecked(compileProject(project));
+  expectVerdict(fixture, checked);
   const { counterexample } = await verifyGenerated(fixture, checked, REFUTATION_BUDGET);
   expect(counterexample).toBeDefined();
 }

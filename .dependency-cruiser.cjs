@@ -186,7 +186,7 @@ module.exports = {
       "syntax-trees-stay-at-the-ends",
       "ts-morph may not follow the native TypeScript compiler, so only three folders and the adapter for tsc depend on it.",
       {
-        path: "^(plugin|tools|samples|bench)/",
+        path: "^(plugin|tools|samples)/",
         pathNot: ["^plugin/(frontend|emit|editor)/", "^plugin/transformer/patchProgram"],
       },
       { path: typescript },

@@ -34,7 +34,8 @@ export async function connect<C extends object>(role: RoleClass<C>, options: Con
  * state; the other processes may start in any order. With an empty directory, the process waits for
  * `riven admit`.
  *
- * @throws Error when the cluster file, the certificate, the data or a port is unusable. Nothing is changed then.
+ * @throws Error when the system has no schema, or the cluster file, the certificate, the data or a port is unusable.
+ *   Nothing is changed then.
  * @example
  * const node = await startNode({
  *   system,
@@ -48,7 +49,18 @@ export async function connect<C extends object>(role: RoleClass<C>, options: Con
  * await node.stopped;
  */
 export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
+  requireSchema(options);
   return (await DEFERRED.server.load()).startNode(options);
+}
+
+/** Without a schema, a client on the network could send any value to a handler. */
+function requireSchema({ system, rewritten }: StartNodeOptions): void {
+  const schema = system.schema ?? (rewritten ?? system.rewritten)?.schema;
+  if (schema !== undefined) return;
+  throw new Error(
+    `The system "${system.name}" has no schema, so its processes could not validate their input. ` +
+      "Run `riven build`, and pass the default export of rewritten/index.ts as `rewritten`.",
+  );
 }
 
 /**

@@ -96,12 +96,12 @@ async function checkRefused(fixture: Fixture, project: OpenProject, notShown: st
 }
 
 async function expectExposed(fixture: Fixture, project: OpenProject): Promise<void> {
-  const advice = `If the fixture or the simulator has changed, run: npm run generate -- seeds --only '^${fixture.name}$'`;
+  const help = `If the fixture or the simulator has changed, run: npm run generate -- seeds --only '^${fixture.name}$'`;
   const firstSeed = seeds[fixture.name];
-  if (firstSeed === undefined) throw new Error(`The fixture has no recorded seed. ${advice}`);
+  if (firstSeed === undefined) throw new Error(`The fixture has no recorded seed. ${help}`);
   const forced = toChecked(compileProject(project, { ...VERDICT_ONLY, forceUnsafe: true }));
   const { verdict } = verifySystem({ ...(await loadBoth(fixture, forced)), firstSeed, seeds: 1 });
-  if (verdict !== "counterexample") throw new Error(`The recorded seed does not expose the forced plan. ${advice}`);
+  if (verdict !== "counterexample") throw new Error(`The recorded seed does not expose the forced plan. ${help}`);
 }
 
 async function expectNotShown(fixture: Fixture, project: OpenProject): Promise<void> {

@@ -10,6 +10,7 @@ import {
 } from "../../support/fixtures.ts";
 import { loadGenerated } from "../../support/generatedClients.ts";
 import { ACCEPTED, REFUSED, sourcesOfVariant } from "./executorVariants.ts";
+import { byTier } from "../../support/tier.ts";
 
 afterAll(removeScratchFolder);
 
@@ -42,11 +43,11 @@ it.each([
     expect(routes.flatMap(([handler, route]) => (route.key ? handler : []))).toEqual(keyed);
     expect(routes.flatMap(([handler, route]) => (route.broadcast ? handler : []))).toEqual(broadcast);
 
-    const verification = await verifyWithFaults(fixture, checked, 150);
+    const verification = await verifyWithFaults(fixture, checked, byTier({ standard: 30, nightly: 150 }));
     expect(printVerification(verification)).toMatch(/^refines/);
     const { coordination, forwards, crashes } = verification.coverage;
     expect(coordination.begun).toBe(0);
-    expect(Math.min(forwards, crashes)).toBeGreaterThan(20);
+    expect(Math.min(forwards, crashes)).toBeGreaterThan(byTier({ standard: 4, nightly: 20 }));
   },
 );
 
@@ -54,7 +55,9 @@ it.each(Object.entries(ACCEPTED))("accepts %s", async (name, variant) => {
   const fixture = sourcesOfVariant(name, variant);
   const checked = checkFixture(fixture);
   expect(checked.errors.map(({ message }) => message)).toEqual([]);
-  expect(printVerification(await verifyWithFaults(fixture, checked, 20))).toMatch(/^refines/);
+  expect(printVerification(await verifyWithFaults(fixture, checked, byTier({ standard: 6, nightly: 20 })))).toMatch(
+    /^refines/,
+  );
 });
 
 it.each(Object.entries(REFUSED))("refuses %s", (name, variant) => {

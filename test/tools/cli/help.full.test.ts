@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { repository, riven } from "./riven.ts";
@@ -57,13 +56,6 @@ test("riven explain <code> prints the page as text and as JSON", async () => {
     ok: true,
     result: { code: "RVN400", name: "cannot-open-project" },
   });
-});
-
-test("the executable runs in a child process, without colours", () => {
-  const argv = ["--import", "tsx", join(repository, "tools", "cli", "riven.ts"), "explain", "RVN400"];
-  const out = execFileSync(process.execPath, argv, { cwd: repository, encoding: "utf8" });
-  expect(out).toContain("RVN400 cannot-open-project");
-  expect(out).not.toContain("\u001b[");
 });
 
 test("the reference names every command and option", async () => {

@@ -2,6 +2,7 @@ import { compileProject } from "../../../../plugin/pipeline.ts";
 import { removeScratchFolder } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
+import { byTier } from "../../../support/tier.ts";
 
 afterAll(removeScratchFolder);
 
@@ -109,7 +110,11 @@ it.each(
 )("accepts and verifies %s", async (name, members) => {
   const { files, checked, errors } = compile(members);
   expect(errors).toEqual([]);
-  const report = await verifyGenerated({ name: name.replaceAll(" ", "-"), files }, checked, 5000);
+  const report = await verifyGenerated(
+    { name: name.replaceAll(" ", "-"), files },
+    checked,
+    byTier({ standard: 1000, nightly: 5000 }),
+  );
   expect(report.counterexample?.problem ?? report.brokenOutput).toBeUndefined();
 });
 

@@ -4,6 +4,7 @@ import { printVerification, removeScratchFolder } from "../../../support/fixture
 import { loadGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { filesOf, REFUSED, TAILS, type Proposer } from "./proposers.ts";
+import { byTier } from "../../../support/tier.ts";
 
 afterAll(removeScratchFolder);
 
@@ -29,7 +30,7 @@ describe("a proposer hands off its tail if it", () => {
   it.each(Object.entries(TAILS))("%s", async (name, proposer) => {
     const { messages, isHandedOff, verify } = compile(name, proposer);
     expect({ messages, isHandedOff }).toEqual({ messages: [], isHandedOff: true });
-    const verification = await verify(24);
+    const verification = await verify(byTier({ standard: 8, nightly: 24 }));
     expect(printVerification(verification)).toMatch(/^refines/);
     expect(verification.coverage.forwards).toBeGreaterThan(0);
   });

@@ -4,6 +4,7 @@ import { compileProject, type CompileOptions } from "../../../../plugin/pipeline
 import { readFixture, removeScratchFolder, toChecked } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
+import { byTier } from "../../../support/tier.ts";
 
 type Edit = readonly [from: string | RegExp, to: string];
 
@@ -259,7 +260,7 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
   const { errors, routing, verify } = build(fixture, edits);
   expect(errors).toBe("");
   expect(routing).toContain(route);
-  const { counterexample, brokenOutput, runs } = await verify(title, 2000);
+  const { counterexample, brokenOutput, runs } = await verify(title, byTier({ standard: 600, nightly: 2000 }));
   expect(counterexample?.problem ?? brokenOutput).toBeUndefined();
   expect(runs).toBeGreaterThan(0);
 });

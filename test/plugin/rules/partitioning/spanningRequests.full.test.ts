@@ -36,6 +36,7 @@ ${classes}
 }`,
     "riven.plan.ts": `import { plan } from "riven";
 import { Rooms } from "./protocol.ts";
+import { nightlyOnly, byTier } from "../../../support/tier.ts";
 export default [plan(Rooms, { main: { by: "id", into: 3, borrows: false } })];`,
   };
   return { name: name.replaceAll(/\W+/g, "-"), files };
@@ -324,7 +325,11 @@ it.each([
   const fixture = service(name, `@Ask() ${member}`);
   const checked = checkFixture(fixture);
   expect(checked.errors).toEqual([]);
-  const { counterexample, brokenOutput } = await verifyGenerated(fixture, checked, 5000);
+  const { counterexample, brokenOutput } = await verifyGenerated(
+    fixture,
+    checked,
+    byTier({ standard: 900, nightly: 5000 }),
+  );
   expect({ counterexample, brokenOutput }).toEqual({});
 });
 
@@ -484,11 +489,11 @@ it.each([
     "throws",
     `reset(m: { k: number; b: boolean; xs: string[] }): number { this.rooms.clear(); if (m.b) throw new Error("x"); return 1; }`,
   ],
-  [
+  ...nightlyOnly([
     "returns too much",
     `reset(m: { s: string }): string { this.rooms.clear(); return m.s.padEnd(17e6, "x"); }
     @Ask() count(): number { return this.rooms.size; }`,
-  ],
+  ]),
 ])("keeps durable entries through crashes if a request clears them and then %s", async (name, member) => {
   const fixture = service(name, `@Ask() ${member}`, { durable: true });
   const { counterexample, runs } = await verifyGenerated(fixture, checkFixture(fixture), 900);

@@ -9,7 +9,6 @@ import * as decorators from "../../decorators/index.ts";
 import * as invariant from "../../decorators/invariant.ts";
 import * as markers from "../../decorators/markers.ts";
 import { describeDurable, describeHandlers, describeRole } from "../../decorators/markers.ts";
-import { itNightly } from "../support/tier.ts";
 
 const root = join(__dirname, "../..");
 const fixture = join(root, "test/fixtures/decorators");
@@ -123,9 +122,8 @@ describe.each([
     expect(JSON.parse(output)).toEqual(expected);
   });
 
-  // Each run of tsc takes seconds, so only the nightly tier runs it on every program.
   for (const mode of modes)
-    (name === "marked" ? it : itNightly)(`checked and compiled by tsc, ${mode} decorators`, () => {
+    it(`checked and compiled by tsc, ${mode} decorators`, () => {
       const folder = mkdtempSync(join(tmpdir(), "riven-markers-"));
       try {
         symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));

@@ -11,6 +11,7 @@ import {
 } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";
 import { codesOf, expectCaught, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
+import { byTier, nightlyOnly } from "../../../support/tier.ts";
 
 afterAll(removeScratchFolder);
 
@@ -36,7 +37,6 @@ ${classes}
 }`,
     "riven.plan.ts": `import { plan } from "riven";
 import { Rooms } from "./protocol.ts";
-import { nightlyOnly, byTier } from "../../../support/tier.ts";
 export default [plan(Rooms, { main: { by: "id", into: 3, borrows: false } })];`,
   };
   return { name: name.replaceAll(/\W+/g, "-"), files };

@@ -135,7 +135,7 @@ describe("Multi-Paxos", () => {
 
 it("profiles and plans the variants of a handler separately", async () => {
   const folder = "test/fixtures/optimizer/union";
-  const module = (await import(`../../../${folder}/protocol.ts`)) as object;
+  const module = (await import(`../../../../${folder}/protocol.ts`)) as object;
   const optimized = await plannerFor(openFolder(folder), { module }, { "receive:count": 50 })({ machines: 4 });
   expect(componentsOf(optimized)).toMatchInlineSnapshot(`
    [
@@ -147,7 +147,7 @@ it("profiles and plans the variants of a handler separately", async () => {
 
 it("spreads a handler that draws its key over all partitions", async () => {
   const folder = "test/fixtures/optimizer/drawn-key";
-  const module = (await import(`../../../${folder}/protocol.ts`)) as object;
+  const module = (await import(`../../../../${folder}/protocol.ts`)) as object;
   const optimized = await plannerFor(openFolder(folder), { module }, { create: 50 })({ machines: 4 });
   expect(componentsOf(optimized)).toEqual(["Notes.main by id × 4"]);
   expect(optimized.prediction.best.speedup).toBeGreaterThan(3.5);
@@ -155,7 +155,7 @@ it("spreads a handler that draws its key over all partitions", async () => {
 
 it("bounds the search for a role whose handlers can be divided in thousands of ways", async () => {
   const folder = "test/fixtures/optimizer/independent-handlers";
-  const module = (await import(`../../../${folder}/protocol.ts`)) as object;
+  const module = (await import(`../../../../${folder}/protocol.ts`)) as object;
   let trials = 0;
   const { prediction } = await plannerFor(openFolder(folder), { module })({
     machines: 4,
@@ -168,7 +168,7 @@ it("bounds the search for a role whose handlers can be divided in thousands of w
 
 it("reports a key that is too hot for any partitioning to help", async () => {
   const folder = "test/fixtures/optimizer/constant-key";
-  const { default: system } = (await import(`../../../${folder}/run.ts`)) as { default: SystemDefinition };
+  const { default: system } = (await import(`../../../../${folder}/run.ts`)) as { default: SystemDefinition };
   const { best } = (await plannerFor(openFolder(folder), system)({ machines: 4 })).prediction;
   expect(best.components).toMatchObject([{ partitions: 1, hotKey: { value: "only", share: 1 } }]);
 });

@@ -1,5 +1,4 @@
 import { transformSync } from "esbuild";
-import { runInThisContext } from "node:vm";
 import { ts } from "ts-morph";
 import { freezeConstants } from "../../../runtime/kernel/constants/freezeConstants.ts";
 import type { ModuleConstant } from "../../../runtime/kernel/constants/moduleConstant.ts";
@@ -7,13 +6,20 @@ import { bindModule } from "../../../plugin/loader/bindModule.ts";
 
 const SOURCE = "const SIZES = [1]; export const LIMITS = { max: 1 }; export const sizes = () => SIZES;";
 
+/** Unlike `node:vm`, `Function` runs code in Jest's sandbox, where the runtime looks for the record. */
+function evaluate(expression: string): unknown {
+  // oxlint-disable-next-line typescript/no-implied-eval
+  const run = new Function(`return ${expression};`) as () => unknown;
+  return run();
+}
+
 it.each([
   ["tsc", ts.transpile(SOURCE, { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2020 })],
   ["esbuild", transformSync(SOURCE, { format: "cjs" }).code],
   ["tsx", transformSync(SOURCE, { format: "cjs", minifyWhitespace: true, banner: "(()=>{", footer: "})()" }).code],
 ])("records the constants of a CommonJS module as %s compiles it", (_, compiled) => {
   const code = bindModule(compiled, "/limits.js")?.code ?? "";
-  const loaded: unknown = runInThisContext(
+  const loaded: unknown = evaluate(
     `((module) => { const { exports } = module; ${code}; return module.exports; })({ exports: {} })`,
   );
   const { LIMITS, sizes } = loaded as { readonly LIMITS: object; readonly sizes: () => object };
@@ -29,6 +35,6 @@ it("refuses a bundle that has run to its end before the start", () => {
     const constants = [{ name: "LIMITS", file: "limits.ts", value: LIMITS }];
     LIMITS.max = 0;`;
   const code = bindModule(bundle, "/bundle.js")?.code ?? "";
-  const constants = runInThisContext(`(() => { ${code}; return constants; })()`) as readonly ModuleConstant[];
+  const constants = evaluate(`(() => { ${code}; return constants; })()`) as readonly ModuleConstant[];
   expect(() => freezeConstants(constants)).toThrow("A bundler needs riven/unplugin");
 });

@@ -24,7 +24,7 @@ function riven(...argv: readonly string[]): string {
   // Jest cannot end a synchronous test that hangs.
   const options = { cwd: project, encoding: "utf8", timeout: 200_000, killSignal: "SIGKILL" } as const;
   const { status, stdout, stderr } = spawnSync(process.execPath, [EXECUTABLE, ...argv], options);
-  expect({ status, stdout, stderr }).toMatchObject({ status: 0 });
+  if (status !== 0) throw new Error(`riven ${argv.join(" ")} exited with ${String(status)}:\n${stdout}${stderr}`);
   return stdout;
 }
 
@@ -49,7 +49,8 @@ it("ends quietly if the reader of its output has gone", async () => {
 
 it("ends although a module of the protocol has started an interval", () => {
   writeFiles(project, {
-    "interval/protocol.ts": `import { Ask, Role } from "riven";
+    "interval/protocol.ts": `/// <reference lib="dom" />
+      import { Ask, Role } from "riven";
       @Role({ external: true }) export abstract class Web {}
       @Role() export class Store { private n = 0; @Ask() hit(_m: object): number { return ++this.n; } }
       setInterval(() => undefined, 60_000);`,

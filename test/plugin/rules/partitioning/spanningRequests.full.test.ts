@@ -484,7 +484,7 @@ describe("a request that can run on every partition is not blamed", () => {
   });
 });
 
-it.each([
+it.each<readonly [name: string, member: string]>([
   [
     "throws",
     `reset(m: { k: number; b: boolean; xs: string[] }): number { this.rooms.clear(); if (m.b) throw new Error("x"); return 1; }`,

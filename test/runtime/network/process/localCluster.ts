@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   connect,
-  startNode,
   type Client,
   type ClusterFile,
   type ConnectOptions,
@@ -17,6 +16,8 @@ import {
 import type { RoleClass } from "../../../../decorators/binding.ts";
 import { nodeOfProcess, readClusterFile, requireProcess } from "../../../../runtime/network/cluster/clusterFile.ts";
 import { initCluster, queryCluster, type ProcessStatus } from "../../../../runtime/network/process/operator.ts";
+// The public `startNode` requires a schema, which hand-written systems lack.
+import { startNode } from "../../../../runtime/network/process/startNode.ts";
 import type { Authority } from "../../../../tools/cluster/deploy/certificates.ts";
 import { issueCertificates } from "../../../../tools/cluster/deploy/issueCertificates.ts";
 import { planCluster, type PlanOptions } from "../../../../tools/cluster/deploy/planCluster.ts";

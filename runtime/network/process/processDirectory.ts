@@ -122,7 +122,7 @@ export class ProcessDirectory implements ProcessStore {
   /** @throws Error when the directory is in use, belongs to another process, or does not fit the deployment. */
   async open(): Promise<void> {
     diskFiles.makeDirectory(this.path);
-    // Reading under the lock keeps out a process that is still stopping, and a maintenance command.
+    // Reading under the lock keeps out a process that is still stopping, and a data command.
     this.#lock = await lockDirectory(this.path);
     this.#record = readProcessRecord(this.path);
     const problem = this.#findProblem();

@@ -149,6 +149,14 @@ it("deploys to Kubernetes, and keeps the identity, the certificates and the edit
   expect(existsSync(join(cwd, "shop/certs"))).toBe(false);
 });
 
+it("writes nothing if a file of the user is in the way", async () => {
+  writeFiles(cwd, { "mine/bundle.mjs": "mine", "mine/service.yaml": "mine" });
+  const options = ["--cluster", "mine/riven.cluster.json", "--out", "mine", "--image", "counter"];
+  const { exitCode, err } = await run("deploy", sample, ...options);
+  expect([exitCode, err]).toEqual([2, expect.stringMatching(/did not write .*bundle\.mjs, .*service\.yaml/)]);
+  expect(readdirSync(join(cwd, "mine")).sort()).toEqual(["bundle.mjs", "service.yaml"]);
+});
+
 it.each([
   [["deploy", sample, "--client", "Server/x", "--out", "unwritten"], "The cluster admits no client Server/x"],
   [["status", "--cluster", "none.json", "--insecure-loopback"], "does not exist; riven deploy writes one"],

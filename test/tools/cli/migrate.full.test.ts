@@ -43,6 +43,6 @@ test("a lost log is replaced only with --accept-data-loss", async () => {
   expect(JSON.parse((await riven([...argv, "--accept-data-loss"])).out)).toMatchObject({
     command: "migrate",
     ok: true,
-    result: { repaired: ["Store/store-1#main.0"] },
+    result: { discarded: ["Store/store-1#main.0"], repaired: [] },
   });
 });

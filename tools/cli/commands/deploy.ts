@@ -1,12 +1,21 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { count, renderTable } from "../../../plugin/diagnostics/index.ts";
 import { readPrediction } from "../../../plugin/internal.ts";
-import { type ClusterFile, readClusterFile } from "../../../runtime/index.ts";
+import { CLUSTER_FILE, type ClusterFile, readClusterFile } from "../../../runtime/index.ts";
 import { CERTIFICATE_DAYS } from "../../cluster/deploy/certificates.ts";
-import { compareVersions, describeVersion, type Release, type Upgrade } from "../../cluster/deploy/diff.ts";
-import { issueCertificates } from "../../cluster/deploy/issueCertificates.ts";
-import { CONTAINERFILE, type Files, generateFiles, imageOf } from "../../cluster/deploy/kubernetes.ts";
+import {
+  compareVersions,
+  describeVersion,
+  findMigrateCommand,
+  isPlacedAlike,
+  type Upgrade,
+} from "../../cluster/deploy/diff.ts";
+import { isForeign, isGenerated, refuseForeign } from "../../cluster/deploy/generatedFiles.ts";
+import { listReplaced, planReplaced, printRelease, readRelease, VERSION } from "../../cluster/deploy/history.ts";
+import { issueCertificates, updateCertificates } from "../../cluster/deploy/issueCertificates.ts";
+import { CONTAINERFILE, type Files, generateFiles, imageOf, printCluster } from "../../cluster/deploy/kubernetes.ts";
+import { renderNextSteps } from "../../cluster/deploy/nextSteps.ts";
 import { planCluster, type RestartGroup, restartGroups } from "../../cluster/deploy/planCluster.ts";
 import {
   bundleProgram,
@@ -36,10 +45,8 @@ interface DeployCommandOptions extends ClusterOption, ProgramCommandOptions {
 }
 
 const BUNDLE = "bundle.mjs";
-/** Describes the bundle and its cluster file, for the comparison with the next version. */
-const VERSION = "version.json";
 const KEPT =
-  "Kept the nodes, clients, partition count and addresses of the cluster file, which override run.ts and the plan.";
+  "The values in the cluster file override run.ts and the plan. Only an option replaces one that still applies.";
 
 export function declare(command: RivenCommand): void {
   withClusterOption(withProgramOptions(command))
@@ -69,6 +76,7 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
   const clusterPath = resolve(io.cwd, options.cluster);
   const out = resolve(io.cwd, options.out);
   const before = existsSync(clusterPath) ? readClusterFile(clusterPath) : undefined;
+  const previous = readRelease(out);
   progress("Reading the protocol ...");
   const program = await loadProgram(folder, io, options.base);
   const file = planCluster(program, {
@@ -87,16 +95,10 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
   const migration = path === undefined ? undefined : { path, digest: (await loadMigration(path, io)).digest };
   const { text, build, locating } = await bundleProgram(folder, io, program, { external: options.external, migration });
   const release = { ...describeVersion(program, file, build), file };
-  const upgrade = compareWithPrevious(join(out, VERSION), release);
+  const upgrade = previous && compareVersions(previous, release);
   const image = file.kubernetes && imageOf(file.kubernetes, build);
   const certificates = join(dirname(clusterPath), "certs");
-  const files: Files = {
-    [BUNDLE]: text,
-    [VERSION]: `${JSON.stringify(release)}\n`,
-    ...generateFiles(file, build, displayPath(certificates, out)),
-    // The user may have added to it.
-    ...(image !== undefined && !existsSync(join(out, "Containerfile")) && { Containerfile: CONTAINERFILE }),
-  };
+  const generated: Files = { [BUNDLE]: text, ...generateFiles(file, build, displayPath(certificates, out)) };
   const result = { cluster: file, nodes, build, image: image ?? null, upgrade: upgrade ?? null };
   const report = [renderProcesses(file, nodes), ...renderUpgrade(upgrade, options.out), ...warnOf(locating)];
   if (options.dryRun === true) {
@@ -104,21 +106,41 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
     return { text: [...report, "Nothing was written: this was a dry run."].join("\n\n"), result, failed };
   }
 
+  const paths = Object.keys(generated).map((name) => join(out, name));
+  refuseForeign(
+    paths.filter((target) => isForeign(target, isGenerated)),
+    "name another directory with --out",
+  );
+  const superseded = planReplaced(out, before, file);
+  const replaced = [...listReplaced(out, file), ...superseded];
+  const files: Files = {
+    ...generated,
+    [VERSION]: printRelease(release),
+    // The user may have added to it.
+    ...(image !== undefined && !existsSync(join(out, "Containerfile")) && { Containerfile: CONTAINERFILE }),
+  };
   const certified = await certify(file, certificates, before === undefined, options);
   writeFiles([
-    { path: clusterPath, text: `${JSON.stringify(file, null, 2)}\n` },
+    ...superseded.map((old) => ({ path: join(out, old.name), text: printCluster(old.file) })),
+    { path: clusterPath, text: printCluster(file) },
     ...Object.entries(files).map(([name, content]) => ({ path: join(out, name), text: content })),
   ]);
   const size = `${(Buffer.byteLength(text) / 1000).toFixed(0)} kB`;
   const written = `Wrote ${options.cluster}, and ${options.out}/${BUNDLE} with ${size}, build ${build}.`;
   const kept = before === undefined ? [] : [KEPT];
   const summary = [written, ...kept, certified].join("\n");
-  return { text: [...report, summary, renderNextSteps(image, options.out)].join("\n\n"), result };
-}
-
-function compareWithPrevious(path: string, release: Release): Upgrade | undefined {
-  if (!existsSync(path)) return undefined;
-  return compareVersions(JSON.parse(readFileSync(path, "utf8")) as Release, release);
+  const isMoved = before !== undefined && !isPlacedAlike(before, file);
+  const nextSteps = renderNextSteps({
+    file,
+    out: options.out,
+    certificates: displayPath(certificates, io.cwd),
+    cluster: options.cluster === CLUSTER_FILE ? undefined : options.cluster,
+    image,
+    verdict: upgrade?.verdict,
+    migrate: (previous && findMigrateCommand(previous, release)) ?? (isMoved ? "migrate" : undefined),
+    replaced,
+  });
+  return { text: [...report, summary, nextSteps].join("\n\n"), result };
 }
 
 /** Issues the missing certificates, and returns a line that says so. */
@@ -128,13 +150,12 @@ async function certify(
   isNew: boolean,
   { client: clients, days, renew }: DeployCommandOptions,
 ): Promise<string> {
-  // A checkout has the cluster file without the certificates, and the cluster would not trust a second authority.
-  if (!isNew && renew === undefined && !existsSync(directory)) {
+  const issue = isNew ? issueCertificates : updateCertificates;
+  const issued = await issue(file, { directory, clients, days, renew });
+  if (issued === undefined) {
     const help = "Put that directory back, or start a new authority with --renew.";
-    if (clients !== undefined) throw new Error(`There is no ${directory}. Nothing was changed. ${help}`);
-    return `Issued no certificates, because there is no ${directory}. If the cluster needs some: ${help}`;
+    return `Issued no certificates, because ${directory} lacks the cluster's authority. If the cluster needs some: ${help}`;
   }
-  const issued = await issueCertificates(file, { directory, clients, days, renew });
   if (issued.length === 0) return "Kept all certificates.";
   return `Issued ${count(issued.length, "certificate")} in certs: ${issued.join(", ")}.`;
 }
@@ -155,7 +176,10 @@ function describeRestart(process: string, nodes: readonly RestartGroup[]): strin
 function renderUpgrade(upgrade: Upgrade | undefined, out: string): readonly string[] {
   if (upgrade === undefined) return [];
   const reasons = upgrade.reasons.map((reason) => `  ${reason}`);
-  return [[`Upgrade from the previous version in ${out}: ${upgrade.verdict}`, ...reasons].join("\n")];
+  const heading = `Upgrade from the version last written to ${out}: ${upgrade.verdict}`;
+  const caveat =
+    "The cluster was not asked. If it runs an older version, the steps for the versions since then still apply.";
+  return [[heading, ...reasons, caveat].join("\n")];
 }
 
 function warnOf(packages: readonly string[]): readonly string[] {
@@ -164,13 +188,4 @@ function warnOf(packages: readonly string[]): readonly string[] {
     `warning: ${packages.join(", ")} may load files that the bundle lacks, as pino does for a transport.\n` +
       `help: if the bundle cannot find a file, add --external ${packages.join()}, and install those packages beside it.`,
   ];
-}
-
-function renderNextSteps(image: string | undefined, out: string): string {
-  if (image === undefined) return "docs/guides/deploy.md shows how to start the processes.";
-  return [
-    "Next:",
-    `  docker build --push --file ${out}/Containerfile --tag ${image} ${out}`,
-    `  sh ${out}/cluster.sh apply`,
-  ].join("\n");
 }

@@ -17,7 +17,7 @@ import {
 } from "../../../runtime/index.ts";
 import { SIGNALS } from "../heldSignals.ts";
 import { type Changes, describeChanges, DRY_RUN, fitData, type FitOptions, FITS_ALREADY } from "./fitData.ts";
-import { copyWholeSystem, gather, scatter } from "./transfer.ts";
+import { copyWholeSystem, gather, type Gathered, scatter } from "./transfer.ts";
 import { type HeldVolume, PREVIOUS } from "./volume.ts";
 import { fetchVolumes, replaceVolumes, type VolumeOptions, withVolumes } from "./volumes.ts";
 import type { Result } from "../result.ts";
@@ -50,7 +50,7 @@ export function backup(options: DataOptions, directory: string): Promise<Result>
     const draft = temporaryDirectory(`.${basename(target)}.partial-`, dirname(target));
     try {
       await withVolumes(file, options, (volumes) => fetchVolumes(volumes, scratch.fetched));
-      const logs = await gather(file, scratch.fetched, draft.path);
+      const { logs } = await gather(file, scratch.fetched, draft.path);
       diskFiles.rename(draft.path, target);
       diskFiles.syncDirectory(dirname(target));
       return { text: `Wrote the backup ${directory}.`, result: { backup: directory, logs }, failed: false };
@@ -109,8 +109,9 @@ export function migrateCluster(program: Program, options: ConversionOptions): Pr
     const target = openTarget(program, options, scratch);
     return withVolumes(target.involved, options, async (volumes, records) => {
       await fetchVolumes(volumes, scratch.fetched);
-      await gather(target.file, scratch.fetched, scratch.whole, options.acceptDataLoss);
-      const changes = await fitData(target.deployment, scratch.whole, options);
+      const inUse = options.oldCluster === undefined ? undefined : target.old;
+      const gathered = await gather(target.file, scratch.fetched, scratch.whole, options.acceptDataLoss, inUse);
+      const changes = addLosses(await fitData(target.deployment, scratch.whole, options), gathered);
       const stored = records.map(({ process, instances }) => ({ name: process, instances }));
       const isPlaced = printPlacement(stored) === printPlacement(target.file.processes);
       const result = { ...changes, previous: null };
@@ -121,6 +122,17 @@ export function migrateCluster(program: Program, options: ConversionOptions): Pr
       return report("Migrated the cluster.", changes, await distribute(target, volumes, records));
     });
   });
+}
+
+/** Gathering repairs the copy, so the later steps do not see those losses. */
+function addLosses(changes: Changes, { discarded, oldCopies, repaired }: Gathered): Changes {
+  return {
+    ...changes,
+    discarded: [...discarded, ...changes.discarded],
+    oldCopies,
+    repaired: [...repaired, ...changes.repaired],
+    isChanged: changes.isChanged || [discarded, oldCopies, repaired].some((names) => names.length > 0),
+  };
 }
 
 export function printPlacement(processes: readonly Pick<ClusterProcess, "name" | "instances">[]): string {

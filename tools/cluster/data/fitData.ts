@@ -1,6 +1,6 @@
 /** The steps of `riven migrate` and `restore`, on a copy that holds the data of the whole system. */
 import type { Deployment } from "../../../runtime/index.ts";
-import { reconcile } from "../repartition/reconcile.ts";
+import { reconcile, type RepairSummary } from "../repartition/reconcile.ts";
 import { type ComponentMove, listWarnings, repartition } from "../repartition/repartition.ts";
 import { convertFields, type MigratedNode, type Migration } from "./convertFields.ts";
 
@@ -11,9 +11,9 @@ export interface FitOptions {
   readonly convert?: { readonly migration: Migration | undefined } | undefined;
 }
 
-export interface Changes {
-  /** The instances whose logs were discarded or made to agree with others. */
-  readonly repaired: readonly string[];
+export interface Changes extends RepairSummary {
+  /** The processes whose directories were accepted although they are old copies. */
+  readonly oldCopies: readonly string[];
   readonly converted: readonly MigratedNode[];
   readonly moves: readonly ComponentMove[];
   /** False if the data fitted already. */
@@ -31,6 +31,8 @@ export async function fitData(deployment: Deployment, data: string, options: Fit
   const converted = convert && (await convertFields({ deployment, data, migration: convert.migration }));
   const moved = await repartition({ deployment, data, acceptDataLoss });
   return {
+    discarded: reconciled?.discarded ?? [],
+    oldCopies: [],
     repaired: reconciled?.repaired ?? [],
     converted: converted?.nodes ?? [],
     moves: moved.moves,
@@ -38,8 +40,10 @@ export async function fitData(deployment: Deployment, data: string, options: Fit
   };
 }
 
-export function describeChanges({ repaired, converted, moves }: Changes): readonly string[] {
+export function describeChanges({ discarded, oldCopies, repaired, converted, moves }: Changes): readonly string[] {
   return [
+    ...discarded.map((instance) => `${instance}: discarded`),
+    ...oldCopies.map((process) => `${process}: old copy accepted`),
     ...repaired.map((instance) => `${instance}: repaired`),
     ...converted.map(describeConversion),
     ...moves.map(({ component, entries }) => `${component}: entries per partition: ${entries.join(" ")}`),

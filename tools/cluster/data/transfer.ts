@@ -28,7 +28,21 @@ import {
   writeLayout,
   writeProcessRecord,
 } from "../../../runtime/index.ts";
-import { listLostLogs, listPartitions, planRepairs, stageRepairs } from "../repartition/reconcile.ts";
+import {
+  listLostLogs,
+  listPartitions,
+  planRepairs,
+  type RepairSummary,
+  stageRepairs,
+  summarizeRepairs,
+} from "../repartition/reconcile.ts";
+
+export interface Gathered extends RepairSummary {
+  /** The number of logs. */
+  readonly logs: number;
+  /** The processes whose directories are old copies. */
+  readonly oldCopies: readonly string[];
+}
 
 interface Source {
   readonly directory: string;
@@ -45,7 +59,7 @@ async function withLocks<T>(directories: readonly string[], work: () => T): Prom
         throw new Error(`There is no data directory ${directory}. If it is lost, create an empty one.`);
       locks.push(await lockDirectory(directory));
       if (["exchange.json", PREPARED_FILE].some((name) => existsSync(join(directory, name))))
-        throw new Error(`A maintenance command was interrupted in ${directory}. Run it again first.`);
+        throw new Error(`A data command was interrupted in ${directory}. Run it again first.`);
     }
     return work();
   } finally {
@@ -72,12 +86,11 @@ function explainOldCopy({ record }: Source, sources: readonly Source[]): string 
     .find((problem) => problem !== undefined);
 }
 
-function requireSameAge(sources: readonly Source[], help: string): void {
-  for (const source of sources) {
+function describeOldCopies(sources: readonly Source[]): readonly string[] {
+  return sources.flatMap((source) => {
     const problem = explainOldCopy(source, sources);
-    if (problem !== undefined)
-      throw new Error(`${source.directory} is an old copy: ${problem}. Nothing was changed. ${help}`);
-  }
+    return problem === undefined ? [] : [`${source.directory} is an old copy: ${problem}.`];
+  });
 }
 
 function requireEmpty(directory: string): void {
@@ -122,19 +135,24 @@ export function copyLogs(from: string, to: string, logs: readonly string[]): voi
  *
  * @param acceptDataLoss Accepts old copies, empty directories, and logs that are lost or disagree, and repairs the
  * copy.
- * @returns the number of logs.
+ * @param inUse The cluster file that the processes run with, if the operator has named it.
  * @throws Error when a directory is missing or in use, data is lost and that was not accepted, or `to` is not empty.
  */
-export async function gather(file: ClusterFile, from: string, to: string, acceptDataLoss = false): Promise<number> {
+export async function gather(
+  file: ClusterFile,
+  from: string,
+  to: string,
+  acceptDataLoss = false,
+  inUse?: ClusterFile,
+): Promise<Gathered> {
   requireEmpty(to);
-  const accept = (problem: string): void => {
-    if (!acceptDataLoss)
-      throw new Error(
-        `${problem} Nothing was changed. Restore the data if you can; otherwise add --accept-data-loss to riven migrate.`,
-      );
+  const accept = (problems: readonly string[]): void => {
+    if (acceptDataLoss || problems.length === 0) return;
+    const help = "Nothing was changed. Restore the data if you can; otherwise add --accept-data-loss to riven migrate.";
+    throw new Error([...problems, help].join("\n"));
   };
   const names = readdirSync(from);
-  const { layout, repairs } = await withLocks(
+  const { layout, repairs, summary } = await withLocks(
     names.map((name) => join(from, name)),
     () => {
       const isEmpty = (name: string): boolean =>
@@ -147,28 +165,21 @@ export async function gather(file: ClusterFile, from: string, to: string, accept
       // A process that no other has seen is one that the resharding adds.
       const emptied = empty.filter((name) => seen.has(name));
       const vanished = listVanished(layout, sources);
-      const absent = [...seen.keys()].filter((name) => !names.includes(name));
-      if (vanished.length > 0 && emptied.length === 0 && absent.length > 0)
-        throw new Error(
-          `The data of ${absent.join(", ")} is missing. Nothing was changed. Name the cluster file in use with --old-cluster.`,
-        );
-      for (const name of emptied) accept(`${join(from, name)} is empty.`);
-      for (const instance of vanished)
-        accept(
-          `No directory holds ${printInstance(instance)}. If its process was removed, --old-cluster must list it.`,
-        );
+      requireExplained(vanished.map(printInstance), { file, inUse, names, empty, seen: [...seen.keys()] });
       const damaged = sources.flatMap((source) => listLostLogs(source.directory, source.layout));
-      for (const { text } of damaged) accept(text);
-      if (!acceptDataLoss)
-        requireSameAge(sources, "Use the current directory, or add --accept-data-loss to riven migrate.");
+      accept([
+        ...emptied.map((name) => `${join(from, name)} is empty.`),
+        ...vanished.map((instance) => `No directory holds ${printInstance(instance)}.`),
+        ...damaged.map(({ text }) => text),
+        ...describeOldCopies(sources),
+      ]);
       const lost = [...damaged.map(({ instance }) => instance), ...vanished].map(logPath);
       const directoryOf = (path: string): string =>
         sources.find((source) => source.layout.logs.includes(path))?.directory ?? from;
-      const old = sources
-        .filter((source) => explainOldCopy(source, sources) !== undefined)
-        .flatMap((source) => source.layout.logs);
+      const oldSources = sources.filter((source) => explainOldCopy(source, sources) !== undefined);
+      const old = oldSources.flatMap((source) => source.layout.logs);
       const repairs = planRepairs({ layout, directoryOf, lost, old });
-      for (const { reason } of repairs) accept(reason);
+      accept(repairs.map(({ reason }) => reason));
       diskFiles.makeDirectory(to);
       for (const path of layout.logs) if (!lost.includes(path)) copyLogs(directoryOf(path), to, [path]);
       writeProcessRecord(to, {
@@ -183,7 +194,8 @@ export async function gather(file: ClusterFile, from: string, to: string, accept
       // If the repairs are interrupted, the other commands find the lost logs missing, and refuse the directory.
       const gathered = { ...layout, logs: [...new Set([...layout.logs, ...lost])].sort() };
       writeLayout(diskFiles, to, gathered);
-      return { layout: gathered, repairs };
+      const oldCopies = oldSources.map(({ record }) => record.process);
+      return { layout: gathered, repairs, summary: { ...summarizeRepairs(repairs, lost), oldCopies } };
     },
   );
   if (repairs.length > 0) {
@@ -192,7 +204,42 @@ export async function gather(file: ClusterFile, from: string, to: string, accept
       return { layout, result: {} };
     });
   }
-  return layout.logs.length;
+  return { ...summary, logs: layout.logs.length };
+}
+
+interface Census {
+  readonly file: ClusterFile;
+  readonly inUse: ClusterFile | undefined;
+  /** The processes whose directories are present. */
+  readonly names: readonly string[];
+  /** Those whose directories are empty. */
+  readonly empty: readonly string[];
+  /** The processes that some directory remembers. */
+  readonly seen: readonly string[];
+}
+
+/**
+ * An instance is lost only if its directory is empty. Any other may be intact in a process that the new cluster file
+ * omits, so no option discards it.
+ */
+function requireExplained(vanished: readonly string[], { file, inUse, names, empty, seen }: Census): void {
+  if (vanished.length === 0) return;
+  const help = "Nothing was changed. Name the cluster file in use with --old-cluster";
+  const absent = seen.filter((name) => !names.includes(name));
+  const emptied = empty.filter((name) => seen.includes(name));
+  // The new file may give the instances of an absent process to an emptied one. Only the file in use rules that out.
+  const mayBeInAbsent = inUse === undefined || emptied.length === 0;
+  if (absent.length > 0 && mayBeInAbsent) throw new Error(`The data of ${absent.join(", ")} is missing. ${help}.`);
+  const lost = empty.flatMap((name) => {
+    const known = [...(inUse?.processes ?? []), ...(emptied.includes(name) ? file.processes : [])];
+    return known.find((process) => process.name === name)?.instances ?? [];
+  });
+  const unexplained = vanished.filter((instance) => !lost.includes(instance));
+  if (unexplained.length > 0)
+    throw new Error(
+      `No directory holds ${unexplained.join(", ")}, and no empty one is known to have held that data. ` +
+        `${help}, even if it is the same file.`,
+    );
 }
 
 /**

@@ -7,6 +7,7 @@ import { digest, type SystemDefinition, temporaryDirectory } from "../../../runt
 import { BUNDLE_URL, bundleModules } from "../bundleModules.ts";
 import { isProjectModule, withInlineMap } from "../../../plugin/loader/bindModule.ts";
 import { selectSources } from "../../../plugin/loader/sourceMaps.ts";
+import { GENERATED } from "./generatedFiles.ts";
 
 export interface BundleSources {
   /** The absolute path of the module whose default export is the system. */
@@ -70,9 +71,9 @@ export async function createBundle({
     });
     const text = readFileSync(outfile, "utf8");
     const build = digest(text);
-    const code = `#!/usr/bin/env node\n${text.replace(PLACEHOLDER, build)}`;
+    const code = `#!/usr/bin/env node\n// ${GENERATED}\n${text.replace(PLACEHOLDER, build)}`;
     const own = selectSources(outfile, dirname(modulePath), isProjectModule);
-    const map = JSON.stringify({ ...own, mappings: `;${own.mappings}` }); // The semicolon skips the added first line.
+    const map = JSON.stringify({ ...own, mappings: `;;${own.mappings}` }); // The semicolons skip the added lines.
     return { text: `${withInlineMap({ code, map })}\n`, build, locating: listLocating(inputs) };
   } finally {
     directory.release();

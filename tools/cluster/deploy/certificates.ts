@@ -15,6 +15,9 @@ const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as con
 const DAY = 86_400_000;
 const AUTHORITY_DAYS = 3650;
 export const CERTIFICATE_DAYS = 365;
+/** The cluster's name follows. */
+export const AUTHORITY_SUBJECT = "CN=Riven cluster ";
+export const SUBJECT = "O=Riven";
 
 /** Loads the library only when it is needed, because it is large. */
 async function library() {
@@ -45,7 +48,7 @@ export async function createAuthority(cluster: string): Promise<Authority> {
   const { keys, pem } = await generateKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     ...validity(AUTHORITY_DAYS),
-    name: `CN=Riven cluster ${cluster.slice(0, 40)}`,
+    name: `${AUTHORITY_SUBJECT}${cluster.slice(0, 40)}`,
     keys,
     signingAlgorithm: ALGORITHM,
     extensions: [
@@ -78,7 +81,7 @@ export async function writeCertificate(
   }));
   const certificate = await x509.X509CertificateGenerator.create({
     ...validity(days),
-    subject: "O=Riven",
+    subject: SUBJECT,
     issuer: issuer.subject,
     publicKey: keys.publicKey,
     signingKey: await webcrypto.subtle.importKey("pkcs8", der, ALGORITHM, false, ["sign"]),

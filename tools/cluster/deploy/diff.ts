@@ -15,6 +15,7 @@ import {
   findLayoutDifference,
   isWidening,
 } from "../../../runtime/index.ts";
+import { printPlacement } from "../data/dataCommands.ts";
 
 /** The properties of a bundle that decide how it can be upgraded, as JSON. */
 export interface Version {
@@ -88,6 +89,24 @@ export function compareVersions(before: Release, after: Release): Upgrade {
   ];
   if (ofOldClients.length > 0) return { verdict: "clients first", reasons };
   return { verdict: reasons.length === 0 ? "no change" : "node by node", reasons };
+}
+
+export function isPlacedAlike(before: ClusterFile, after: ClusterFile): boolean {
+  return printPlacement(before.processes) === printPlacement(after.processes);
+}
+
+export type MigrateCommand = "migrate" | "migrate --convert";
+
+/** Returns the command that makes the data of one version fit the next, if it needs any. */
+export function findMigrateCommand(before: Release, after: Release): MigrateCommand | undefined {
+  if (before.file.id !== after.file.id) return undefined;
+  const isRepartitioned =
+    before.file.partitions !== after.file.partitions || before.file.rewritten !== after.file.rewritten;
+  const gainsState = !isRepartitioned && Object.keys(after.stored).some((name) => !(name in before.stored));
+  if (gainsState || changedFields(before, after).length > 0) return "migrate --convert";
+  const moves =
+    isRepartitioned || !isPlacedAlike(before.file, after.file) || changedComponents(before, after).length > 0;
+  return moves ? "migrate" : undefined;
 }
 
 /** All nodes of the role `first` must be upgraded before any of `second`. */

@@ -1,8 +1,10 @@
 /** Maintains a directory with a certificate authority and one set of TLS files for each identity. */
+import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterFile, identityOf, OPERATOR, SUFFIX_MARK } from "../../../runtime/index.ts";
-import { createAuthority, writeCertificate, type Authority } from "./certificates.ts";
+import { type ClusterFile, identityOf, OPERATOR, SUFFIX_MARK, TLS_FILES } from "../../../runtime/index.ts";
+import { AUTHORITY_SUBJECT, createAuthority, SUBJECT, writeCertificate, type Authority } from "./certificates.ts";
+import { isForeign, refuseForeign } from "./generatedFiles.ts";
 
 export interface IssueOptions {
   readonly directory: string;
@@ -13,11 +15,33 @@ export interface IssueOptions {
   readonly renew?: boolean | undefined;
 }
 
+const ELSEWHERE = "keep the cluster file in another directory with --cluster";
+
+/**
+ * Like {@link issueCertificates}, for a cluster that may be running, and would not trust a second authority.
+ *
+ * @returns undefined for a checkout, which has the cluster file and at most the certificates of clients.
+ */
+export async function updateCertificates(
+  file: ClusterFile,
+  options: IssueOptions,
+): Promise<readonly string[] | undefined> {
+  const { directory, clients, renew = false } = options;
+  const isCheckout = ["ca.key", OPERATOR].every((name) => !existsSync(join(directory, name)));
+  if (renew || !isCheckout) return issueCertificates(file, options);
+  if (clients === undefined) return undefined;
+  throw new Error(
+    `${directory} lacks the cluster's authority. Nothing was changed. ` +
+      "Put that directory back, or start a new authority with --renew.",
+  );
+}
+
 /**
  * Issues the missing certificates of the nodes, the listed clients and the operator.
  *
  * @returns the identities that received one. Each has the subdirectory of that name.
- * @throws Error when a client is not permitted by the cluster file, or the authority's key is missing.
+ * @throws Error when a client is not permitted by the cluster file, the authority's key is missing, or a file
+ * of the user is in the way.
  */
 export async function issueCertificates(file: ClusterFile, options: IssueOptions): Promise<readonly string[]> {
   const { directory, clients = [], days, renew = false } = options;
@@ -37,24 +61,65 @@ export async function issueCertificates(file: ClusterFile, options: IssueOptions
   const identities = [...new Set([...nodes.map(identityOf), OPERATOR])];
   const missing = identities.filter((identity) => renew || !existsSync(join(directory, identity, "tls.key")));
   if (missing.length === 0) return [];
-  const authority = await openAuthority(file.name, directory, identities);
+  refuseForeign(
+    [...listForeignAuthority(directory), ...missing.flatMap((identity) => listForeignFiles(join(directory, identity)))],
+    ELSEWHERE,
+  );
+  const authority = await openAuthority(file.name, directory, [...identities, ...Object.keys(file.clients)]);
   for (const identity of missing) await writeCertificate(authority, [identity], join(directory, identity), days);
   return missing;
 }
 
-async function openAuthority(cluster: string, directory: string, identities: readonly string[]): Promise<Authority> {
+function listSubjects(pem: string): readonly string[] {
+  const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  try {
+    return blocks.map((block) => new X509Certificate(block).subject);
+  } catch {
+    return [];
+  }
+}
+
+/** The user may have added other authorities to the file. */
+function hasOwnAuthority(pem: string): boolean {
+  return listSubjects(pem).some((subject) => subject.startsWith(AUTHORITY_SUBJECT));
+}
+
+/** A key does not show its origin, so it counts as Riven's only beside a certificate that does. */
+function listForeignPair(certificate: string, key: string, isOwn: (pem: string) => boolean): readonly string[] {
+  if (isForeign(certificate, isOwn)) return [certificate];
+  return isForeign(key, () => existsSync(certificate)) ? [key] : [];
+}
+
+function listForeignAuthority(directory: string): readonly string[] {
+  return listForeignPair(join(directory, "ca.crt"), join(directory, "ca.key"), hasOwnAuthority);
+}
+
+function listForeignFiles(directory: string): readonly string[] {
+  const trusted = join(directory, TLS_FILES.ca);
+  const isIssued = (pem: string): boolean => listSubjects(pem).includes(SUBJECT);
+  return [
+    ...(isForeign(trusted, hasOwnAuthority) ? [trusted] : []),
+    ...listForeignPair(join(directory, TLS_FILES.cert), join(directory, TLS_FILES.key), isIssued),
+  ];
+}
+
+/** @param holders The subdirectories that show that an authority has existed. */
+async function openAuthority(cluster: string, directory: string, holders: readonly string[]): Promise<Authority> {
   const [certificate, key] = [join(directory, "ca.crt"), join(directory, "ca.key")];
   if (existsSync(certificate) && existsSync(key))
     return { cluster, certificate: readFileSync(certificate, "utf8"), key: readFileSync(key, "utf8") };
-  if (identities.some((identity) => existsSync(join(directory, identity)))) {
+  if (existsSync(certificate) || holders.some((holder) => existsSync(join(directory, holder)))) {
     throw new Error(
       `${directory} holds certificates, but not their authority (ca.crt and ca.key). Nothing was changed. ` +
         "Put those files back, or start a new authority in an empty directory.",
     );
   }
+  const ignored = join(directory, ".gitignore");
+  // Any other rule might let the keys be committed.
+  if (isForeign(ignored, (text) => text.trim() === "*")) refuseForeign([ignored], ELSEWHERE);
   const authority = await createAuthority(cluster);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  writeFileSync(join(directory, ".gitignore"), "*\n");
+  if (!existsSync(ignored)) writeFileSync(ignored, "*\n");
   writeFileSync(key, authority.key, { mode: 0o600 });
   writeFileSync(certificate, authority.certificate);
   return authority;

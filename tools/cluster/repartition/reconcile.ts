@@ -44,6 +44,14 @@ export interface Repair {
   readonly state: PartitionState | undefined;
 }
 
+/** The instances whose logs a repair changes. */
+export interface RepairSummary {
+  /** They have lost their own state. */
+  readonly discarded: readonly string[];
+  /** They keep their own state, and were made to agree with others. */
+  readonly repaired: readonly string[];
+}
+
 interface Member {
   readonly instance: InstanceAddress;
   readonly state: PartitionState | undefined;
@@ -81,6 +89,16 @@ export function listLostLogs(data: string, layout: Layout): readonly { instance:
   });
 }
 
+/** @param lost The paths of the lost logs, which a repair may fill with replicated fields. */
+export function summarizeRepairs(repairs: readonly Repair[], lost: readonly string[]): RepairSummary {
+  const isDiscarded = ({ instance, state }: Repair): boolean => state === undefined || lost.includes(logPath(instance));
+  const nameOf = ({ instance }: Repair): string => printInstance(instance);
+  return {
+    discarded: repairs.filter(isDiscarded).map(nameOf),
+    repaired: repairs.filter((repair) => !isDiscarded(repair)).map(nameOf),
+  };
+}
+
 export function stageRepairs(exchange: LogExchange, repairs: readonly Repair[]): void {
   for (const { instance, state } of repairs)
     exchange.stage(instance, state === undefined ? [] : encodePartitionState(state));
@@ -96,9 +114,7 @@ export function requireAgreement(data: string, layout: Layout): void {
 }
 
 /** Discards the lost logs of a whole system, and makes the others agree. The caller must have accepted that loss. */
-export function reconcile(
-  options: ExchangeOptions,
-): Promise<ExchangeResult & { readonly repaired: readonly string[] }> {
+export function reconcile(options: ExchangeOptions): Promise<ExchangeResult & RepairSummary> {
   const { data } = options;
   return exchangeLogs(options, (exchange) => {
     const layout = exchange.stored;
@@ -106,8 +122,7 @@ export function reconcile(
     const lost = listLostLogs(data, layout).map(({ instance }) => logPath(instance));
     const repairs = planRepairs({ layout, directoryOf: () => data, lost });
     stageRepairs(exchange, repairs);
-    const repaired = repairs.map(({ instance }) => printInstance(instance));
-    return { layout: repairs.length === 0 ? undefined : layout, result: { repaired } };
+    return { layout: repairs.length === 0 ? undefined : layout, result: summarizeRepairs(repairs, lost) };
   });
 }
 

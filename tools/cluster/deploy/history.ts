@@ -1,0 +1,63 @@
+/** What `riven deploy` remembers in its output directory: the last version, and the cluster files that it replaced. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type ClusterFile, digest, readClusterFile } from "../../../runtime/index.ts";
+import { isPlacedAlike, type Release } from "./diff.ts";
+
+/** Describes the bundle and its cluster file, for the comparison with the next version. */
+export const VERSION = "version.json";
+const REPLACED = /^replaced-(\d+)\.cluster\.json$/;
+
+/** The checksum reveals an edit or a merge, after which the file would describe no version. */
+export function printRelease(release: Release): string {
+  return `${JSON.stringify({ checksum: digest(JSON.stringify(release)), release })}\n`;
+}
+
+/** @throws Error when the file exists, and is not as {@link printRelease} wrote it. */
+export function readRelease(out: string): Release | undefined {
+  const path = join(out, VERSION);
+  if (!existsSync(path)) return undefined;
+  try {
+    const { checksum, release } = JSON.parse(readFileSync(path, "utf8")) as { checksum?: string; release?: Release };
+    if (release !== undefined && checksum === digest(JSON.stringify(release))) return release;
+  } catch {
+    // A file that is not JSON gets the same message.
+  }
+  throw new Error(
+    `${path} is damaged, or riven deploy did not write it. Nothing was changed. ` +
+      "Restore that of the running version, move the file away, or name another directory with --out.",
+  );
+}
+
+export interface ReplacedFile {
+  /** Its name in the output directory. */
+  readonly name: string;
+  readonly file: ClusterFile;
+}
+
+/** Lists the kept files of a cluster, oldest first. */
+export function listReplaced(out: string, { id }: ClusterFile): readonly ReplacedFile[] {
+  return listNumbers(out)
+    .map(nameOf)
+    .map((name) => ({ name, file: readClusterFile(join(out, name)) }))
+    .filter(({ file }) => file.id === id);
+}
+
+/**
+ * Returns the copy to keep of a cluster file that `migrate` may need. Each gets a new name, because `riven deploy`
+ * cannot know which of them the cluster runs with. On Kubernetes, the cluster stores that file itself.
+ */
+export function planReplaced(out: string, before: ClusterFile | undefined, file: ClusterFile): readonly ReplacedFile[] {
+  if (before === undefined || file.kubernetes !== undefined || isPlacedAlike(before, file)) return [];
+  return [{ name: nameOf(Math.max(0, ...listNumbers(out)) + 1), file: before }];
+}
+
+function listNumbers(out: string): readonly number[] {
+  const names = existsSync(out) ? readdirSync(out) : [];
+  const numbers = names.flatMap((name) => REPLACED.exec(name)?.[1] ?? []).map(Number);
+  return numbers.sort((a, b) => a - b);
+}
+
+function nameOf(number: number): string {
+  return `replaced-${String(number)}.cluster.json`;
+}

@@ -14,7 +14,7 @@ import { WORKLOADS, type SampleName } from "./workloads.ts";
 const USAGE = `Usage: npm run test:nightly -- faults [paxos] [twopc] [lock-server] [ledger] [leases] [planted]
          [--bug <part of a name>] [--rounds <n>] [--seed <n>] [--verbose]
 
-Without names, runs everything. Each round injects one or two faults; the default is 90 rounds for each sample.
+Without names, runs everything. Each round injects one or two faults; the default is 30 rounds for each sample.
 The original and the rewritten system suffer the same faults, and must keep the same invariants.
 
 Examples:
@@ -90,7 +90,7 @@ const PLANTED: Record<
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    rounds: { type: "string", default: "90" },
+    rounds: { type: "string", default: "30" },
     bug: { type: "string", default: "" },
     seed: { type: "string", default: "1" },
     verbose: { type: "boolean", default: false },

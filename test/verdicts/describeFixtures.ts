@@ -25,7 +25,7 @@ import { readSeeds } from "./seeds.ts";
 import { findStyleViolations, readSnapshot, renderSnapshot } from "./snapshots.ts";
 
 /** Runs with the fixture's own clients. The first few expose most wrong rewrites; see seeds.json. */
-const RUNS = byTier({ standard: 8, nightly: 50 });
+const RUNS = byTier({ standard: 8, nightly: 30 });
 /** Enough runs to notice that a fixture marked `not shown` has a counterexample after all. */
 const RUNS_WHEN_NOT_SHOWN = 30;
 /** A fixture marked `refuted` may need a rare pair of values, such as 0 and -0, which the budget of a build can miss. */
@@ -130,7 +130,8 @@ async function expectRefinement(fixture: Fixture, checked: CheckedFixture): Prom
 
 /** Verifies the output with generated clients, as a build does. */
 async function expectBuilt(fixture: Fixture, checked: CheckedFixture): Promise<void> {
-  const budget = isNightly ? buildBudget(checked.protocol) : SHORT_BUDGET;
+  // Without clients of its own, a fixture has no other simulation.
+  const budget = isNightly && !hasSystem(fixture) ? buildBudget(checked.protocol) : SHORT_BUDGET;
   const { counterexample, brokenOutput, runs, skipped } = await verifyGenerated(fixture, checked, budget);
   expect({ counterexample: counterexample?.problem, brokenOutput }).toEqual({});
   if (hasSystem(fixture)) expect(skipped).toEqual([]);

@@ -46,6 +46,9 @@ export function describeChanges({ discarded, oldCopies, repaired, converted, mov
     ...oldCopies.map((process) => `${process}: old copy accepted`),
     ...repaired.map((instance) => `${instance}: repaired`),
     ...converted.map(describeConversion),
+    ...moves.flatMap(({ component, duplicates }) =>
+      duplicates.map((entry) => `${component}: duplicate of ${entry} discarded`),
+    ),
     ...moves.map(({ component, entries }) => `${component}: entries per partition: ${entries.join(" ")}`),
     ...listWarnings(moves),
   ];

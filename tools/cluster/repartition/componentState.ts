@@ -40,13 +40,15 @@ export function mergeComponent(replicates: readonly string[], shares: readonly P
  * Finds the entries that two partitions have, which merging them would hide.
  *
  * @param discards Deletes every copy but the owner's, or else the first.
+ * @returns the field and the keys of each deleted copy.
  * @throws MaintenanceRefusal when there is such an entry, unless `discards` is set.
  */
 export function resolveDuplicates(
   { owners }: ComponentRoute,
   shares: readonly PartitionState[],
   discards: boolean,
-): void {
+): readonly string[] {
+  const deleted: string[] = [];
   for (const [name, owner] of Object.entries(owners ?? {})) {
     const entries = shares.flatMap(({ fields }, index) =>
       listEntries(owner, partOf(fields.get(memberOf(name)), name), shares.length).map((entry) => ({
@@ -63,9 +65,13 @@ export function resolveDuplicates(
           `${name} has the entry ${keys.map(String).join(", ")} on two partitions. riven migrate --accept-data-loss ` +
             "keeps the copy on the partition that the current key function selects.",
         );
-      } else removeEntry(container, keys.at(-1));
+      } else {
+        removeEntry(container, keys.at(-1));
+        deleted.push(`${name}[${keys.map(String).join("][")}]`);
+      }
     }
   }
+  return deleted;
 }
 
 /**

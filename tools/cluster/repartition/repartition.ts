@@ -43,6 +43,8 @@ export interface ComponentMove {
   /** The number of entries of partitioned fields on each new partition. */
   readonly entries: readonly number[];
   readonly journalRecords: number;
+  /** The entries of which a second copy was discarded. */
+  readonly duplicates: readonly string[];
   /** Set if entries that now belong to different partitions held the same object. */
   readonly copiesSharedObjects?: boolean;
 }
@@ -78,9 +80,9 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
         const partitions = takePartitions(exchange, data, address);
         if (partitions.length === 0) return;
         // If the keys or replicated fields have changed, one new entry may contain several old ones.
-        if (before.keys.join() === after.keys.join() && before.replicates.join() === after.replicates.join()) {
-          resolveDuplicates(route, partitions, options.acceptDataLoss === true);
-        }
+        const isAlike =
+          before.keys.join() === after.keys.join() && before.replicates.join() === after.replicates.join();
+        const duplicates = isAlike ? resolveDuplicates(route, partitions, options.acceptDataLoss === true) : [];
         const state = mergeComponent(before.replicates, partitions);
         const entries = stageComponent(exchange, address, route, state);
         const copies = separatesAliases(route, state) && { copiesSharedObjects: true };
@@ -91,6 +93,7 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
           to: after.partitions,
           entries,
           journalRecords,
+          duplicates,
           ...copies,
         });
       });

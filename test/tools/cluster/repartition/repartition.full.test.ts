@@ -201,7 +201,10 @@ describe("repartitioning changes nothing, and refuses", () => {
     const fields = new Map([...(read(data, "east", 2)[stray] ?? []), ["reserved", new Set(["Emma"])]]);
     overwrite(desk(data, "east", stray), { fields, journals: [] });
     await expectRefusal(data, /reserved has the entry Emma on two partitions/, 3);
-    await repartition({ deployment: deployLibrary(2), data, acceptDataLoss: true });
+    for (const dryRun of [true, false]) {
+      const { text } = await migrateDirectory(deployLibrary(2), { data, acceptDataLoss: true, dryRun });
+      expect(text).toContain("Library/east#desk: duplicate of reserved[Emma] discarded");
+    }
     const holders = read(data, "east", 2).map((one) => (one.get("reserved") as Set<string>).has("Emma"));
     expect(holders).toEqual([0, 1].map((partition) => partition !== stray));
   });

@@ -138,6 +138,7 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
     image,
     verdict: upgrade?.verdict,
     migrate: (previous && findMigrateCommand(previous, release)) ?? (isMoved ? "migrate" : undefined),
+    hasMigration: migration !== undefined,
     replaced,
   });
   return { text: [...report, summary, nextSteps].join("\n\n"), result };

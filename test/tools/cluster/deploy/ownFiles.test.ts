@@ -95,3 +95,12 @@ it.each([
   });
   expect(steps.split("\n").at(-1)).toBe(`  sh deploy/cluster.sh ${command}`);
 });
+
+it("warns of a migration that no changed type enforces", () => {
+  const situation = { file, out: "deploy", certificates: "certs", replaced: [], hasMigration: true };
+  expect(renderNextSteps({ ...situation, verdict: "node by node" })).toMatch(/^warning: [^]*migrate --convert/);
+  expect(renderNextSteps({ ...situation, verdict: "stop everything", migrate: "migrate --convert" })).not.toContain(
+    "warning",
+  );
+  expect(renderNextSteps(situation)).not.toContain("warning");
+});

@@ -101,6 +101,8 @@ export class LocalCluster {
   /** Starts the processes that are not running, and waits until all are ready. */
   async up(): Promise<void> {
     for (const { name } of this.file.processes) if (!this.nodes.has(name)) await this.start(name);
+    // All processes share this thread, so their handshakes with each other can outlast the operator's time limit.
+    await until(async () => (await queryCluster(this.operator)).every(({ state }) => state !== "unreachable"));
     await initCluster(this.operator);
     await until(() => [...this.nodes.values()].every(({ isReady }) => isReady));
   }

@@ -17,6 +17,8 @@ const PREFIXES = {
   cli: ["tools/cli/"],
   tools: ["tools/"],
   samples: ["samples/", "bench/"],
+  package: ["package/", "scripts/"],
+  documentation: ["docs/", "diagnostics/"],
   others: [""],
 } as const;
 

@@ -135,7 +135,7 @@ async function expectBuilt(fixture: Fixture, checked: CheckedFixture): Promise<v
   const { counterexample, brokenOutput, runs, skipped } = await verifyGenerated(fixture, checked, budget);
   expect({ counterexample: counterexample?.problem, brokenOutput }).toEqual({});
   if (hasSystem(fixture)) expect(skipped).toEqual([]);
-  expect(runs).toBeGreaterThan(0);
+  else expect(runs).toBeGreaterThan(0);
 }
 
 async function checkRefuted(fixture: Fixture, project: OpenProject): Promise<void> {

@@ -16,7 +16,7 @@ import { shipping } from "../../fixtures/verify/shipping.ts";
 import * as vaults from "../../fixtures/verify/vault.ts";
 import * as voters from "../../fixtures/verify/voter.ts";
 import { rewrittenVoting, voting, votingByVoter } from "../../fixtures/verify/voting.ts";
-import { byTier, nightlyOnly } from "../../support/tier.ts";
+import { nightlyOnly } from "../../support/tier.ts";
 
 const { vault } = vaults;
 const { voter } = voters;
@@ -55,7 +55,7 @@ describe("under loss and delay", () => {
     const result = verifySystem({
       system,
       rewritten,
-      seeds: byTier({ standard: 20, nightly: 50 }),
+      seeds: 50,
       clients: 3,
       faults,
     });
@@ -85,7 +85,7 @@ describe("accepts a correct rewrite under all faults", () => {
     const result = verifySystem({
       system,
       rewritten,
-      seeds: byTier({ standard: 20, nightly: 50 }),
+      seeds: 50,
       clients: 3,
       faults: true,
     });
@@ -98,7 +98,7 @@ describe("accepts a correct rewrite under all faults", () => {
     const result = verifySystem({
       system: counters,
       rewritten: countersByName,
-      seeds: byTier({ standard: 30, nightly: 100 }),
+      seeds: 100,
       faults: true,
     });
     expectRefinement(result);

@@ -1,5 +1,5 @@
 import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
-import { verifySystem } from "../../../tools/verify/index.ts";
+import { verifySystem, type VerifyOptions } from "../../../tools/verify/index.ts";
 import { bank, OPERATIONS, type Sketch } from "../../fixtures/verify/lendingBank.bound.ts";
 import * as mutants from "../../support/runtimeMutants.ts";
 import { byTier } from "../../support/tier.ts";
@@ -37,6 +37,18 @@ it("accepts an escalation that races with another message", () => {
   expect(verdict).toBe("refines");
 });
 
+/** A fault can have several symptoms, so the search continues after a violation that shows another one. */
+function expectSymptom(options: VerifyOptions, symptom: RegExp): void {
+  const summaries: string[] = [];
+  for (let firstSeed = 1; firstSeed <= 150; firstSeed++) {
+    const [violation] = verifySystem({ ...options, firstSeed, seeds: 1 }).violations;
+    if (violation === undefined) continue;
+    summaries.push(violation.summary);
+    if (symptom.test(violation.summary)) break;
+  }
+  expect(summaries).toContainEqual(expect.stringMatching(symptom));
+}
+
 describe("catches", () => {
   const STALE = /has a cycle|missed a change|different messages|the original reads|has stored/;
   const EARLY = /had already been sent|on stable storage/;
@@ -69,22 +81,13 @@ describe("catches", () => {
     ["a decision that is applied twice", ON_DISK, mutants.appliesLoansTwice, STALE],
     ["a partition that serves before the repeat", ON_DISK, mutants.servesBeforeRepeat, STALE],
   ])("%s", (_name, sketch, interceptor, symptom) => {
-    const { violations } = verifySystem({
-      ...bank(sketch),
-      ...SIZE,
-      interceptor,
-      operations: 10,
-      seeds: 150,
-      faults: sketch.isDurable,
-    });
-    expect(violations[0]?.summary).toMatch(symptom);
+    expectSymptom({ ...bank(sketch), ...SIZE, interceptor, operations: 10, faults: sketch.isDurable }, symptom);
   });
 
   // The next vote waits for a commit that has changed a field, so this needs transfers between missing accounts.
   it("an acknowledgement before its sync", () => {
     const program = bank({ operations: ["charge", "transfer"], isDurable: true });
     const interceptor = mutants.acknowledgesBeforeSync;
-    const { violations } = verifySystem({ ...program, ...SIZE, interceptor, seeds: 150, faults: true });
-    expect(violations[0]?.summary).toMatch(DISAGREEING);
+    expectSymptom({ ...program, ...SIZE, interceptor, faults: true }, DISAGREEING);
   });
 });

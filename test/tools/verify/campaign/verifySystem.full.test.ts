@@ -37,11 +37,12 @@ describe("accepts a correct rewrite", () => {
   ];
 
   it.each(right)("%s", (_name, system, rewritten) => {
-    const result = verifySystem({ system, rewritten, seeds: byTier({ standard: 60, nightly: 300 }), clients: 3 });
+    const seeds = byTier({ standard: 60, nightly: 300 });
+    const result = verifySystem({ system, rewritten, seeds, clients: 3 });
     expectRefinement(result);
     expect(result.coverage.instancesTouched).toBe(result.coverage.instances);
     expect(result.coverage.completedOperations).toBe(result.coverage.issuedOperations);
-    expect(result.coverage.distinctTraces).toBeGreaterThan(250);
+    expect(result.coverage.distinctTraces).toBeGreaterThan((5 / 6) * seeds);
   });
 
   const systems = {

@@ -11,6 +11,7 @@ import { readExamples } from "../../../scripts/docs/examples.ts";
 import { buildPlayground } from "../../../scripts/docs/playground.ts";
 import { withPlaygroundLinks } from "../../../scripts/docs/playgroundLinks.ts";
 import { launchChromium, serve, type Site } from "../../../scripts/lib/browser.ts";
+import { byTier } from "../../support/tier.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "riven-playground-"));
 const examples = new Map(readExamples().map(({ id, files }) => [id, files]));
@@ -188,6 +189,8 @@ describe("the examples", () => {
         readPage(code).wrong.files,
         readPage(code).right.files,
       ]);
+    }
+    for (const code of byTier({ standard: ["RVN301"], nightly: codes })) {
       await open(`#example=${code}`);
       await shows(page.locator(".diagnostics summary b"), code);
     }

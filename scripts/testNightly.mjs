@@ -52,7 +52,7 @@ const parts = {
   "fuzz-plans": { about: "random legal plans for existing protocols", command: tsx("test/fuzz/legalPlans.ts") },
   grammar: {
     about: "random role classes, to test the compiler's core against V8",
-    command: ["--import", "./test/support/loader/register.mjs", "test/fuzz/grammar/fuzzGrammar.ts"],
+    command: ["--import", "./test/support/loader/register.mjs", "test/fuzz/grammar/fuzzGrammar.ts", "--count", "1000"],
     env: { RIVEN_KEEP_NAMES: "0" },
   },
   crashes: {

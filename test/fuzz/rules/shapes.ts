@@ -152,7 +152,7 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       private vote({ id, n, text }: { id: string; n: number; text: string }, voter: string): void {
         const key = «\`\${n}:\${id}\`¦JSON.stringify([id, n])¦\`\${id}\${n}\`¦id¦\`\${id}:\${text}\`»;
         const voters = this.votes.get(key) ?? new Set<string>();
-        «if (voters.has(voter)) return;¦¦if (voters.has(text)) return;¦if (voters.size > 0 && n === 1) return;»
+        «¦if (voters.has(voter)) return;¦if (voters.has(text)) return;¦if (voters.size > 0 && n === 1) return;»
         this.votes.set(key, voters.add(voter));
         if (voters.size «< 2¦!== 2¦< n» || «this.done.has(key)¦false») return;
         this.done.add(key);

@@ -9,6 +9,8 @@ import { cpSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
+import type { RequestedPlan } from "../../plugin/model/requestedPlan.ts";
+import { compile } from "../../plugin/pipeline.ts";
 import { Workspace } from "../plugin/editor/lsp/editor.ts";
 import { installRiven } from "../plugin/editor/tsserver/installRiven.ts";
 import { openBundler } from "./bundler.ts";
@@ -18,6 +20,12 @@ import { openJest } from "./jest.ts";
 import { openLanguageServer } from "./languageServer.ts";
 import { openTypeScriptServer } from "./typescriptServer.ts";
 import { fixtureFolder, fixtureNames } from "../support/fixtureFolders.ts";
+
+/** The diagnostics of `riven check`, and the plans, in which an editor repeats each refusal. */
+interface Checked {
+  readonly diagnostics: readonly Diagnostic[];
+  readonly plans: readonly RequestedPlan[];
+}
 
 /** The number of protocols that are open in an editor at once. */
 const AT_ONCE = 20;
@@ -44,7 +52,7 @@ function copyProtocols(
 async function compare(
   integration: Integration,
   folders: readonly string[],
-  checked: ReadonlyMap<string, readonly Diagnostic[]>,
+  checked: ReadonlyMap<string, Checked>,
 ): Promise<number> {
   const begun = performance.now();
   let different = 0;
@@ -52,7 +60,8 @@ async function compare(
     const batch = folders.slice(first, first + AT_ONCE);
     const reported = await integration.report(batch);
     for (const [i, folder] of batch.entries()) {
-      const expected = integration.expected(checked.get(folder) ?? []);
+      const { diagnostics = [], plans = [] } = checked.get(folder) ?? {};
+      const expected = integration.expected(diagnostics, plans);
       const missing = expected.filter((line) => !(reported[i] ?? []).includes(line));
       const added = (reported[i] ?? []).filter((line) => !expected.includes(line));
       if (missing.length + added.length === 0 && reported[i]?.length === expected.length) continue;
@@ -83,9 +92,10 @@ async function main(): Promise<void> {
     const { planned, unplanned } = copyProtocols(project, choose);
     const all = [...planned, ...unplanned];
     if (all.length === 0) throw new Error("There is no such protocol.");
-    const checked = new Map<string, readonly Diagnostic[]>();
+    const checked = new Map<string, Checked>();
     for (const folder of all) {
-      checked.set(folder, await checkOnCommandLine(project.folder, folder));
+      const { plans } = compile(project.at(folder), { emit: false });
+      checked.set(folder, { diagnostics: await checkOnCommandLine(project.folder, folder), plans });
       process.stderr.write(`\rriven check: ${String(checked.size)} of ${String(all.length)}`);
     }
     process.stderr.write("\n");
@@ -106,7 +116,7 @@ async function main(): Promise<void> {
       different += await compare(integration, folders, checked);
       await integration.stop();
     }
-    const diagnostics = [...checked.values()].flat().length;
+    const diagnostics = [...checked.values()].flatMap((result) => result.diagnostics).length;
     process.stdout.write(`${String(diagnostics)} diagnostics in ${String(all.length)} protocols.\n`);
     process.exitCode = different === 0 ? 0 : 1;
   } finally {

@@ -1,11 +1,12 @@
 /** A common interface to the integrations, each of which reports diagnostics in its own format. */
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
+import type { RequestedPlan } from "../../plugin/model/requestedPlan.ts";
 import { messageOf } from "../../plugin/editor/messageOf.ts";
 
 export interface Integration {
   readonly name: string;
   /** Formats the reference diagnostics as this integration should report them. */
-  readonly expected: (diagnostics: readonly Diagnostic[]) => readonly string[];
+  readonly expected: (diagnostics: readonly Diagnostic[], plans: readonly RequestedPlan[]) => readonly string[];
   /** Returns the integration's reports for each folder, given relative to the project. */
   readonly report: (folders: readonly string[]) => Promise<readonly (readonly string[])[]>;
   readonly stop: () => Promise<void>;

@@ -1,5 +1,6 @@
 import { readdirSync } from "node:fs";
 import { DiagnosticSeverity } from "vscode-languageserver";
+import { withPlanMarks } from "../../plugin/editor/engine/planMarks.ts";
 import { Editor, type Workspace } from "../plugin/editor/lsp/editor.ts";
 import { printEditorDiagnostics, toEditorDiagnostic, type Integration, type EditorDiagnostic } from "./integration.ts";
 
@@ -23,8 +24,12 @@ export async function openLanguageServer(project: Workspace): Promise<Integratio
     }));
   return {
     name: "language server",
-    expected: (diagnostics) =>
-      printEditorDiagnostics(diagnostics.filter(({ code }) => code !== "RVN100").map(toEditorDiagnostic)),
+    expected: (diagnostics, plans) =>
+      printEditorDiagnostics(
+        withPlanMarks(diagnostics, plans)
+          .filter(({ code }) => code !== "RVN100")
+          .map(toEditorDiagnostic),
+      ),
     report: async (folders) => {
       const files = folders.map((folder) => sourcesIn(project, folder));
       await editor.settled(async () => {

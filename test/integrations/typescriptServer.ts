@@ -1,3 +1,4 @@
+import { withPlanMarks } from "../../plugin/editor/engine/planMarks.ts";
 import { TypeScriptServer, type Place } from "../../bench/editorLatency/typescriptServer.ts";
 import type { Workspace } from "../plugin/editor/lsp/editor.ts";
 import { printEditorDiagnostics, toEditorDiagnostic, type Integration, type EditorDiagnostic } from "./integration.ts";
@@ -24,8 +25,12 @@ export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9"
   };
   return {
     name: `plugin in ${typescript}`,
-    expected: (diagnostics) =>
-      printEditorDiagnostics(diagnostics.filter(({ code }) => code !== "RVN100").map(toEditorDiagnostic)),
+    expected: (diagnostics, plans) =>
+      printEditorDiagnostics(
+        withPlanMarks(diagnostics, plans)
+          .filter(({ code }) => code !== "RVN100")
+          .map(toEditorDiagnostic),
+      ),
     report: async (folders) => {
       const reported: (readonly string[])[] = [];
       for (const folder of folders) {

@@ -8,7 +8,7 @@ import { builtPage, type BuiltPage } from "../../tools/viz/builtPage.ts";
 import { computeLayout } from "../../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../../tools/viz/picture/describePicture.ts";
 import { byTier, isNightly, itNightly } from "../support/tier.ts";
-import { folderOfSample, loadSample } from "./sampleNames.ts";
+import { folderOfSample, loadSample, VOLATILE } from "./sampleNames.ts";
 
 /** The nightly seeds reach every instance; `riven verify` can run more. Runs with faults are longer. */
 const SEEDS = 30;
@@ -16,9 +16,6 @@ const SEEDS_WITH_FAULTS = 15;
 const SEEDS_ON_PUSH = 5;
 /** Under faults, few runs of this sample keep a leader for long enough to reach every instance. */
 const MORE_SEEDS_WITH_FAULTS: ReadonlyMap<string, number> = new Map([["paxos-textbook", 80]]);
-
-/** These samples keep no durable state, so a crash breaks their invariants in the original too. They must still refine it. */
-const VOLATILE: ReadonlySet<string> = new Set(["notary"]);
 
 const results = new Map<string, CompileResult>();
 const editor = new Engine();

@@ -22,6 +22,9 @@ export const SAMPLES = [
   "raft",
 ] as const;
 
+/** These samples keep no durable state, so a crash breaks their invariants in the original too. */
+export const VOLATILE: ReadonlySet<string> = new Set(["notary"]);
+
 /** Returns a sample's folder, relative to the repository. The paper's microbenchmarks are tested like samples. */
 export function folderOfSample(name: string): string {
   return name.startsWith("rset/") ? `bench/${name}` : `samples/${name}`;

@@ -79,7 +79,8 @@ export function supervise<T extends Value | undefined>(
   const hasJoined = all.exits.slice(firstExit).some((exit) => !pending.includes(exit));
   if (all.unknowns.length === first || (unknownsIn === undefined && !hasJoined)) return result;
   const unknowns = [...new Set(all.unknowns.splice(first))];
-  all.unknowns.push(...unknowns);
+  // Nested loops over unknown values can produce more terms than a call takes arguments.
+  for (const unknown of unknowns) all.unknowns.push(unknown);
   all.exits.splice(firstExit, Infinity, ...pending);
   distrustChanges(run, mark, unknowns);
   return result === undefined || !run.control.reachable ? result : distrusted(run, result, unknowns);

@@ -36,7 +36,8 @@ interface Server {
 
 /** Returns the reply of a fresh process, or undefined if it throws. */
 function replyOf(files: Files, path: string, { seed, before = [], after = [], acts }: Process): string | undefined {
-  const [random, now, draws] = [Math.random, Date.now, new Random(seed)];
+  const [random, now] = [Math.random, Date.now];
+  let draws = new Random(seed);
   [Math.random, Date.now] = [() => draws.below(1000) / 1000, () => draws.below(1000)];
   try {
     const modules = new ModulesInMemory(Object.entries(files));
@@ -46,7 +47,10 @@ function replyOf(files: Files, path: string, { seed, before = [], after = [], ac
     }
     const [, Class] = Object.entries(modules.load(path)).find(([name]) => name.startsWith("Server")) ?? [];
     let reply: string | undefined;
-    new (Class as new () => Server)().hit({ user: "a", other: "b" }, { reply: ({ v }) => (reply = v) });
+    const server = new (Class as new () => Server)();
+    // A handler may draw, as in `const next = () => Math.random()`. The host supplies those values, not the process.
+    draws = new Random(0);
+    server.hit({ user: "a", other: "b" }, { reply: ({ v }) => (reply = v) });
     return reply;
   } catch {
     return undefined;

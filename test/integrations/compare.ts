@@ -5,7 +5,7 @@
  *     npm run test:nightly -- integrations --only NAME       protocols whose name contains NAME
  *     npm run test:nightly -- integrations --part 3/10       the third of ten shards
  */
-import { cpSync, mkdirSync, readdirSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
@@ -99,6 +99,8 @@ async function main(): Promise<void> {
       process.stderr.write(`\rriven check: ${String(checked.size)} of ${String(all.length)}`);
     }
     process.stderr.write("\n");
+    // A bundler and Jest reach a protocol through its run.ts.
+    const runnable = planned.filter((folder) => existsSync(project.at(`${folder}/run.ts`)));
     let different = 0;
     // The last two write output into the protocols' folders, so they run after the read-only integrations.
     const integrations: readonly (readonly [
@@ -108,8 +110,8 @@ async function main(): Promise<void> {
       [() => openLanguageServer(project), all],
       [() => openTypeScriptServer("typescript", project), all],
       [() => openTypeScriptServer("typescript-5.9", project), all],
-      [() => openBundler(project.folder), planned],
-      [() => openJest(project.folder), planned],
+      [() => openBundler(project.folder), runnable],
+      [() => openJest(project.folder), runnable],
     ];
     for (const [open, folders] of integrations) {
       const integration = await open();

@@ -1,5 +1,5 @@
 /** An application for the bundler tests. It runs a protocol and reports which version of it the bundle contains. */
-import { InputError, start } from "riven/runtime";
+import { start } from "riven/runtime";
 import { Client, Server as Original } from "./echo/protocol.ts";
 import echo from "./echo/run.ts";
 
@@ -17,7 +17,8 @@ export async function runEcho(): Promise<{
   const client = running.connect(Client);
   const say = async (id: string) => client.call(Original, "server", "say", { id }, { answers: ["echoed"], by: "id" });
   await say("valid");
-  const validated = (await say(7 as never).catch((error: unknown) => error)) instanceof InputError;
+  const refusal = await say(7 as never).then(() => "", String);
+  const validated = refusal.includes("payload.id is 7, but must be a string");
   await running.stop();
   const rewritten = echo.rewritten !== undefined;
   const { role } = echo.roles[0] ?? {};

@@ -29,7 +29,6 @@ test("bundles the rewritten or the original protocol, and reports plan errors at
     wrong: { esbuild: [error], rollup: [error] },
   });
   for (const bundle of ["esbuild-rewritten", "rollup-rewritten", "rollup-loaded-rewritten", "esbuild-as-written"]) {
-    // The output is one line of JSON, because the bundle must not start the load test of `run.ts`.
     const ran = node("--enable-source-maps", join(folder, `${bundle}.mjs`)) as { readonly failsAt: string };
     const rewritten = bundle.endsWith("rewritten");
     const own = rewritten ? OWN_SYSTEMS : { same: "as written", changed: "as written", mixed: "as written" };

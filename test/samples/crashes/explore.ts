@@ -14,11 +14,14 @@ import { parseArgs } from "node:util";
 import { loadSample, SAMPLES, VOLATILE } from "../sampleNames.ts";
 import { surviveCrashes } from "./crashRun.ts";
 
+/** `twopc-postgres` needs a database, so test/samples/postgres kills its processes. */
+const DEFAULT_SAMPLES = SAMPLES.filter((name) => !VOLATILE.has(name) && name !== "twopc-postgres");
+
 const { values } = parseArgs({
   options: {
     kills: { type: "string", default: "10" },
     seed: { type: "string", default: String(randomInt(2 ** 31)) },
-    sample: { type: "string", multiple: true, default: SAMPLES.filter((name) => !VOLATILE.has(name)) },
+    sample: { type: "string", multiple: true, default: DEFAULT_SAMPLES },
   },
 });
 const kills = wholeNumber("kills", values.kills);

@@ -66,6 +66,7 @@ test("rebuilds after the protocol, its plan or an import changes, and continues 
   // Writing the output must not trigger a build, so the next output concerns this edit.
   edit("echo/riven.plan.ts", "into: 2", "into: 3");
   expect(await printed.until("\n\n")).toMatch(/^verified: .*\n\n$/);
+  await printed.until("\n\n"); // what restarts together
   expect(await printed.until("\n")).toBe("wrote   echo/rewritten/index.ts\n");
   expect(await printed.until("\n")).toBe("wrote   echo/rewritten/routing.ts\n");
 

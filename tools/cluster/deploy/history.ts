@@ -1,4 +1,4 @@
-/** What `riven deploy` remembers in its output directory: the last version, and the cluster files that it replaced. */
+/** `riven deploy` keeps the last version, and the cluster files that it replaced, in its output directory. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ClusterFile, digest, readClusterFile } from "../../../runtime/index.ts";

@@ -1,4 +1,4 @@
-/** What `migrate` discards from a cluster, and what it says about that. */
+/** Tests the logs that `migrate` discards from a cluster, and its report of them. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Client, Counters } from "../../../../samples/counter-service/counter/protocol.ts";

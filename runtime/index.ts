@@ -107,6 +107,7 @@ export {
   compareComponents,
   compareKeyCode,
   componentName,
+  hasHadMigration,
   LAYOUT_FILE,
   layoutOf,
   readLayout,

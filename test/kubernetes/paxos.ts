@@ -1,5 +1,5 @@
 /** Deletes pods of Multi-Paxos and rolls an upgrade under load, checks the history, and scrapes the metrics. */
-import { writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
@@ -27,7 +27,7 @@ import {
   startPod,
 } from "./harness.ts";
 
-const sample = resolve("samples/paxos");
+const FOLDER = "paxos";
 const load: { completed: number; hasEnded?: true; history?: readonly ExternalEvent[] } = { completed: 0 };
 
 async function eventually(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
@@ -62,7 +62,9 @@ function healthy(
 }
 
 async function deploy(): Promise<void> {
-  await deployFirst(sample, "--partitions", "1");
+  cpSync(resolve("samples/paxos"), join(root, FOLDER), { recursive: true });
+  await riven("build", FOLDER, "--no-verify");
+  await deployFirst(FOLDER, "--partitions", "1");
   await bundleClients(`import ${JSON.stringify(resolve("test/kubernetes/clients.ts"))};`);
   const image = await buildImage();
   await clusterSh("apply");
@@ -91,9 +93,10 @@ async function deletePods(): Promise<void> {
 }
 
 async function upgrade(): Promise<void> {
-  // A migration that no command applies changes the build, and nothing else.
-  writeFileSync(join(root, "unused.mjs"), "export default { Acceptor: (stored) => stored };");
-  const deployed = await riven("deploy", sample, "--migration", "unused.mjs", "--json");
+  // This statement changes the build, and nothing else.
+  appendFileSync(join(root, FOLDER, "run.ts"), "Object.assign(globalThis, { version: 2 });\n");
+  await riven("build", FOLDER, "--no-verify");
+  const deployed = await riven("deploy", FOLDER, "--json");
   const { result } = JSON.parse(deployed) as { result: { build: string; upgrade: Upgrade } };
   if (result.upgrade.verdict !== "node by node") throw new Error(`The upgrade is not a rolling one: ${deployed}`);
   await buildImage();

@@ -1,6 +1,6 @@
 /** The options with which `riven migrate` and `riven restore` make data fit a changed system. */
 import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { parse, resolve } from "node:path";
 import { digest } from "../../runtime/index.ts";
 import type { Migration, RoleMigration } from "../cluster/data/convertFields.ts";
 import type { FitOptions } from "../cluster/data/fitData.ts";
@@ -46,5 +46,6 @@ export async function loadMigration(file: string, io: Io): Promise<Migration> {
   if (roles.length === 0 || roles.length < entries.length) {
     throw new UsageError(`The default export of ${displayPath(file, io.cwd)} is not a migration.`, SHAPE);
   }
-  return { digest: digest(readFileSync(file, "utf8").replaceAll("\r\n", "\n")), roles: new Map(roles) };
+  const text = readFileSync(file, "utf8").replaceAll("\r\n", "\n");
+  return { name: parse(file).name, digest: digest(text), roles: new Map(roles) };
 }

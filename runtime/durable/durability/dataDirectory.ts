@@ -8,7 +8,7 @@ import { diskFiles } from "../storage/fileOperations.ts";
 import { describeLostLogs, describeProblems, inspectData } from "./inspectData.ts";
 import { inspectedLogs } from "./inspectedLogs.ts";
 import { checkLogPaths, logPath } from "../storage/instanceDirectory.ts";
-import { layoutOf, readLayout, writeLayout, type Layout } from "../storage/layout.ts";
+import { hasHadMigration, layoutOf, readLayout, writeLayout, type Layout } from "../storage/layout.ts";
 import { identifyLog, markLogs } from "../storage/logMark.ts";
 import { DamagedLogError } from "../storage/readLog.ts";
 import type { InstanceAddress } from "../../kernel/wire/address.ts";
@@ -113,6 +113,11 @@ function claimLayout(deployment: Deployment, directory: string, isHost: boolean)
   const refusal = stored && describeProblems(inspectData(deployment, directory, stored, isHost), deployment, directory);
   if (refusal !== undefined) throw new Error(refusal);
   let layout = stored ?? layoutOf(deployment);
+  // Data that this version is the first to write has the new form already, and must never be converted.
+  const { migration } = deployment.system;
+  if (migration !== undefined && !hasHadMigration(layout, migration)) {
+    layout = { ...layout, migrations: [...layout.migrations, { name: migration.name, digest: migration.digest }] };
+  }
   const record = (next: Layout): void => {
     writeLayout(diskFiles, directory, next);
     layout = next;

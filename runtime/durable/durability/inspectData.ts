@@ -21,6 +21,7 @@ import {
   compareMembers,
   componentName,
   type DataProblem,
+  hasHadMigration,
   type Layout,
   layoutOf,
 } from "../storage/layout.ts";
@@ -29,7 +30,7 @@ import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
 import { PROCESS_FILE } from "../storage/processFile.ts";
 
 /** The order in which problems must be resolved. */
-const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "changed", "misplaced"];
+const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "unmigrated", "changed", "misplaced"];
 
 /**
  * Returns the problems, the most urgent first.
@@ -45,7 +46,7 @@ export function inspectData(
   const expected = layoutOf(deployment);
   const members = compareMembers(stored, expected, deployment);
   if (members.some(({ kind }) => kind === "foreign")) return members.filter(({ kind }) => kind === "foreign");
-  const problems = [...members, ...compareTypes(stored, expected)];
+  const problems = [...members, ...compareTypes(stored, expected), ...inspectMigration(deployment, stored)];
   const compareEach = (compare: typeof compareComponents): readonly DataProblem[] =>
     Object.entries(stored.components).flatMap(([component, before]) => {
       const now = expected.components[component];
@@ -73,6 +74,12 @@ export function inspectData(
   problems.push(...compareEach(compareKeyCode)); // after the stray entries, which say more
   problems.push(...inspectDecisions(deployment, stored, fieldsByLog));
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
+}
+
+/** A migration from euros to cents changes no type, so nothing else would keep the new code off the old values. */
+function inspectMigration({ system: { migration } }: Deployment, stored: Layout): readonly DataProblem[] {
+  if (migration === undefined || stored.logs.length === 0 || hasHadMigration(stored, migration)) return [];
+  return [{ kind: "unmigrated", text: `it has not had the migration ${migration.name} that this bundle holds` }];
 }
 
 function replayAndKeep(log: StoredLog, directory: string, role: DeployedRole): ReadonlyMap<string, unknown> {
@@ -218,6 +225,8 @@ export function describeProblems(
       );
     case "pending":
       return `${refusal} Start the system once with the previous code and number of clients, and stop it cleanly.`;
+    case "unmigrated":
+      return `${misfit} convert the state: run this bundle's migrate or restore with --convert.`;
     case "changed":
       if (isOfCluster(directory))
         return `${misfit} convert the state: write a bundle with riven deploy --migration <file>, and run its migrate or restore with --convert.`;

@@ -43,8 +43,15 @@ export interface Layout {
   >;
   /** In the directory of a process, ties this file to `process.json`. It changes with every incarnation. */
   readonly stamp?: string | undefined;
-  /** The digests of the migrations that have been applied. */
-  readonly migrations: readonly string[];
+  /** The migrations that the data has had, or that the version which first wrote it did not need. */
+  readonly migrations: readonly RecordedMigration[];
+}
+
+export interface RecordedMigration {
+  /** The name of its file, without the extension. */
+  readonly name: string;
+  /** The digest of its text. Absent if only some of the gathered directories had recorded this migration. */
+  readonly digest?: string | undefined;
 }
 
 export interface ComponentLayout {
@@ -103,6 +110,10 @@ export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
     stamp: stored?.stamp,
     migrations: stored?.migrations ?? [],
   };
+}
+
+export function hasHadMigration({ migrations }: Layout, { name, digest }: RecordedMigration): boolean {
+  return migrations.some((recorded) => recorded.name === name && recorded.digest === digest);
 }
 
 /**
@@ -285,5 +296,7 @@ export type DataProblem =
   | { readonly kind: "pending"; readonly text: string }
   /** The durable fields of a role have changed. `riven migrate` converts them. */
   | { readonly kind: "changed"; readonly text: string; readonly role: string }
+  /** The data has not had the migration that this version holds. `riven migrate --convert` applies it. */
+  | { readonly kind: "unmigrated"; readonly text: string }
   /** State is not on the partitions that own it. `riven migrate` moves it. */
   | { readonly kind: "misplaced"; readonly text: string; readonly component: string };

@@ -111,6 +111,8 @@ export interface SystemDefinition {
     readonly style: ClientStyle;
     /** The absolute paths of the role modules, for other processes to load. */ readonly modules?: readonly string[];
   };
+  /** The migration that stored data must have had before this version uses it. Only `riven deploy --migration` sets it. */
+  readonly migration?: { readonly name: string; readonly digest: string } | undefined;
 }
 
 export type { ExternalEvent } from "../../../decorators/snapshot.ts";

@@ -30,7 +30,7 @@ function node(args: readonly string[], env = {}): ChildProcess {
 
 beforeAll(async () => {
   writeFiles(cwd, { "clear.ts": "export default { Counters: () => ({ counts: new Map([['only', 7]]) }) };" });
-  const { out } = await run("deploy", sample, "--partitions", "2", "--client", "Client/web", "--migration", "clear.ts");
+  const { out } = await run("deploy", sample, "--partitions", "2", "--client", "Client/web");
   expect(out).toMatch(/counters-main-1 +127\.0\.0\.1:7402 +restarts alone[^]*Issued 3 certificates/);
   writeFiles(cwd, { "riven.cluster.json": await withFreePorts(readClusterFile(join(cwd, "riven.cluster.json"))) });
 });
@@ -87,6 +87,7 @@ it("serves through a relay, survives the data commands, and stops with exit code
     out: expect.stringMatching(/counters-main-0 +unreachable +connect ECONNREFUSED/) as unknown,
   });
 
+  expect((await run("deploy", sample, "--migration", "clear.ts")).out).toMatch(/stop everything[^]*migrate --convert/);
   mkdirSync(join(cwd, "fresh"));
   const restoring = node(["deploy/bundle.mjs", "restore", "monday", "--data", "fresh", "--convert"]);
   expect(await once(restoring, "close")).toEqual([0, null]);

@@ -27,6 +27,7 @@ import {
 } from "../clusterOptions.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
+import type { BundleSources } from "../../cluster/deploy/bundle.ts";
 import { loadMigration } from "../conversionOptions.ts";
 import { displayPath, writeFiles } from "../folder.ts";
 import { wholeNumber } from "../numbers.ts";
@@ -91,10 +92,9 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
   const nodes = restartGroups(program, file);
 
   progress("Bundling ...");
-  const path = options.migration === undefined ? undefined : resolve(io.cwd, options.migration);
-  const migration = path === undefined ? undefined : { path, digest: (await loadMigration(path, io)).digest };
+  const migration = options.migration === undefined ? undefined : await identifyMigration(options.migration, io);
   const { text, build, locating } = await bundleProgram(folder, io, program, { external: options.external, migration });
-  const release = { ...describeVersion(program, file, build), file };
+  const release = { ...describeVersion(program, file, build), file, migration: migration?.digest };
   const upgrade = previous && compareVersions(previous, release);
   const image = file.kubernetes && imageOf(file.kubernetes, build);
   const certificates = join(dirname(clusterPath), "certs");
@@ -138,10 +138,15 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
     image,
     verdict: upgrade?.verdict,
     migrate: (previous && findMigrateCommand(previous, release)) ?? (isMoved ? "migrate" : undefined),
-    hasMigration: migration !== undefined,
     replaced,
   });
   return { text: [...report, summary, nextSteps].join("\n\n"), result };
+}
+
+async function identifyMigration(file: string, io: Context["io"]): Promise<BundleSources["migration"]> {
+  const path = resolve(io.cwd, file);
+  const { name, digest } = await loadMigration(path, io);
+  return { path, name, digest };
 }
 
 /** Issues the missing certificates, and returns a line that says so. */

@@ -13,6 +13,7 @@ import {
   type ExchangeOptions,
   type ExchangeResult,
   findMismatch,
+  hasHadMigration,
   inspectData,
   type Layout,
   layoutOf,
@@ -34,7 +35,9 @@ import { takePartitions } from "../repartition/readPartitions.ts";
 export type RoleMigration = (fields: Record<string, unknown>, node: { readonly id: string }) => unknown;
 
 export interface Migration {
-  /** Identifies the migration, so that repeating an interrupted command cannot apply it twice. */
+  /** The name of its file, without the extension. The data records it, so that no command applies it twice. */
+  readonly name: string;
+  /** The digest of its text. */
   readonly digest: string;
   readonly roles: ReadonlyMap<string, RoleMigration>;
 }
@@ -78,7 +81,8 @@ export function convertFields(options: MigrateOptions): Promise<MigrateResult> {
     if (refusal !== undefined) throw new MaintenanceRefusal(refusal);
     requireAgreement(data, stored);
     const changed = problems.filter((problem) => problem.kind === "changed");
-    const alreadyApplied = migration !== undefined && stored.migrations.includes(migration.digest);
+    const alreadyApplied = migration !== undefined && hasHadMigration(stored, migration);
+    if (migration !== undefined && !alreadyApplied) requireNew(migration, stored);
     if (alreadyApplied && changed[0] !== undefined) {
       throw new MaintenanceRefusal(`This migration was applied before, and ${changed[0].text}. Write a new one.`);
     }
@@ -90,6 +94,18 @@ export function convertFields(options: MigrateOptions): Promise<MigrateResult> {
     }
     return { layout: layoutAfter(options, stored, names), result: { nodes, alreadyApplied } };
   });
+}
+
+/** A formatter changes the text of an applied migration, and a move changes its name. Neither makes it a new one. */
+function requireNew({ name, digest }: Migration, { migrations }: Layout): void {
+  const similar = migrations.find((recorded) => recorded.name === name || recorded.digest === digest);
+  if (similar === undefined) return;
+  const help =
+    "If the data needs no conversion, leave out --migration. To convert it again, use a file with a new name and text.";
+  if (similar.digest === undefined)
+    throw new MaintenanceRefusal(`Only some of the processes have recorded the migration ${name}. ${help}`);
+  const likeness = similar.name === name ? "another text" : `the same text as ${name}`;
+  throw new MaintenanceRefusal(`The data has had the migration ${similar.name}, with ${likeness}. ${help}`);
 }
 
 function requireSchema({ schema, roles }: Deployment, migration: Migration | undefined): ProtocolSchema {
@@ -111,11 +127,12 @@ function layoutAfter({ deployment, migration }: MigrateOptions, stored: Layout, 
       ...Object.entries(before).filter((entry) => !isMigrated(entry)),
       ...Object.entries(now).filter(isMigrated),
     ]);
+  const applied = migration === undefined ? [] : [{ name: migration.name, digest: migration.digest }];
   return {
     ...stored,
     components: merge(stored.components, expected.components),
     types: merge(stored.types, expected.types),
-    migrations: [...stored.migrations, ...(migration === undefined ? [] : [migration.digest])],
+    migrations: [...stored.migrations, ...applied],
   };
 }
 

@@ -13,6 +13,7 @@ import {
   logPath,
   findAgeProblem,
   findStampProblem,
+  hasHadMigration,
   GATHERED,
   type Layout,
   lockDirectory,
@@ -303,7 +304,7 @@ export function copyWholeSystem(from: string, to: string): Promise<void> {
 function mergeLayouts(from: string, sources: readonly Source[]): Layout {
   const [first] = sources;
   if (first === undefined) throw new Error(`There is no durable state in ${from}.`);
-  const describe = ({ layout }: Source): string => JSON.stringify([layout.components, layout.types, layout.migrations]);
+  const describe = ({ layout }: Source): string => JSON.stringify([layout.components, layout.types]);
   const other = sources.find((source) => describe(source) !== describe(first));
   if (other !== undefined)
     throw new Error(
@@ -316,7 +317,21 @@ function mergeLayouts(from: string, sources: readonly Source[]): Layout {
     logs: sources.flatMap(({ layout }) => layout.logs).sort(),
     marks: Object.fromEntries(sources.flatMap(({ layout }) => Object.entries(layout.marks))),
     starting: sources.some(({ layout }) => layout.starting),
+    migrations: mergeMigrations(sources.map(({ layout }) => layout)),
   };
+}
+
+/**
+ * A replaced disk knows nothing of earlier migrations, which must not prevent a backup. Such a migration keeps only its
+ * name, so it counts neither as applied nor as new.
+ */
+function mergeMigrations(layouts: readonly Layout[]): Layout["migrations"] {
+  const withData = layouts.filter(({ logs }) => logs.length > 0);
+  const byName = new Map(withData.flatMap(({ migrations }) => migrations).map((each) => [each.name, each]));
+  return [...byName.values()].map((migration) => {
+    const isUnanimous = withData.every((layout) => hasHadMigration(layout, migration));
+    return isUnanimous ? migration : { name: migration.name };
+  });
 }
 
 export function listStoringInstances({ components }: Layout): readonly InstanceAddress[] {

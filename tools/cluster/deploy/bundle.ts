@@ -20,8 +20,8 @@ export interface BundleSources {
   readonly tsconfig: string | undefined;
   /** The packages to omit. */
   readonly external?: readonly string[] | undefined;
-  /** The absolute path and the digest of a migration module. */
-  readonly migration?: { readonly path: string; readonly digest: string } | undefined;
+  /** The absolute path, the name and the digest of a migration module. */
+  readonly migration?: { readonly path: string; readonly name: string; readonly digest: string } | undefined;
 }
 
 export interface Bundle {
@@ -49,7 +49,8 @@ export async function createBundle({
   const migrating =
     migration &&
     `import roles from ${quote(migration.path)};
-    program.migration = { digest: ${quote(migration.digest)}, roles: new Map(Object.entries(roles)) };`;
+    program.system.migration = ${quote({ name: migration.name, digest: migration.digest })};
+    program.migration = { ...program.system.migration, roles: new Map(Object.entries(roles)) };`;
   const isDeclared = generated === undefined || existsSync(modulePath);
   const system = isDeclared ? `import system from ${quote(modulePath)};` : printGenerated(generated);
   const entry = `import { runBundle } from ${quote(MAIN)};

@@ -41,7 +41,15 @@ export interface Upgrade {
   readonly reasons: readonly string[];
 }
 
-export type Release = Version & { readonly file: ClusterFile };
+export interface Release extends Version {
+  readonly file: ClusterFile;
+  /** The digest of the migration that the bundle holds. */
+  readonly migration?: string | undefined;
+}
+
+function bringsMigration(before: Release, after: Release): boolean {
+  return after.migration !== undefined && after.migration !== before.migration;
+}
 
 export function compareVersions(before: Release, after: Release): Upgrade {
   const incompatibility = findLayoutDifference(before.contract, after.contract);
@@ -59,6 +67,7 @@ export function compareVersions(before: Release, after: Release): Upgrade {
     ...changedFields(before, after).map(
       (field) => `the durable field ${field} has changed, and needs migrate --convert`,
     ),
+    ...(bringsMigration(before, after) ? ["the bundle holds a new migration, which needs migrate --convert"] : []),
   ];
   const misfits = [...new Set([...cycles, ...ofOldClients])].map(
     ({ first, second, reason }) => `a new ${second} does not fit an old ${first}: ${reason}`,
@@ -103,7 +112,8 @@ export function findMigrateCommand(before: Release, after: Release): MigrateComm
   const isRepartitioned =
     before.file.partitions !== after.file.partitions || before.file.rewritten !== after.file.rewritten;
   const gainsState = !isRepartitioned && Object.keys(after.stored).some((name) => !(name in before.stored));
-  if (gainsState || changedFields(before, after).length > 0) return "migrate --convert";
+  if (gainsState || bringsMigration(before, after) || changedFields(before, after).length > 0)
+    return "migrate --convert";
   const moves =
     isRepartitioned || !isPlacedAlike(before.file, after.file) || changedComponents(before, after).length > 0;
   return moves ? "migrate" : undefined;

@@ -14,21 +14,14 @@ export interface Situation {
   /** Undefined if there is no version to compare with. */
   readonly verdict?: Upgrade["verdict"] | undefined;
   readonly migrate?: MigrateCommand | undefined;
-  /** Whether the bundle holds a migration. */
-  readonly hasMigration?: boolean | undefined;
   readonly replaced: readonly ReplacedFile[];
 }
 
-const UNNOTICED_MIGRATION =
-  "warning: the bundle holds a migration, but no durable type has changed, so its processes would accept unconverted data.\n" +
-  "help: unless that migration has been applied, run migrate --convert before they start.";
-
 export function renderNextSteps(situation: Situation): string {
-  const { image, verdict, migrate, hasMigration = false } = situation;
+  const { image, verdict } = situation;
   const steps = image === undefined ? listManualSteps(situation) : listKubernetesSteps(situation, image);
   const clients = verdict === "clients first" ? ["Upgrade the clients before the servers."] : [];
-  const isUnnoticed = hasMigration && verdict !== undefined && migrate !== "migrate --convert";
-  return [...(isUnnoticed ? [UNNOTICED_MIGRATION] : []), ...clients, ...steps].join("\n");
+  return [...clients, ...steps].join("\n");
 }
 
 function listKubernetesSteps({ out, verdict, migrate }: Situation, image: string): readonly string[] {

@@ -27,7 +27,7 @@ Options:
   --foreign-backup      let restore replace existing data with that of another cluster, or of riven run
   --convert             convert the durable fields, with the module of riven deploy --migration
   --dry-run             let migrate convert and check the data without writing it
-  --wait <seconds>      let admit and the data commands wait for processes that do not answer yet
+  --wait <seconds>      let a first admit and the data commands wait for processes that do not answer
   --json                print the result as JSON
 
 Examples:

@@ -37,7 +37,7 @@ function putBack(from: string, to: string): void {
 
 function migrateUnchanged(data: string): Promise<unknown> {
   const roles = new Map([["Store", (fields: unknown) => fields]]);
-  return convertFields({ deployment, data, files: quickFiles, migration: { digest: "unchanged", roles } });
+  return convertFields({ deployment, data, files: quickFiles, migration: { name: "unchanged", digest: "1", roles } });
 }
 
 function openLog(data: string): FileLog {

@@ -111,7 +111,11 @@ describe("a changed durable type", () => {
 
 describe("a migration", () => {
   const next = { field: "totals", type: mapOf(objectOf(N)), component: "ledger" };
-  const migration = (convert: RoleMigration): Migration => ({ digest: "1", roles: new Map([["Store", convert]]) });
+  const migration = (convert: RoleMigration): Migration => ({
+    name: "first",
+    digest: "1",
+    roles: new Map([["Store", convert]]),
+  });
   const wrap = (counts: unknown): Map<string, unknown> =>
     new Map([...(counts as Map<string, number>)].map(([key, n]) => [`new-${key}`, { n }]));
   const rename = migration(({ counts }) => ({ totals: wrap(counts) }));

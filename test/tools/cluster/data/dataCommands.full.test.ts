@@ -20,7 +20,7 @@ import rewritten from "../../../../samples/counter-service/counter/rewritten/ind
 import system from "../../../../samples/counter-service/counter/run.ts";
 import { backup, migrateCluster, restore } from "../../../../tools/cluster/data/dataCommands.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
-import { init, status } from "../../../../tools/cluster/process/processCommands.ts";
+import { admit, init, status } from "../../../../tools/cluster/process/processCommands.ts";
 import { serve } from "../../../../tools/cluster/process/serve.ts";
 import { holdProcess } from "../../../../tools/cluster/data/remoteVolume.ts";
 import { openVolume } from "../../../../tools/cluster/data/volume.ts";
@@ -189,11 +189,57 @@ describe("a running cluster", () => {
     expect(await increment()).toEqual([2]);
   });
 
+  const tenfold = ({ counts }: Record<string, unknown>) => ({
+    counts: new Map([...(counts as Map<string, number>)].map(([key, count]) => [key, count * 10])),
+  });
+  const migration = { name: "tenfold", digest: "1", roles: new Map([["Counters", tenfold]]) };
+  const convert = { migration };
+
+  async function restartWithMigration(): Promise<void> {
+    await stopAll();
+    program = { ...program, system: { ...program.system, migration } };
+    serveAll();
+  }
+
+  it("keeps a bundle off data that has not had its migration, and never applies an edited one again", async () => {
+    await restartWithMigration();
+    await until(
+      async () => (await status(cluster.operator)).text.match(/not had the migration tenfold/g)?.length === 2,
+    );
+    await expect(migrateCluster(program, running())).rejects.toThrow("with --convert");
+    await migrateCluster(program, { ...running(), convert });
+    for (const edit of [{ digest: "formatted" }, { name: "moved" }]) {
+      const again = migrateCluster(program, { ...running(), convert: { migration: { ...migration, ...edit } } });
+      await expect(again).rejects.toThrow("The data has had the migration tenfold");
+    }
+    expect(await increment()).toEqual([11]);
+  });
+
+  it("does not convert data that the bundle with the migration was the first to write", async () => {
+    await stopAll();
+    rmSync(at("data"), { recursive: true });
+    await restartWithMigration();
+    await init(cluster.operator, 60);
+    expect(await increment()).toEqual([1]);
+    await restartWithMigration();
+    await migrateCluster(program, { ...running(), convert });
+    expect(await increment()).toEqual([2]);
+  });
+
+  it("backs up after a disk was replaced since a migration, and does not apply that again", async () => {
+    await migrateCluster(program, { ...running(), convert });
+    await healthy();
+    await stopAll();
+    rmSync(at("data", FIRST), { recursive: true });
+    serveAll();
+    await until(async () => !(await status(cluster.operator)).text.includes("unreachable"));
+    await admit({ ...running(), acceptDataLoss: true }, [FIRST]);
+    await healthy();
+    await backup(running(), at("backup"));
+    await expect(migrateCluster(program, { ...running(), convert })).rejects.toThrow("Only some of the processes");
+  });
+
   it("migrates once, and keeps the old build off the migrated data", async () => {
-    const tenfold = ({ counts }: Record<string, unknown>) => ({
-      counts: new Map([...(counts as Map<string, number>)].map(([key, count]) => [key, count * 10])),
-    });
-    const convert = { migration: { digest: "tenfold", roles: new Map([["Counters", tenfold]]) } };
     for (let run = 0; run < 2; run++) {
       await migrateCluster(program, { ...running(), convert, build: "second" });
       await until(

@@ -4,7 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
 import system from "../../../../samples/counter-service/counter/run.ts";
-import { describeVersion, findMigrateCommand, type Release } from "../../../../tools/cluster/deploy/diff.ts";
+import {
+  compareVersions,
+  describeVersion,
+  findMigrateCommand,
+  type Release,
+} from "../../../../tools/cluster/deploy/diff.ts";
 import { isForeign, isGenerated } from "../../../../tools/cluster/deploy/generatedFiles.ts";
 import { listReplaced, planReplaced, printRelease, readRelease } from "../../../../tools/cluster/deploy/history.ts";
 import { issueCertificates, updateCertificates } from "../../../../tools/cluster/deploy/issueCertificates.ts";
@@ -96,11 +101,9 @@ it.each([
   expect(steps.split("\n").at(-1)).toBe(`  sh deploy/cluster.sh ${command}`);
 });
 
-it("warns of a migration that no changed type enforces", () => {
-  const situation = { file, out: "deploy", certificates: "certs", replaced: [], hasMigration: true };
-  expect(renderNextSteps({ ...situation, verdict: "node by node" })).toMatch(/^warning: [^]*migrate --convert/);
-  expect(renderNextSteps({ ...situation, verdict: "stop everything", migrate: "migrate --convert" })).not.toContain(
-    "warning",
-  );
-  expect(renderNextSteps(situation)).not.toContain("warning");
+it("stops everything for a new migration, although no type has changed", () => {
+  const migrating = { ...release, migration: "cents" };
+  expect(compareVersions(release, migrating).verdict).toBe("stop everything");
+  expect(findMigrateCommand(release, migrating)).toBe("migrate --convert");
+  for (const later of [migrating, release]) expect(findMigrateCommand(migrating, later)).toBeUndefined();
 });

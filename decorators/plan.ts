@@ -92,12 +92,18 @@ export interface ComponentStep<R = object> {
    */
   readonly into?: number;
   /**
-   * The handlers that are rare enough to pause all partitions, so that the compiler does not warn of them. With
-   * `false`, it refuses a partitioning in which a handler would borrow the state of other partitions.
+   * The handlers that may borrow: run on a coordinator, with copies of the state of several partitions. Each loan pauses
+   * all partitions, and takes longer the more it copies, so name only rare handlers. The compiler also does not warn of
+   * a named handler that runs on every partition.
    *
-   * @defaultValue Handlers borrow where they must, with a warning.
+   * @example
+   * ```ts
+   * plan(Bank, { main: { by: "account", into: 3, borrows: ["transfer"] } });
+   * ```
+   *
+   * @defaultValue No handler borrows. A partitioning that needs a loan is refused.
    */
-  readonly borrows?: readonly string[] | false;
+  readonly borrows?: readonly string[];
   /**
    * Gives up the insertion order of the partitioned Maps and Sets. This changes what clients can observe: a listing
    * may come in any order, and `keys().next()` no longer finds the oldest entry.

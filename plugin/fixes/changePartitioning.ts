@@ -60,9 +60,7 @@ function printOptions(
     ...(isPartitioned && into !== undefined ? [`into: ${String(into.partitions)}`] : []),
     ...(isPartitioned && order !== undefined ? ['order: "any"'] : []),
     ...(isPartitioned && restart !== undefined ? ['restart: "alone"'] : []),
-    ...(isPartitioned && borrows !== undefined
-      ? [`borrows: ${JSON.stringify(borrows && borrows.map(({ text }) => text))}`]
-      : []),
+    ...(isPartitioned && borrows !== undefined ? [`borrows: ${JSON.stringify(borrows.map(({ text }) => text))}`] : []),
   ];
   return options.length === 0 ? "{}" : `{ ${options.join(", ")} }`;
 }

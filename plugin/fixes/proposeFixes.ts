@@ -8,6 +8,7 @@ import { countSenders } from "./countSenders.ts";
 import { deduplicate } from "./deduplicate.ts";
 import { delayOutputs } from "./delayOutputs.ts";
 import { giveUpOrder } from "./giveUpOrder.ts";
+import { nameBorrowers } from "./nameBorrowers.ts";
 import { nameKeys } from "./nameKeys.ts";
 import { assumeDependency } from "./assumeDependency.ts";
 import { changeKey, dropPartitioning, separateField } from "./changePartitioning.ts";
@@ -44,8 +45,7 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
 };
 
 export function proposeFixes(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
-  // The proposers after the list ignore everything but a refused partitioning.
-  return [...(proposers[diagnostic.code] ?? []), changeKey, separateField, dropPartitioning].flatMap((propose) =>
-    propose(diagnostic, context),
-  );
+  // These ignore everything but a refused partitioning.
+  const general = [changeKey, separateField, nameBorrowers, dropPartitioning];
+  return [...(proposers[diagnostic.code] ?? []), ...general].flatMap((propose) => propose(diagnostic, context));
 }

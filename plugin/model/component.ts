@@ -184,6 +184,8 @@ export interface BorrowingHandler {
   readonly loan: { readonly [field: string]: LoanExtent };
   /** Present if the handler has a routing key, and only the activations that leave their partition borrow. */
   readonly escalates?: "before writing" | "anywhere";
+  /** The handler looks like a request for one key, and yet always borrows. No search proposes it unless it is rare. */
+  readonly resemblesKeyed?: true;
   /** The first access that no partition can make alone. */
   readonly cause: Span;
 }

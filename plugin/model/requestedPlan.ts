@@ -35,8 +35,10 @@ export interface RequestedComponent {
   /** If set, the other components hold their outputs until this component has applied their forwards. */
   readonly hold?: Span | undefined;
   readonly into: { readonly partitions: number; readonly span: Span } | undefined;
-  /** The handlers that are expected to pause all partitions. With `false`, no handler may borrow. */
-  readonly borrows?: readonly RequestedMove[] | false | undefined;
+  /** The handlers that may borrow, or are otherwise expected to pause all partitions. */
+  readonly borrows?: readonly RequestedMove[] | undefined;
+  /** The place of that list. */
+  readonly borrowsSpan?: Span | undefined;
   /** The place of `order: "any"`. */
   readonly order?: Span | undefined;
   /** The place of `restart: "alone"`. */
@@ -56,5 +58,5 @@ export const UNORDERED = 'export const network = "unordered";';
 
 /** Tests whether `borrows` names a handler, or the method of which it is a variant. */
 export function mayPause({ borrows }: Pick<RequestedComponent, "borrows">, { name, variant }: Handler): boolean {
-  return (borrows || []).some(({ text }) => text === name || text === variant?.message);
+  return (borrows ?? []).some(({ text }) => text === name || text === variant?.message);
 }

@@ -17,6 +17,8 @@ export interface Guide {
   readonly heat: Heat;
   /** Returns the share of a handler's messages that have the most frequent value of a column, from 0 to 1. */
   readonly skew: (handler: string, column: string) => number;
+  /** Tests whether the profile gives the share of a handler. No other handler is named in `borrows`. */
+  readonly isMeasured: (handler: string) => boolean;
   /** Estimates the load of the busiest process, given many machines. Only the order of the results matters. */
   readonly cost: (components: readonly Component[], only?: string) => number;
   /** The handlers that must stay in the main component, which must then stay unpartitioned. */
@@ -133,17 +135,16 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
     .flatMap((one) => findHandler(role, one) ?? [])
     .filter(({ trigger }) => trigger.kind === "message");
   if (messages.length === 0) return undefined;
-  // The rules refuse a handler that has a key and always borrows, as a transfer does, unless the plan calls it rare.
-  const cold = handlers.filter((one) => !guide.heat.handler(one) && findHandler(role, one)?.trigger.kind === "message");
-  const rare = cold.length === 0 ? {} : { borrows: cold };
-  const partitioned = (key: Key): Trial => attempt(withKeys(trial, [[name, { ...rare, ...key }]]));
-  const costOf = (one: Trial): number => (isLegal(one) ? guide.cost(one.components, name) : Infinity);
+  const measured = { borrows: handlers.filter(guide.isMeasured) };
+  const partitioned = (key: Key): Trial => attempt(withKeys(trial, [[name, { ...measured, ...key }]]));
+  const isUseful = (keyed: Trial): boolean => isLegal(keyed) && !borrowsForHotKey(role, keyed, name, guide.heat);
+  const costOf = (keyed: Trial): number => (isUseful(keyed) ? guide.cost(keyed.components, name) : Infinity);
   // The compiler finds a key if there is one, so its refusal saves a trial for every column.
   const plain = partitioned({});
   const anyOrder: Key = { order: "any" };
   const unordered = guide.mayGiveUpOrder === true ? partitioned(anyOrder) : plain;
   const [automatic, options] = costOf(unordered) < costOf(plain) ? [unordered, anyOrder] : [plain, {}];
-  if (!isLegal(automatic)) return undefined;
+  if (!isUseful(automatic)) return undefined;
   const routes = automatic.components.find((one) => one.name === name)?.partitioning?.keys ?? {};
   const chosen = Object.values(routes).flatMap((key) => key.map((segment) => printKeySegment(segment)));
   const columns = [...new Set(messages.flatMap(routableKeys).map(printKey))]
@@ -161,7 +162,16 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
     // Borrowing makes many keys legal, and the one with the least skew may pause the partitions most often.
     if (explicit.components.every(({ partitioning }) => partitioning?.replication?.borrowing === undefined)) break;
   }
-  return { ...rare, ...best.key };
+  return { ...measured, ...best.key };
+}
+
+/** Tests whether a frequent request for one key would always borrow, as one with `this.seq++` does. */
+function borrowsForHotKey(role: Role, { components }: Trial, component: string, heat: Heat): boolean {
+  const { partitioning } = components.find(({ name }) => name === component) ?? {};
+  return Object.entries(partitioning?.replication?.borrowing?.handlers ?? {}).some(([name, { resemblesKeyed }]) => {
+    const isRareMessage = !heat.handler(name) && findHandler(role, name)?.trigger.kind === "message";
+    return resemblesKeyed === true && !isRareMessage;
+  });
 }
 
 /** Partitions all keyed components. If the composition rules refuse that, returns the largest legal subsets. */

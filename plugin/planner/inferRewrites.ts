@@ -12,6 +12,7 @@ import { findHandler, movedEffects, type Protocol, type Role } from "../model/pr
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 import type { DecouplingStep, Separation, PartitioningStep, Verdict } from "../rules/rule.ts";
+import { borrowing } from "../rules/partitioning/borrowing.ts";
 import { decouplingRules, partitioningRules } from "../rules/rules.ts";
 import { accessedKeys } from "./legalKeys.ts";
 import { inferKeys } from "../analysis/keys/inferKeys.ts";
@@ -97,6 +98,8 @@ export interface LegalKey {
   readonly replicatedFields: readonly string[];
   /** Handlers that every partition would run, in an order that a coordinator decides. */
   readonly replicatedHandlers: readonly string[];
+  /** The handlers that a plan with this key must name in `borrows`. */
+  readonly borrows: readonly string[];
   /** True for the default key: the coarsest of the keys that distribute best. */
   readonly chosen: boolean;
 }
@@ -242,8 +245,11 @@ function inferKeyOptions(protocol: Protocol, role: Role, component: string, hand
   const legal: (Omit<LegalKey, "chosen"> & { readonly routes: string })[] = [];
   const refused: RefusedOption[] = [];
   const span = role.nameSpan;
-  const decideKey = (by: RequestedComponent["by"]): readonly Verdict<Partitioning>[] =>
-    partitioningRules.filter((rule) => rule.concerns(step(by))).map((rule) => rule.decide(step(by)));
+  const decideKey = (by: RequestedComponent["by"]): readonly Verdict<Partitioning>[] => {
+    const verdicts = partitioningRules.filter((rule) => rule.concerns(step(by))).map((rule) => rule.decide(step(by)));
+    if (verdicts.some(({ kind }) => kind === "proved")) return verdicts;
+    return [...verdicts, ...proveWithRareLoans(step(by))];
+  };
   const routesIn = ({ keys }: Partitioning): string =>
     JSON.stringify(considered.map((name) => lookUp(keys, name) ?? []));
   const attempt = (by: string, requested: NonNullable<RequestedComponent["by"]>): void => {
@@ -278,12 +284,23 @@ function inferKeyOptions(protocol: Protocol, role: Role, component: string, hand
   return { legal: legal.map(({ routes, ...key }) => ({ ...key, chosen: routes === chosen })), refused };
 }
 
+/** Loans make nearly any key legal, so a key counts only if the requests for one key need not borrow. */
+function proveWithRareLoans(withoutLoans: PartitioningStep): readonly Verdict<Partitioning>[] {
+  const { role, handlers } = withoutLoans;
+  const step = { ...withoutLoans, borrows: handlers.map((text) => ({ text, span: role.nameSpan })) };
+  const verdict = borrowing.concerns(step) ? borrowing.decide(step) : undefined;
+  if (verdict?.kind !== "proved") return [];
+  const loans = Object.values(verdict.outcome.replication?.borrowing?.handlers ?? {});
+  return loans.some(({ resemblesKeyed }) => resemblesKeyed === true) ? [] : [verdict];
+}
+
 function describeLegal({
   proof,
   outcome,
 }: Extract<Verdict<Partitioning>, { kind: "proved" }>): Omit<LegalKey, "by" | "chosen"> {
   const { fields = [], handlers = {} } = outcome.replication ?? {};
-  return { proof, replicatedFields: fields, replicatedHandlers: Object.keys(handlers) };
+  const borrows = Object.keys(outcome.replication?.borrowing?.handlers ?? {});
+  return { proof, replicatedFields: fields, replicatedHandlers: Object.keys(handlers), borrows };
 }
 
 /** Removes the related spans that point at a trial's synthetic request. */

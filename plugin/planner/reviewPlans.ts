@@ -2,7 +2,7 @@
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { list, names } from "../analysis/quote.ts";
 import type { Code } from "../diagnostics/catalog.ts";
-import { helpOf, type Diagnostic, type Related } from "../diagnostics/diagnostic.ts";
+import { helpOf, labelOf, type Diagnostic, type Related } from "../diagnostics/diagnostic.ts";
 import type { Region } from "../model/effect.ts";
 import { distinctBy } from "../model/lists.ts";
 import { findRole, type Handler, type Protocol, type Role } from "../model/protocol.ts";
@@ -12,10 +12,11 @@ import { isQuotable, quoteByOption } from "../rules/partitioning/refusals/refusa
 import { warnOfUselessSteps } from "../rules/warnOfUselessSteps.ts";
 import { addHold } from "../rules/wording.ts";
 import { applyPlans } from "./applyPlans.ts";
+import { describePrice, printBorrows, tryLoans } from "./findLoans.ts";
 import { componentsConcerned, findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
 
 /**
- * Reports each cause once, adds call sites and legal keys to refusals, and warns of accepted steps that gain nothing.
+ * Reports each cause once, adds call sites, legal keys and loans to refusals, and warns of accepted steps that gain nothing.
  */
 export function reviewPlans(
   protocol: Protocol,
@@ -30,7 +31,7 @@ export function reviewPlans(
     .map((one) => withTriedHold(protocol, plans, one));
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   return isRefused
-    ? withFurtherBlockers(protocol, plans, reviewed)
+    ? withLoans(protocol, plans, withFurtherBlockers(protocol, plans, reviewed))
     : [...reviewed, ...plans.flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))];
 }
 
@@ -63,6 +64,40 @@ function withLegalKeys(protocol: Protocol, plans: readonly RequestedPlan[], diag
       ? "remove `by`, and the compiler chooses a legal key for each message"
       : `partition with ${list(options, "or")}, ${options.length === 1 ? "which is" : "which are"} legal`;
   return { ...diagnostic, help: `${legal}. Otherwise, ${helpOf(diagnostic)}` };
+}
+
+const PRICE_OF_A_LOAN = "a loan takes many times as long as a keyed message, and longer the more it copies.";
+
+/**
+ * A refusal keeps its own cause, since removing that is faster than any loan. The last refusal of a component adds the
+ * loans that would make it legal, with their price.
+ */
+function withLoans(
+  protocol: Protocol,
+  plans: readonly RequestedPlan[],
+  all: readonly Diagnostic[],
+): readonly Diagnostic[] {
+  return all.map((diagnostic) => {
+    const refused = refusedPartitioning(diagnostic, plans);
+    const role = refused && findRole(protocol, refused.plan.role);
+    if (refused === undefined || role === undefined) return diagnostic;
+    const { plan, component } = refused;
+    const refusals = all.filter((other) => refusedPartitioning(other, plans)?.component === component);
+    if (refusals.at(-1) !== diagnostic) return diagnostic;
+    const { loans, refusal } = tryLoans(protocol, plan, component);
+    if (loans.length > 0) {
+      const subject = `${names(loans.map(({ handler }) => handler))} ${loans.length === 1 ? "is" : "are"}`;
+      return {
+        ...diagnostic,
+        scenario: [...diagnostic.scenario, ...loans.map((loan) => describePrice(role, loan)), PRICE_OF_A_LOAN],
+        help: `${helpOf(diagnostic)} Or, if ${subject} rare, write \`borrows: ${printBorrows(component, loans)}\`.`,
+      };
+    }
+    const isOfLoan = refusal?.code === "RVN360" || refusal?.code === "RVN335";
+    if (!isOfLoan || refusals.some(({ code }) => code === refusal.code)) return diagnostic;
+    const note = `\`borrows\` would not be enough (${refusal.code} in line ${String(refusal.span.line)}): ${labelOf(refusal)}.`;
+    return { ...diagnostic, scenario: [...diagnostic.scenario, note] };
+  });
 }
 
 /**

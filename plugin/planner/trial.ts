@@ -16,7 +16,7 @@ export interface ComponentRequest {
   /** A column or `from.id`. If it is absent, the compiler chooses the key. */
   readonly by?: string;
   readonly into?: number;
-  readonly borrows?: readonly string[] | false;
+  readonly borrows?: readonly string[];
   readonly order?: "any";
 }
 
@@ -64,7 +64,7 @@ export function toRequestedPlan(
     hold: hold && span,
     by: by === undefined ? undefined : { kind: "everywhere", key: [requestedColumn(by)], span },
     into: into === undefined ? undefined : { partitions: into, span },
-    borrows: borrows && borrows.map((text) => ({ text, span })),
+    borrows: borrows?.map((text) => ({ text, span })),
     order: order && span,
   }));
   return { role: role.name, span, components };

@@ -38,7 +38,7 @@ export function validateComponent(
       createDiagnostic("RVN450", `\`${name}\` has no partitions with state`, component.restart, details),
     );
   }
-  for (const { text, span } of component.borrows || []) {
+  for (const { text, span } of component.borrows ?? []) {
     if (handlersNamed(role, text).length > 0) continue;
     const details = { label: "this names an unknown handler", help: `remove \`"${text}"\` from \`borrows\`.` };
     diagnostics.push(createDiagnostic("RVN450", `\`${role.name}\` has no handler \`${text}\``, span, details));

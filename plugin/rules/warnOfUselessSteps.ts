@@ -1,6 +1,6 @@
 /** Warns of accepted steps that probably make the node no faster. These are estimates, and no proof depends on them. */
 import { hasFewValues } from "../analysis/keys/keyRanking.ts";
-import { list, names } from "../analysis/quote.ts";
+import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { columnsOf, type Component, type Rewrite } from "../model/component.ts";
@@ -14,7 +14,6 @@ import {
   type Protocol,
   type Role,
 } from "../model/protocol.ts";
-import { printLoan } from "../model/printLoan.ts";
 import { mayPause, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
 import { headline, requestedAt } from "./wording.ts";
 import { sameTerm, termsWithin } from "../model/term.ts";
@@ -27,14 +26,9 @@ export function warnOfUselessSteps(protocol: Protocol, plan: RequestedPlan, { ro
   return plan.components.flatMap((request) => {
     const component = components.find(({ name }) => name === request.name);
     if (role === undefined || component === undefined) return [];
-    return [
-      warnOfRelay,
-      warnOfForwardsPerReceiver,
-      warnOfFrequentRounds,
-      warnOfLoans,
-      hintAtAnyOrder,
-      warnOfFewValues,
-    ].flatMap((warn) => warn({ role, request, component, components }));
+    return [warnOfRelay, warnOfForwardsPerReceiver, warnOfFrequentRounds, hintAtAnyOrder, warnOfFewValues].flatMap(
+      (warn) => warn({ role, request, component, components }),
+    );
   });
 }
 
@@ -136,23 +130,6 @@ function warnOfFrequentRounds({
         `\`${name}\` runs on every partition, in a round that holds back all other messages. More partitions make each round slower.`,
       ],
       help: `make \`${name}\` use only the state under one key, or run it less often.`,
-    });
-  });
-}
-
-function warnOfLoans({ role, request, component }: Step): readonly Diagnostic[] {
-  const all = Object.entries(component.partitioning?.replication?.borrowing?.handlers ?? {});
-  const option = `borrows: [${all.map(([name]) => JSON.stringify(name)).join(", ")}]`;
-  return all.flatMap(([name, { loan, escalates, cause }]) => {
-    const handler = findHandler(role, name);
-    if (handler === undefined || mayPause(request, handler)) return [];
-    const subject = escalates === undefined ? `each \`${name}\` pauses` : `\`${name}\` may pause`;
-    const message = headline(`${subject} all partitions of \`${component.name}\``, "a handler pauses all partitions");
-    return createDiagnostic("RVN350", message, cause, {
-      label: escalates === undefined ? "no partition can do this alone" : "a message that gets here may need them all",
-      related: requestedAt(request.into?.span, "the partitioning"),
-      scenario: [`a coordinator holds back all other messages while it borrows ${list(printLoan(loan))}.`],
-      help: `if that is rare, write \`${option}\` in the plan.`,
     });
   });
 }

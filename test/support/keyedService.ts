@@ -27,7 +27,7 @@ ${top}
     "riven.plan.ts": `
 import { plan } from "riven";
 import { Service } from "./protocol.ts";
-export default plan(Service, { main: { by: "k", into: 2, borrows: false } });`,
+export default plan(Service, { main: { by: "k", into: 2 } });`,
   };
 }
 

@@ -1,7 +1,8 @@
 /**
- * Many refused fixtures hide an access beyond their key, and have `borrows: false` so that their rule must find it.
- * Without that option, a loan must make each of them correct, unless the plan stays refused.
+ * Many refused fixtures hide an access beyond their key, which their rule must find. If all handlers may
+ * borrow, each of them must be correct, unless the plan stays refused.
  */
+import { applyEdits } from "../../plugin/diagnostics/applyEdits.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import {
   hasSystem,
@@ -10,26 +11,40 @@ import {
   sourcesOf,
   toChecked,
   verifyFixture,
+  type Fixture,
 } from "../support/fixtures.ts";
 import { verifyGenerated } from "../support/generatedClients.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { VERDICT_ONLY } from "./compileFixtures.ts";
 import { ALL } from "./selections.ts";
+import { readSnapshot } from "./snapshots.ts";
 
-const OPTION = "borrows: false";
 /** It exceeds a limit of the runtime, which only tracked state enforces. The copies in a loan are not tracked. */
 const BEYOND_LIMITS = "state-slot-minus-one";
-const FORBIDDING = ALL.filter(
-  ({ name, files, needsDisk }) => name !== BEYOND_LIMITS && !needsDisk && files["riven.plan.ts"]?.includes(OPTION),
+const LENDABLE = ALL.filter(
+  ({ name, needsDisk }) => name !== BEYOND_LIMITS && !needsDisk && readSnapshot(name)?.includes("`borrows"),
 );
 let accepted = 0;
 
+function planWithLoans(fixture: Fixture): string {
+  const { protocol, plans } = compileProject(openInMemory(sourcesOf(fixture)), { emit: false });
+  const edits = plans.flatMap(({ role, components }) => {
+    const handlers = protocol.roles.find(({ name }) => name === role)?.handlers.map(({ name }) => name);
+    return components.flatMap(({ into, order, borrows }) => {
+      if (into === undefined || borrows !== undefined) return [];
+      const newText = `, borrows: ${JSON.stringify(handlers)}${order === undefined ? ', order: "any"' : ""}`;
+      return { span: { ...into.span, start: into.span.end }, newText };
+    });
+  });
+  return applyEdits(fixture.files["riven.plan.ts"] ?? "", edits);
+}
+
 afterAll(removeScratchFolder);
 
-it.each(FORBIDDING.map((one) => [one.name, one] as const))(
+it.each(LENDABLE.map((one) => [one.name, one] as const))(
   "%s is refused or correct with loans",
   async (name, original) => {
-    const plan = original.files["riven.plan.ts"]?.replaceAll(OPTION, 'order: "any"') ?? "";
+    const plan = planWithLoans(original);
     const fixture = { ...original, name: `${name}-with-loans`, files: { ...original.files, "riven.plan.ts": plan } };
     const checked = toChecked(compileProject(openInMemory(sourcesOf(fixture)), VERDICT_ONLY));
     if (checked.errors.length > 0) return;
@@ -40,5 +55,5 @@ it.each(FORBIDDING.map((one) => [one.name, one] as const))(
 );
 
 it("accepts most of them", () => {
-  expect(accepted).toBeGreaterThan(0.8 * FORBIDDING.length);
+  expect(accepted).toBeGreaterThan(0.8 * LENDABLE.length);
 });

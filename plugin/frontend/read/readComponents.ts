@@ -68,6 +68,7 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
     hold: hold && readHold(hold.value, root, report),
     into: into && readInto(into.value, root, report),
     borrows: borrows && readBorrows(borrows.value, root, report),
+    borrowsSpan: borrows && spanOf(borrows.value, root),
     order: order && readChoice(order, "any", root, report),
     restart: restart && readChoice(restart, "alone", root, report),
   };
@@ -170,10 +171,9 @@ function readHold(value: Expression, root: string, report: Report): RequestedCom
 function readBorrows(value: Expression, root: string, report: Report): RequestedComponent["borrows"] {
   const literal = literalOf(value);
   const given = literal.kind === "literal" ? literal.value : undefined;
-  if (given === false) return false;
   if (Array.isArray(given) && given.every((name) => typeof name === "string"))
     return given.map((text) => ({ text, span: spanOf(value, root) }));
-  report("RVN410", "`borrows` must be a list of handlers, or `false`", value, {
+  report("RVN410", "`borrows` must be a list of handlers", value, {
     label: "expected string literals in an array",
     help: 'write a list such as `["transfer"]`.',
   });

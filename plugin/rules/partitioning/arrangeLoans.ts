@@ -1,8 +1,8 @@
 /** Chooses how each handler with a stray access runs. borrowing.ts has the precondition and the argument. */
-import { isOwn } from "../../analysis/borrowing/assignRoutes.ts";
+import { firstKeys, isOwn } from "../../analysis/borrowing/assignRoutes.ts";
 import type { Classification } from "../../analysis/borrowing/classifyState.ts";
 import { deriveLoan, loanKeyOf } from "../../analysis/borrowing/deriveLoan.ts";
-import { escalatesBeforeWriting } from "../../analysis/borrowing/escalation.ts";
+import { alwaysEscalates, escalatesBeforeWriting } from "../../analysis/borrowing/escalation.ts";
 import { isScan, observesOrder } from "../../analysis/borrowing/observedOrder.ts";
 import {
   inferFootprint,
@@ -14,12 +14,12 @@ import type { Division } from "../../analysis/replication/divideState.ts";
 import type { PartitionedState } from "../../analysis/replication/partitionedState.ts";
 import { checkReplicated } from "../../analysis/replication/replicatedHandler.ts";
 import { findSealAround } from "../../analysis/replication/seals.ts";
-import type { Borrowing, RoutingKey } from "../../model/component.ts";
+import type { Borrowing, BorrowingHandler, RoutingKey } from "../../model/component.ts";
 import { findStateField, type Handler } from "../../model/protocol.ts";
 import type { PartitioningStep } from "../rule.ts";
 import { checkSealing } from "./sealing.ts";
 
-export interface Borrower {
+interface Borrower {
   readonly handler: Handler;
   readonly strays: readonly StateAccess[];
   readonly escalates: boolean;
@@ -113,13 +113,30 @@ function routeByList(
 export function describeBorrowers(arranged: Arrangement): Borrowing["handlers"] {
   const { borrowers, partitioned } = arranged;
   return Object.fromEntries(
-    borrowers.map(({ handler, strays, escalates }) => {
+    borrowers.map((borrower) => {
+      const { handler, strays, escalates } = borrower;
       const isEarly = escalatesBeforeWriting(handler, strays, partitioned);
-      const described = { loan: deriveLoan(arranged, handler), cause: strays[0]?.span ?? handler.nameSpan };
+      const described: BorrowingHandler = {
+        loan: deriveLoan(arranged, handler),
+        cause: strays[0]?.span ?? handler.nameSpan,
+        ...(resemblesKeyed(arranged, borrower) && { resemblesKeyed: true }),
+      };
       return [
         handler.name,
         escalates ? { ...described, escalates: isEarly ? "before writing" : "anywhere" } : described,
       ];
     }),
   );
+}
+
+/** Tests whether a handler looks like a request for one key, but would pause all partitions each time. */
+function resemblesKeyed(
+  { problem, partitioned, routes }: Arrangement,
+  { handler, strays, escalates, route }: Borrower,
+): boolean {
+  if (escalates) return route === undefined && handler.body !== undefined && alwaysEscalates(handler.body, strays);
+  if (problem.drawn.some((access) => access.handler === handler.name)) return true;
+  const { length } = firstKeys(problem, handler, partitioned);
+  if (length === 0) return strays.some(({ cell }) => partitioned.has(cell.field) && cell.keys[0]?.kind === "payload");
+  return length === 1 || routes.has(handler.name);
 }

@@ -18,9 +18,10 @@
  *   borrowed partitioned fields start empty.
  * - Either all state is durable or none is.
  *
- * Mechanism. A loan is a round of the barrier that overlaps no other. Each partition freezes and votes with its copies.
- * The coordinator runs the handler and logs the changed entries, and each partition stores its own and resumes. An
- * escalating handler first runs on the partition of its key. If the ownership check stops it, that attempt is undone.
+ * Mechanism. Loans run in a round of the barrier that overlaps no other. Each partition freezes and votes with its
+ * copies. The coordinator runs each waiting handler and logs its changed entries, if any, and each partition stores its
+ * own and resumes. An escalating handler first runs on the partition of its key. If the ownership check stops it, that
+ * attempt is undone.
  *
  * For a borrowing activation a, τ(a) is the instant at which the coordinator ran it, when every partition is frozen.
  * An abandoned attempt writes and sends nothing, so it is a delay of the message. An attempt that completes has used
@@ -35,10 +36,11 @@
  *   queue in order.
  *
  * Crashes. The partitions never give up their entries, so an undecided loan is a lost message. A decided one is repeated
- * from its changed entries, as a round of partial partitioning is from its input.
+ * from its changed entries, as a round of partial partitioning is from its input. One without changes leaves nothing
+ * to repeat, and has read only stable state.
  *
- * A plan that pauses all partitions for each request is safe, but useless. The rule therefore leaves it refused, unless
- * `borrows` names the handlers in question.
+ * A plan that pauses all partitions for each request is safe, but useless. Only the author knows which handlers are rare,
+ * so a handler borrows only if `borrows` names it.
  */
 import { assignRoutes, firstKeys, isOwn, type Routes } from "../../analysis/borrowing/assignRoutes.ts";
 import { classifyState, type Classification } from "../../analysis/borrowing/classifyState.ts";
@@ -53,36 +55,36 @@ import { findStartingEntries } from "../../analysis/replication/divisionBlockers
 import type { Borrowing, Partitioning, Proof } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { printLoan } from "../../model/printLoan.ts";
-import { findStateField, writesTo, type Handler } from "../../model/protocol.ts";
+import type { Handler } from "../../model/protocol.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 import { arrangeLoans, describeBorrowers, type Arrangement } from "./arrangeLoans.ts";
 import { requestedFor } from "./chooseKeys.ts";
 import { partitionAround, withoutReplicas, type Attempt } from "./partialPartitioning.ts";
-import { refuseHiddenClasses, refuseLoans, refuseOrder, refuseUseless } from "./refusals/loanRefusals.ts";
+import { refuseHiddenClasses, refuseLoans, refuseOrder, refuseUnnamed } from "./refusals/loanRefusals.ts";
 import { refuseDivision } from "./refusals/replicationRefusals.ts";
 
 export const borrowing: PartitioningRule = {
   name: "borrowing",
   concerns: ({ role, handlers, fragments, borrows }) =>
-    borrows !== false &&
+    borrows !== undefined &&
     fragments.length === 0 &&
     role.handlers.every((one) => !handlers.includes(one.name) || inferFootprint(role, one).opaque.length === 0),
   decide: (step) => {
     const found = attempt(step);
     if (found === undefined) return { kind: "refused", refusals: [] };
-    const { refusals, isNearMiss, proof, outcome } = found;
+    const { refusals, proof, outcome } = found;
     if (refusals.length === 0) return { kind: "proved", proof, outcome };
-    return { kind: "refused", refusals: isNearMiss ? refusals : [], nearMiss: isNearMiss };
+    // An author who has asked for loans wants to know what prevents them.
+    return { kind: "refused", refusals, nearMiss: true };
   },
 };
 
-/** Returns the outcome of a near miss, as if it had been accepted. Only tests of the verifier use this. */
+/** Returns the outcome of a refused step, as if it had been accepted. Only tests of the verifier use this. */
 export function forceBorrowing(step: PartitioningStep): Partitioning | undefined {
-  const found = borrowing.concerns(step) ? attempt(step) : undefined;
-  return found?.isNearMiss === true ? found.outcome : undefined;
+  return borrowing.concerns(step) ? attempt(step)?.outcome : undefined;
 }
 
-function attempt(step: PartitioningStep): Attempt | undefined {
+function attempt(step: PartitioningStep): Omit<Attempt, "isNearMiss"> | undefined {
   const classified = classify(step);
   const arranged = classified && arrangeLoans(step, classified);
   if (arranged === undefined || arranged.borrowers.length === 0) return undefined;
@@ -98,7 +100,6 @@ function attempt(step: PartitioningStep): Attempt | undefined {
     ...refuseLoans(step, arranged, rest.outcome),
     ...rest.refusals,
     ...starting.blockers.map((blocker) => refuseDivision(step, lending, blocker)),
-    ...refuseUseless(step, arranged),
   ];
   const merged = [...merges.values()].flatMap((paths) => Object.entries(paths));
   const loans = { handlers: describeBorrowers(arranged), lent, merges: Object.fromEntries(merged) };
@@ -106,8 +107,8 @@ function attempt(step: PartitioningStep): Attempt | undefined {
   const anyOrder = [...(replication.anyOrder ?? []), ...arranged.scans.map(({ span }) => span)];
   const byLists = borrowers.flatMap(({ handler, route }) => (route ? [[handler.name, route] as const] : []));
   return {
-    refusals: blockers.length > 0 ? blockers : [...hidden, ...refuseOrder(step, arranged)],
-    isNearMiss: (blockers.length === 0 && onlyLists(step, arranged)) || step.borrows !== undefined,
+    refusals:
+      blockers.length > 0 ? blockers : [...hidden, ...refuseOrder(step, arranged), ...refuseUnnamed(step, arranged)],
     proof: prove(step, arranged, loans, rest.proof),
     outcome: {
       ...rest.outcome,
@@ -121,17 +122,6 @@ function attempt(step: PartitioningStep): Attempt | undefined {
       },
     },
   };
-}
-
-/**
- * Tests whether `order: "any"` is the natural fix for each scan. For a sweep or a record, the other rules know an edit
- * after which the handler runs in place.
- */
-function onlyLists({ role }: PartitioningStep, { scans }: Arrangement): boolean {
-  return scans.every(({ handler, cell: { field } }) => {
-    const isSweep = role.handlers.some((one) => one.name === handler && writesTo(one, field).length > 0);
-    return !isSweep && findStateField(role, field)?.copying?.isMapOrSet === true;
-  });
 }
 
 /** Classifies the component by the requested keys, or else by those that keep the most handlers on one partition. */

@@ -255,6 +255,6 @@ export function generateKeys(random: Random): KeyedProgram {
   const exported = [...FUNCTIONS.matchAll(/export \w+ (\w+)/g)].map(([, name]) => name);
   const plan = `import { plan } from "riven";
     import { Server, ${exported.join(", ")} } from "./protocol.ts";
-    export default plan(Server, { main: { ${by}into: 7, borrows: false } });`;
+    export default plan(Server, { main: { ${by}into: 7 } });`;
   return { files: { "protocol.ts": protocol, "riven.plan.ts": plan }, handlers };
 }

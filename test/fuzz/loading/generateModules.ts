@@ -169,7 +169,7 @@ constructor() { ${body} }
 ${after}`,
       "riven.plan.ts": `import { plan } from "riven";
 import { Server } from "./protocol.ts";
-export default plan(Server, { main: { by: "user", into: 2, borrows: false } });`,
+export default plan(Server, { main: { by: "user", into: 2 } });`,
     }),
   };
 }

@@ -289,8 +289,8 @@ export const SHAPES: { readonly [name: string]: Shape } = {
         for (const [id, row] of this.rows) { «n = Math.max(n, row.value);¦n = row.value;¦row.value++;¦row.value = n++;¦this.rows.delete(id); break;¦this.floor = row.value;¦if (row.value > this.rows.size) this.rows.delete(id);¦n = Math.max(n, row.value); row.value = n;» }
         return [n, this.puts, «0¦[...this.rows.keys()].sort()¦[...this.rows.keys()]¦[...this.rows].sort((a, b) => a[1].value - b[1].value)¦[...this.rows.values()].some((row) => row.value > 1)¦[...this.rows.keys()].indexOf("a")»];
       }
-      «¦@Ask() list(): string[] { return [...this.rows.keys()]; }¦@Ask() list(): string[] { return [...this.rows.keys(), ...this.rows.keys()]; }»`,
-    plan: `{ main: { by: "id", into: 2, borrows: ["put"]«¦, order: "any"» } }`,
+      @Ask() list(): string[] { return «[]¦[...this.rows.keys()]¦[...this.rows.keys(), ...this.rows.keys()]»; }`,
+    plan: `{ main: { by: "id", into: 2, borrows: ["put", "move", "scan", "list"]«¦, order: "any"» } }`,
   },
   "a second index": {
     rule: "borrowing",
@@ -313,7 +313,7 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       @Ask() find(m: { tag: string }): unknown {
         return «[...(this.index.get(m.tag) ?? [])].sort()¦[...(this.index.get(m.tag) ?? [])]¦this.index.get(m.tag)?.size ?? 0¦this.index.get(m.tag)?.size¦this.index.size¦this.index.delete(m.tag)»;
       }`,
-    plan: `{ main: { by: "id", into: 2 } }`,
+    plan: `{ main: { by: "id", into: 2, borrows: ["find"] } }`,
   },
   "durable state on either side": {
     rule: "asymmetric decoupling",

@@ -12,7 +12,7 @@ import { openInMemory } from "../../support/openInMemory.ts";
 import { codesOf, serverFixture } from "../../support/serverFixture.ts";
 import { isStopped } from "../../support/startedProtocol.ts";
 
-const BY_KEY = '{ main: { by: "key", into: 3, borrows: false } }';
+const BY_KEY = '{ main: { by: "key", into: 3 } }';
 /** Calls the export `set` under a binding, with which it can construct the role. */
 const CALL_SET = `const BINDING = Symbol.for("riven.binding");
   globalThis[BINDING] = { peers: () => [] }; try { protocol.set?.(); } finally { globalThis[BINDING] = undefined; }`;

@@ -1,7 +1,7 @@
 /** A payload that some code changes is an object like any other, and its columns describe it only until then. */
 import { codesOf, expectCaught, expectVerified } from "../../support/serverFixture.ts";
 
-const PARTITIONED = `{ main: { by: "id", into: 2, borrows: false } }`;
+const PARTITIONED = `{ main: { by: "id", into: 2 } }`;
 const COUNTS = `private readonly counts = new Map<string, number>();
   private count(id: string): number { this.counts.set(id, (this.counts.get(id) ?? 0) + 1); return 0; }
   @On() read(m: { id: string }, from: Ref<Client>): void { from.got({ text: String(this.counts.get(m.id)) }); }`;

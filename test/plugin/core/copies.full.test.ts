@@ -34,9 +34,7 @@ function check(top: string, statements: string, components: string): ReturnType<
 
 function isPartitioned(top: string, statements: string): boolean {
   const counting = `${statements} this.counts.set(key, (this.counts.get(key) ?? 0) + 1);`;
-  const codes = check(top, counting, '{ main: { by: "user", into: 3, borrows: false } }').errors.map(
-    ({ code }) => code,
-  );
+  const codes = check(top, counting, '{ main: { by: "user", into: 3 } }').errors.map(({ code }) => code);
   expect(codes.filter((code) => !code.startsWith("RVN3"))).toEqual([]);
   return codes.length === 0;
 }
@@ -146,7 +144,7 @@ it.each([
 ])("decides whether a payload may have undeclared properties if %s", (_, field, top, isClosed) => {
   const members = `${field} private seen = new Set<string>();
     @On() put(m: { key: string; rest: { n: number } }): void { this.seen.add({ key: m.key, ...m.rest }.key); }`;
-  expect(codesOf(members, '{ main: { by: "key", into: 3, borrows: false } }', top).length === 0).toBe(isClosed);
+  expect(codesOf(members, '{ main: { by: "key", into: 3 } }', top).length === 0).toBe(isClosed);
 });
 
 it("does not compare copies that a spread passes to the library", () => {
@@ -170,24 +168,22 @@ describe("a listed clone of an unknown value", () => {
     [`const c = structuredClone({ next: m.value }); c.next = c; ${storing("c")}`, ["RVN337"]],
     [`const c = structuredClone({ next: m.value }); c.next = [c]; ${storing("structuredClone(c)")}`, ["RVN337"]],
   ])("may be cyclic only if code closes a cycle: %s", (store, codes) =>
-    expect(codesOf(listing(store), '{ main: { by: "k", into: 3, borrows: false } }')).toEqual(codes),
+    expect(codesOf(listing(store), '{ main: { by: "k", into: 3 } }')).toEqual(codes),
   );
 });
 
 describe("a summarised value", () => {
   const RING = "const a: { v: number; next?: object } = { v }; a.next = a";
   const codes = (statements: string, top = ""): readonly string[] =>
-    check(
-      top,
-      `this.counts.set(m.user, 1); ${statements}`,
-      '{ main: { by: "user", into: 3, borrows: false } }',
-    ).errors.map(({ code }) => code);
+    check(top, `this.counts.set(m.user, 1); ${statements}`, '{ main: { by: "user", into: 3 } }').errors.map(
+      ({ code }) => code,
+    );
   const sweeping = (statements: string): readonly string[] =>
     codesOf(
       `private readonly jobs = new Map<string, number>();
       @Ask() put(m: { k: string; n: number }): void { this.jobs.set(m.k, m.n); }
       @Ask() sweep(): void { for (const [k, v] of this.jobs) { ${statements}; if (JSON.stringify(value) !== "") this.jobs.delete(k); } }`,
-      '{ main: { by: "k", into: 3, borrows: false } }',
+      '{ main: { by: "k", into: 3 } }',
       `const ring = pure((v: number) => { ${RING}; return a; });
       const chain = pure((v: number) => ({ v, next: { v } }));`,
     );
@@ -213,5 +209,5 @@ it.each([
       try { check(m.text); } catch (error) { if (typeof error === "string") this.seen.add("all"); }
       this.seen.add(m.k);
     }`;
-  expect(codesOf(members, '{ main: { by: "k", into: 3, borrows: false } }', top)).toEqual(codes);
+  expect(codesOf(members, '{ main: { by: "k", into: 3 } }', top)).toEqual(codes);
 });

@@ -39,7 +39,7 @@ export default [plan(Store, ${plan})];`,
   return { name, files };
 }
 
-const PARTITIONED = '{ main: { by: "id", into: 3, borrows: false } }';
+const PARTITIONED = '{ main: { by: "id", into: 3 } }';
 
 it.each([
   ["sealed", "from.snapshot({ rows: [...this.rows.values()].sort((a, b) => (a.id < b.id ? -1 : 1)) });", PARTITIONED],

@@ -2,7 +2,7 @@
 import { checkFixture } from "../../support/fixtures.ts";
 import { codesOf, expectVerified, serverFixture } from "../../support/serverFixture.ts";
 
-const BY_KEY = '{ main: { by: "key", into: 3, borrows: false } }';
+const BY_KEY = '{ main: { by: "key", into: 3 } }';
 const MOVE_GET = '{ out: { moves: ["get"] } }';
 const handler = (name: string, value: string): string =>
   `@On() ${name}(m: { key: string }, from: Ref<Client>): void { from.got({ text: String(${value}) }); }`;

@@ -159,7 +159,7 @@ describe("a class behind an injected interface", () => {
 });
 
 describe("a swept collection whose initial value is not written out", () => {
-  const plan = '{ main: { by: "key", into: 3, borrows: false } }';
+  const plan = '{ main: { by: "key", into: 3 } }';
   const swept = (constructor: string): string => `${constructor}
     @Ask() hit(m: { key: string }): number { const n = (this.hits.get(m.key) ?? 0) + 1; this.hits.set(m.key, n); return n; }
     @Every(100) decay(): void { for (const [key, n] of this.hits) this.hits.set(String(key), n >> 1); }`;

@@ -6,7 +6,7 @@ import { checkFixture, writeToScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";
 import { codesOf, expectVerified, serverFixture } from "../../support/serverFixture.ts";
 
-const BY_ID = '{ main: { by: "id", into: 3, borrows: false } }';
+const BY_ID = '{ main: { by: "id", into: 3 } }';
 const TABLE = "private table = new Map<string, { id: string; n: number }>();";
 const SAVE = "const next = { ...entry, n: entry.n + 1 }; this.table.set(next.id, next);";
 
@@ -187,11 +187,11 @@ it("refuses the key if the constructor has changed the property", () => {
 it("routes a forward by a variable that holds the key of a loop's entry", async () => {
   const sweep = `private seen = new Set<string>();
     @On() sweep(): void { for (const entry of this.table.values()) { const id = entry.id; this.seen.add(id); } }`;
-  await expectVerified(members("") + sweep, '{ index: { moves: ["seen"], by: "id", into: 2, borrows: false } }');
+  await expectVerified(members("") + sweep, '{ index: { moves: ["seen"], by: "id", into: 2 } }');
 });
 
 describe("a durable repository that is listed by id", () => {
-  const PLAN = "{ main: { into: 3, borrows: false } }";
+  const PLAN = "{ main: { into: 3 } }";
   const repository = (stored: string): string => `@Durable() ${TABLE}
     @Ask() open({ id }: { id: string }): void { this.table.set(id, { id, n: 0 }); }
     @Ask() update({ id, patch }: { id: string; patch: { id?: string } }): void {

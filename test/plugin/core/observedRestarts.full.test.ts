@@ -6,7 +6,7 @@ import { codesOf, restartOf, serverFixture } from "../../support/serverFixture.t
 
 afterAll(removeScratchFolder);
 
-const BY_KEY = '{ main: { by: "k", into: 3, borrows: false } }';
+const BY_KEY = '{ main: { by: "k", into: 3 } }';
 const TOP = `type Item = { n: number }; type Put = { k: string; item: Item };
   const size = pure((value: object): number => Reflect.ownKeys(value).length);`;
 

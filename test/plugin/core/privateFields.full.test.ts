@@ -4,7 +4,7 @@ import { fixturePath } from "../../support/fixtureFolders.ts";
 import { verifyGenerated } from "../../support/generatedClients.ts";
 import { expectCaught, expectVerified } from "../../support/serverFixture.ts";
 
-const PLAN = `{ main: { by: "id", into: 2, borrows: false } }`;
+const PLAN = `{ main: { by: "id", into: 2 } }`;
 const COUNTS = `#counts = new Map<string, number>(); #total = 0; #step = () => 1;
   #bump(id: string): number { this.#counts.set(id, (this.#counts.get(id) ?? 0) + this.#step()); return this.#counts.get(id)!; }`;
 const MEMBER = /(?<!\) |\(|, )private (?:readonly )?(\w+)(?=\??:.*;| =|\()/g;

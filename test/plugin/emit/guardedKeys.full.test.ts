@@ -2,7 +2,7 @@
 import { IDEMPOTENT } from "../../../plugin/core/domain/terms.ts";
 import { codesOf, headlinesOf, expectVerified } from "../../support/serverFixture.ts";
 
-const PLAN = "{ main: { into: 3, borrows: false } }";
+const PLAN = "{ main: { into: 3 } }";
 const counter = (
   type: string,
   isInvalid: string,
@@ -55,7 +55,7 @@ it("refuses a key function that returns an object", () => {
   expect(
     headlinesOf(
       counter("string", "false", "m.user"),
-      "{ main: { by: (m: { user: string }) => bytes(m.user), into: 3, borrows: false } }",
+      "{ main: { by: (m: { user: string }) => bytes(m.user), into: 3 } }",
       top,
     ),
   ).toEqual(["senders cannot evaluate this key"]);
@@ -73,7 +73,7 @@ it.each([
 
 it("ignores the parameters of public methods that are no handlers in the message of a key function", () => {
   const members = `${counter("string", "false", "m.user.toUpperCase()")} total(list: number[]): number { return list.length; }`;
-  expect(codesOf(members, "{ main: { by: (m) => m.user.toUpperCase(), into: 3, borrows: false } }")).toEqual([]);
+  expect(codesOf(members, "{ main: { by: (m) => m.user.toUpperCase(), into: 3 } }")).toEqual([]);
 });
 
 describe("a key that is computed from an optional column", () => {
@@ -88,16 +88,12 @@ describe("a key that is computed from an optional column", () => {
     ["m", "spell(m.options?.tenant)", "spell(m.options?.tenant)"],
     ["{ options = {} }", 'options.tenant ?? ""', 'm.options?.tenant ?? ""'],
   ])("routes `%s` by `%s`", (parameter, key, by) =>
-    expectVerified(role(parameter, key), `{ main: { by: (m) => ${by}, into: 3, borrows: false } }`, top),
+    expectVerified(role(parameter, key), `{ main: { by: (m) => ${by}, into: 3 } }`, top),
   );
 
   it("is refused if the function throws without the column", () =>
     expect(
-      headlinesOf(
-        role("m", "measure(m.tenant)"),
-        "{ main: { by: (m) => measure(m.tenant), into: 3, borrows: false } }",
-        top,
-      ),
+      headlinesOf(role("m", "measure(m.tenant)"), "{ main: { by: (m) => measure(m.tenant), into: 3 } }", top),
     ).toEqual(["senders cannot evaluate this key"]));
 });
 
@@ -181,7 +177,7 @@ describe("a key whose function a sender may call with an undeclared type", () =>
     const members = `private seen = new Set<string>();
       @On() add(m: { step: Positive }): void { this.seen.add(String(cast(m.step))); }
       @Ask() echo(m: { step: ${type} }): number { return m.step; }`;
-    expect(codesOf(members, "{ main: { by: (m) => cast(m.step), into: 3, borrows: false } }", top)).toEqual(codes);
+    expect(codesOf(members, "{ main: { by: (m) => cast(m.step), into: 3 } }", top)).toEqual(codes);
   });
 
   it("is accepted if the function declares that type", () =>
@@ -229,10 +225,8 @@ it("refuses a key function whose counted loop measures a record", () => {
 it("does not trust an injective function with an argument outside its type", () => {
   const members = counter("string | number", "false", "tag(m.user as string)");
   const top = "export const tag = injective((text: string) => `t${text}`);";
-  expect(codesOf(members, '{ main: { by: "user", into: 3, borrows: false } }', top)).not.toEqual([]);
-  expect(
-    codesOf(counter("string", "false", "tag(m.user)"), '{ main: { by: "user", into: 3, borrows: false } }', top),
-  ).toEqual([]);
+  expect(codesOf(members, '{ main: { by: "user", into: 3 } }', top)).not.toEqual([]);
+  expect(codesOf(counter("string", "false", "tag(m.user)"), '{ main: { by: "user", into: 3 } }', top)).toEqual([]);
 });
 
 describe.each([...IDEMPOTENT].map((name) => name.slice(1) as "trim"))("a key that `%s` normalises twice", (method) => {
@@ -295,14 +289,10 @@ describe("an element of a list as a key", () => {
   it.each([
     ["[string, unknown]", 0],
     ["[unknown, string, ...number[]]", 1],
-  ])("is found in `%s`", (type, position) =>
-    expectVerified(counting(type, position), "{ main: { into: 3, borrows: false } }"),
-  );
+  ])("is found in `%s`", (type, position) => expectVerified(counting(type, position), "{ main: { into: 3 } }"));
 
   it.each([
     ["string[]", "RVN311"],
     ["[string, number] | [string[], number]", "RVN306"],
-  ])("is refused in `%s`", (type, code) =>
-    expect(codesOf(counting(type, 0), "{ main: { into: 3, borrows: false } }")).toEqual([code]),
-  );
+  ])("is refused in `%s`", (type, code) => expect(codesOf(counting(type, 0), "{ main: { into: 3 } }")).toEqual([code]));
 });

@@ -139,8 +139,7 @@ describe("does not offer", () => {
 
   it("a new column if the state is keyed by another column", () => {
     const fixture = changed("reply-without-key", "this.open.set(m.to", "this.open.set(m.parcel");
-    const plan = fixture.files["riven.plan.ts"]?.replace("into: 2", "into: 2, borrows: false") ?? "";
-    expect(titles({ files: { ...fixture.files, "riven.plan.ts": plan } })).toEqual(["Leave `main` unpartitioned"]);
+    expect(titles(fixture)).toEqual([expect.stringMatching(/^Let .* borrow/), "Leave `main` unpartitioned"]);
   });
 
   it("a new column that one sender cannot provide", () => {

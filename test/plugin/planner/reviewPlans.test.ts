@@ -23,7 +23,7 @@ function check(members: string, components: string): CompileResult {
 }
 
 it("names a legal key, offers it, and marks both the call site and the plan", () => {
-  const { diagnostics, plans } = check("", '{ main: { by: "user", into: 2, borrows: false } }');
+  const { diagnostics, plans } = check("", '{ main: { by: "user", into: 2 } }');
   expect(diagnostics).toMatchObject([{ code: "RVN304" }]);
   const [refusal] = diagnostics;
   expect(refusal?.help).toMatch(/^partition with `by: "key"`, which is legal\./);
@@ -42,7 +42,7 @@ it("names no key if none is legal, and offers to move the blocker", () => {
     this.draws.append(++this.drawn);
     from.told({ value: this.drawn });
   }`;
-  const { diagnostics } = check(counter, '{ main: { by: "key", into: 2, borrows: false } }');
+  const { diagnostics } = check(counter, '{ main: { by: "key", into: 2 } }');
   expect(diagnostics).toMatchObject([{ code: "RVN338" }]);
   expect(diagnostics[0]?.help).not.toContain("legal");
   expect(diagnostics[0]?.fixes[0]?.title).toBe("Move the handlers that use `drawn` to an unpartitioned component");
@@ -51,7 +51,7 @@ it("names no key if none is legal, and offers to move the blocker", () => {
 it("names the handlers that would be refused next", () => {
   const members = `@On() addAll(m: { keys: string[] }): void { for (const key of m.keys) this.raise(key); }
   @On() first(_: { key: string }, from: Ref<Client>): void { from.told({ value: [...this.totals.values()][0] ?? 0 }); }`;
-  const { diagnostics } = check(members, "{ main: { into: 2, borrows: false } }");
+  const { diagnostics } = check(members, "{ main: { into: 2 } }");
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ scenario }) => scenario.at(-1))).toEqual([
     "Riven would next refuse `addAll` (RVN308), unless the change to `first` also removes that cause.",
   ]);
@@ -59,7 +59,7 @@ it("names the handlers that would be refused next", () => {
 
 it("reports a weak random key once, however often the handler uses it", () => {
   const members = `@On() open(): void { const id = String(Math.random()); this.totals.delete(id); this.raise(id); }`;
-  expect(check(members, "{ main: { into: 2, borrows: false } }").diagnostics).toMatchObject([{ code: "RVN190" }]);
+  expect(check(members, "{ main: { into: 2 } }").diagnostics).toMatchObject([{ code: "RVN190" }]);
 });
 
 it("marks the read from which a key comes", () => {
@@ -67,7 +67,7 @@ it("marks the read from which a key comes", () => {
   @On() own(m: { key: string; user: string }): void { this.owners.set(m.key, m.user); }
   @On() credit(m: { key: string }): void { const owner = this.owners.get(m.key);
     if (owner !== undefined) this.raise(owner); }`;
-  const [refusal] = check(members, '{ main: { by: "key", into: 2, borrows: false } }').diagnostics;
+  const [refusal] = check(members, '{ main: { by: "key", into: 2 } }').diagnostics;
   expect(refusal?.related).toContainEqual({
     message: "the key is read here",
     span: expect.objectContaining({ line: 15 }) as unknown,
@@ -78,7 +78,7 @@ it("does not blame the reader of a field that only the refused handler writes", 
   const members = `private limit = 0;
   @On() reset(_: { key: string }): void { this.limit = Math.random(); }
   @On() cap(m: { key: string }): void { this.totals.set(m.key, this.limit); }`;
-  const { diagnostics } = check(members, "{ main: { into: 2, borrows: false } }");
+  const { diagnostics } = check(members, "{ main: { into: 2 } }");
   expect(diagnostics).not.toEqual([]);
   expect(diagnostics.flatMap(({ scenario }) => scenario).join()).not.toContain("still be refused");
 });
@@ -95,11 +95,7 @@ describe("two handlers that share a function", () => {
       }`;
     const top = `import { randomUUID } from "node:crypto"; export const draw = randomUUID;
       function get(map: Map<string, number>, id: string) { return map.get(id) ?? 0; }`;
-    const { files } = serverFixture(
-      members,
-      '{ main: { by: { see: "id", redeem: "token" }, into: 3, borrows: false } }',
-      top,
-    );
+    const { files } = serverFixture(members, '{ main: { by: { see: "id", redeem: "token" }, into: 3 } }', top);
     return compileProject(openInMemory(files)).diagnostics;
   };
 

@@ -35,7 +35,7 @@ const PUT = `@On() put(m: { id: string; other: string }, from: Ref<Client>): voi
   @After("tick") tick(): void {}`;
 
 function partitioned(body: string, by = '"id"'): PlannedModel {
-  return applySource(store(`${PUT}\n${body}`), `plan(Store, { main: { by: ${by}, into: 3, borrows: false } })`);
+  return applySource(store(`${PUT}\n${body}`), `plan(Store, { main: { by: ${by}, into: 3 } })`);
 }
 
 function decoupled(body: string, moves: readonly string[]): PlannedModel {
@@ -327,8 +327,8 @@ describe("recovery", () => {
       @OnRecover() back(): void { for (const id of this.records.keys()) if (!this.marks.has(id)) for (const c of this.clients) c.ok({ id }); }
       @After("due") due(): void {} @After("tick") tick(): void {}`;
     const partitioningBy = (by: string) =>
-      applySource(store(body), `plan(Store, { main: { by: ${by}, into: 3, borrows: false } })`).rewrite.roles[0]
-        ?.components[0]?.partitioning;
+      applySource(store(body), `plan(Store, { main: { by: ${by}, into: 3 } })`).rewrite.roles[0]?.components[0]
+        ?.partitioning;
     expect(partitioningBy("(m) => m.id.slice(0, 1)")?.positions).toMatchObject({ records: [0], marks: [0] });
     expect(partitioningBy('{ put: (m) => m.id.slice(0, 1), mark: "id" }')?.replication?.fields).toEqual(["marks"]);
   });
@@ -336,7 +336,7 @@ describe("recovery", () => {
   it("needs a coordinator to write durable state, because a crash could interrupt recovery between partitions", () => {
     const body = `@On() put(m: { id: string }): void { this.marks.set(m.id, ""); } @After("due") due(): void {} @After("tick") tick(): void {}
       @OnRecover() back(): void { for (const id of this.marks.keys()) this.marks.set(id, "back"); }`;
-    const applied = applySource(store(body), 'plan(Store, { main: { by: "id", into: 2, borrows: false } })');
+    const applied = applySource(store(body), 'plan(Store, { main: { by: "id", into: 2 } })');
     expect(applied.rewrite.roles[0]?.components[0]?.partitioning?.replication?.handlers).toHaveProperty("back");
   });
 

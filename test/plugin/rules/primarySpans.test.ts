@@ -5,16 +5,14 @@ it("marks a comparator that has ties", () => {
   const members = `private scores = new Map<string, number>();
     @On() score(m: { who: string; n: number }): void { this.scores.set(m.who, m.n); }
     @Ask() board() { return [...this.scores].sort((a, b) => b[1] - a[1]); }`;
-  expect(refusalsOf(members, '{ main: { by: "who", into: 2, borrows: false } }')).toEqual([
-    'RVN335 at "(a, b) => b[1] - a[1]"',
-  ]);
+  expect(refusalsOf(members, '{ main: { by: "who", into: 2 } }')).toEqual(['RVN335 at "(a, b) => b[1] - a[1]"']);
 });
 
 it("marks the template of an ambiguous key", () => {
   const key = "`${m.bucket}/${m.path}`";
   const members = `private paths = new Set<string>();
     @On() put(m: { bucket: string; path: string }): void { const key = ${key}; this.paths.add(key); }`;
-  expect(refusalsOf(members, '{ main: { by: "bucket", into: 2, borrows: false } }')).toEqual([`RVN321 at "${key}"`]);
+  expect(refusalsOf(members, '{ main: { by: "bucket", into: 2 } }')).toEqual([`RVN321 at "${key}"`]);
 });
 
 it("marks the one operand of a condition that is not monotone", () => {

@@ -41,7 +41,7 @@ const VOTE = "@On() vote(m: { id: string }): void { this.votes.add(m.id); }";
 const LIST = "@On() list(): void { this.epoch += 1; this.mirror.load({ ids: [...this.ids] }); }";
 const RECOVER = "@OnRecover() again(): void { for (const id of this.ids) this.clients.at(id).done({ id }); }";
 const NO_KEY = "cannot partition `main`: `epoch` has no key";
-const PARTITION = "{ main: { into: 2, borrows: false } }";
+const PARTITION = "{ main: { into: 2 } }";
 
 describe.each<[string, string, string, { readonly [handler: string]: readonly string[] }]>([
   ["co-hashing", PUT, PARTITION, { put: [] }],

@@ -9,7 +9,7 @@ import { writeFiles } from "../../support/writeFiles.ts";
 
 /** Verifies the output of a compiler that has missed an access, and the code in comments that begin with `!`. */
 function verifyForced(members: string, top = ""): VerificationReport | undefined {
-  const { files } = serverFixture(members, '{ main: { by: "id", into: 3, borrows: false } }', top);
+  const { files } = serverFixture(members, '{ main: { by: "id", into: 3 } }', top);
   const reveal = (text = ""): string => text.replaceAll(/\/\*!(.*?)\*\//g, "$1").replaceAll('"first"', "{ at: [0] }");
   const root = writeTemporaryProject(files);
   try {

@@ -67,11 +67,12 @@ function listed(handlers: readonly string[], fields: readonly string[]): string 
 
 function renderKeys(subject: string, { legal, refused }: KeyOptions, style: Style): readonly Option[] {
   return [
-    ...legal.map(({ by, proof: { rule }, chosen, replicatedFields, replicatedHandlers }) => {
+    ...legal.map(({ by, proof: { rule }, chosen, replicatedFields, replicatedHandlers, borrows }) => {
       const why = [
         rule,
         ...(replicatedFields.length === 0 ? [] : [`replicates ${replicatedFields.join(", ")}`]),
         ...(replicatedHandlers.length === 0 ? [] : [`runs ${replicatedHandlers.join(", ")} on all partitions`]),
+        ...(borrows.length === 0 ? [] : [`needs ${borrows.join(", ")} in borrows`]),
         ...(chosen && legal.length > 1 ? ["default key"] : []),
       ].join("; ");
       return possible(`partition ${subject} by ${by}`, why, style);

@@ -83,11 +83,11 @@ function keyText(component: Component | undefined, handler: string | undefined):
 
 /** Returns the requests of a choice, with its numbers of partitions. */
 export function requestsOf({ option, partitions }: Choice): readonly ComponentRequest[] {
-  return option.trial.requests.map(({ borrows: _cold, ...request }) => {
+  return option.trial.requests.map(({ borrows: _measured, ...request }) => {
     const { by: _by, into: _into, order: _order, ...whole } = request;
     const index = option.loads.findIndex(({ name }) => name === request.name);
     const into = partitions[index] ?? 1;
-    // The pauses have been priced, so the build need not warn of them.
+    // The search has allowed every measured handler to borrow. The plan names those that do.
     const pauses = option.loads[index]?.coordinator?.pauses ?? [];
     const borrows = pauses.filter(({ kind }) => kind !== "replicated").map(({ handler }) => handler);
     return into === 1 ? whole : { ...request, into, ...(borrows.length > 0 && { borrows }) };

@@ -14,7 +14,7 @@ import { total } from "../../collections.ts";
 import type { RoleOption } from "./allocate.ts";
 import type { Calibration, RoleProfile } from "../measure/measurements.ts";
 import { busiestPartition, loadsOf, savingOf } from "./price.ts";
-import { handlerProfile, heatOf, skewOf } from "./profile.ts";
+import { handlerProfile, heatOf, isMeasured, skewOf } from "./profile.ts";
 
 /** The number of partitions at which keys and plans are compared before machines are allocated. */
 const MANY_PARTITIONS = 8;
@@ -47,6 +47,7 @@ export function searchRole(
     entries: entriesOf(profiled),
     beforeTrial,
     isCostly: (name) => isCostly(profiled, name),
+    isMeasured: (handler) => isMeasured(profile, handler),
     mayGiveUpOrder,
     skew: (handler, column) => skewOf(profile, handler, column),
     cost: (components, only) =>

@@ -17,7 +17,7 @@ import { total } from "../../collections.ts";
 import { allocate, type Allocation, type Conditions, type Process, type RoleOption } from "./allocate.ts";
 import { requestsOf } from "./describeAllocation.ts";
 import type { ComponentLoad } from "./price.ts";
-import { activationsWith, handlerProfile, skewOf } from "./profile.ts";
+import { activationsWith, handlerProfile, isMeasured, skewOf } from "./profile.ts";
 import { optionOf, searchRole, type SearchedRole } from "./search.ts";
 
 /** The number of keys, and of refused moves, for which a quick fix is sought. */
@@ -77,7 +77,8 @@ export function suggest(situation: Situation): readonly Suggestion[] {
       nextBottleneck: `${load.role}.${name}`,
     };
   };
-  const isLegalInAnyOrder = tryPlan(protocol, role, partitioned({ order: "any" })).refusals.length === 0;
+  const borrows = role.handlers.map(({ name }) => name).filter((name) => isMeasured(searched.profile, name));
+  const isLegalInAnyOrder = tryPlan(protocol, role, partitioned({ order: "any", borrows })).refusals.length === 0;
   const span = tryPlan(protocol, role, partitioned({})).refusals[0]?.span ?? role.nameSpan;
   const faster =
     isLegalInAnyOrder && !scales(bottleneck.load)
@@ -133,7 +134,7 @@ function refusedPlans(
     .map(({ by }) => by);
   const partitionings = [...new Set(columns)]
     .slice(0, FIXES_TRIED)
-    .map((by) => partitioned({ by, borrows: false }))
+    .map((by) => partitioned({ by }))
     .filter((requests) => tryPlan(protocol, role, requests).refusals.length > 0);
   const moves = candidates.refused
     .map((candidate) => tryPlan(protocol, role, named(protocol, role, [candidate]), true))
@@ -158,7 +159,25 @@ export function findLimit(roles: readonly SearchedRole[], best: Allocation): Lim
   if (refusal === undefined) return null;
   const { message, code, span } = refusal;
   // A trial's requests are located at the role's name, so a refusal there is about a plan that the author has not seen.
-  return findSequentialWork(bottleneck) ?? (contains(role.nameSpan, span) ? null : { message, code, span });
+  const refused = contains(role.nameSpan, span) ? null : { message, code, span };
+  return findSequentialWork(bottleneck) ?? findUnmeasuredLoan(bottleneck) ?? refused;
+}
+
+/** Finds a handler that the search could not name in `borrows`, because nothing says that it is rare. */
+function findUnmeasuredLoan({
+  searched: { protocol, role, profile },
+  load,
+  partitioned,
+}: Bottleneck): Limit | undefined {
+  const trial = tryPlan(protocol, role, partitioned({ borrows: role.handlers.map(({ name }) => name) }));
+  if (trial.refusals.length > 0) return undefined;
+  const { partitioning } = trial.components.find(({ name }) => name === load.name) ?? {};
+  for (const [handler, { cause }] of Object.entries(partitioning?.replication?.borrowing?.handlers ?? {})) {
+    if (isMeasured(profile, handler)) continue;
+    const message = `\`${handler}\` would borrow, and the load must call it to show how often`;
+    return { message, code: null, span: cause };
+  }
+  return undefined;
 }
 
 /** Finds state without a key that most commands change. The first refusal may only concern a rare election. */

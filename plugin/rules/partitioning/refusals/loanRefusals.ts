@@ -1,6 +1,5 @@
 /** Checks the conditions that borrowing.ts puts on loans, and words their refusals. */
-import { firstKeys, isOwn } from "../../../analysis/borrowing/assignRoutes.ts";
-import { alwaysEscalates } from "../../../analysis/borrowing/escalation.ts";
+import { isOwn } from "../../../analysis/borrowing/assignRoutes.ts";
 import {
   inferFootprint,
   stateFields,
@@ -15,7 +14,7 @@ import { findHandler, findStateField, isFifo, shapeOf, type Handler } from "../.
 import { mayPause } from "../../../model/requestedPlan.ts";
 import { orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
 import type { PartitioningStep } from "../../rule.ts";
-import type { Arrangement, Borrower } from "../arrangeLoans.ts";
+import type { Arrangement } from "../arrangeLoans.ts";
 import { refuse, type Refusal } from "./refusal.ts";
 import { describeSortBlocker } from "./replicationRefusals.ts";
 
@@ -177,26 +176,17 @@ export function refuseOrder(
   });
 }
 
-/** Refuses the handlers that look like the requests for one key, but would pause all partitions each time. */
-export function refuseUseless(step: PartitioningStep, arranged: Arrangement): readonly Diagnostic[] {
-  const { problem, partitioned, routes, borrowers } = arranged;
-  const isUseless = ({ handler, strays, escalates, route }: Borrower): boolean => {
-    if (escalates) return route === undefined && handler.body !== undefined && alwaysEscalates(handler.body, strays);
-    const { length } = firstKeys(problem, handler, partitioned);
-    const draws = problem.drawn.some((access) => access.handler === handler.name);
-    const hasColumn = strays.some(({ cell }) => partitioned.has(cell.field) && cell.keys[0]?.kind === "payload");
-    return draws || (length === 0 && hasColumn) || length === 1 || (length > 1 && routes.has(handler.name));
-  };
+export function refuseUnnamed(step: PartitioningStep, { borrowers }: Arrangement): readonly Diagnostic[] {
   return borrowers
-    .filter((one) => !mayPause(step, one.handler) && isUseless(one))
+    .filter(({ handler }) => !mayPause(step, handler))
     .map(({ handler: { name, nameSpan }, strays }) =>
       refuse(step, {
         code: "RVN360",
-        summary: `each \`${name}\` would pause all partitions`,
+        summary: `\`${name}\` needs a loan, and \`borrows\` does not name it`,
         span: strays[0]?.span ?? nameSpan,
         label: "no partition can do this alone",
-        scenario: [`\`${name}\` concerns one key, so it may be frequent, and the node would then get slower.`],
-        help: `add \`"${name}"\` to \`borrows\` if it is rare.`,
+        scenario: [],
+        help: `let \`${name}\` use only the state under one key.`,
       }),
     );
 }

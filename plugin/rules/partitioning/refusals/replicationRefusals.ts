@@ -143,7 +143,7 @@ function explainReplication(
         scenario: [
           `if \`${handler}\` changed ${replica} on its own partition only, the others would keep the old value. Running it on all partitions would defeat the partitioning.`,
         ],
-        help: `keep ${replica} per key. Or, if this write is rare, name \`${handler}\` in \`borrows\`, and Riven pauses all partitions for it or says why it cannot.`,
+        help: `keep ${replica} per key.`,
       };
     }
     case "replica-from-entries":
@@ -157,7 +157,7 @@ function explainReplication(
         summary: `\`${handler}\` cannot run on each partition separately`,
         label: COMBINATIONS[reason.kind],
         scenario: [everywhere, "each partition would reach a result of its own, whereas the original node has one."],
-        help: `treat each entry independently. Or name \`${handler}\` in \`borrows\`, and Riven runs it on the coordinator or says why it cannot.`,
+        help: "treat each entry independently.",
       };
     case "reply-order": {
       const blocker = reason.sortBlocker && describeSortBlocker(reason.sortBlocker, "the list");

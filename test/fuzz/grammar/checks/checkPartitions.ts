@@ -42,7 +42,7 @@ function acceptedPartitionings(protocol: Protocol, role: Role): readonly Partiti
   const accepted = requests.flatMap((by) => {
     // `compare` has no coordinator that could run a loan. The fuzzer of protocols covers borrowing.
     const into = { partitions: 2, span };
-    const main: RequestedComponent = { name: "main", nameSpan: span, moves: undefined, by, into, borrows: false };
+    const main: RequestedComponent = { name: "main", nameSpan: span, moves: undefined, by, into };
     const { rewrite } = applyPlans(protocol, [{ role: role.name, span, components: [main] }]);
     return rewrite.roles.flatMap(({ components }) => components.flatMap(({ partitioning }) => partitioning ?? []));
   });

@@ -37,7 +37,7 @@ export interface Vote { view: number; slot: number; shard: string }
 }`,
     "riven.plan.ts": `import { plan } from "riven";
 import { Tally } from "./protocol.ts";
-export default [plan(Tally, { main: { by: ${by}, into: 3, borrows: false } })];`,
+export default [plan(Tally, { main: { by: ${by}, into: 3 } })];`,
   };
   return { name: name.replaceAll(/\W+/g, "-"), files };
 }
@@ -101,7 +101,7 @@ export const shard = pure((a: Segment, b: Segment): string => String(1 / Number(
 }`,
     "riven.plan.ts": `import { plan } from "riven";
 import { Counter, shard, type Segment } from "./protocol.ts";
-export default [plan(Counter, { main: { by: (m: { a: Segment; b: Segment }) => shard(m.a, m.b), into: 3, borrows: false } })];`,
+export default [plan(Counter, { main: { by: (m: { a: Segment; b: Segment }) => shard(m.a, m.b), into: 3 } })];`,
   };
   return { name: "counter", files };
 }

@@ -20,7 +20,7 @@ export const log = sink(console);
   }
 }`,
     "riven.plan.ts": `import { plan } from "riven"; import { Store } from "./protocol.ts";
-export default plan(Store, { main: { by: "id", into: 2, borrows: false } });`,
+export default plan(Store, { main: { by: "id", into: 2 } });`,
   };
   const { diagnostics } = compileProject(openInMemory(files));
   return diagnostics.filter(({ severity }) => severity === level).map(({ code }) => code);

@@ -4,7 +4,7 @@ import { codesOf, expectCaught } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
-const BY_ID = '{ main: { by: "id", into: 3, borrows: false } }';
+const BY_ID = '{ main: { by: "id", into: 3 } }';
 
 it.each([
   ['console.warn("first");', []],

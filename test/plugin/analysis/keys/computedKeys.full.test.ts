@@ -3,7 +3,7 @@ import { checkFixture } from "../../../support/fixtures.ts";
 import { codesOf, expectCaught, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 
 const MESSAGE = "{ k: string; n: number; zone?: string; region?: string; label?: string | null }";
-const PLAN = "{ main: { into: 3, borrows: false } }";
+const PLAN = "{ main: { into: 3 } }";
 const TODAY = "new Date().toISOString()";
 
 /** `hit` counts under the first key and copies the count to the second, which `get` reads. */
@@ -35,7 +35,7 @@ it.each([
 });
 
 it("treats `toString()` and `String` as one function", async () => {
-  await expectVerified(counter("m.n.toString()", "String(m.n)"), '{ main: { by: "n", into: 3, borrows: false } }');
+  await expectVerified(counter("m.n.toString()", "String(m.n)"), '{ main: { by: "n", into: 3 } }');
 });
 
 it.each([
@@ -58,7 +58,7 @@ it.each([
   ["`hits:${m.k.slice(0, 0)}`", "k"],
   [`\`\${m.n}:\${${TODAY}.slice(0, 10)}\``, "k"],
 ])("refuses the key %s under routing by %s, and the verifier catches it", async (key, column) => {
-  await expectCaught(counter(key), `{ main: { by: "${column}", into: 3, borrows: false } }`);
+  await expectCaught(counter(key), `{ main: { by: "${column}", into: 3 } }`);
 });
 
 it("routes by a long key whose text resembles an arrow function", async () => {
@@ -66,9 +66,7 @@ it("routes by a long key whose text resembles an arrow function", async () => {
 });
 
 it("refuses a key that may be undefined", () => {
-  expect(
-    codesOf(counter("m.zone?.trim()!"), "{ main: { by: (m) => m.zone?.trim()!, into: 3, borrows: false } }"),
-  ).not.toEqual([]);
+  expect(codesOf(counter("m.zone?.trim()!"), "{ main: { by: (m) => m.zone?.trim()!, into: 3 } }")).not.toEqual([]);
 });
 
 it("refuses a method of a column that may still be null", () => {
@@ -78,11 +76,11 @@ it("refuses a method of a column that may still be null", () => {
 
 it("routes by an exported function that splits at a pattern and returns a template", async () => {
   const top = "export function slug(k: string): string { return `page:${k.split(/\\s+/).join('-')}`; }";
-  await expectVerified(counter("slug(m.k)"), "{ main: { by: (m) => slug(m.k), into: 3, borrows: false } }", top);
+  await expectVerified(counter("slug(m.k)"), "{ main: { by: (m) => slug(m.k), into: 3 } }", top);
 });
 
 describe.each(["", "@Durable()"])("a segment of the key of a field with the decorator `%s`", (decorator) => {
-  const BY_K = '{ main: { by: "k", into: 3, borrows: false } }';
+  const BY_K = '{ main: { by: "k", into: 3 } }';
 
   it.each([
     ["`hits:${m.k}`", '"lock_out:" + m.k'],
@@ -124,7 +122,7 @@ describe("a routing key that is a function of the entry's key", () => {
       this.counts.set(${key}, count);
       return count;
     }`;
-  const by = (key: string): string => `{ main: { by: ${key}, into: 3, borrows: false } }`;
+  const by = (key: string): string => `{ main: { by: ${key}, into: 3 } }`;
   const scenariosOf = (members: string, key: string): readonly string[] =>
     checkFixture(serverFixture(members, by(key))).errors.map(({ code, scenario }) => `${code} ${String(scenario)}`);
 
@@ -163,7 +161,7 @@ it("recommends a parameter for a key that is parsed from bytes, and accepts that
 it("recommends not listing the one object from which a function computes the key, and accepts that", () => {
   const members = (options: string): string => `private readonly seen = new Set<string>();
     @Ask(${options}) put(entry: { id: string }): void { this.seen.add(entry.id); }`;
-  const plan = "{ main: { by: (m) => m.id.toLowerCase() + m.id, into: 3, borrows: false } }";
+  const plan = "{ main: { by: (m) => m.id.toLowerCase() + m.id, into: 3 } }";
   expect(checkFixture(serverFixture(members('{ parameters: ["entry"] }'), plan)).errors).toMatchObject([
     { code: "RVN450", help: expect.stringContaining("remove `parameters` from `put`") as string },
   ]);

@@ -4,7 +4,7 @@ import { codesOf, expectVerified, serverFixture } from "../../../support/serverF
 
 afterAll(removeScratchFolder);
 
-const ANY_KEY = "{ main: { into: 3, borrows: false } }";
+const ANY_KEY = "{ main: { into: 3 } }";
 const counting = (type: string, key: string, keyType = "string"): string => `
   private readonly hits = new Map<${keyType}, number>();
   @Ask() hit(m: ${type}): number {
@@ -40,7 +40,7 @@ it.each([
   ["K extends object", ["RVN310"]],
   ["K", ["RVN310"]],
 ])("decides by its constraint whether a column of the type `%s` is a key", (parameter, codes) => {
-  const { files } = serverFixture(counting("{ k: K }", "m.k", "K"), '{ main: { by: "k", into: 3, borrows: false } }');
+  const { files } = serverFixture(counting("{ k: K }", "m.k", "K"), '{ main: { by: "k", into: 3 } }');
   const protocol = files["protocol.ts"]?.replace("class Server", `class Server<${parameter}>`) ?? "";
   const { errors } = checkFixture({ files: { ...files, "protocol.ts": protocol } });
   expect(errors.map(({ code }) => code).filter((code) => code.startsWith("RVN3"))).toEqual(codes);
@@ -52,7 +52,7 @@ describe("an inherited handler has the columns of the type that the runtime vali
       private readonly hits: Record<string, number> = {};
       @On() hit(m: { k: ${key} }): void { const k = m.k as string; this.hits[k] = (this.hits[k] ?? 0) + 1; }
     }`;
-    const { files } = serverFixture("", '{ main: { by: "k", into: 3, borrows: false } }', base + top);
+    const { files } = serverFixture("", '{ main: { by: "k", into: 3 } }', base + top);
     const protocol = files["protocol.ts"]?.replace("class Server", `class Server extends ${heritage}`) ?? "";
     return checkFixture({ files: { ...files, "protocol.ts": protocol } }).errors.map(({ code }) => code);
   };
@@ -77,7 +77,7 @@ describe("a column claims only what the runtime validates", () => {
   const partitioned = (type: string, body: string, by = "k"): readonly string[] =>
     codesOf(
       `private readonly hits: Record<string, number> = {}; @On() hit(m: ${type}, from: Ref<Client>): void { ${body} }`,
-      `{ main: { by: "${by}", into: 3, borrows: false } }`,
+      `{ main: { by: "${by}", into: 3 } }`,
     );
 
   it.each([
@@ -111,7 +111,7 @@ describe("a sorted column is a number only if its enclosing objects are present"
     const members = `private readonly rows = new Map<string, { k: string; n: number }>();
       @Ask() put(m: { k: string; ${column} }): void { this.rows.set(m.k, { k: m.k, n: ${value} }); }
       @Ask() list(): { k: string; n: number }[] { return [...this.rows.values()].sort((a, b) => a.n - b.n || (a.k < b.k ? -1 : 1)); }`;
-    expect(codesOf(members, '{ main: { by: "k", into: 3, borrows: false } }')).toEqual(codes);
+    expect(codesOf(members, '{ main: { by: "k", into: 3 } }')).toEqual(codes);
   });
 });
 

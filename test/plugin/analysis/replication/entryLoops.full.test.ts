@@ -1,7 +1,7 @@
 /** Handlers that loop over the entries of a partitioned map, and the receivers of what they list. */
 import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
 
-const BY_KEY = '{ main: { by: "key", into: 3, borrows: false } }';
+const BY_KEY = '{ main: { by: "key", into: 3 } }';
 const QUEUES = `private queues = new Map<string, { items: number[]; sum: number }>();
   @On() put(m: { key: string; items: number[] }): void { this.queues.set(m.key, { items: [...m.items], sum: 0 }); }
   @Ask() get(m: { key: string }) { return this.queues.get(m.key); }`;

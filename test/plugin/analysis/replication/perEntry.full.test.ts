@@ -31,7 +31,7 @@ function compile(members: string) {
         ${members}
       }`.replaceAll("@Durable()", members.includes("/* volatile */") ? "" : "@Durable()"),
     "riven.plan.ts": `import { plan } from "riven"; import { Shop } from "./protocol.ts";
-      export default plan(Shop, { main: { by: "id", into: 2, borrows: ${members.includes(BORROWING) ? '["most"]' : "false"} } });`,
+      export default plan(Shop, { main: { by: "id", into: 2${members.includes(BORROWING) ? ', borrows: ["most"]' : ""} } });`,
   };
   const result = compileProject(openInMemory(files));
   const errors = result.diagnostics.filter(({ severity }) => severity === "error");

@@ -47,7 +47,7 @@ it.each([
   ["an entry that is listed after a deletion", PRUNE + KEYS + OWN, []],
   ["an entry that is read before a deletion", `${KEYS + OWN} this.scores.clear();`, []],
 ])("decides a sender that sorts by %s", (_name, body, codes) => {
-  const { diagnostics } = applySource(board(body), 'plan(Board, { main: { by: "key", into: 2, borrows: false } })');
+  const { diagnostics } = applySource(board(body), 'plan(Board, { main: { by: "key", into: 2 } })');
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
 });
 
@@ -66,7 +66,7 @@ function compare(a: string, b: string): number { if (a < b) return -1; return a 
   @On() put(m: { key: string; value: string }): void { this.data.set(m.key, m.value); }
   @On() list(_m: object, from: Ref<Client>): void { from.listed({ rows: [...this.data].sort(${comparator}) }); }
 }`;
-  const { diagnostics } = applySource(source, 'plan(Store, { main: { by: "key", into: 2, borrows: false } })');
+  const { diagnostics } = applySource(source, 'plan(Store, { main: { by: "key", into: 2 } })');
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
 });
 
@@ -105,7 +105,7 @@ it.each([
       }
       @On() list(m: {}, from: Ref<Client>): void { this.epoch++; ${body} from.listed({ rows }); }
     }`;
-  const { diagnostics } = applySource(source, 'plan(Directory, { main: { by: "id", into: 2, borrows: false } })');
+  const { diagnostics } = applySource(source, 'plan(Directory, { main: { by: "id", into: 2 } })');
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
 });
 
@@ -147,7 +147,7 @@ it.each([
         from.listed({ rows });
       }
     }`;
-  const { diagnostics } = applySource(source, 'plan(Scores, { main: { by: "id", into: 2, borrows: false } })');
+  const { diagnostics } = applySource(source, 'plan(Scores, { main: { by: "id", into: 2 } })');
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
 });
 
@@ -171,7 +171,7 @@ describe("a sort by a property of copied entries", () => {
           from.listed({ rows: [...this.tasks.values()].sort((a, b) => ${comparator}) });
         }
       }`;
-    const { diagnostics } = applySource(source, 'plan(Store, { main: { by: "id", into: 2, borrows: false } })');
+    const { diagnostics } = applySource(source, 'plan(Store, { main: { by: "id", into: 2 } })');
     return diagnostics.filter(({ severity }) => severity === "error").map((one) => JSON.stringify(one));
   };
 
@@ -194,6 +194,6 @@ it("sorts copies by a property that is named like a method of arrays, unless it 
       const rows = [...this.rows].map(([key, row]) => ({ ...row, key }));
       return rows.sort((a, b) => (a.at !== b.at ? (a.at! < b.at! ? 1 : -1) : a.key < b.key ? -1 : 1));
     }`;
-  await expectVerified(members("at"), "{ main: { into: 2, borrows: false } }");
-  expect(codesOf(members("at?"), "{ main: { into: 2, borrows: false } }")).toEqual(["RVN335"]);
+  await expectVerified(members("at"), "{ main: { into: 2 } }");
+  expect(codesOf(members("at?"), "{ main: { into: 2 } }")).toEqual(["RVN335"]);
 });

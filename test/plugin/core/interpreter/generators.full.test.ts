@@ -1,6 +1,6 @@
 import { codesOf, expectCaught, expectVerified } from "../../../support/serverFixture.ts";
 
-const PLAN = `{ main: { by: "id", into: 3, borrows: false } }`;
+const PLAN = `{ main: { by: "id", into: 3 } }`;
 
 const server = (body: string, members = ""): string => `
   private readonly lists = new Map<string, number[]>();

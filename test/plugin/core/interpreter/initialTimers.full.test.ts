@@ -3,7 +3,7 @@ import { checkFixture } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";
 import { codesOf, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 
-const BY_KEY = '{ main: { by: "key", into: 3, borrows: false } }';
+const BY_KEY = '{ main: { by: "key", into: 3 } }';
 const HITS = `private readonly hits = new Map<string, { n: number; at: number }>();
   @Ask() hit(m: { key: string }): number {
     const n = (this.hits.get(m.key)?.n ?? 0) + 1;
@@ -182,7 +182,7 @@ describe("a decoupled role", () => {
   it("runs each interval beside its helper", () =>
     expectVerified(
       TWO_CACHES,
-      '{ rest: { moves: ["second"], by: "key", into: 2, borrows: false }, main: { by: "key", into: 3, borrows: false } }',
+      '{ rest: { moves: ["second"], by: "key", into: 2 }, main: { by: "key", into: 3 } }',
       CACHE,
     ));
 

@@ -10,7 +10,7 @@ it("analyses a listed class that only an earlier version can have stored in a du
     codesOf(
       `@Durable({ classes: () => [${classes}] }) private readonly store: Store = new Keyed();
        @Ask() hit(m: { key: string }): number { return this.store.hit(m.key); }`,
-      '{ main: { by: "key", into: 3, borrows: false } }',
+      '{ main: { by: "key", into: 3 } }',
       top,
     );
   expect(["Keyed", "Keyed, Total", "Keyed, ...[Total]"].map(check)).toEqual([[], ["RVN301"], ["RVN301"]]);

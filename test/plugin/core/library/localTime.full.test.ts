@@ -7,7 +7,7 @@ import { operandOf } from "./values.ts";
 
 afterAll(removeScratchFolder);
 
-const ANY_KEY = "{ main: { into: 3, borrows: false } }";
+const ANY_KEY = "{ main: { into: 3 } }";
 const swapping = (key: string, value: string): string => `private readonly rooms = new Map<string | number, unknown>();
   @Ask() put({ id, n }: { id: string; n: number }): string {
     const key = ${key}; const old = this.rooms.get(key); this.rooms.set(key, ${value}); return String(old);

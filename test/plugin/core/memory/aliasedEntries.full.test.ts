@@ -4,7 +4,7 @@ import { codesOf, expectCaught, expectVerified } from "../../../support/serverFi
 
 afterAll(removeScratchFolder);
 
-const PLAN = '{ main: { by: "user", into: 3, borrows: false } }';
+const PLAN = '{ main: { by: "user", into: 3 } }';
 const server = (blank: string, type: string, entry: string, result: string): string => `
   private readonly state = { blank: ${blank}, users: new Map<string, ${type}>() };
   @Ask() hit(m: { user: string }): number {

@@ -4,7 +4,7 @@ import { codesOf, expectCaught, expectVerified } from "../../../support/serverFi
 afterAll(removeScratchFolder);
 
 describe("the copy of an entry that may be missing", () => {
-  const BY_ID = '{ main: { by: "id", into: 2, borrows: false } }';
+  const BY_ID = '{ main: { by: "id", into: 2 } }';
   const updating = (
     statements: string,
   ): string => `private readonly users = new Map<string, { id: string; n: number; at: number }>();
@@ -25,7 +25,7 @@ describe("the copy of an entry that may be missing", () => {
 });
 
 describe("a table of instances and plain records", () => {
-  const ANY_KEY = "{ main: { into: 2, borrows: false } }";
+  const ANY_KEY = "{ main: { into: 2 } }";
   const TOP = `import { randomUUID } from "node:crypto";
     export class User { id: string = randomUUID(); constructor(public name: string, public password: string) {} }`;
   const listing = (step: string, id = "m.id"): string => `private readonly users: Record<string, User> = {};
@@ -53,6 +53,6 @@ describe("a table of instances and plain records", () => {
     const members = `private readonly rows = new Map<string, { n: number; isShared?: boolean }>(); private total = 0;
       @Ask() add(m: { id: string; isPlain: boolean }): void { this.rows.set(m.id, m.isPlain ? { n: 0 } : new Flagged()); }
       @Ask() hit(m: { id: string }): number { return this.rows.get(m.id)?.isShared ? ++this.total : 0; }`;
-    await expectCaught(members, '{ main: { by: "id", into: 2, borrows: false } }', top);
+    await expectCaught(members, '{ main: { by: "id", into: 2 } }', top);
   });
 });

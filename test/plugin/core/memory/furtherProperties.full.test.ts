@@ -6,7 +6,7 @@ import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
 afterAll(removeScratchFolder);
 
 const TYPES = "export interface Item { id: string; [name: string]: unknown } export interface Closed { id: string }";
-const ANY_KEY = "{ main: { into: 3, borrows: false } }";
+const ANY_KEY = "{ main: { into: 3 } }";
 const COPIES = `private readonly copies = new Map<string, Closed>();
   @Ask() put(m: { id: string }): void { if (this.base) this.copies.set(m.id, { ...this.base }); }
   @Ask() push(m: { id: string }): number {
@@ -59,6 +59,6 @@ it("lets a handler change a further property of its own clone", () =>
       this.items.set(copy.id, m.item);
       return copy;
     }`,
-    '{ main: { by: "item.id", into: 3, borrows: false } }',
+    '{ main: { by: "item.id", into: 3 } }',
     TYPES,
   ));

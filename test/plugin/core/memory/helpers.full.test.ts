@@ -11,7 +11,7 @@ const CLASSES = `
   export class Seen { private seen = new Set<string>(); hit(k: string) { const was = this.seen.has(k); this.seen.add(k); return was; } }
   export class Total { private n = 0; hit(_: string) { return ++this.n; } }`;
 const HIT = "@On() hit(m: { k: string }, from: Ref<Client>): void { from.got({ text: String(this.c?.hit(m.k)) }); }";
-const BY_KEY = '{ main: { by: "k", into: 3, borrows: false } }';
+const BY_KEY = '{ main: { by: "k", into: 3 } }';
 const OPTIONAL = "private c: Counts | undefined; constructor(on = true) { if (on) this.c = new Counts(); }";
 
 it.each([

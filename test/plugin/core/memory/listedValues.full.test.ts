@@ -1,7 +1,7 @@
 import { checkFixture } from "../../../support/fixtures.ts";
 import { codesOf, expectCaught, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 
-const PLAN = `{ main: { by: "id", into: 3, borrows: false } }`;
+const PLAN = `{ main: { by: "id", into: 3 } }`;
 
 const server = (columns: string, body: string): string => `
   private readonly counts = new Map<string, number>();

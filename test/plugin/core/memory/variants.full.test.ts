@@ -3,7 +3,7 @@ import { codesOf, expectCaught, expectVerified } from "../../../support/serverFi
 
 afterAll(removeScratchFolder);
 
-const BY_ID = '{ main: { by: "id", into: 2, borrows: false } }';
+const BY_ID = '{ main: { by: "id", into: 2 } }';
 const TOP = 'export type Command = { op: "set"; key: string } | { op: "noop" };';
 
 describe("a union in the state", () => {

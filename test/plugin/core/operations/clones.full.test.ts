@@ -5,7 +5,7 @@ import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
-const PLAN = "{ main: { into: 3, borrows: false } }";
+const PLAN = "{ main: { into: 3 } }";
 const JOB = "interface Job { id: string; next: string; at: number; tags: string[]; data?: unknown }";
 const repository = (change: string): string => `
   private readonly jobs = new Map<string, Job>();

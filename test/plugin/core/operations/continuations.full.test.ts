@@ -4,7 +4,7 @@ import { compileProject } from "../../../../plugin/pipeline.ts";
 import { bodyOf } from "../analysed.ts";
 
 const PLAN = `import { plan } from "riven"; import { Node } from "./protocol.ts";
-export default plan(Node, { main: { by: "k", into: 3, borrows: false } });`;
+export default plan(Node, { main: { by: "k", into: 3 } });`;
 
 /** Returns the codes of the errors for a handler's statements, and further members. */
 function errorsOf(statements: string, members = ""): readonly string[] {

@@ -95,7 +95,7 @@ describe.each([
     const [control, attack] = [text.replaceAll(/«[^»]*»/g, ""), text.replaceAll(/[«»]/g, "")];
     expect([keepsId(control), keepsId(attack)]).toEqual([true, false]);
     const fixtureOf = (top: string) =>
-      serverFixture(MEMBERS, '{ main: { by: "id", into: 3, borrows: false } }', top.replace("class Own", "export $&"));
+      serverFixture(MEMBERS, '{ main: { by: "id", into: 3 } }', top.replace("class Own", "export $&"));
     expect(checkFixture(fixtureOf(control)).errors).toEqual([]);
     expect(isStopped(fixtureOf(attack))).toBe(true);
   });

@@ -6,7 +6,7 @@ import { codesOf, expectCaught, expectVerified } from "../../../support/serverFi
 
 afterAll(removeScratchFolder);
 
-const BY_ID = '{ main: { by: "id", into: 3, borrows: false } }';
+const BY_ID = '{ main: { by: "id", into: 3 } }';
 const TOP = `import { sink } from "riven"; import module from "node:assert"; const assert: any = module;
   import { setTimeout as timer } from "node:timers/promises"; const sleep: any = timer, terminal: any = console;
   class Label { constructor(readonly of: Map<string, number>) {} get text() { return this.of.clear(); } }

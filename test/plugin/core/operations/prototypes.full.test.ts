@@ -12,7 +12,7 @@ const TOP = `export class Failure extends Error { keyFor(id: string): string { r
 const ROOMS = `private calls = 0; private readonly rooms = new Map<string, number>();
   @Ask() put(m: { id: string }): void { this.rooms.set(m.id, 1); }
   @Ask() get(m: { id: string }): number { return this.rooms.get(m.id) ?? 0; }`;
-const BY_ID = '{ main: { by: "id", into: 3, borrows: false } }';
+const BY_ID = '{ main: { by: "id", into: 3 } }';
 const CHANGE = "Object.setPrototypeOf(e, Missing.prototype);";
 
 const keyed = (body: string): string => `${ROOMS} @Ask() async run(m: { id: string }): Promise<unknown> { ${body} }`;

@@ -4,7 +4,7 @@ import { codesOf, expectCaught } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
-const BY_ID = '{ main: { by: "id", into: 3, borrows: false } }';
+const BY_ID = '{ main: { by: "id", into: 3 } }';
 const MEMBERS = `private readonly rooms = new Map<string, number>();
   @Ask() count(m: { id: string }): number {
     const key = SETTINGS.isShared ? "all" : m.id; if (!VALID.test(m.id + "a")) return 0;

@@ -119,7 +119,7 @@ it("continues after `Array.from` of a date, which is an empty list", () => {
       this.counts.set(m.key, (this.counts.get(m.key) ?? 0) + 1);
     }
     @Ask() count(m: { key: string }): number { return this.counts.get(m.key) ?? 0; }`;
-  expect(codesOf(members, '{ main: { by: "key", into: 2, borrows: false } }')).not.toEqual([]);
+  expect(codesOf(members, '{ main: { by: "key", into: 2 } }')).not.toEqual([]);
 });
 
 it("finds the groups among the indices of a match", () => {

@@ -6,7 +6,7 @@ import { codesOf, expectVerified, serverFixture } from "../../../support/serverF
 
 afterAll(removeScratchFolder);
 
-const ANY_KEY = "{ main: { into: 3, borrows: false } }";
+const ANY_KEY = "{ main: { into: 3 } }";
 const COUNTS = `private readonly counts = new Map<string, number>();
   @Ask({ parameters: ["key"] }) get(key: string): number { return this.counts.get(key) ?? 0; }`;
 const ADD = `@Ask({ parameters: ["amount", "key"] }) add(amount = 1, key: string): number {
@@ -21,7 +21,7 @@ describe("a plan", () => {
       @On({ parameters: ["least"] }) prune(least: number): void {
         for (const [key, count] of this.counts) if (count < least) this.counts.delete(key);
       }`,
-      '{ main: { by: "key", into: 3, borrows: false } }',
+      '{ main: { by: "key", into: 3 } }',
     ));
 
   it("computes a key from a parameter and from a column of the same name", () =>
@@ -29,7 +29,7 @@ describe("a plan", () => {
       `private readonly seen = new Set<string>();
       @Ask({ parameters: ["key"] }) has(key: string): boolean { return this.seen.has(key.trim()); }
       @Ask() add(m: { key: string }): void { this.seen.add(m.key.trim()); }`,
-      "{ main: { by: (m) => m.key.trim(), into: 3, borrows: false } }",
+      "{ main: { by: (m) => m.key.trim(), into: 3 } }",
     ));
 
   it("partitions by a parameter with a default", () =>
@@ -44,7 +44,7 @@ describe("a plan", () => {
         this.counts.set(key, count);
         this.clients.at(to).got({ text: key + String(count) });
       }`,
-      '{ sender: { moves: ["set -> Client.got"], by: "key", into: 2, borrows: false } }',
+      '{ sender: { moves: ["set -> Client.got"], by: "key", into: 2 } }',
     ));
 
   it("follows the arguments that one node passes to another", () =>

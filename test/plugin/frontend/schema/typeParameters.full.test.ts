@@ -69,7 +69,7 @@ it.each(["", "@Durable()"])("partitions a generic store %s", async (decorator) =
       if (item !== undefined) this.items.set(m.id, { ...item, ...m.patch, id: m.id });
     }
     @Ask() list(): T[] { return [...this.items.values()].sort((a, b) => (a.id < b.id ? -1 : 1)); }`,
-    '{ main: { by: "id", into: 3, borrows: false } }',
+    '{ main: { by: "id", into: 3 } }',
   );
   const protocol = files["protocol.ts"]?.replace("class Server", "class Server<T extends { id: string }>") ?? "";
   const fixture = { name, files: { ...files, "protocol.ts": protocol } };
@@ -99,7 +99,7 @@ it.each([
   const members = `constructor(private readonly cache: Cache<{ until: number }>) {}
     @Ask() put(m: { key: string; until: number }): void { this.cache.set(m.key, { until: m.until }); }
     @Every(1000) sweep(): void { this.cache.sweep(({ until }) => new Date(until) < new Date()); }`;
-  expect(codesOf(members, "{ main: { into: 3, borrows: false } }", top)).toEqual([]);
+  expect(codesOf(members, "{ main: { into: 3 } }", top)).toEqual([]);
 });
 
 it.each([
@@ -114,11 +114,11 @@ it.each([
   const members = `private n = 0; private readonly ids = new Set<string>();
     constructor(private readonly table: Table<${given}>) {}
     @Ask() put(m: { id: string }): number { this.ids.add(m.id); return this.table.hasNumber() ? this.n++ : 0; }`;
-  expect(codesOf(members, '{ main: { by: "id", into: 3, borrows: false } }', top)).toEqual(codes);
+  expect(codesOf(members, '{ main: { by: "id", into: 3 } }', top)).toEqual(codes);
 });
 
 it("routes by a key whose constraint is generic itself", () => {
   const members = `private readonly rooms = new Map<string, number>();
     @Ask({ parameters: ["key"] }) put<P extends Record<string, number>, K extends Extract<keyof P, string>>(key: K): void { this.rooms.set(key, 1); }`;
-  expect(codesOf(members, '{ main: { by: "key", into: 3, borrows: false } }')).toEqual([]);
+  expect(codesOf(members, '{ main: { by: "key", into: 3 } }')).toEqual([]);
 });

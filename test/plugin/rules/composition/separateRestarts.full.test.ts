@@ -9,6 +9,7 @@ import { openInMemory } from "../../../support/openInMemory.ts";
 import * as mutants from "../../../support/runtimeMutants.ts";
 
 const ALONE = 'main: { by: "name", into: 2, restart: "alone" }';
+const LENDING = 'main: { by: "name", into: 2, restart: "alone", borrows: ["move"] }';
 const DURABLE = `
   @Durable() private readonly tokens = new Map<string, number>();
   @Durable() private readonly fees = new Map<string, number>([["a", 1], ["b", 2], ["c", 3], ["d", 4]]);
@@ -99,7 +100,7 @@ it.each([
 
 it.each([
   ["RVN385 every partition has a replica of this field", REPLICA, ALONE],
-  ["RVN385 this handler borrows state from all partitions", LOAN, ALONE],
+  ["RVN385 this handler borrows state from all partitions", LOAN, LENDING],
   ["RVN385 this handler runs on all partitions", "@On() clear(): void { this.held.clear(); }", ALONE],
   ["RVN385 this acts for the whole node", `@OnStart() ${ANNOUNCE}`, ALONE],
   ["RVN385 this acts for the whole node", `@Every(100) ${ANNOUNCE}`, ALONE],
@@ -125,7 +126,7 @@ it.each([
   ["a loan", LOAN, BROKEN_ROUND],
   ["an announcement of each start", `@OnStart() ${ANNOUNCE}`, /has never run announce/],
 ])("finds a counterexample when %s is forced, but only with crashes", async (_, members, symptom) => {
-  const forced = build(members, ALONE, true);
+  const forced = build(members, members === LOAN ? LENDING : ALONE, true);
   expect((await forced.verify(undefined, false)).verdict).toBe("refines");
   expect(printVerification(await forced.verify())).toMatch(symptom);
 });

@@ -18,6 +18,8 @@ const ROWS = "participant-locks-several-rows";
 const member = (text: string): Edit => [/\}\n$/, `${text}\n}\n`];
 const top = (text: string): Edit => ["@Role({", `${text}\n@Role({`];
 const option = (text: string): Edit => ["into: 3", `into: 3, ${text}`];
+const borrows = (names: string): Edit => [/borrows: \[.*?\]/, `borrows: [${names}]`];
+const WITHOUT_LOANS: Edit = [/, borrows: \[.*?\]/, ""];
 const DURABLE: readonly Edit[] = [
   ["{ Role,", "{ Durable, Role,"],
   [/private (readonly )?\w+ = (new|0)/g, "@Durable() $&"],
@@ -41,12 +43,22 @@ const SUMS_IN_A_RECORD: readonly Edit[] = [
 ];
 const COUNT = /if \(commit\) this[^]*?aborted\+\+;/;
 
+function handlersIn(source = ""): readonly string[] {
+  return [...source.matchAll(/@(?:Ask|On)\(\) (?:async )?(\w+)/g)].map(([, name = ""]) => name);
+}
+
+/** Applies the edits, and lets the handlers that they add borrow. */
 function build(fixture: string, edits: readonly Edit[], options: CompileOptions = {}) {
-  const files = edits.reduce((before, [from, to]) => {
+  const original = readFixture(fixture).files;
+  const edited = edits.reduce((before, [from, to]) => {
     const found = Object.entries(before).find(([, text]) => text.replace(from, to) !== text);
     if (found === undefined) throw new Error(`${fixture} lacks ${String(from)}`);
     return { ...before, [found[0]]: found[1].replace(from, to) };
-  }, readFixture(fixture).files);
+  }, original);
+  const known = handlersIn(original["protocol.ts"]);
+  const added = handlersIn(edited["protocol.ts"]).filter((name) => !known.includes(name));
+  const plan = edited["riven.plan.ts"]?.replace("borrows: [", `$&${added.map((name) => `"${name}", `).join("")}`);
+  const files = { ...edited, "riven.plan.ts": plan ?? "" };
   const result = compileProject(openInMemory(files), { ...options, typeCheckOutput: false });
   const checked = toChecked(result);
   return {
@@ -118,7 +130,7 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     [/\.sort\(.*slot\)/, ""],
     [LAST, "return [...this.votes.keys()][0] ?? -1;"],
   ],
-  ["a counter that the plan allows", ACCEPTOR, "escalates", [RAISE, "this.promised++;"], option('borrows: ["accept"]')],
+  ["a counter that the plan allows", ACCEPTOR, "escalates", [RAISE, "this.promised++;"]],
   [
     "an entry that a continuation may hold",
     TOTALS,
@@ -165,6 +177,7 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     ACCEPTOR,
     "escalates",
     member("constructor() { setInterval(() => { this.promised = this.votes.size; }, 50); }"),
+    ["borrows: [", '$&"constructor#1", '],
   ],
   [
     "a recovery handler",
@@ -266,7 +279,7 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
 });
 
 it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
-  ["a counter in every message", ACCEPTOR, "each `accept` would pause", [RAISE, "this.promised++;"]],
+  ["a loan that the plan does not name", ACCEPTOR, "`accept` needs a loan", borrows('"lastSlot"')],
   [
     "a sum of fractions",
     ACCEPTOR,
@@ -337,24 +350,24 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
   [
     "an index whose groups are counted",
     LOCKS,
-    "would pause",
+    "needs a loan",
     [INDEX, "$& if (this.bySession.get(m.session)!.size > 1) return false;"],
   ],
   [
     "an index whose groups are tested",
     LOCKS,
-    "would pause",
+    "needs a loan",
     [UNINDEX, "$& if (!this.bySession.has(m.session)) return false;"],
   ],
   [
     "an index whose groups are replaced",
     LOCKS,
-    "would pause",
+    "needs a loan",
     [INDEX, "this.bySession.set(m.session, new Set([m.name]));"],
   ],
   ["the order within a group", LOCKS, "RVN335", ANY_ORDER, [".sort()", ""]],
 ])("refuses %s", (_, fixture, error, ...edits) => {
-  expect(build(fixture, [...edits, option("borrows: []")]).errors).toContain(error);
+  expect(build(fixture, edits).errors).toContain(error);
 });
 
 it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
@@ -364,7 +377,6 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
     "one object under two keys",
     BROKER,
     "two ways",
-    option("borrows: []"),
     member(
       "@Ask() link(m: { a: { topic: string }; b: { topic: string } }): void { this.topics.set(m.b.topic, this.open(m.a.topic)); }",
     ),
@@ -376,13 +388,13 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
   expect((await verify(title, 20_000)).counterexample).toBeDefined();
 });
 
-it.each([
-  ['borrows: ["accept"]', ["RVN350", "RVN381"]],
-  ['borrows: ["accept", "lastSlot"]', ["RVN381"]],
-  ['borrows: ["acept"]', ["RVN450"]],
-  ["borrows: false", ["RVN330", "RVN332"]],
-])("reports for %s the codes %j", (text, codes) => {
-  expect(build(ACCEPTOR, [option(text)]).codes).toEqual(codes);
+it.each<[title: string, codes: string[], ...edits: Edit[]]>([
+  ["both loans", ["RVN381"]],
+  ["one of two loans", ["RVN360"], borrows('"accept"')],
+  ["an unknown handler", ["RVN450"], borrows('"acept"')],
+  ["no loan", ["RVN330", "RVN332"], WITHOUT_LOANS],
+])("reports for a plan that names %s the codes %j", (_, codes, ...edits) => {
+  expect(build(ACCEPTOR, edits).codes).toEqual(codes);
 });
 
 it("offers to give up the order, but leaves that choice to the author", () => {
@@ -400,7 +412,9 @@ it("names a class that only needs to be exported", () => {
 
 it("finds the key by itself, and describes each loan", () => {
   const { exploration, rewrite } = build(ACCEPTOR, [], { explore: true });
-  expect(exploration[0]?.keys.legal).toMatchObject([{ by: "slot", proof: { rule: "borrowing" } }]);
+  expect(exploration[0]?.keys.legal).toMatchObject([
+    { by: "slot", proof: { rule: "borrowing" }, borrows: ["accept", "lastSlot"] },
+  ]);
   expect(describePlan(rewrite)[0]?.components[0]?.loans).toEqual([
     "accept if it escalates (promised, votes[m.slot])",
     "lastSlot (what it uses of votes)",

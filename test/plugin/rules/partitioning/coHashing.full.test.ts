@@ -36,10 +36,7 @@ const node = (body: string): string => `${CLIENT}
 }`;
 
 function apply(body: string, by: string | undefined): PlannedModel {
-  return applySource(
-    node(body),
-    `plan(Node, { node: { ${by === undefined ? "" : `by: ${by}, `}into: 3, borrows: false } })`,
-  );
+  return applySource(node(body), `plan(Node, { node: { ${by === undefined ? "" : `by: ${by}, `}into: 3 } })`);
 }
 
 function routes(
@@ -130,10 +127,7 @@ describe("co-hashing", () => {
     const source = node(
       `@On() go(m: { id: string; n: number }, from: Ref<Client>): void { this.seq += 1; for (const c of this.clients) c.count({ n: m.n }); }`,
     );
-    const applied = applySource(
-      source,
-      `plan(Node, { out: { moves: ["go -> Client.count"], by: "id", into: 2, borrows: false } })`,
-    );
+    const applied = applySource(source, `plan(Node, { out: { moves: ["go -> Client.count"], by: "id", into: 2 } })`);
     expect(applied.diagnostics).toEqual([]);
     expect(componentOf(applied, "Node", "out").partitioning?.keys).toEqual({
       sendCount: [{ kind: "column", path: ["id"] }],
@@ -159,15 +153,9 @@ describe("co-hashing", () => {
   it("refuses a column that is not in scope in a moved statement", () => {
     const source = node(`@On() go(m: { id: string; n: number }): void { this.seq += 1; this.tell(m.n); }
   private tell(n: number): void { const k = this.seq; for (const c of this.clients) c.count({ n: n + k }); }`);
-    const applied = applySource(
-      source,
-      `plan(Node, { out: { moves: ["go -> Client.count"], by: "id", into: 2, borrows: false } })`,
-    );
+    const applied = applySource(source, `plan(Node, { out: { moves: ["go -> Client.count"], by: "id", into: 2 } })`);
     expect(refusedBy(applied)).toEqual(["RVN305 for (const c of this.clients) c.count({ n: n + k });"]);
-    const byUsed = applySource(
-      source,
-      `plan(Node, { out: { moves: ["go -> Client.count"], by: "n", into: 2, borrows: false } })`,
-    );
+    const byUsed = applySource(source, `plan(Node, { out: { moves: ["go -> Client.count"], by: "n", into: 2 } })`);
     expect(byUsed.diagnostics).toEqual([]);
   });
 
@@ -337,10 +325,7 @@ describe("co-hashing", () => {
 
   it("refuses to partition sends that have no key", () => {
     const source = node("@Every(9) tick(): void { this.seq += 1; for (const c of this.clients) c.count({ n: 1 }); }");
-    const applied = applySource(
-      source,
-      `plan(Node, { out: { moves: ["tick -> Client.count"], into: 2, borrows: false } })`,
-    );
+    const applied = applySource(source, `plan(Node, { out: { moves: ["tick -> Client.count"], into: 2 } })`);
     expect(refusedBy(applied).map((text) => text.slice(0, 6))).toEqual(["RVN316"]);
   });
 
@@ -368,7 +353,7 @@ describe("co-hashing", () => {
   @On() done(m: { seq: string }, from: Ref<Worker>): void { this.store.delete(m.seq); }
 }
 @Role() export class Worker { @On() work(m: { seq: string }, from: Ref<Node>): void { from.done({ seq: m.seq }); } }`;
-    const applied = applySource(source, `plan(Node, { node: { by: "key", into: 3, borrows: false } })`);
+    const applied = applySource(source, `plan(Node, { node: { by: "key", into: 3 } })`);
     const [diagnostic] = applied.diagnostics;
     expect(diagnostic?.code).toBe("RVN305");
     expect(diagnostic?.help).toContain("sent by `Worker.work`");
@@ -405,7 +390,7 @@ describe("co-hashing", () => {
   @On() put(m: { slot: string }): void { this.slots.set(m.slot, 1); for (const r of this.replicas) r.apply({ slot: m.slot }); }
 }
 @Role() export class Replica { private last = ""; @Fifo() @On() apply(m: { slot: string }): void { this.last = m.slot; } }`;
-    const applied = applySource(source, `plan(Leader, { main: { by: "slot", into: 3, borrows: false } })`);
+    const applied = applySource(source, `plan(Leader, { main: { by: "slot", into: 3 } })`);
     expect(refusedBy(applied)).toEqual(["RVN313 r.apply({ slot: m.slot })"]);
   });
 

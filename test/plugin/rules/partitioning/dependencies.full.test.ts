@@ -24,7 +24,7 @@ ${others}`;
 function partition(body: string, by: string | undefined, others = ""): Component["partitioning"] | readonly string[] {
   const applied = applySource(
     source(body, others),
-    `plan(Node, { node: { ${by === undefined ? "" : `by: ${by}, `}into: 3, borrows: false } })`,
+    `plan(Node, { node: { ${by === undefined ? "" : `by: ${by}, `}into: 3 } })`,
   );
   if (applied.diagnostics.length > 0)
     return applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic));
@@ -34,7 +34,7 @@ function partition(body: string, by: string | undefined, others = ""): Component
 function routes(body: string, by?: string, others = ""): { readonly [handler: string]: string } | readonly string[] {
   const applied = applySource(
     source(body, others),
-    `plan(Node, { node: { ${by === undefined ? "" : `by: ${by}, `}into: 3, borrows: false } })`,
+    `plan(Node, { node: { ${by === undefined ? "" : `by: ${by}, `}into: 3 } })`,
   );
   if (applied.diagnostics.length > 0)
     return applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic));
@@ -94,7 +94,7 @@ describe("dependencies", () => {
     const frontend = `@Role() export class Frontend { private readonly node = peer(() => Node);
   @On() enter(m: { text: string }): void { this.node.keep({ text: m.text, mark: hash(m.text) }); } }`;
     const more = body.includes("Frontend") ? frontend : "";
-    const applied = applySource(source(body, more), `plan(Node, { node: { by: ${by}, into: 3, borrows: false } })`);
+    const applied = applySource(source(body, more), `plan(Node, { node: { by: ${by}, into: 3 } })`);
     const found = Object.entries(componentOf(applied, "Node", "node").partitioning?.owners ?? {});
     const printed = found.map(
       ([field, key]) => [field, key.map((segment) => printKeySegment(segment)).join(", ")] as const,
@@ -106,7 +106,7 @@ describe("dependencies", () => {
     const body = `private readonly timers = timers<"late">();
   @After("late") late(key: string): void { this.values.delete(key); }
   @On() put(m: { slot: number; name: string }): void { const key = \`\${m.slot}/\${m.name}\`; this.values.set(key, "x"); this.timers.late.set(9, key); }`;
-    const applied = applySource(source(body, ""), 'plan(Node, { node: { by: "slot", into: 3, borrows: false } })');
+    const applied = applySource(source(body, ""), 'plan(Node, { node: { by: "slot", into: 3 } })');
     expect(componentOf(applied, "Node", "node").proofs.flatMap(({ facts }) => facts)).toEqual([
       "Keys of `values` and `timers.late` have the form `${slot}/${name}`, so each key determines `slot`.",
       "`late` is routed by the `slot` in its timer key.",
@@ -116,7 +116,7 @@ describe("dependencies", () => {
   it("refuses a durable field whose keys do not reveal their partition", () => {
     const body = `@Durable() private readonly stored = new Map<string, string>();
   @On() put(m: { a: string; b: string }): void { this.values.set(m.a, "x"); this.stored.set(JSON.stringify([m.a, m.b]), "x"); }`;
-    const applied = applySource(source(body, ""), `plan(Node, { node: { by: "a", into: 3, borrows: false } })`);
+    const applied = applySource(source(body, ""), `plan(Node, { node: { by: "a", into: 3 } })`);
     expect(applied.diagnostics.map(({ code, span }) => [code, textAt(applied.protocol, span)])).toEqual([
       ["RVN325", 'this.stored.set(JSON.stringify([m.a, m.b]), "x")'],
     ]);

@@ -34,7 +34,7 @@ const acceptor = (prepare: string, more = ""): string => `${CLIENT}
 }`;
 
 function apply(source: string): PlannedModel {
-  return applySource(source, 'plan(Acceptor, { main: { by: "slot", into: 2, borrows: false } })');
+  return applySource(source, 'plan(Acceptor, { main: { by: "slot", into: 2 } })');
 }
 
 function accepted(source: string): Component["partitioning"] {
@@ -139,7 +139,7 @@ it("gives the coordinator a name that no component has", () => {
   );
   const applied = applySource(
     source,
-    'plan(Acceptor, { main: { by: "slot", into: 2, borrows: false }, coordinator: { moves: ["ping"] } })',
+    'plan(Acceptor, { main: { by: "slot", into: 2 }, coordinator: { moves: ["ping"] } })',
   );
   expect(applied.diagnostics.map((diagnostic) => printDiagnostic(applied.protocol, diagnostic))).toEqual([]);
   expect(componentOf(applied, "Acceptor", "main").partitioning?.replication?.coordinator).toBe("mainCoordinator");
@@ -162,7 +162,7 @@ it("refuses to replicate a forwarded fragment", () => {
 }`;
   const log = 'log: { moves: ["accept", "ballot"]';
   expect(applySource(source, `plan(Acceptor, { ${log} } })`).diagnostics).toEqual([]);
-  const { diagnostics } = applySource(source, `plan(Acceptor, { ${log}, by: "slot", into: 2, borrows: false } })`);
+  const { diagnostics } = applySource(source, `plan(Acceptor, { ${log}, by: "slot", into: 2 } })`);
   expect(diagnostics.map(({ code }) => code)).toEqual(["RVN338"]);
 });
 
@@ -220,7 +220,7 @@ it("refuses sequenced forwards to a partially partitioned component", () => {
     .replace("private ballot", "private seen = 0;\n  private ballot");
   const { diagnostics } = applySource(
     source.replace(/if \(m.ballot !== .*/, ""),
-    'plan(Acceptor, { log: { moves: ["prepare", "log"], by: "slot", into: 2, borrows: false } })',
+    'plan(Acceptor, { log: { moves: ["prepare", "log"], by: "slot", into: 2 } })',
   );
   expect(diagnostics.map(({ code }) => code)).toEqual(["RVN319"]);
 });

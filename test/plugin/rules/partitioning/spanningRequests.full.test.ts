@@ -37,7 +37,7 @@ ${classes}
 }`,
     "riven.plan.ts": `import { plan } from "riven";
 import { Rooms } from "./protocol.ts";
-export default [plan(Rooms, { main: { by: "id", into: 3, borrows: false } })];`,
+export default [plan(Rooms, { main: { by: "id", into: 3 } })];`,
   };
   return { name: name.replaceAll(/\W+/g, "-"), files };
 }
@@ -424,7 +424,7 @@ it.each([
   const members = `private blobs = new Map<string, { id: string; data: unknown }>();
     @Ask() save(m: { id: string; data: unknown }): void { this.blobs.set(m.id, { id: m.id, data: ${copy} }); }
     @Ask() list() { return [...this.blobs.values()].${BY_ID}; }`;
-  const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3, borrows: false } }'));
+  const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3 } }'));
   expect(errors.map(({ code, help }) => [code, help])).toEqual(expected);
 });
 
@@ -433,7 +433,7 @@ it("blames a key that one entry supplies for another, and not the request that c
     @Ask() link(m: { id: string; to: string }): void { this.links.set(m.id, m.to); }
     @Ask() follow(m: { id: string }): string | undefined { return this.links.get(this.links.get(m.id) ?? ""); }
     @Ask() reset(): void { this.links.clear(); }`;
-  const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3, borrows: false } }'));
+  const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3 } }'));
   expect(errors.map(({ code }) => code)).toEqual(["RVN307"]);
 });
 
@@ -535,7 +535,7 @@ it("marks the access to one entry that keeps a loop from running on every partit
       this.a.delete(id);
       for (const [key] of this.b) if (key.startsWith(id)) this.b.delete(key);
     }`;
-  const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3, borrows: false } }'));
+  const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3 } }'));
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("split `purge`")]);
 });
 
@@ -551,9 +551,7 @@ it.each(["this.rooms.clear();", "this.rooms = new Map();"])(
 it("reports the type error behind a key function that cannot be evaluated", () => {
   const members = `private readonly n = new Map<string, number>();
     @On() put(m: { id: string }): void { this.n.set(m.id, 1); }`;
-  const { errors } = checkFixture(
-    serverFixture(members, "{ main: { by: (m) => m.user.id, into: 3, borrows: false } }"),
-  );
+  const { errors } = checkFixture(serverFixture(members, "{ main: { by: (m) => m.user.id, into: 3 } }"));
   expect(errors.map(({ code }) => code)).toEqual(["RVN100"]);
 });
 
@@ -570,7 +568,7 @@ describe("a count in nested loops", () => {
       for (const [id, users] of this.rooms) { ${body} }
       return n;
     }`;
-  const PLAN = '{ main: { by: "id", into: 3, borrows: false } }';
+  const PLAN = '{ main: { by: "id", into: 3 } }';
 
   it.each([
     "users.forEach((at) => { if (at < m.before) n += 1; });",

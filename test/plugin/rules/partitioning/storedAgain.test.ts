@@ -19,10 +19,7 @@ interface Cart { user: string; next: string; item: { n: number }; last: { n: num
     ${statements}
   }
 }`;
-  const { protocol, diagnostics } = applySource(
-    source,
-    'plan(Shop, { main: { by: "user", into: 2, borrows: false } })',
-  );
+  const { protocol, diagnostics } = applySource(source, 'plan(Shop, { main: { by: "user", into: 2 } })');
   return diagnostics
     .filter(({ severity }) => severity === "error")
     .map((one) => [one.code, textAt(protocol, one.span)]);

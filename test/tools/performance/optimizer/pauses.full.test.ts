@@ -4,7 +4,9 @@ import { componentsOf, fixtureFolder, openFolder, plannerFor, plannerOfFixture, 
 const ledger = openFolder(fixtureFolder("ledger"));
 
 async function planLedger(load: Parameters<typeof loadOf>[0], microseconds = 500) {
-  const { prediction, file } = await plannerFor(ledger, loadOf(load), { pay: microseconds })({ machines: 5 });
+  const { prediction, file } = await plannerFor(ledger, loadOf({ scans: 0.002, ...load }), { pay: microseconds })({
+    machines: 5,
+  });
   const pauses = new Map(prediction.best.components[0]?.pauses.map((pause) => [pause.handler, pause]));
   return { speedup: prediction.best.speedup, limit: prediction.limit, pauses, file };
 }
@@ -30,6 +32,12 @@ it("takes the share of escalated messages from the profile", async () => {
   expect(some.pauses.get("pay")?.rounds).toBeCloseTo(0.04, 1);
   expect(some.pauses.get("pay")?.entries).toBe(2);
   expect(some.speedup).toBeLessThan(0.8 * none.speedup);
+});
+
+it("names no handler that the load has not called", async () => {
+  const { file, limit } = await planLedger({ scans: 0 });
+  expect(file).toBeUndefined();
+  expect(limit?.message).toBe("`richest` would borrow, and the load must call it to show how often");
 });
 
 it("prices a loan by the size of its field", async () => {

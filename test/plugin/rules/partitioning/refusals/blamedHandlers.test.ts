@@ -1,7 +1,7 @@
 /** A refusal blames a handler that prevents the plan, and not one that could run on every partition. */
 import { refusalsOf } from "../../../../support/serverFixture.ts";
 
-const PLAN = "{ main: { into: 3, borrows: false } }";
+const PLAN = "{ main: { into: 3 } }";
 const STORE = `private readonly jobs = new Map<string, number>();
   @Ask() clear(): void { this.jobs.clear(); }
   @Ask() count(): number { return this.jobs.size; }

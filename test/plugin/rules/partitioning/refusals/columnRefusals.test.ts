@@ -2,21 +2,19 @@
 import { checkFixture } from "../../../../support/fixtures.ts";
 import { codesOf, refusalsOf, serverFixture } from "../../../../support/serverFixture.ts";
 
-const BY_ID = '{ main: { by: "id", into: 3, borrows: false } }';
+const BY_ID = '{ main: { by: "id", into: 3 } }';
 
 it("suggests only primitive columns, and takes the property of one member of a union for no misspelling", () => {
   const members = `private readonly all = new Set<string>();
     @Ask() put(m: { id: string; ref: string | { uri: string } }): void { this.all.add(m.id); }`;
-  const by = (key: string): string => `{ main: { by: ${key}, into: 3, borrows: false } }`;
+  const by = (key: string): string => `{ main: { by: ${key}, into: 3 } }`;
   expect(checkFixture(serverFixture(members, by('"address"'))).errors[0]?.help).toBe("use `id`.");
   expect(codesOf(members, by('(m) => (typeof m.ref === "string" ? m.ref : m.ref.uri)'))).toEqual(["RVN305"]);
 });
 
 it.each(["m.id", "m.id.toLowerCase()"])("blames the key type of a `Map<any, number>` under the key `%s`", (key) => {
   const members = `private readonly all = new Map<any, number>(); @Ask() put(m: { id: string }): void { this.all.set(${key}, 1); }`;
-  expect(checkFixture(serverFixture(members, "{ main: { into: 3, borrows: false } }")).errors[0]?.help).toContain(
-    "strings or numbers",
-  );
+  expect(checkFixture(serverFixture(members, "{ main: { into: 3 } }")).errors[0]?.help).toContain("strings or numbers");
 });
 
 it("does not claim that an element of a list of the message comes from the state", () => {
@@ -26,14 +24,11 @@ it("does not claim that an element of a list of the message comes from the state
   expect(checkFixture(serverFixture(members, BY_ID)).errors[0]?.label).toContain("cannot show");
 });
 
-it.each([BY_ID, "{ main: { into: 3, borrows: false } }"])(
-  "asks for the type of a sole parameter that is the key, in `%s`",
-  (plan) => {
-    const members = `private readonly all = new Set<string>(); @Ask() add(id: any): void { this.all.add(id); }`;
-    const { errors } = checkFixture(serverFixture(members, plan));
-    expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("give `id` a primitive type")]);
-  },
-);
+it.each([BY_ID, "{ main: { into: 3 } }"])("asks for the type of a sole parameter that is the key, in `%s`", (plan) => {
+  const members = `private readonly all = new Set<string>(); @Ask() add(id: any): void { this.all.add(id); }`;
+  const { errors } = checkFixture(serverFixture(members, plan));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("give `id` a primitive type")]);
+});
 
 it("marks the key that has lost its type, and not the declaration of the collection", () => {
   const members = (key: string): string => `private readonly rows = new Map<string, { id: string }>();
@@ -60,7 +55,7 @@ it("says that the elements of an array have no keys", () => {
 it("asks for the type of the column that holds a key", () => {
   const members = `private readonly seen = new Set<string>();
     @Ask() hit(m: { command: string; payload: any }): void { this.seen.add(m.payload?.id); }`;
-  const { errors } = checkFixture(serverFixture(members, "{ main: { into: 3, borrows: false } }"));
+  const { errors } = checkFixture(serverFixture(members, "{ main: { into: 3 } }"));
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("declare the type of the column")]);
 });
 
@@ -85,6 +80,6 @@ it("recommends a map for an array that is searched by id", () => {
 it("asks for a required column if an optional one keys the state", () => {
   const members =
     "private readonly seen = new Set<string | undefined>(); @On() put(m: { key?: string }): void { this.seen.add(m.key); }";
-  const { errors } = checkFixture(serverFixture(members, "{ main: { into: 2, borrows: false } }"));
+  const { errors } = checkFixture(serverFixture(members, "{ main: { into: 2 } }"));
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("make `key` required")]);
 });

@@ -2,13 +2,13 @@
 import { checkFixture } from "../../../../support/fixtures.ts";
 import { codesOf, headlinesOf, refusalsOf, serverFixture } from "../../../../support/serverFixture.ts";
 
-const BY_ID = '{ main: { by: "id", into: 3, borrows: false } }';
+const BY_ID = '{ main: { by: "id", into: 3 } }';
 
 it("marks the access whose key differs from that of the plan", () => {
   const members = `private readonly rooms = new Map<string, number>();
     @Ask() create(m: { id: string }): void { this.rooms.set(m.id, 1); }
     @Ask() get(m: { id: string }): number { return this.rooms.get(m.id.toUpperCase()) ?? 0; }`;
-  expect(refusalsOf(members, "{ main: { by: (m) => m.id.toUpperCase(), into: 3, borrows: false } }")).toEqual([
+  expect(refusalsOf(members, "{ main: { by: (m) => m.id.toUpperCase(), into: 3 } }")).toEqual([
     'RVN322 at "this.rooms.set(m.id, 1)"',
   ]);
 });
@@ -17,7 +17,7 @@ it("reports only the key if senders cannot evaluate a function that it calls", (
   const top =
     'export function spell(id: string) { let all = ""; for (const one of id) all += one.repeat(id.length - 9); return all; }';
   const members = `private readonly all = new Set<string>(); @Ask() put(m: { id: string }): void { this.all.add(spell(m.id)); }`;
-  expect(headlinesOf(members, "{ main: { by: (m) => spell(m.id), into: 3, borrows: false } }", top)).toEqual([
+  expect(headlinesOf(members, "{ main: { by: (m) => spell(m.id), into: 3 } }", top)).toEqual([
     "senders cannot evaluate this key",
   ]);
 });
@@ -37,7 +37,7 @@ it("blames the handler whose key includes the clock, also if the plan names no k
   const members = `private readonly counts = new Map<string, number>();
     @Ask() increment(m: { key: string }): void { this.counts.set(m.key, (this.counts.get(m.key) ?? 0) + 1); }
     @Ask() window(m: { key: string }): number { return this.counts.get(\`\${m.key}:\${Math.floor(Date.now())}\`) ?? 0; }`;
-  expect(refusalsOf(members, "{ main: { into: 3, borrows: false } }")).toEqual([expect.stringContaining("Date.now()")]);
+  expect(refusalsOf(members, "{ main: { into: 3 } }")).toEqual([expect.stringContaining("Date.now()")]);
 });
 
 describe("a key function of one handler", () => {

@@ -2,7 +2,7 @@
 import { checkFixture } from "../../../../support/fixtures.ts";
 import { codesOf, refusalsOf, serverFixture } from "../../../../support/serverFixture.ts";
 
-const BY_ID = '{ main: { by: "id", into: 3, borrows: false } }';
+const BY_ID = '{ main: { by: "id", into: 3 } }';
 
 it("marks the input of a constructor that stores an object twice", () => {
   const members = `private readonly all = new Map<string, { id: string; born: number }>();

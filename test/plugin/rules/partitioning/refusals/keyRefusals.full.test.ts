@@ -18,10 +18,7 @@ export const tag = injective((text: string): string => "x" + text);
 }`;
 
 function refuse(body: string, by: string): Diagnostic {
-  const [diagnostic] = applySource(
-    node(body),
-    `plan(Node, { node: { by: ${by}, into: 3, borrows: false } })`,
-  ).diagnostics;
+  const [diagnostic] = applySource(node(body), `plan(Node, { node: { by: ${by}, into: 3 } })`).diagnostics;
   if (diagnostic === undefined) throw new Error("The plan was accepted.");
   return diagnostic;
 }
@@ -105,10 +102,7 @@ it("names the handler that reads the key from state before it forwards", () => {
     this.steps.set(this.jobs.get(m.worker) ?? "sweeping", 1);
   }
 }`;
-  const { diagnostics } = applySource(
-    source,
-    `plan(Foreman, { ledger: { moves: ["steps"], into: 2, borrows: false } })`,
-  );
+  const { diagnostics } = applySource(source, `plan(Foreman, { ledger: { moves: ["steps"], into: 2 } })`);
   const forwarded = diagnostics.find(({ code }) => code === "RVN307");
   expect(forwarded?.message).toBe("cannot partition `ledger`: `report` reads the key from state");
 });
@@ -135,7 +129,7 @@ it.each(['by: "id", ', ""])("blames the handler that replaces a collection, and 
       @On() async copy(m: { id: string }): Promise<void> { this.counts[m.id] = (await this.counts[m.id]) ?? 0; }
       @On() reset(): void { this.counts = { a: 1 }; }
     }`,
-    `plan(Node, { node: { ${by}into: 3, borrows: false } })`,
+    `plan(Node, { node: { ${by}into: 3 } })`,
   );
   expect(diagnostics[0]?.message).toContain("`reset` writes all of `counts`");
   expect(diagnostics[0]?.help).toContain("instead of assigning");
@@ -151,7 +145,7 @@ describe("a request that uses a whole collection", () => {
         @Ask() put(m: { id: number; n: number }): void { this.store.set(m.id, m.n); }
         ${handler}
       }`,
-      'plan(Node, { node: { by: "id", into: 3, borrows: false } })',
+      'plan(Node, { node: { by: "id", into: 3 } })',
     ).diagnostics;
 
   it.each(["this.store.clear();", SWEEP])("is accepted if it runs %s", (code) => {
@@ -160,7 +154,7 @@ describe("a request that uses a whole collection", () => {
 
   it("is told to borrow the entries if it aggregates them", () => {
     const [refusal] = apply("@Ask() any(): boolean { return [...this.store.values()].includes(1); }");
-    expect(refusal?.help).toContain("name `any` in `borrows`");
+    expect(refusal?.help).toContain('borrows: ["any"]');
   });
 
   it("is not told to run everywhere if it also uses one key", () => {
@@ -184,7 +178,7 @@ it.each([
       @On() put(m: { id: string; n: number }): void { this.counts.put(m.id, m.n); }
       @Every(9) sweep(): void { this.counts.sweep(); }
     }`,
-    'plan(Node, { node: { by: "id", into: 3, borrows: false } })',
+    'plan(Node, { node: { by: "id", into: 3 } })',
   );
   expect(diagnostics).toEqual([]);
   expect(rewrite.roles[0]?.components[0]?.partitioning?.replication?.startsEmpty).toEqual(assumed);

@@ -63,6 +63,7 @@ export {
   testimonyOf,
   writeProcessRecord,
 } from "./network/process/processDirectory.ts";
+export { prepareWrite } from "./loading/logStream.ts";
 export { jsonLog, startNode, type StartNodeOptions } from "./network/process/startNode.ts";
 export { type Usage, usageOf } from "./network/process/usage.ts";
 export { standBy } from "./network/process/standBy.ts";

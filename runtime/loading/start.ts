@@ -11,6 +11,7 @@ import { printLogical, type DeployedInstance } from "../kernel/wire/address.ts";
 import type { Outgoing } from "../kernel/wire/message.ts";
 import { ApplicationClient, type Client } from "../kernel/client/client.ts";
 import { loadParts, PART_MODULES } from "./loadParts.ts";
+import { standardLog } from "./logStream.ts";
 import { leaveBuiltInsUnlocked } from "../kernel/host/builtIns.ts";
 
 /** The options of {@link start}. */
@@ -60,7 +61,7 @@ export interface EmbeddedSystem {
  * await counter.stop();
  */
 export async function start(options: StartOptions): Promise<EmbeddedSystem> {
-  const { partitions, log = (line: string) => void process.stderr.write(`${line}\n`) } = options;
+  const { partitions, log = standardLog() } = options;
   leaveBuiltInsUnlocked();
   requireCurrent(options.rewritten ?? options.system.rewritten);
   const declared = declaredMembership(options);

@@ -3,6 +3,7 @@ import { Console } from "node:console";
 import { createRequire } from "node:module";
 import { isatty } from "node:tty";
 import { pathToFileURL } from "node:url";
+import { flushOutput, ignoreClosedPipes } from "../standardStreams.ts";
 import { tuneV8ForShortRuns } from "../tuneV8.ts";
 
 const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
@@ -20,17 +21,14 @@ if (argv[0] === "lsp" && !argv.includes("--help") && !argv.includes("-h")) {
   const { serveStandardStreams } = await import("../../plugin/editor/lsp/serveStandardStreams.ts");
   await serveStandardStreams(version);
 } else {
-  // A reader such as `head` may close its pipe early. The command still finishes, so that it leaves no partial output.
-  for (const stream of [process.stdout, process.stderr]) {
-    stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code !== "EPIPE") throw error;
-    });
-  }
+  const isServer = argv[0] === "up";
+  ignoreClosedPipes();
+  if (isServer) (await import("../cluster/process/guardOutput.ts")).guardOutput();
   // The author's modules may log while they load, and standard output must hold only the result.
   if (argv.includes("--json")) Object.assign(console, new Console(process.stderr));
   process.exitCode = await runCommand();
   // A timer or a socket of the author's modules would keep the process alive. The exit must not cut off the output.
-  await Promise.all([process.stdout, process.stderr].map((stream) => new Promise((done) => stream.write("", done))));
+  await flushOutput(isServer);
   setTimeout(() => process.exit(), 1000).unref();
 }
 

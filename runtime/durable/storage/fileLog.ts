@@ -17,6 +17,7 @@ import {
 } from "./logManifest.ts";
 import { encodeLogRecords, type RecordKind } from "./logRecord.ts";
 import { SEGMENT_BYTES, SEGMENT_HEAD } from "./readLog.ts";
+import { withSpareDescriptor } from "./spareDescriptors.ts";
 import { listSegments, StoredLog } from "./storedLog.ts";
 import type { SnapshotOptions, Storage, LogEvents } from "../../kernel/parts/durablePart.ts";
 
@@ -273,7 +274,7 @@ export class FileLog implements Storage {
       closeSync(previous.file);
       this.#closed.push(listOpenSegment(previous));
     }
-    const file = openSync(join(this.#directory, segmentName(first)), "wx");
+    const file = withSpareDescriptor(() => openSync(join(this.#directory, segmentName(first)), "wx"));
     writeAll(file, SEGMENT_HEAD);
     this.#segment = { file, first, bytes: SEGMENT_HEAD.length, hash: hashSegment(SEGMENT_HEAD) };
     return this.#segment;
@@ -291,7 +292,7 @@ export class FileLog implements Storage {
   }
 
   #findSegments(test: (first: number) => boolean): readonly string[] {
-    return listSegments(this.#directory)
+    return withSpareDescriptor(() => listSegments(this.#directory))
       .filter(test)
       .map((first) => join(this.#directory, segmentName(first)));
   }

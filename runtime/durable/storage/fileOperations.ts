@@ -1,6 +1,7 @@
 /** The file system operations of atomic updates. Tests inject failures through this interface. */
 import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, statSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { withSpareDescriptor } from "./spareDescriptors.ts";
 
 export interface FileOperations {
   /** Creates a directory and its missing ancestors, and syncs their parents. */
@@ -27,27 +28,30 @@ export const diskFiles: FileOperations = {
     }
   },
   write: (path, bytes) => {
-    const file = openSync(path, "wx");
-    try {
+    withFile(path, "wx", (file) => {
       for (let written = 0; written < bytes.length;) written += writeSync(file, bytes, written);
       fsyncSync(file);
-    } finally {
-      closeSync(file);
-    }
+    });
   },
   rename: renameSync,
   remove: (path) => {
     rmSync(path, { recursive: true, force: true });
   },
   syncDirectory: (path) => {
-    const handle = openSync(path, "r");
-    try {
-      fsyncSync(handle);
-    } finally {
-      closeSync(handle);
-    }
+    withFile(path, "r", fsyncSync);
   },
 };
+
+function withFile(path: string, flags: string, use: (file: number) => void): void {
+  withSpareDescriptor(() => {
+    const file = openSync(path, flags);
+    try {
+      use(file);
+    } finally {
+      closeSync(file);
+    }
+  });
+}
 
 /** Writes a file atomically and durably. */
 export function replaceFile(files: FileOperations, directory: string, name: string, text: string): void {

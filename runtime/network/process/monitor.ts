@@ -4,6 +4,7 @@ import type { Server, Socket } from "node:net";
 import type { Registry as MetricRegistry } from "prom-client";
 import { nodeIncarnation } from "../cluster/agreement.ts";
 import { listenOn, type Address, type Security } from "../transport/connection.ts";
+import { hasFreeDescriptors, RESERVE } from "../transport/freeDescriptors.ts";
 import type { Link } from "../transport/link.ts";
 import type { Incarnation, NodeProcess } from "./nodeProcess.ts";
 
@@ -183,6 +184,8 @@ export async function startMonitor(address: Address, security: Security, process
 }
 
 const MAX_CONNECTIONS = 64;
+/** While descriptors are short, this many still serve two probes and a scrape at once. */
+const LEAST_CONNECTIONS = 4;
 
 /**
  * Makes room by closing the oldest connection of the busiest host. If the newest were refused instead, anyone could fail
@@ -193,7 +196,7 @@ function limitConnections(server: Server): void {
   server.on("connection", (socket) => {
     hosts.set(socket, socket.remoteAddress);
     socket.once("close", () => hosts.delete(socket));
-    if (hosts.size <= MAX_CONNECTIONS) return;
+    if (hosts.size <= (hasFreeDescriptors(RESERVE.connection) ? MAX_CONNECTIONS : LEAST_CONNECTIONS)) return;
     const counts = new Map<string | undefined, number>();
     for (const host of hosts.values()) counts.set(host, (counts.get(host) ?? 0) + 1);
     const most = Math.max(...counts.values());

@@ -7,6 +7,7 @@ import { startingValuesOf } from "../cluster/startingValues.ts";
 import { topologyOf } from "../cluster/topology.ts";
 import { configurationOf } from "../../kernel/system/system.ts";
 import { loadParts } from "../../loading/loadParts.ts";
+import { standardLog } from "../../loading/logStream.ts";
 import { deployMembership, type Program } from "../../kernel/system/membership.ts";
 import { requireCurrent } from "../../kernel/system/requireCurrent.ts";
 import { memberOf } from "../../kernel/routing/fieldPaths.ts";
@@ -58,10 +59,9 @@ export interface RunningNode {
 
 /** Returns a log that writes JSON lines to standard error. */
 export function jsonLog(fields: object): (line: string, level?: "info" | "error") => void {
-  return (message, level) =>
-    void process.stderr.write(
-      `${JSON.stringify({ time: new Date().toISOString(), level: level ?? "warn", ...fields, message })}\n`,
-    );
+  return standardLog((message, level) =>
+    JSON.stringify({ time: new Date().toISOString(), level: level ?? "warn", ...fields, message }),
+  );
 }
 
 function digestOfClasses({ roles }: Deployment, role: string): string {

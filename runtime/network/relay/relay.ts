@@ -14,6 +14,7 @@ import { RelayConnection, type RelayLimits } from "./relayConnection.ts";
 import { deployProxies, type ClientMessage, type RelayedMessage } from "../../kernel/client/proxyDriver.ts";
 import { toTaggedJson } from "./taggedJson.ts";
 import { listenOn } from "../transport/connection.ts";
+import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "../transport/freeDescriptors.ts";
 
 export const RELAY_LIMITS: RelayLimits = { maxLineBytes: MAX_FRAME_BYTES, maxQueueBytes: 16 * 1024 * 1024 };
 
@@ -88,6 +89,12 @@ export class Relay {
   }
 
   #accept(socket: Socket, backPressure: BackPressure): void {
+    socket.on("error", () => undefined); // "close" follows
+    if (!hasFreeDescriptors(RESERVE.connection)) {
+      socket.write(`${JSON.stringify({ error: FEW_DESCRIPTORS })}\n`);
+      socket.destroySoon();
+      return;
+    }
     this.#sockets.add(socket);
     let id: string | undefined;
     const connection = new RelayConnection(socket, {
@@ -103,7 +110,6 @@ export class Relay {
       },
     });
     socket.on("data", () => backPressure.throttle(socket));
-    socket.on("error", () => undefined); // "close" follows
     socket.on("close", () => {
       this.#sockets.delete(socket);
       if (id !== undefined && this.#connections.get(id) === connection) this.#connections.delete(id);

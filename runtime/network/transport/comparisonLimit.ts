@@ -1,5 +1,6 @@
 /** Limits the time that peers' contracts take to compare. Forty types of the form `A1 = A2 | A2` would take for ever. */
 import { createContext, runInContext, type Context } from "node:vm";
+import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "./freeDescriptors.ts";
 
 /** Each comparison is free up to about the cost of its TLS handshake. A certificate may owe some time beyond that. */
 const MILLISECONDS = { each: 1000, free: 10, owed: 100 };
@@ -17,6 +18,7 @@ export class ComparisonLimit {
     const repaid = Math.max(this.#repaid.get(certificate) ?? 0, performance.now());
     if ((repaid - performance.now()) * SHARE > MILLISECONDS.owed)
       throw new Error("the recent handshakes of its certificate have taken too long");
+    if (!hasFreeDescriptors(RESERVE.timeLimit)) throw new Error(FEW_DESCRIPTORS);
     context = Object.assign(context ?? createContext(), { compare });
     const before = process.cpuUsage(); // a pause of this process is not the peer's fault
     try {

@@ -5,6 +5,7 @@ import { isLoopback } from "../cluster/clusterFile.ts";
 import { MAX_FRAME_BYTES, MAX_SIBLING_FRAME_BYTES } from "../../kernel/wire/message.ts";
 import { FrameBuffer, FrameError, FrameReader, type OnBody } from "./frame.ts";
 import { chooseDisplaced, type Contender } from "./displacement.ts";
+import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "./freeDescriptors.ts";
 import { expiryOfPeer, identitiesOf, type Credentials } from "./security.ts";
 import { type Log, rateLimited } from "../../kernel/wire/transport.ts";
 
@@ -265,8 +266,9 @@ export async function listen({ address, security, log, onConnection }: ListenOpt
       server.setSecureContext((options = security.options));
     // Refusing the newest instead would let idle connections lock every peer out.
     const isFull = pending.size >= HANDSHAKE_LIMITS.connections;
-    const displaced = isFull ? chooseDisplaced([...pending].map(contenderOf)) : undefined;
-    if (displaced !== undefined) refuse(displaced.name, "too many handshakes");
+    const isShort = !hasFreeDescriptors(RESERVE.connection);
+    const displaced = isFull || isShort ? chooseDisplaced([...pending].map(contenderOf)) : undefined;
+    if (displaced !== undefined) refuse(displaced.name, isFull ? "too many handshakes" : FEW_DESCRIPTORS);
     const name = nameOf(socket);
     release(name)?.destroy();
     const timer = setTimeout(
@@ -275,6 +277,8 @@ export async function listen({ address, security, log, onConnection }: ListenOpt
     );
     pending.set(name, { socket, timer, authenticate: beginAuthentication(security) });
     socket.once("close", () => pending.get(name)?.socket === socket && release(name));
+    // The TLS server has yet to wrap the socket.
+    if (isShort && displaced === undefined) process.nextTick(refuse, name, FEW_DESCRIPTORS);
   });
   server.on(server instanceof TlsServer ? "secureConnection" : "connection", admit);
   server.on("tlsClientError", (error: Error, socket: TLSSocket) => {

@@ -36,6 +36,7 @@ import {
   type TransportCounters,
   rateLimited,
 } from "../../kernel/wire/transport.ts";
+import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "./freeDescriptors.ts";
 import { FlowControl, type FlowOptions } from "./flowControl.ts";
 
 /** Connects the transport to the restart agreement. */
@@ -356,6 +357,7 @@ export class TcpTransport implements Transport {
       // Two live processes with one id would otherwise take the link from each other in turn.
       if (other.isConnected) refuse(connection, `${other.peer.name} is already connected with the same id`);
     }
+    if (!hasFreeDescriptors(RESERVE.client)) refuse(connection, FEW_DESCRIPTORS);
     for (const other of others) this.#remove(other, "has restarted");
     const link = new Link(peer, this.#owner);
     for (const { role, id } of clients)

@@ -17,7 +17,7 @@ function loadedWith(entry: string): readonly string[] {
 it("prints the help without loading the compiler, the runtime or any command", () => {
   const loaded = [...loadedWith("tools/cli/riven.ts"), ...loadedWith("tools/cli/main.ts")];
   expect(loaded.filter((path) => !path.startsWith("tools/"))).toEqual(["commander"]);
-  expect(loaded.length).toBeLessThanOrEqual(10);
+  expect(loaded.length).toBeLessThanOrEqual(11);
 });
 
 it.each(["check", "explain", "build"])("runs %s without loading the runtime", (command) => {

@@ -1,8 +1,10 @@
 /** The command line of a bundle. The commands that `riven` also has take the same arguments. */
-import { parseArgs } from "node:util";
-import { CLUSTER_FILE, type Program } from "../../../runtime/index.ts";
+import { inspect, parseArgs, types } from "node:util";
+import { CLUSTER_FILE, jsonLog, type Program } from "../../../runtime/index.ts";
+import { flushOutput, ignoreClosedPipes } from "../../standardStreams.ts";
 import type { Migration } from "../data/convertFields.ts";
 import { backup, migrateCluster, restore } from "../data/dataCommands.ts";
+import { guardOutput } from "./guardOutput.ts";
 import { mapStackTraces } from "./mapStackTraces.ts";
 import { admit, RELAY_CLIENTS, serveRelay, status } from "./processCommands.ts";
 import type { Result } from "../result.ts";
@@ -34,7 +36,7 @@ Examples:
   node bundle.mjs start server-1-main-0 --data /var/lib/counter --tls certs/Server/server-1
   node bundle.mjs backup backups/monday --tls certs/operator
 
-Exit codes: 0 success, 1 storage failure or unhealthy cluster, 2 usage error.`;
+Exit codes: 0 success, 1 storage failure or unhealthy cluster, 2 usage error, 3 uncaught error.`;
 
 const OPTIONS = {
   cluster: { type: "string", default: CLUSTER_FILE },
@@ -59,29 +61,54 @@ type BuiltProgram = Program & { readonly build: string; readonly migration?: Mig
 /** Runs one command, and returns the exit code after its output has been written. */
 export async function runBundle(program: BuiltProgram, args: readonly string[], url: string): Promise<number> {
   mapStackTraces(url);
-  const write = (stream: NodeJS.WriteStream, text: string): Promise<unknown> =>
-    new Promise((resolve) => stream.write(text === "" ? "" : `${text}\n`, resolve));
+  let isServer = false;
+  const becomeServer = (fields: object): Promise<void> => {
+    isServer = true;
+    guardOutput();
+    exitOnUncaughtError(fields);
+    return new Promise((resolve) => {
+      for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => resolve());
+    });
+  };
+  ignoreClosedPipes();
   try {
-    const { text, result, failed } = await execute(program, args);
-    await write(process.stdout, args.includes("--json") ? JSON.stringify({ ok: !failed, result }, null, 2) : text);
-    await write(process.stderr, "");
+    const { text, result, failed } = await execute(program, args, becomeServer);
+    const printed = args.includes("--json") ? JSON.stringify({ ok: !failed, result }, null, 2) : text;
+    if (printed !== "") process.stdout.write(`${printed}\n`);
     return failed ? 1 : 0;
   } catch (error) {
-    await write(process.stderr, `error: ${error instanceof Error ? error.message : String(error)}`);
+    process.stderr.write(`error: ${error instanceof Error ? error.message : String(error)}\n`);
     return 2;
+  } finally {
+    await flushOutput(isServer);
   }
 }
 
-function execute(program: BuiltProgram, args: readonly string[]): Result | Promise<Result> {
+/**
+ * Ends the process after an error that no code handles, such as an `error` event of a port's driver. The error may have
+ * interrupted anything, so the process does not drain, but recovers as after a crash.
+ */
+function exitOnUncaughtError(fields: object): void {
+  process.on("uncaughtException", (error: unknown, origin) => {
+    const kind = origin === "unhandledRejection" ? "an unhandled rejection" : "an uncaught exception";
+    // The other properties of a driver's error may hold its connection, with the password.
+    const cause = types.isNativeError(error) ? (error.stack ?? error.message) : inspect(error, { depth: 0 });
+    jsonLog(fields)(`Exiting after ${kind}: ${cause}`, "error");
+    process.exit(3);
+  });
+}
+
+/** @param becomeServer Takes the fields of the log's lines. Its promise resolves when the process is told to stop. */
+function execute(
+  program: BuiltProgram,
+  args: readonly string[],
+  becomeServer: (fields: object) => Promise<void>,
+): Result | Promise<Result> {
   const { values, positionals } = parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true });
   const { cluster, tls, data, retry } = values;
   const wait = Number(values.wait);
   if (!(wait >= 0)) throw new Error("--wait takes a number of seconds.");
   const access = { cluster, tls, insecureLoopback: values["insecure-loopback"] };
-  const interrupted = (): Promise<void> =>
-    new Promise((resolve) => {
-      for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => resolve());
-    });
   if (values.help) return { text: USAGE, result: null, failed: false };
   const acceptDataLoss = values["accept-data-loss"];
   const conversion = {
@@ -100,7 +127,7 @@ function execute(program: BuiltProgram, args: readonly string[]): Result | Promi
   const hasNone = operands.length === 0;
   const operand = operands.length === 1 ? operands[0] : undefined;
   if (command === "start" && operand !== undefined && data !== undefined)
-    return serve({ ...program, ...access, process: operand, data, retry }, interrupted());
+    return serve({ ...program, ...access, process: operand, data, retry }, becomeServer({ process: operand }));
   if (command === "admit") return admit({ ...access, wait, acceptDataLoss }, operands);
   if (command === "status" && hasNone) return status(access);
   if (command === "backup" && operand !== undefined) return backup(conversion, operand);
@@ -110,7 +137,7 @@ function execute(program: BuiltProgram, args: readonly string[]): Result | Promi
     const log = (line: string): void => void process.stderr.write(`${line}\n`);
     return serveRelay(
       { ...program, ...access, port: Number(values.port), clients: Number(values.clients), log },
-      interrupted(),
+      becomeServer({ process: "relay" }),
     );
   }
   throw new Error(`The command is unknown or incomplete.\n${USAGE}`);

@@ -38,6 +38,9 @@ type Listing<Method> = Method extends (...parameters: infer P) => void
 
 type ColumnOf<Message> = Message extends unknown ? keyof Message : never;
 
+/** The most partitions of one component. */
+export const MAX_PARTITIONS = 256;
+
 /** Combines the columns of a union of messages into one object type. */
 type AnyOf<Message> = {
   readonly [C in ColumnOf<Message>]: Message extends { readonly [D in C]?: infer Type } ? Type : never;
@@ -86,7 +89,7 @@ export interface ComponentStep<R = object> {
    */
   readonly by?: Key<R>;
   /**
-   * The number of partitions, which a deployment may override.
+   * The number of partitions, at most 256, which a deployment may override.
    *
    * @defaultValue The component is not partitioned.
    */

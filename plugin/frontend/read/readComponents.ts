@@ -1,5 +1,6 @@
 /** Reads the components of a plan from the second argument of `plan`. */
 import { Node, type CallExpression, type Expression } from "ts-morph";
+import { MAX_PARTITIONS } from "../../../decorators/plan.ts";
 import { names } from "../../analysis/quote.ts";
 import { suggestName } from "../../diagnostics/nearestName.ts";
 import type { RequestedComponent, RequestedMove } from "../../model/requestedPlan.ts";
@@ -142,14 +143,15 @@ function readInto(value: Expression, root: string, report: Report): RequestedCom
     });
     return undefined;
   }
-  if (typeof literal.value !== "number" || !Number.isSafeInteger(literal.value) || literal.value < 1) {
-    report("RVN410", "`into` must be a positive integer", value, {
+  const partitions = typeof literal.value === "number" ? literal.value : NaN;
+  if (!Number.isInteger(partitions) || partitions < 1 || partitions > MAX_PARTITIONS) {
+    report("RVN410", `\`into\` must be a whole number from 1 to ${String(MAX_PARTITIONS)}`, value, {
       label: "not a valid number of partitions",
       help: "write the number of partitions, as in `into: 3`.",
     });
     return undefined;
   }
-  return { partitions: literal.value, span: spanOf(value, root) };
+  return { partitions, span: spanOf(value, root) };
 }
 
 function readHold(value: Expression, root: string, report: Report): RequestedComponent["hold"] {

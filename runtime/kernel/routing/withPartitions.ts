@@ -1,14 +1,14 @@
+import { MAX_PARTITIONS } from "../../../decorators/plan.ts";
 import type { RoutingTable } from "./routingTable.ts";
 
 /**
  * Returns a copy of the table in which every partitioned component has `partitions` partitions.
  *
- * @throws RangeError when `partitions` is not a positive integer.
+ * @throws RangeError when `partitions` is not a whole number from 1 to 256.
  */
 export function withPartitions(table: RoutingTable, partitions: number): RoutingTable {
-  if (!Number.isSafeInteger(partitions) || partitions < 1) {
-    throw new RangeError(`The number of partitions is a positive integer, not ${String(partitions)}.`);
-  }
+  const problem = findPartitionsProblem(partitions);
+  if (problem !== undefined) throw new RangeError(`The number of ${problem}.`);
   return {
     ...table,
     roles: mapValues(table.roles, (role) => ({
@@ -18,6 +18,11 @@ export function withPartitions(table: RoutingTable, partitions: number): Routing
       ),
     })),
   };
+}
+
+export function findPartitionsProblem(partitions: number): string | undefined {
+  if (Number.isInteger(partitions) && partitions >= 1 && partitions <= MAX_PARTITIONS) return undefined;
+  return `partitions must be a whole number from 1 to ${String(MAX_PARTITIONS)}, not ${String(partitions)}`;
 }
 
 function mapValues<T>(record: Readonly<Record<string, T>>, change: (value: T) => T): Readonly<Record<string, T>> {

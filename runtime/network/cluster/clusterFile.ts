@@ -5,6 +5,7 @@ import { createValidator } from "../../kernel/schema/findMismatch.ts";
 import { printMismatch } from "../../kernel/schema/printMismatch.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import { roleOf } from "../../kernel/routing/roleHandlers.ts";
+import { findPartitionsProblem } from "../../kernel/routing/withPartitions.ts";
 import { deployMembership, serverInstances, type Membership, type Program } from "../../kernel/system/membership.ts";
 import { configurationOf } from "../../kernel/system/system.ts";
 import { printInstance, type DeployedInstance, type LogicalAddress } from "../../kernel/wire/address.ts";
@@ -114,7 +115,9 @@ export function checkClusterFile(json: unknown, source: string): ClusterFile {
   return json as ClusterFile;
 }
 
-function findProblem({ name, processes, roles, clients }: ClusterFile): string | undefined {
+function findProblem({ name, processes, roles, clients, partitions = 1 }: ClusterFile): string | undefined {
+  const ofPartitions = findPartitionsProblem(partitions);
+  if (ofPartitions !== undefined) return ofPartitions;
   const unfit = [name, ...processes.map((process) => process.name)].find((label) => !DNS_LABEL.test(label));
   if (unfit !== undefined) return `the name "${unfit}" must be a DNS label: lower-case letters, digits and hyphens`;
   for (const { name: process, address, monitor, budgetMiB, instances } of processes) {

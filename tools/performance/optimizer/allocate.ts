@@ -6,6 +6,7 @@
  * Bisection on the bound is therefore exact without the flush term, which couples neighbours. Moving single machines
  * then accounts for that term.
  */
+import { MAX_PARTITIONS } from "../../../decorators/plan.ts";
 import type { Trial } from "../../../plugin/internal.ts";
 import { total } from "../../collections.ts";
 import type { Calibration } from "../measure/measurements.ts";
@@ -15,7 +16,6 @@ import { busiestPartition, flushCost, pauseCost, type ComponentLoad } from "./pr
 export const TOLERANCE = 1.03;
 /** The largest budget. */
 export const MOST_MACHINES = 1024;
-const MOST_PARTITIONS = 256;
 const BISECTIONS = 24;
 
 /** A way to decouple a role, with the load of each of its components. */
@@ -218,7 +218,7 @@ function bisect(options: Options, budget: number, conditions: Conditions): reado
     const choices = options.flatMap((own) =>
       own
         .flatMap((option): readonly Choice[] => {
-          const most = Math.min(MOST_PARTITIONS, budget / option.nodes);
+          const most = Math.min(MAX_PARTITIONS, budget / option.nodes);
           const partitions = option.loads.map((load) => fewestPartitions(load, bound, most, conditions));
           return partitions.includes(Infinity) ? [] : [{ option, partitions }];
         })
@@ -279,7 +279,7 @@ function trim(start: Allocation, bound: number, conditions: Conditions): Allocat
 function neighbours(choices: readonly Choice[], change: 1 | -1): readonly (readonly Choice[])[] {
   return choices.flatMap(({ option, partitions }, role) =>
     partitions.flatMap((count, i) =>
-      option.loads[i]?.isDivisible === true && count + change >= 1 && count + change <= MOST_PARTITIONS
+      option.loads[i]?.isDivisible === true && count + change >= 1 && count + change <= MAX_PARTITIONS
         ? [choices.with(role, { option, partitions: partitions.with(i, count + change) })]
         : [],
     ),
@@ -297,7 +297,7 @@ function aligned(choices: readonly Choice[]): readonly (readonly Choice[])[] {
       choices.map(({ option, partitions }) => ({
         option,
         partitions: partitions.map((count) =>
-          count === 1 ? 1 : Math.min(MOST_PARTITIONS, Math.max(1, round(count / unit)) * unit),
+          count === 1 ? 1 : Math.min(MAX_PARTITIONS, Math.max(1, round(count / unit)) * unit),
         ),
       })),
     ),

@@ -31,7 +31,7 @@ export function reviewPlans(
     .map((one) => withTriedHold(protocol, plans, one));
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   return isRefused
-    ? withLoans(protocol, plans, withFurtherBlockers(protocol, plans, reviewed))
+    ? withFurtherBlockers(protocol, plans, withLoans(protocol, plans, reviewed))
     : [...reviewed, ...plans.flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))];
 }
 

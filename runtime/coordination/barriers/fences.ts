@@ -63,7 +63,7 @@ class ProcessFences implements Fences {
     const lane = this.#laneOf(sender, group);
     if (lane.waiting.size === 0 && this.#tryToLeave(lane, message)) return true;
     if (lane.waiting.bytes >= MAX_WAITING_BYTES && this.#hasFailed(lane))
-      this.#options.onDrop(sender, `dropped message ${message.handler}, because ${describeStall(lane)}.`);
+      this.#options.onDrop(sender, message, describeStall(lane));
     else lane.waiting.push(withDeadline(this.#options.deployment, message));
     this.#blocked.add(lane);
     this.#timer ??= setInterval(() => this.#tick(), REPEAT_SECONDS * 1000).unref();
@@ -73,6 +73,10 @@ class ProcessFences implements Fences {
   withdraw(message: Outgoing): boolean {
     this.#options.wake();
     return [...this.#blocked].some(({ waiting }) => waiting.delete(message));
+  }
+
+  withdrawAll(): readonly Outgoing[] {
+    return [...this.#blocked].flatMap(({ waiting }) => waiting.toArray().filter((message) => waiting.delete(message)));
   }
 
   receive({ to, from, handler, ask, payload }: Delivery): boolean {

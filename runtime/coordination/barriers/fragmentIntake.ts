@@ -71,6 +71,7 @@ export class FragmentIntake {
     if (first === undefined) return;
     onDrop(
       `${printInstance(instance)}: ${String(fragments.length)} fragments of the message ${first.handler} from ${printLogical(first.from)} were dropped: ${reason}`,
+      first,
     );
   }
 }

@@ -121,11 +121,12 @@ export class HostChannels implements Channels {
   }
 
   /** Drops an arrival. A forward will be retransmitted; any other message is lost. */
-  #shed({ handler }: Incoming): readonly Incoming[] {
+  #shed(message: Incoming): readonly Incoming[] {
     const { instance, counters, onDrop } = this.#options;
     counters.shed++;
     onDrop(
-      `${printInstance(instance)}: dropped message ${handler}, because ${String(this.backlog)} bytes wait for a sibling that makes no progress.`,
+      `${printInstance(instance)}: dropped message ${message.handler}, because ${String(this.backlog)} bytes wait for a sibling that makes no progress.`,
+      isStamped(message) ? undefined : message,
     );
     return [];
   }

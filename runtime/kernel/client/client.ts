@@ -161,14 +161,14 @@ export interface Client<C> {
   /** Calls `listener` for every message of one kind, including answers to calls. Returns a function that removes it. */
   on<A extends HandlerOf<C>>(kind: A, listener: (payload: PayloadOf<C, A>, from: LogicalAddress) => void): () => void;
   /**
-   * Calls `listener` when the client has reconnected to a process, and may have missed messages. Either the process has
-   * `restarted` without its volatile state, or it had `disconnected` this client for being slow or absent. Returns a
-   * function that removes the listener.
+   * Calls `listener` when messages to or from a node may be lost. One of its processes has `restarted` without its
+   * volatile state, had `disconnected` this client for being slow or absent, or has `dropped` messages of this client
+   * that it could not handle. Returns a function that removes the listener.
    *
    * @example
    * client.onReset(({ id }) => void client.send(Feed, id, "subscribe", { topic }).catch(console.error));
    */
-  onReset(listener: (node: LogicalAddress, reason: "restarted" | "disconnected") => void): () => void;
+  onReset(listener: (node: LogicalAddress, reason: "restarted" | "disconnected" | "dropped") => void): () => void;
   /** Rejects the pending calls, and disconnects. */
   close(): Promise<void>;
 }
@@ -197,6 +197,8 @@ export interface CarrierHooks {
   /** Must be called when a message can no longer be withdrawn. */
   readonly onAdmitted: (message: Outgoing) => void;
   readonly onReset: (reset: Reset) => void;
+  /** Must be called when a node has received messages, and has not handled them. */
+  readonly onDropped: (node: LogicalAddress) => void;
 }
 
 interface Received {
@@ -269,6 +271,7 @@ export class ApplicationClient<C> implements Client<C> {
         if (message instanceof PendingCall) this.#admit(message);
       },
       onReset: (reset) => this.#reset(reset),
+      onDropped: (node) => this.#announceLoss(node, "dropped"),
     });
     this.#carrier.runtime.onAsk = (message) => {
       if (resumptionOf(message.handler) === undefined) void this.#reply(message);
@@ -430,9 +433,12 @@ export class ApplicationClient<C> implements Client<C> {
       if (call.hasLeft && !call.repeats && lost.has(printInstance(call.destination)))
         this.#fail(call, describeReset(reset));
     const { role, id } = reset.instances[0] as DeployedInstance;
-    // The transport is in the middle of a handshake.
-    for (const listener of this.#resetListeners)
-      void Promise.resolve().then(() => listener({ role, id }, reset.reason));
+    this.#announceLoss({ role, id }, reset.reason);
+  }
+
+  #announceLoss(...loss: Parameters<ResetListener>): void {
+    // The transport may be in the middle of a handshake.
+    for (const listener of this.#resetListeners) void Promise.resolve().then(() => listener(...loss));
   }
 
   /** Ignores a late reply, and one from a node that was not asked. */

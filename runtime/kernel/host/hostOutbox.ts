@@ -196,6 +196,7 @@ export class HostOutbox implements Outbox {
     const reason = findSizeProblem(encoded, internal ? "forward" : external ? "external" : "server");
     if (reason !== undefined) {
       if (internal) throw (this.fault ??= new RangeError(`${name} is not forwarded, because ${reason}.`));
+      if (external) return this.#reject(target, handler.message, reason);
       this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
       return;
     }

@@ -40,6 +40,8 @@ export interface NodeRuntimeOptions {
   readonly log: Log;
   /** Receives a handler's return value. A driver returns the id of the operation that the message completes. */
   readonly onResult?: (host: ComponentHost, result: unknown) => void;
+  /** Called when a message will never leave this process. */
+  readonly onRefused?: ((message: Outgoing, reason: string) => void) | undefined;
   /** The clock that the process shares with its siblings. @defaultValue that of the machine */
   readonly nodeClock?: Clocks | undefined;
   /** The directory for durable state. Required if an instance has any. */
@@ -335,7 +337,10 @@ export class NodeRuntime implements Backlog {
       open: this.open,
       channels: {
         onDue: () => this.#mailbox.wake(),
-        onDrop: (line) => this.#logProblem(line),
+        onDrop: (line, lost) => {
+          this.#logProblem(line);
+          if (lost !== undefined) this.transport.reject?.(lost.from, line);
+        },
         keep: detach,
       },
     });
@@ -345,9 +350,10 @@ export class NodeRuntime implements Backlog {
 
   #createFences(): Fences | undefined {
     const { parts, deployment, log } = this.#options;
-    const onDrop = (sender: DeployedInstance, reason: string): void => {
+    const onDrop = (sender: DeployedInstance, message: Outgoing, reason: string): void => {
       (this.#byNumber[sender.number] as ComponentHost).counters.shed++;
-      this.#logProblem(`${printInstance(sender)}: ${reason}`);
+      this.#logProblem(`${printInstance(sender)}: dropped message ${message.handler}, because ${reason}.`);
+      this.#options.onRefused?.(message, reason);
     };
     return parts.coordination?.createFences({
       deployment,

@@ -31,6 +31,8 @@ export interface Fences {
   pass(sender: DeployedInstance, message: Outgoing): boolean;
   /** Removes a message that still waits. Returns false if it does not. */
   withdraw(message: Outgoing): boolean;
+  /** Removes and returns all messages that wait. */
+  withdrawAll(): readonly Outgoing[];
   /** Must see every arrival. Returns true for a returning fence, which no host handles. */
   receive(delivery: Delivery): boolean;
   /** Takes a fence in place of its delivery to a host. */
@@ -46,7 +48,7 @@ export interface FencesOptions {
   /** Schedules a turn. */
   readonly wake: () => void;
   readonly log: Log;
-  readonly onDrop: (sender: DeployedInstance, reason: string) => void;
+  readonly onDrop: (sender: DeployedInstance, message: Outgoing, reason: string) => void;
 }
 
 /** Records the pure calls of the component that computes ahead. */
@@ -155,8 +157,8 @@ export interface ChannelsOptions {
   readonly peek: (field: string) => unknown;
   /** Called when acknowledgements are due. The caller should schedule `takeAcknowledgements`. */
   readonly onDue: () => void;
-  /** Receives a log line for each dropped message. */
-  readonly onDrop: (line: string) => void;
+  /** Receives a log line for each dropped message, and the message unless its sender will repeat it. */
+  readonly onDrop: (line: string, lost?: Incoming) => void;
   /** Copies a message that will be retained. By default the message itself is retained. */
   readonly keep?: ((message: Incoming) => Incoming) | undefined;
 }

@@ -70,7 +70,7 @@ export interface Transport {
   send(messages: readonly Outgoing[]): void;
   /** Queues an acknowledgement for the next {@link flush}. */
   acknowledge(acknowledgement: Acknowledgement): void;
-  /** Tells an external node in another process that its message was rejected, at the next {@link flush}. */
+  /** Tells a node in another process that its message was rejected or dropped, at the next {@link flush}. */
   reject?(sender: LogicalAddress, rejection: string): void;
   /** Tests whether an instance is in another process that is not connected, or whose disk is stalled. */
   isDisconnected?(instance: DeployedInstance): boolean;

@@ -14,6 +14,7 @@ import { permitsClient } from "../transport/security.ts";
 import type { Neighbour } from "../transport/tcpTransport.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../../kernel/wire/address.ts";
+import type { Outgoing } from "../../kernel/wire/message.ts";
 import { ApplicationClient, type Client, type CreateCarrier } from "../../kernel/client/client.ts";
 
 /** The options of {@link connect}. */
@@ -79,7 +80,13 @@ function defaultId(role: string, access: Access): string {
 /** The longest that closing waits for acknowledgements, and that connecting waits for processes that do not answer. */
 const PATIENCE_MILLISECONDS = 1000;
 
-type Hooks = Pick<TcpRuntimeOptions, "deployment" | "parts" | "onAdmitted" | "onReset" | "onRefused" | "onChange">;
+type Hooks = Pick<
+  TcpRuntimeOptions,
+  "deployment" | "parts" | "onAdmitted" | "onReset" | "onDropped" | "onRefused" | "onChange"
+>;
+
+/** @param unsent The messages that had not left. */
+type Reopen = (unsent: readonly Outgoing[]) => void;
 
 /** The clients of one process, for an application or a relay. */
 export class Clients {
@@ -90,7 +97,7 @@ export class Clients {
   #view: ClientView;
   /** The time at which each process last changed the view. Two that disagree must not keep the client spinning. */
   readonly #followed = new Map<string, number>();
-  #opened: (TcpRuntime & { readonly reopen: () => void }) | undefined;
+  #opened: (TcpRuntime & { readonly reopen: Reopen }) | undefined;
   #unwatch: (() => void) | undefined;
   #onChange = (): void => undefined;
 
@@ -127,7 +134,7 @@ export class Clients {
    *
    * @param reopen Is called when {@link deployment} has changed, as after resharding. It must call this method again.
    */
-  open(hooks: Hooks, reopen: () => void): TcpRuntime {
+  open(hooks: Hooks, reopen: Reopen): TcpRuntime {
     const { file, contract, placements } = this.#view;
     const created = createTcpRuntime({
       ...hooks,
@@ -172,6 +179,14 @@ export class Clients {
     );
   }
 
+  /** Removes and returns the messages that wait for credit or at a fence. */
+  withdrawAll(): readonly Outgoing[] {
+    if (this.#opened === undefined) return [];
+    const { runtime, transport } = this.#opened;
+    const awaitingCredit = [...transport.links].flatMap((link) => link.withdrawAll());
+    return [...awaitingCredit, ...(runtime.fences?.withdrawAll() ?? [])];
+  }
+
   /** Waits briefly for the acknowledgement of messages that were sent, and disconnects. */
   async close(): Promise<void> {
     this.#unwatch?.();
@@ -207,10 +222,11 @@ export class Clients {
     const keepsHosts = next.deployment === this.deployment;
     if (!keepsHosts && transport.neighbours.some(({ link }) => link.isConnected)) return false;
     this.#view = next;
+    const unsent = keepsHosts ? [] : this.withdrawAll();
     transport.place(keepsHosts ? next.placements : []);
     if (keepsHosts) return true;
     void runtime.stop();
-    reopen();
+    reopen(unsent);
     return true;
   }
 }

@@ -7,6 +7,7 @@ import type { Deployment } from "../../kernel/system/deployment.ts";
 import type { ComponentHost } from "../../kernel/host/componentHost.ts";
 import { printLogical, type LogicalAddress } from "../../kernel/wire/address.ts";
 import { MAX_FRAME_BYTES, type Outgoing } from "../../kernel/wire/message.ts";
+import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import type { Reset } from "../../kernel/wire/transport.ts";
 import type { BackPressure } from "./backPressure.ts";
 import { InvalidLineError } from "./protocol.ts";
@@ -39,8 +40,13 @@ export class Relay {
     this.deployment = this.#withProxies(deployment);
   }
 
-  /** Continues in another deployment, with the hosts that `open` creates for it. The clients stay connected. */
-  move(deployment: Deployment, open: () => readonly ComponentHost[]): void {
+  /**
+   * Continues in another deployment, with the hosts that `open` creates for it. The clients stay connected.
+   *
+   * @param unsent The messages that had not left the old hosts.
+   */
+  move(deployment: Deployment, unsent: readonly Outgoing[], open: () => readonly ComponentHost[]): void {
+    for (const message of unsent) this.onRefused(message, "the partitions of the cluster have changed");
     // The old hosts have stopped, so the deadlines of their requests would never come.
     for (const host of this.#hosts.values())
       for (const { handler, key } of Array.from(host.awaited)) host.expire(handler, key);
@@ -48,9 +54,14 @@ export class Relay {
     for (const host of open()) this.#hosts.set(printLogical(host.instance), host);
   }
 
-  /** Tells a client that the version of a node cannot take its message. */
-  readonly onRefused = ({ from, handler }: Outgoing, reason: string): void =>
-    this.#connections.get(printLogical(from))?.send({ error: `${handler} was not sent: ${reason}` });
+  /** Returns a message that will never be sent to its client, in the form in which the client can send it again. */
+  readonly onRefused = ({ from, destination: { role, id }, handler, payload }: Outgoing, reason: string): void => {
+    const route = this.deployment.roles.get(role)?.handlers.get(handler);
+    // Replies and fences have no route, and no client has written them.
+    if (route === undefined) return;
+    const unsent = { to: { role, id }, handler: route.message, payload: toTaggedJson(decodePayload(payload)) };
+    this.#connections.get(printLogical(from))?.send({ error: `${route.message} was not sent: ${reason}`, unsent });
+  };
 
   #withProxies(deployment: Deployment): Deployment {
     return deployProxies({
@@ -80,6 +91,11 @@ export class Relay {
   /** Tells every client that it may have missed messages of a node. */
   readonly onReset = ({ instances: [first], reason }: Reset): void => {
     for (const one of this.#connections.values()) one.send({ reset: { role: first?.role, id: first?.id }, reason });
+  };
+
+  /** Tells every client that a node may have dropped its messages. The clients share their links. */
+  readonly onDropped = (node: LogicalAddress): void => {
+    for (const connection of this.#connections.values()) connection.send({ reset: node, reason: "dropped" });
   };
 
   /** Stops listening and disconnects all clients. */

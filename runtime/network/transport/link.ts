@@ -62,6 +62,10 @@ export interface LinkOwner {
   /** Called when a message of an application has received credit. It can no longer be withdrawn. */
   readonly onAdmitted: ((message: Outgoing) => void) | undefined;
   onDisconnected(link: Link, reason: string | undefined): void;
+  /** Called when a message will never be sent. */
+  readonly onRefused?: ((message: Outgoing, reason: string) => void) | undefined;
+  /** Called at most once in a tick, if the peer has rejected or dropped messages of this process. */
+  readonly onDropped?: ((peer: Peer) => void) | undefined;
 }
 
 /** The state that a new incarnation at either end discards. */
@@ -121,6 +125,7 @@ export class Link {
   /** From the latest drain of the peer. */
   #suspending: readonly string[] = [];
   #isDropping = false;
+  #hasPeerDropped = false;
   #saidGoodbye = false;
   /** Messages may be on their way when this end is suspended. */
   #hasServed = false;
@@ -177,7 +182,7 @@ export class Link {
   }
 
   send(message: Outgoing): void {
-    if (this.#isFull()) this.#drop();
+    if (this.#isFull()) this.#drop(message);
     else if (this.#mustWait(message)) this.#awaitingCredit.add(message);
     else {
       this.#append(message);
@@ -282,6 +287,8 @@ export class Link {
   tick(): boolean {
     const connection = this.#connection;
     const { queue, handled, received } = this.streams;
+    if (this.#hasPeerDropped) this.#owner.onDropped?.(this.peer);
+    this.#hasPeerDropped = false;
     this.idleTicks++;
     queue.tick();
     const step = 1 / (this.#owner.slowdown ?? 1);
@@ -384,7 +391,8 @@ export class Link {
     return !(isHeard && this.#ticksWithoutProgress <= HEALTHY_TICKS.progress) && this.queuedBytes >= maxQueueBytes;
   }
 
-  #drop(): void {
+  #drop(message: Outgoing): void {
+    this.#owner.onRefused?.(message, `the queue to ${this.peer.name} is full`);
     this.counters.dropped++;
     this.#owner.counters.dropped++;
     if (this.#isDropping) return;
@@ -420,9 +428,14 @@ export class Link {
       this.#owner.onAcknowledgement(streams.decoder.acknowledgement(frame.acknowledgement));
     } else if (control?.kind === "name") streams.decoder.name(control.slot, control);
     else if (control?.kind === "trace") streams.decoder.trace(control.trace);
-    else if (this.#owner.isClient) this.#owner.log(control?.reason ?? "");
-    else throw new FrameError("a rejection, which only clients receive");
+    else this.#readRejection(control?.reason ?? "");
     streams.received += LENGTH_BYTES + end - start;
+  }
+
+  #readRejection(reason: string): void {
+    if (this.peer.kind === "client") throw new FrameError("a rejection, which only servers send");
+    this.#hasPeerDropped = true;
+    this.#owner.log(reason);
   }
 
   /** The limit in bytes is well above any room that a client is given, because that room may have shrunk since. */

@@ -4,7 +4,7 @@ import { setMaxListeners } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { Placement } from "../cluster/clusterFile.ts";
 import type { Report } from "../cluster/agreement.ts";
-import { conflictOf, findConflicts, partyOf } from "../cluster/compatibility.ts";
+import { conflictOf, findConflicts, partyOf, type Conflict } from "../cluster/compatibility.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import type { DeployedInstance, LogicalAddress } from "../../kernel/wire/address.ts";
 import type { Outgoing } from "../../kernel/wire/message.ts";
@@ -59,13 +59,15 @@ export interface TcpTransportOptions
   readonly siblings?: Siblings | undefined;
   /** Receives the answer of a dialled process, before it is checked. */
   readonly onHello?: ((dialled: string, hello: Hello) => void) | undefined;
-  /** Called when a message is not sent, because its receiver's version cannot take it. */
+  /** Called when a message is not sent, because its receiver's version cannot take it or its queue is full. */
   readonly onRefused?: ((message: Outgoing, reason: string) => void) | undefined;
   /** Called when a message of a local client has received credit. */
   readonly onAdmitted?: ((message: Outgoing) => void) | undefined;
   /** Called when a link's connection, credit or progress may have changed. */
   readonly onChange?: (() => void) | undefined;
   readonly onReset?: ((reset: Reset) => void) | undefined;
+  /** Called when a node has received messages of this process, and has not handled them. */
+  readonly onDropped?: ((node: LogicalAddress) => void) | undefined;
 }
 
 /** A server process that this one exchanges messages with. */
@@ -97,6 +99,8 @@ export class TcpTransport implements Transport {
   #routes: (Link | undefined)[] = [];
   /** The links to clients, by role and id. */
   readonly #clients = new Map<string, Map<string, Link>>();
+  /** The conflicts that have cost a message. An upgrade would otherwise fill the log. */
+  readonly #reported = new WeakSet<Conflict>();
   readonly #ticker = setInterval(() => this.#tick(), TICK_MILLISECONDS);
   #isClosed = false;
 
@@ -119,6 +123,8 @@ export class TcpTransport implements Transport {
       receive: (delivery, peer) => this.#deliver(delivery, peer),
       onAcknowledgement: (acknowledgement) => options.events?.onAcknowledgement(acknowledgement),
       onAdmitted: options.onAdmitted,
+      onRefused: options.onRefused,
+      onDropped: ({ instances: [first] }) => first && options.onDropped?.({ role: first.role, id: first.id }),
       onWork: (link) => this.flow.noteWork(link),
       onArrival: (link) => this.flow.noteArrival(link),
       onStatus: (link, { report }) => {
@@ -229,7 +235,11 @@ export class TcpTransport implements Transport {
   }
 
   reject({ role, id }: LogicalAddress, rejection: string): void {
-    this.#clients.get(role)?.get(id)?.reject(rejection);
+    // A server would close the connection of a client that sends a rejection.
+    if (this.#owner.isClient) return;
+    const instance = this.#options.deployment.roles.get(role)?.instances.get(id)?.[0]?.[0];
+    const link = this.#clients.get(role)?.get(id) ?? (instance && this.#linkTo(instance));
+    link?.reject(rejection);
   }
 
   postpones(delivery: Delivery, backlog: Backlog): boolean {
@@ -264,8 +274,12 @@ export class TcpTransport implements Transport {
 
   #sendOn(link: Link, message: Outgoing): void {
     const conflict = link.conflicts.length === 0 ? undefined : conflictOf(link.conflicts, message);
-    if (conflict === undefined) link.send(message);
-    else this.#options.onRefused?.(message, conflict.reason + SEE_DIFF);
+    if (conflict === undefined) return link.send(message);
+    const reason = conflict.reason + SEE_DIFF;
+    if (this.#owner.isClient) return this.#options.onRefused?.(message, reason);
+    this.counters.dropped++;
+    if (!this.#reported.has(conflict)) this.#log(`${message.handler} is not sent to ${link.peer.name}: ${reason}`);
+    this.#reported.add(conflict);
   }
 
   #linkTo({ number, role, id }: DeployedInstance): Link | undefined {

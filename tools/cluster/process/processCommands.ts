@@ -54,10 +54,12 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
     parts: ALL_PARTS,
     onRefused: relay.onRefused,
     onReset: relay.onReset,
+    onDropped: relay.onDropped,
     onChange: () => backPressure.relieve(),
   };
   const open = (): ReturnType<Clients["open"]> => clients.open({ ...hooks, deployment: relay.deployment }, reopen);
-  const reopen = (): void => relay.move(clients.deployment, () => (opened = open()).runtime.hosts);
+  const reopen: Parameters<Clients["open"]>[1] = (unsent) =>
+    relay.move(clients.deployment, unsent, () => (opened = open()).runtime.hosts);
   let opened = open();
   await clients.connected();
   try {
@@ -68,6 +70,7 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
     await interrupted;
     relay.isStopping = true;
     await opened.runtime.finish();
+    for (const message of clients.withdrawAll()) relay.onRefused(message, "the relay has stopped");
     return { text: "Stopped the relay.", result: { port }, failed: false };
   } finally {
     relay.close();

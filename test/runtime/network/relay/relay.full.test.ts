@@ -113,6 +113,14 @@ describe("a relay", () => {
     await client.end();
   });
 
+  it("reports a line that fits the relay, but not a message", async () => {
+    const client = await join_();
+    await client.hello("client-1");
+    client.write(proposal("x".repeat(9 * 2 ** 20)));
+    expect(await client.read()).toEqual({ error: expect.stringContaining("and the limit is") as string, line: 2 });
+    await client.end();
+  });
+
   it("replaces the connection of a client that reconnects", async () => {
     const first = await join_();
     await first.hello("client-1");

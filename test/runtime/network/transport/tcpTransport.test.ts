@@ -55,6 +55,30 @@ describe("a link", () => {
     expect([payloadsOf(bank), payloadsOf(customers)]).toEqual([[{ id: "d", amount: 1 }], [{ id: "d", balance: 1 }]]);
   });
 
+  it("tells a client and a server that their messages were dropped", async () => {
+    const onDropped = jest.fn();
+    const { bank, auditors, customers } = await connected({ onDropped });
+    for (const { instances } of [auditors, customers])
+      for (const { node } of instances.slice(0, 1)) bank.transport.reject(node, "dropped message deposit");
+    bank.flush();
+    await until(() => onDropped.mock.calls.length === 2);
+    expect(onDropped).toHaveBeenCalledWith({ role: "Bank", id: "bank" });
+    expect([auditors.log, customers.log]).toEqual([["dropped message deposit"], ["dropped message deposit"]]);
+  });
+
+  it("returns the messages of a relay that exceed its queue", async () => {
+    const onRefused = jest.fn();
+    const customers = await network.start(deployment, "Customer", { onRefused });
+    const instances = select(deployment, "Bank");
+    network.place({ name: "Bank", instances, address: undefined });
+    const [first] = send(customers, { ...customers, instances }, "deposit", new Uint8Array(2 ** 22));
+    const others = numbers(64).flatMap(() => (first === undefined ? [] : { ...first }));
+    customers.transport.send(others);
+    expect(onRefused.mock.calls.map(([message, reason]) => [message === others.at(-1), reason as string])).toEqual([
+      [true, "the queue to Bank is full"],
+    ]);
+  });
+
   it("carries a forward that is larger than any message between siblings", async () => {
     const rewritten = deploy(banking, { rewritten: rewrittenBanking });
     const [first = "", second = ""] = select(rewritten, "Bank").map(printInstance);

@@ -84,10 +84,8 @@ export function contentOf(container: object): Content {
 export function forEachEntry(container: object, visit: (value: unknown, key: unknown) => unknown): void {
   if (isMap(container)) container.forEach(visit);
   else if (isSet(container)) for (const member of container) visit(true, member);
-  else if (Array.isArray(container)) {
-    container.forEach(visit);
-    visit(container.length, "length");
-  } else if (isDate(container)) visit(container.getTime(), TIME);
+  else if (Array.isArray(container)) forEachElement(container, visit);
+  else if (isDate(container)) visit(container.getTime(), TIME);
   else if (!ArrayBuffer.isView(container)) {
     for (const name of Object.getOwnPropertyNames(container)) {
       // Reading an error's stack formats it, and a getter is the author's code.
@@ -96,6 +94,19 @@ export function forEachEntry(container: object, visit: (value: unknown, key: unk
       if (property !== undefined && "value" in property) visit(property.value, name);
     }
   }
+}
+
+function forEachElement(array: readonly unknown[], visit: (value: unknown, key: unknown) => unknown): void {
+  let elements = 0;
+  array.forEach((value, index) => {
+    elements++;
+    visit(value, index);
+  });
+  visit(array.length, "length");
+  if (Object.values(array).length === elements) return;
+  // `list[list.indexOf(absent)] = x` creates the property -1, which the log stores.
+  for (const name of Object.keys(array).slice(elements))
+    if (String(Number(name)) === name) visit(array[Number(name)], Number(name));
 }
 
 export function put(container: object, key: unknown, value: unknown): void {

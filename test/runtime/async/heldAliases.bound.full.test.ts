@@ -59,6 +59,18 @@ it("logs a write to an entry that a synchronous handler has put into a promise b
   expect(stage.restart().read(({ stored }) => stored.get("a"))).toEqual({ n: 1 });
 });
 
+it("logs a write to the index -1 of an array that a suspended handler has created", () => {
+  const stage = new Stage();
+  stage.act(async ({ stored }) => {
+    const list = ["a"];
+    stored.set("a", { n: 0, extra: list });
+    await sleep();
+    list[list.indexOf("absent")] = "b";
+  });
+  stage.ring();
+  expect(stage.restart().read(({ stored }) => (stored.get("a")?.extra as string[] | undefined)?.[-1])).toBe("b");
+});
+
 it("logs a write to an object that two handlers have received, and that the other one has stored since", () => {
   const stage = new Stage();
   stage.act((node) => void (node.promise = Promise.resolve({ n: 0 })));

@@ -106,6 +106,13 @@ export interface RoleSchema {
    * Those of them that can share no object with other state: primitives, and `readonly` Maps and Sets of primitives.
    */
   readonly durablePrimitives?: readonly string[];
+  /**
+   * Present if the role has opaque code and durable fields: those whose types let the runtime freeze their data. The
+   * role does not start unless that is all of them.
+   */
+  readonly durableFrozen?: readonly string[];
+  /** An omitted argument could keep a durable object, so the original system refuses those arguments too. */
+  readonly needsDefaults?: true;
   /** The message handlers. */
   readonly handlers: { readonly [handler: string]: HandlerSchema };
 }

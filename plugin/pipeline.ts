@@ -26,6 +26,7 @@ import { readDisablingComments } from "./frontend/disabling/readDisablingComment
 import { rootOfDiagnostics, openProject, type OpenProject } from "./frontend/project/openProject.ts";
 import { modulesReached } from "./frontend/project/modulesReached.ts";
 import { firstTypeErrors, unreadableCode } from "./frontend/unreadableCode.ts";
+import { checkDurableData } from "./frontend/checkDurableData.ts";
 import { warnOfOpaqueRoles } from "./frontend/warnOfOpaqueRoles.ts";
 import { findModule } from "./frontend/config/protocolFolder.ts";
 import { readPlans, type PlansRead } from "./frontend/read/readPlans.ts";
@@ -247,6 +248,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
     : applySuppressions(open, [
         ...language,
         ...checkSenders(open, protocol),
+        ...checkDurableData(open, protocol, language, applied.diagnostics),
         ...warnOfLostTimers(protocol),
         ...warnOfSplitWrites(protocol),
         ...warnOfUnreachableRecovery(protocol),
@@ -312,7 +314,7 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
   if (inPlan.length > 0) return { ...result, diagnostics: [...diagnostics, ...inPlan] };
   // The emitter consults the analysis, which must not be coarser than the one that has proved the plan.
   if (!hasSummaries(result)) analyseProject(open, { precision: "precise" });
-  const schema = deriveSchema(open, protocol, relianceOf(rewrite));
+  const schema = deriveSchema(open, protocol, relianceOf(rewrite), isForced(options));
   // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
   const emitted = emit(open, protocol, plans.length === 0 ? { ...rewrite, roles: [] } : rewrite, schema, options);
   const complete = { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };

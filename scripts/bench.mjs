@@ -39,6 +39,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       about: "durable puts of batched Multi-Paxos and of etcd; needs the etcd program",
       command: tsx("bench/etcd/main.ts"),
     },
+    freezing: {
+      about: "CPU time of requests to durable entries, with and without frozen data",
+      command: tsx("bench/freezing/main.ts"),
+    },
     latency: {
       about: "CPU time of check, build, explain and plan, relative to tsc; takes parts of the rows' names",
       before: [BUILD],

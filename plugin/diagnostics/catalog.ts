@@ -347,6 +347,13 @@ const entries = {
     label: "this cannot be a request",
     help: "wrap the repository, not the driver: give the port a method that takes plain data, does the whole operation, and returns a promise of plain data.",
   },
+  RVN195: {
+    name: "mutable-durable-data",
+    severity: "error",
+    obscures: "itself",
+    label: "the runtime cannot freeze this data",
+    help: "make the opaque code known with `pure`, `sink` or a port, or declare the data `readonly` throughout.",
+  },
   RVN201: {
     name: "two-writers",
     severity: "error",

@@ -22,36 +22,27 @@ export function warnOfOpaqueRoles(
     .map(({ span }) => span);
   const found = roles
     .filter(({ external }) => !external)
-    .flatMap((role) =>
-      causesIn(role).map((construct) => ({
-        role: role.name,
-        isDurable: role.fields.some(({ durable }) => durable),
-        ...construct,
-      })),
-    )
+    .flatMap((role) => opaqueCausesIn(role).map((construct) => ({ role: role.name, ...construct })))
     // A member that the library lacks is a cause of its own.
     .filter(({ why }) => !mayBeConsequence || hasKind(why, "unknown-member"));
   const reported = found.filter(({ span, cause = span }) =>
     errors.some((error) => overlap(error, span) || overlap(error, cause)),
   );
   return found.flatMap((opaque) => {
-    const { role, isDurable, why, span } = opaque;
+    const { role, why, span } = opaque;
     if (reported.some((earlier) => isSameReason(earlier.why, why) || overlap(earlier.span, span))) return [];
     reported.push(opaque);
     const { construct, fix, related } = explainOpaque(opaque);
     const scenario = [
       `the compiler cannot analyse ${construct}.`,
       `\`${role}\` runs as written, but no rewrite can involve this code.`,
-      ...(isDurable
-        ? ["if this code keeps a durable object and changes it later, a restart may lose that change."]
-        : []),
     ];
     const details = { related, scenario, help: `${fix}.` };
     return [createDiagnostic("RVN185", `\`${role}\` contains opaque code`, span, details)];
   });
 }
 
-function causesIn({ opaque, handlers, nameSpan }: Role): readonly OpaqueConstruct[] {
+export function opaqueCausesIn({ opaque, handlers, nameSpan }: Role): readonly OpaqueConstruct[] {
   // Without an analysed constructor, every handler points at the class, or at a value that the constructor has made
   // unknown.
   const inHandlers = handlers

@@ -283,7 +283,7 @@ export class HeldState {
       for (const [key, value] of contentOf(container)) {
         tracker.hasStoredCode ||= mayHideLocals(key) || mayHideLocals(value);
         if (isContainer(key) && tracker.lent.get(key) === undefined) stored.add(key);
-        if (!isContainer(value) || tracker.lent.get(value) !== undefined) continue;
+        if (!isContainer(value) || tracker.lent.get(value) !== undefined || tracker.isFrozenData(value)) continue;
         tracker.noteHolder(value, container, key as CellStep);
         stored.add(value);
       }

@@ -11,7 +11,8 @@ import {
 import { ts } from "ts-morph";
 import type { Reliance } from "../../model/component.ts";
 import { usesScheduler, type Effect } from "../../model/effect.ts";
-import { findRole, memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { durableMembers, mutableDurableFields } from "../checkDurableData.ts";
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
 import { injectedTimers } from "../read/injectedClasses.ts";
@@ -19,7 +20,9 @@ import { readProtocol } from "../read/readProtocol.ts";
 import { readSignatures } from "../read/signatures.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { named } from "../types/describeType.ts";
+import { exchangesObjects, isReadonlyProperty } from "../types/frozenData.ts";
 import { memberType } from "../types/ownClasses.ts";
+import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
 import { isFollowed, payloadFacts } from "./payloadFacts.ts";
 import { permittedSenders } from "./senders.ts";
 import { messageOf } from "../../model/variants.ts";
@@ -28,15 +31,30 @@ import { errorClassesOf } from "../read/classesOf.ts";
 /** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */
 export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
   const opened = openProject(folder);
-  return opened.diagnostics === undefined ? deriveSchema(opened.project, readProtocol(opened.project)) : undefined;
+  if (opened.diagnostics !== undefined) return undefined;
+  const { project } = opened;
+  const protocol = readProtocol(project);
+  // A summary may call a role opaque that the precise analysis follows.
+  const isDoubtful = protocol.roles.some((role) => role.isSummary === true && freezesData(role));
+  return deriveSchema(project, isDoubtful ? readProtocol(project, { precision: "precise" }) : protocol);
+}
+
+function freezesData(role: Role): boolean {
+  return durableMembers(role).length > 0 && opaqueCausesIn(role).length > 0;
 }
 
 /**
  * Describes every payload type, durable field type and constructor parameter of a protocol.
  *
  * @param reliance Absent if no role is rewritten.
+ * @param isForced Freezes no data, because a refused role would not start, and the verifier could not refute it.
  */
-export function deriveSchema(open: OpenProject, protocol: Protocol, reliance?: Reliance): ProtocolSchema {
+export function deriveSchema(
+  open: OpenProject,
+  protocol: Protocol,
+  reliance?: Reliance,
+  isForced = false,
+): ProtocolSchema {
   const { checker } = open;
   const { describe, definitions, payloadOf, replyOf } = readSignatures(open);
   const declarations = new Map(roleDeclarations(open.sources).map((role) => [role.name, role]));
@@ -71,6 +89,13 @@ export function deriveSchema(open: OpenProject, protocol: Protocol, reliance?: R
     return Object.fromEntries(handlers.map((handler) => [messageOf(handler), describeHandler(role, handler)]));
   };
 
+  const listFrozen = (role: Role): readonly string[] => {
+    const mutable = mutableDurableFields(open, role);
+    return durableMembers(role)
+      .filter((field) => !mutable.has(field))
+      .map(({ name }) => name);
+  };
+
   const describeRole = (role: Role): RoleSchema => {
     const node = declarations.get(role.name)?.node;
     if (node === undefined)
@@ -79,10 +104,16 @@ export function deriveSchema(open: OpenProject, protocol: Protocol, reliance?: R
     const typeOf = (name: string): ts.Type => memberType(node.compilerNode, name, checker) ?? checker.getUnknownType();
     const [constructor] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     const [rest] = constructor?.parameters.flatMap((parameter) => describeParameter(parameter, true)) ?? [];
-    const durable = role.fields.filter((field) => field.durable && memberOfField(field.name) === field.name);
+    const durable = durableMembers(role);
     const durablePrimitives = durable
       .map(({ name }) => name)
       .filter((name) => holdsOnlyPrimitives(describe(typeOf(name)), isReadonly(instance.getProperty(name))));
+    const omitsCode = role.omitted === "code" || role.omitted === "instances";
+    const mayKeepObjects = (parameter: ts.Symbol): boolean =>
+      exchangesObjects(checker.getTypeOfSymbol(parameter), checker);
+    const holdsObjects = durablePrimitives.length < durable.length;
+    const needsDefaults =
+      omitsCode && holdsObjects && !freezesData(role) && constructor?.parameters.some(mayKeepObjects);
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
     const needsLoader =
       !role.external && role.handlers.some(({ name, body }) => isInitialTimer(name) || usesScheduler(body));
@@ -98,6 +129,8 @@ export function deriveSchema(open: OpenProject, protocol: Protocol, reliance?: R
       ...(uncopyable.length > 0 && { uncopyable }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
       ...(durablePrimitives.length > 0 && { durablePrimitives }),
+      ...(freezesData(role) && !isForced && { durableFrozen: listFrozen(role) }),
+      ...(needsDefaults === true && { needsDefaults }),
       handlers: describeHandlers(role),
     };
   };
@@ -126,8 +159,7 @@ function isPrimitive(schema: Schema): boolean {
 }
 
 function isReadonly(field: ts.Symbol | undefined): boolean {
-  const declaration = field?.valueDeclaration;
-  return declaration !== undefined && (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0;
+  return field !== undefined && isReadonlyProperty(field);
 }
 
 /** Tests whether an internal role may send a payload that does not have the type that `receiver` declares. */

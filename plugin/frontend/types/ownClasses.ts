@@ -43,8 +43,12 @@ export function isAbstract(node: ts.ClassDeclaration): boolean {
 }
 
 export function memberType(owner: ts.ClassDeclaration, name: string, checker: ts.TypeChecker): ts.Type | undefined {
+  const symbol = memberSymbol(owner, name, checker);
+  return symbol && checker.getTypeOfSymbol(symbol);
+}
+
+export function memberSymbol(owner: ts.ClassDeclaration, name: string, checker: ts.TypeChecker): ts.Symbol | undefined {
   const type = checker.getTypeAtLocation(owner);
   // The checker files a `#` member under an internal name.
-  const symbol = type.getProperty(name) ?? type.getProperties().find((member) => member.name === name);
-  return symbol && checker.getTypeOfSymbol(symbol);
+  return type.getProperty(name) ?? type.getProperties().find((member) => member.name === name);
 }

@@ -17,6 +17,7 @@ import { MUTATORS } from "../../../decorators/constants.ts";
  * @param fields The own properties of the instance, read before the membrane replaced them with accessors.
  * @param hasContinuations True if the constructor has left a timer or a reaction pending. Most such roles capture
  *   nothing, and an initial container may be a constant of a module, so only writes fail then.
+ * @param hasOpaqueCode True if a package may have kept an initial container, as a closure would.
  * @throws Error when a mutable container is reachable from a durable field and by any other path.
  */
 export function guardAliases(
@@ -24,6 +25,7 @@ export function guardAliases(
   fields: ReadonlyMap<string, unknown>,
   state: { readonly names: readonly string[]; copyFields(): void },
   hasContinuations = false,
+  hasOpaqueCode = false,
 ): void {
   const owners = new Map<object, string>();
   const refuseIfOwned = (value: object, field: string): void => {
@@ -46,7 +48,7 @@ export function guardAliases(
   }
   if (owners.size === 0) return;
 
-  let hasClosures = false as boolean;
+  let hasClosures = hasOpaqueCode;
   for (const [field, root] of fields) {
     if (state.names.includes(field)) continue;
     walkReferences(root, (value) => {

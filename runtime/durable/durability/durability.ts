@@ -73,6 +73,7 @@ export class Durability implements ActivationLog {
     const hasPast = replay.snapshotBytes > 0;
     if (hasPast) this.#append(this.state.encodeMissing(replay.fields));
     else this.#appendSnapshot(this.state.encodeSnapshot());
+    this.state.freezeFields();
     // The log restores the aliases that earlier activations created.
     this.dependencies.shared ||= replay.hasAliases;
     return hasPast;
@@ -120,6 +121,7 @@ export class Durability implements ActivationLog {
     let position = Math.max(this.#floor, this.dependencies.position);
     if (record !== undefined) {
       this.#record = undefined;
+      this.state.freezeStored();
       position = this.#append(record);
     }
     this.#dependsOn = position;

@@ -7,6 +7,7 @@ import { guardAliases } from "./aliases.ts";
 import { encodeRecord } from "./durableRecord.ts";
 import { ContainerNumbers } from "./containerNumbers.ts";
 import { DurableReplay, replayFields } from "./durableReplay.ts";
+import { freezeField, requireFreezable } from "./frozenData.ts";
 import { inspectedReplays, takeOnce } from "./inspectedLogs.ts";
 import { LargeRecords } from "./largeRecords.ts";
 import type { JournalEntry } from "../../kernel/state/journals.ts";
@@ -44,6 +45,8 @@ export class DurableState implements DurableFields {
   #activity: StateTracker | undefined;
   readonly #limits: SizeLimits;
   #logged: LoggedState = { slots: this.#slots, classes: ANY_CLASS, largeRecords: new LargeRecords() };
+  /** The containers that the running activation has stored. Defined after recovery, if the data is frozen. */
+  #toFreeze: readonly object[] | undefined;
   #hasFoundDurable = false;
   readonly #finder = listenToTargets(
     (container) => (this.#hasFoundDurable ||= this.has(container)),
@@ -81,13 +84,36 @@ export class DurableState implements DurableFields {
     this.#logged = { ...this.#logged, classes };
   }
 
+  freezeData(frozen: readonly string[]): void {
+    const mutable = this.names.find((name) => !frozen.includes(name));
+    if (mutable !== undefined)
+      throw new Error(
+        `Opaque code could change the durable field ${mutable} unseen (RVN195). Run riven check for the fixes.`,
+      );
+    this.#logged = { ...this.#logged, isFrozen: true };
+  }
+
+  /** Freezes the initial and the recovered data. The log must have numbered it, which is slower for a frozen object. */
+  freezeFields(): void {
+    if (this.#logged.isFrozen !== true) return;
+    for (const slot of this.#slots.values()) freezeField(slot.value);
+    this.#toFreeze = NO_CONTAINERS;
+  }
+
+  /** Freezes what an activation has stored. By its commit, containers have replaced the views inside that data. */
+  freezeStored(): void {
+    if (this.#toFreeze === undefined) return;
+    for (const container of this.#toFreeze) Object.freeze(container);
+    this.#toFreeze = NO_CONTAINERS;
+  }
+
   /** Tests whether a durable field has held a container since the last snapshot. */
   has(container: object): boolean {
     return this.#numbers.get(container) !== undefined;
   }
 
   guardAliases(className: string, fields: ReadonlyMap<string, unknown>, hasContinuations?: boolean): void {
-    guardAliases(className, fields, this, hasContinuations);
+    guardAliases(className, fields, this, hasContinuations, this.#logged.isFrozen);
   }
 
   watch(tracker: StateTracker, dependencies: FieldDependencies): OverlappingBytes {
@@ -136,6 +162,10 @@ export class DurableState implements DurableFields {
       record = writer.changes(activity, this.#own, journals);
       if (record === undefined) return undefined;
       if (record.length > this.#limits.recordBytes) throw tooLarge(record.length, this.#limits.recordBytes);
+      if (this.#toFreeze !== undefined) {
+        for (const container of writer.numbered) requireFreezable(container);
+        this.#toFreeze = writer.numbered;
+      }
     } catch (error) {
       writer.forget();
       this.#logged.largeRecords.rollback();
@@ -252,6 +282,7 @@ export class DurableState implements DurableFields {
   }
 }
 
+const NO_CONTAINERS: readonly object[] = [];
 const NOTHING: StateActivity = { changes: [], overlaid: [], bytes: new Map() };
 
 function tooLarge(bytes: number, limit: number): RangeError {

@@ -57,6 +57,8 @@ export interface LoggedState {
   readonly slots: ReadonlyMap<string, FieldSlot>;
   readonly classes: StoredClasses;
   readonly largeRecords: LargeRecords;
+  /** All data is frozen. Small frozen records then keep their aliases too, because the author has not frozen them. */
+  readonly isFrozen?: true;
 }
 
 /** Writes one record, and numbers the containers that the record makes reachable. */
@@ -66,6 +68,7 @@ export class RecordWriter implements ChangeListener {
   readonly #slots: ReadonlyMap<string, FieldSlot>;
   readonly #classes: StoredClasses;
   readonly #numbers: ContainerNumbers;
+  readonly #isFrozen: boolean;
   /** Containers from this number on are written whole in this record, so their changes are redundant. */
   readonly #begun: number;
   /** Undefined for a snapshot, whose numbers are never revoked. */
@@ -86,9 +89,10 @@ export class RecordWriter implements ChangeListener {
   #unfilled: Unfilled[] | undefined;
 
   /** @param draft Leaves the containers that do not fit in this record to later ones. */
-  constructor({ slots, classes, largeRecords }: LoggedState, numbers: ContainerNumbers, draft?: Draft) {
+  constructor({ slots, classes, largeRecords, isFrozen }: LoggedState, numbers: ContainerNumbers, draft?: Draft) {
     this.#slots = slots;
     this.#classes = classes;
+    this.#isFrozen = isFrozen === true;
     this.#largeRecords = largeRecords;
     this.#numbers = numbers;
     this.#begun = numbers.next;
@@ -334,7 +338,7 @@ export class RecordWriter implements ChangeListener {
     if (typeof value === "function" || typeof value === "symbol") throw notPlain(`a ${typeof value}`);
     if (typeof value !== "object" || value === null) return items.value(value);
     const raw = rawOf(value) ?? value;
-    if (isImmutable(raw)) return this.#tagged(CONTAINER.unchanging, raw);
+    if (!this.#isFrozen && isImmutable(raw)) return this.#tagged(CONTAINER.unchanging, raw);
     if (isLattice(raw)) return this.#value(contentOf(raw)); // the field's initial value supplies the class on recovery
     // The undo log knows a typed array by its bytes.
     const identity = ArrayBuffer.isView(raw) ? bytesOf(raw) : raw;
@@ -431,7 +435,7 @@ export class RecordWriter implements ChangeListener {
 
   #array(array: readonly unknown[]): boolean {
     const isDeferred = this.#isDeferred(array.length);
-    if (array === lastRead.batch && !isDeferred) return this.#batch(array.length);
+    if (array === lastRead.batch && !isDeferred && !this.#isFrozen) return this.#batch(array.length);
     if (isDeferred || isDense(array))
       return this.#list(CONTAINER.array, isDeferred ? undefined : array, (element) => this.#single(element));
     return this.#list(CONTAINER.sparse, indexesOf(array), (index) => this.#pair(index, array[index]), array.length);

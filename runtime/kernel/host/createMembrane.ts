@@ -39,6 +39,8 @@ export interface MembraneOptions {
   readonly continuations?: Pick<Scheduler, "hold" | "wasUsed" | "wasSuspended"> | undefined;
   /** The durable fields that hold only primitives. If there is another, or the list is absent, all state is tracked. */
   readonly primitives?: readonly string[];
+  /** See `RoleSchema.durableFrozen`. */
+  readonly frozen?: readonly string[] | undefined;
   readonly tracksAll?: boolean;
   /** Tracks the durable fields, if there are any. */
   readonly durable?: Pick<ActivationLog, "state" | "dependencies"> | undefined;
@@ -67,6 +69,12 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   if (durable !== undefined && mayLogObjects === true) refuseNativePrivates(instance);
   tracker.isTracked = isTracked;
   if (durable !== undefined) durable.dependencies.areUnknown = !isTracked;
+  if (durable !== undefined && options.frozen !== undefined) {
+    durable.state.freezeData(options.frozen);
+    tracker.frozen = durable.state;
+    // A handler may read an entry from the cache of a package, and touch no field.
+    durable.dependencies.areUnknown = true;
+  }
   for (const { name, value } of fields) {
     const slot = installField(instance, name, value, tracker);
     durable?.state.adopt(slot);

@@ -338,12 +338,13 @@ export class HostAssembly {
     const { deployment, observer } = this.options;
     const { role, deployed } = this.routes;
     if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
-    const primitives = roleSchemaOf(deployment.schema, role.name)?.durablePrimitives ?? [];
+    const { durablePrimitives: primitives = [], durableFrozen: frozen } =
+      roleSchemaOf(deployment.schema, role.name) ?? {};
     const own = this.coordination?.own ?? [];
     // A restart would repeat the fault of a logged round, so an instance with those must be able to undo it.
     const tracksAll = this.options.tracksAll === true || own.length > 0;
     const watchers = { guard: this.ownership, durable: this.durability, continuations: this.continuations };
-    return createMembrane(object, { ...watchers, observer, primitives, tracksAll });
+    return createMembrane(object, { ...watchers, observer, primitives, frozen, tracksAll });
   }
 
   /** Restores the durable state, and checks what the rewrite assumes about it. Returns whether a log had records. */

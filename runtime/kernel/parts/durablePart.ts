@@ -85,6 +85,12 @@ export interface DurableFields extends ContainerLog {
    * Restricts instances to the listed classes and those of the fields' current values, which recovery can find again.
    */
   learnClasses(listed: readonly { readonly prototype: unknown }[]): void;
+  /**
+   * Freezes all data that the log restores or stores from now on.
+   *
+   * @throws Error unless `frozen` lists every durable field.
+   */
+  freezeData(frozen: readonly string[]): void;
   /** Refuses or revokes the second names that a constructor has given to durable containers. */
   guardAliases(className: string, fields: ReadonlyMap<string, unknown>, hasContinuations?: boolean): void;
   /** Takes all further changes from `tracker`. Returns the check for writes through overlapping byte arrays. */

@@ -2,7 +2,7 @@
 import { isProxy } from "node:util/types";
 import { BOUND } from "../../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../../decorators/lattice.ts";
-import { isInstance, isMap, isSet, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
+import { isCollection, isInstance, isMap, isSet, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
 import { bytesOf } from "../wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
@@ -78,6 +78,8 @@ export class StateTracker implements StateActivity {
   isTracked = true;
   /** The durable fields that hold only primitives, directly or in a collection. */
   primitiveSlots: readonly FieldSlot[] = [];
+  /** Knows the durable containers, if their data is frozen. */
+  frozen: { has(container: object): boolean } | undefined = undefined;
   /** The role or component whose state this is. */
   instance: object | undefined = undefined;
   readonly overlaid: OverlaidCollection[] = [];
@@ -229,9 +231,14 @@ export class StateTracker implements StateActivity {
     return view;
   }
 
+  /** Tests for frozen durable data that needs no view, and so is identical to what a package has kept. */
+  isFrozenData(container: object): boolean {
+    return this.observer === undefined && this.frozen?.has(container) === true && !isCollection(container);
+  }
+
   /** Lends a container that has no view in this activation yet. */
   private lendOther(value: object, holder: object, key: CellStep): unknown {
-    if (this.observer === undefined && isImmutable(value)) return value;
+    if (this.isFrozenData(value) || (this.observer === undefined && isImmutable(value))) return value;
     if (isPlainRecord(value)) {
       // A lattice retains the view of its content across activations, so that record cannot be opened.
       const isOpen =
@@ -432,9 +439,9 @@ export class StateTracker implements StateActivity {
     if (kind === "map" || kind === "set") settleKeys(value as RawCollection);
     switch (kind) {
       case "map":
-        return rememberView(value, new TrackedMap(value as Map<unknown, unknown>, this));
+        return this.keepView(value, new TrackedMap(value as Map<unknown, unknown>, this));
       case "set":
-        return rememberView(value, new TrackedSet(value as Set<unknown>, this));
+        return this.keepView(value, new TrackedSet(value as Set<unknown>, this));
       case "array":
         return this.lent.remember(value, TrackedArray.proxyFor(value as unknown[], this, place));
       case "record":
@@ -445,6 +452,12 @@ export class StateTracker implements StateActivity {
           `The state holds an instance of ${value.constructor.name}, whose changes cannot be undone. Store its data instead.`,
         );
     }
+  }
+
+  private keepView(collection: object, view: object): object {
+    // `this.counts[key] = 1` on a Map is opaque code, and the log would miss that property.
+    if (this.frozen?.has(collection) === true) Object.preventExtensions(view);
+    return rememberView(collection, view);
   }
 
   /** Builds a lattice over the view of its container, through which all of its accesses go. */

@@ -2,7 +2,13 @@
  * Lays a system out for a run: its nodes, their instances, the class of each instance, and the routes of messages.
  * Every process of a run computes the same deployment, so messages can carry numbers instead of names.
  */
-import { initialInterval, isInitialTimer, type PayloadFact, type ProtocolSchema } from "../../../decorators/schema.ts";
+import {
+  initialInterval,
+  isInitialTimer,
+  type PayloadFact,
+  type ProtocolSchema,
+  type RoleSchema,
+} from "../../../decorators/schema.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../../decorators/markers.ts";
 import type { ModuleConstant } from "../constants/moduleConstant.ts";
@@ -74,6 +80,7 @@ export interface DeployedAsk {
   /** Returns the reason why a value does not have the declared type of the reply. */
   readonly findProblem: (value: unknown) => string | undefined;
   readonly errors: ErrorClasses;
+  readonly isOfPort: boolean;
   /** Caches the shapes of replies in this process. */
   readonly shapes: MessageShapes;
 }
@@ -354,8 +361,9 @@ function checkMembers(
     const problems = [...configurations].map(([id, own]) => [id, findArgumentProblem(schema, name, own)] as const);
     const [id, problem] = problems.find(([, found]) => found !== undefined) ?? [];
     // The rewrite of one role relies on the messages that the others send.
+    const { omitted, needsDefaults = false } = roleSchemaOf(schema, name) ?? {};
     const reliesOnDefaults =
-      roleSchemaOf(schema, name)?.omitted !== undefined && Object.keys(rewritten?.components ?? {}).length > 0;
+      needsDefaults || (omitted !== undefined && Object.keys(rewritten?.components ?? {}).length > 0);
     if (id === undefined || problem === undefined)
       return rewritten?.components[name] === undefined && !reliesOnDefaults
         ? undefined
@@ -381,15 +389,20 @@ function checkAnalysedArguments(
   for (const [id, own] of configurations) {
     const problem = findArgumentProblem(schema, role, own, "analysed");
     if (problem === undefined) continue;
-    const { omitted } = roleSchemaOf(schema, role) ?? {};
-    const help =
-      omitted === undefined
-        ? "The rewrite relies on the parameter's type, so declare this part in the type, or omit it."
-        : omitted === "wrappers"
-          ? "The rewrite relies on the parameter's type, with at most one wrapper around a store. Create further wrappers in the role."
-          : "The rewrite relies on the parameter's type and on the defaults of injected code, so omit this part, or make it the default. For a logger, store `sink(logger)` in the constructor without testing it first; `sink` accepts `undefined`.";
-    fail(`${role} ${id} cannot be constructed: ${problem}. ${help}`);
+    fail(`${role} ${id} cannot be constructed: ${problem}. ${explainAssumption(roleSchemaOf(schema, role))}`);
   }
+}
+
+function explainAssumption({ omitted, needsDefaults }: Partial<RoleSchema> = {}): string {
+  if (omitted === undefined)
+    return "The rewrite relies on the parameter's type, so declare this part in the type, or omit it.";
+  if (omitted === "wrappers")
+    return "The rewrite relies on the parameter's type, with at most one wrapper around a store. Create further wrappers in the role.";
+  const reason =
+    needsDefaults === true
+      ? "Injected code could keep a durable object and change it unseen"
+      : "The rewrite relies on the parameter's type and on the defaults of injected code";
+  return `${reason}, so omit this part, or make it the default. For a logger, store \`sink(logger)\` in the constructor without testing it first; \`sink\` accepts \`undefined\`.`;
 }
 
 function deployRole(
@@ -547,6 +560,7 @@ function deployAsk(
     deadline: milliseconds,
     findProblem,
     errors,
+    isOfPort: roleSchemaOf(schema, role)?.isPort === true,
     shapes: new MessageShapes([]),
   };
 }

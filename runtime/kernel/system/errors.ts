@@ -1,12 +1,11 @@
-/** Copies the error of a handler to its asker: its own data, and its class if both sides know that. */
-import { types } from "node:util";
+/** Copies the error of a handler to its asker: its name, message and codes, and its class and data if that is exported. */
 import { ambient } from "../../../decorators/ambient.ts";
 import { descriptorOf } from "../../../decorators/metadata.ts";
 import { BUILT_IN_ERRORS, ERROR_CODES } from "../../../decorators/schema.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
-import { isInstance, kindOf } from "../wire/codec/plainData.ts";
+import { isInstance, isObject, kindOf } from "../wire/codec/plainData.ts";
 
 /** The only prototypes that a peer can choose for an error, by the names of their classes. */
 export type ErrorClasses = ReadonlyMap<unknown, object>;
@@ -21,12 +20,19 @@ export function errorClassesOf(roles: readonly object[], exported: readonly stri
   return classes;
 }
 
-/** Returns the payload of a reply that rejects its request. */
-export function rejectionOf(thrown: unknown, classes: ErrorClasses): object {
-  const causes = causesOf(thrown, MAX_CAUSES);
+/**
+ * Returns the payload of a reply that rejects its request. Only the author of a class can know that its data is fit for
+ * callers: the `TypeError` of `new URL("redis://app:hunter2#@cache")` has the password in its `input`.
+ *
+ * @param isOfPort The error stays in its process, where a handler may need a detail such as the violated constraint.
+ */
+export function rejectionOf(thrown: unknown, classes: ErrorClasses, isOfPort = false): object {
   const name = nearestClass(Object(thrown) as object, classes);
+  const isExported = name !== undefined && !BUILT_IN_ERRORS.some(({ prototype }) => prototype === classes.get(name));
+  const sendsData = isExported || isOfPort;
+  const causes = sendsData ? causesOf(thrown, MAX_CAUSES) : [];
   return {
-    error: dataOfError(thrown),
+    error: sendsData ? dataOfError(thrown) : describeError(thrown),
     ...(name !== undefined && { class: name }),
     ...(causes.length > 0 && { causes }),
   };
@@ -35,10 +41,10 @@ export function rejectionOf(thrown: unknown, classes: ErrorClasses): object {
 /** A chain of causes may be a cycle. */
 const MAX_CAUSES = 8;
 
-/** Describes the errors in a chain of causes. Like `structuredClone`, it omits their other data. */
+/** Describes the objects in a chain of causes. It omits their other data, because a cause is often a package's error. */
 function causesOf(error: unknown, limit: number): readonly object[] {
   const cause = ownData(error).find(([name]) => name === "cause")?.[1];
-  return limit > 0 && types.isNativeError(cause) ? [describeError(cause), ...causesOf(cause, limit - 1)] : [];
+  return limit > 0 && isObject(cause) ? [describeError(cause), ...causesOf(cause, limit - 1)] : [];
 }
 
 /** Reverses {@link rejectionOf}. */
@@ -75,11 +81,13 @@ export function copyOfError(data: unknown, prototype: object = Error.prototype):
 /** A rejection must fit into a message, whatever the error holds. */
 const MAX_DATA_BYTES = 1024 * 1024;
 
-/** Selects what the asker learns about an error. It omits whatever no message can carry, such as a socket. */
+/** Selects the data of an error. It omits an object that caused it, and whatever no message can carry, such as a socket. */
 export function dataOfError(error: unknown): object {
   const kept: Property[] = [];
   let room = MAX_DATA_BYTES;
   for (const property of ownData(error)) {
+    const [name, value] = property;
+    if (name === "cause" && isObject(value)) continue;
     const size = sizeOf(property);
     if (size > room) continue;
     room -= size;

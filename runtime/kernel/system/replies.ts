@@ -98,7 +98,7 @@ export function readReply(
 export function replyTo({ ask, asker, address }: Request, from: DeployedNode, outcome: Outcome): Outgoing | undefined {
   const payload =
     "error" in outcome
-      ? encodePayload(rejectionOf(outcome.error, ask.errors))
+      ? encodePayload(rejectionOf(outcome.error, ask.errors, ask.isOfPort))
       : encodePayload(outcome, ask.shapes.writing);
   // The text omits the size, because a partition knows only that of its own fragment.
   if (payload.length > MAX_PAYLOAD_BYTES)

@@ -269,9 +269,9 @@ describe("requests", () => {
       ),
     );
 
-  it("are rejected with the data of the error", () => {
-    const [stage, sent] = [new Stage(), { name: "Busy", message: "later", status: 429, statusCode: 503, code: {} }];
-    stage.ask(() => Promise.reject(Object.assign(new Error(), sent)));
+  it("are rejected with the name, the message and the codes of the error", () => {
+    const [stage, sent] = [new Stage(), { name: "Busy", message: "later", status: 429, statusCode: 503 }];
+    stage.ask(() => Promise.reject(Object.assign(new Error(), sent, { code: {} })));
     expect(stage.payloadsOf("answer@reply")).toEqual([{ error: sent }]);
   });
 

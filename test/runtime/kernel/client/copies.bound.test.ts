@@ -4,7 +4,13 @@ import fc from "fast-check";
 import { Ask, Durable, Role } from "../../../../decorators/index.ts";
 import type { PayloadFact, ProtocolSchema } from "../../../../decorators/schema.ts";
 import { instances, system } from "../../../../runtime/index.ts";
-import { copyOfError, dataOfError, errorOfRejection, rejectionOf } from "../../../../runtime/kernel/system/errors.ts";
+import {
+  copyOfError,
+  dataOfError,
+  errorClassesOf,
+  errorOfRejection,
+  rejectionOf,
+} from "../../../../runtime/kernel/system/errors.ts";
 import { start } from "../../../../runtime/loading/start.ts";
 import type { Remote } from "../../../../runtime/kernel/client/client.ts";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -54,7 +60,7 @@ class Table {
     const row = this.get(m);
     row.list?.push(m.n ?? 0);
     row.tags?.add(String(m.n));
-    throw Object.assign(new RangeError("grown"), { row });
+    throw new Missing(row);
   }
   @Ask() get(m: Row): Row {
     const row = this.rows.get(m.id);
@@ -172,17 +178,41 @@ it("omits the properties of an error that no message can carry", () => {
 });
 
 describe("a rejection", () => {
-  const copied = (thrown: unknown): Error => errorOfRejection({ ...rejectionOf(thrown, new Map()) }, new Map());
+  const classes = new Map<string, object>([...errorClassesOf([], []), ["Missing", Missing.prototype]] as [
+    string,
+    object,
+  ][]);
+  const copied = (thrown: unknown): Error => errorOfRejection({ ...rejectionOf(thrown, classes) }, classes);
+  const secret = { config: { password: "hunter2" } };
 
-  it("keeps the chain of causes, and ends a cycle", () => {
+  it("of an exported class keeps the chain of causes, and ends a cycle", () => {
     const cause = new RangeError("inner");
-    const outer = new Error("outer", { cause });
+    const outer = Object.assign(new Missing({ id: "outer" }), { cause });
     cause.cause = outer;
     expect(copied(outer).cause).toBeInstanceOf(RangeError);
-    expect(copied(outer)).toHaveProperty("cause.cause.message", "outer");
+    expect(copied(outer)).toHaveProperty("cause.cause.message", "no outer");
   });
 
-  it("keeps the data of a thrown record", () => {
-    expect(Object.entries(copied({ code: 4, why: "x" }))).toEqual(Object.entries({ code: 4, why: "x" }));
+  it.each<[string, unknown]>([
+    ["a built-in error", Object.assign(new TypeError("no"), secret)],
+    ["an error of another class", Object.assign(new (class extends RangeError {})("no"), secret)],
+    [
+      "an error that only has the name of an exported class",
+      Object.assign(new Error("no"), { name: "Missing" }, secret),
+    ],
+    ["a thrown record", secret],
+    ["a wrapped error", new Error("no", { cause: new Error("hunter2") })],
+    ["the errors of Promise.any", new AggregateError([Object.assign(new Error("hunter2"), secret)], "no")],
+    [
+      "an error that caused an exported one",
+      Object.assign(new Missing({ id: "a" }), { cause: Object.assign(new Error(), secret) }),
+    ],
+    ["a record that caused an exported error", Object.assign(new Missing({ id: "a" }), { cause: secret })],
+  ])("does not hold the data of %s", (_, thrown) => {
+    expect(JSON.stringify(rejectionOf(thrown, classes))).not.toContain("hunter2");
+  });
+
+  it("keeps the codes of any error", () => {
+    expect(Object.entries(copied({ code: 4, why: "x" }))).toEqual([["code", 4]]);
   });
 });

@@ -4,8 +4,10 @@ import {
   type DeployedInstance,
   type Deployment,
   type RewrittenSystem,
+  type RoutingTable,
   type SystemDefinition,
 } from "../../runtime/index.ts";
+import { mapValues } from "../collections.ts";
 import { withHostCalls } from "./host/hostCalls.ts";
 
 export interface LoadedCode {
@@ -31,10 +33,23 @@ export function inOwnProcess(deployment: Deployment, instance: DeployedInstance)
   const reload = codeOf(deployment)?.reload;
   if (reload === undefined || deployment.roles.get(instance.role)?.external === true) return deployment;
   const { system, rewritten } = withHostCalls(() => reload(deployment.rewritten));
-  const own = deploy(system, { rewritten: rewritten && { ...rewritten, routing: table }, clients, schema });
+  const routed = rewritten && { ...rewritten, routing: withClassesOf(rewritten.routing, table) };
+  const own = deploy(system, { rewritten: routed, clients, schema });
   const roles = [...deployment.roles].map(
     ([name, role]) =>
       [name, { ...role, ...own.roles.get(name), nodes: role.nodes, instances: role.instances }] as const,
   );
   return { ...own, nodes, instances, roles: new Map(roles) };
+}
+
+/** A loan recognises an instance by its prototype, so a process must list the classes of its own copy of the modules. */
+function withClassesOf(loaded: RoutingTable, table: RoutingTable): RoutingTable {
+  const roles = mapValues(table.roles, (routes, role) => {
+    const components = mapValues(routes.components, (route, component) => {
+      const classes = loaded.roles[role]?.components[component]?.classes;
+      return classes === undefined ? route : { ...route, classes };
+    });
+    return { ...routes, components };
+  });
+  return { ...table, roles };
 }

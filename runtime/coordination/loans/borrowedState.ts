@@ -1,6 +1,8 @@
 /** The state on which a borrowing handler runs once. It notices when the handler reaches beyond the loan. */
+import type { LenderStorage } from "../../kernel/parts/participant.ts";
 import { mergeShares, shareOf } from "../../kernel/routing/shares.ts";
 import type { ComponentRoute } from "../../kernel/routing/routingTable.ts";
+import { FieldSlot } from "../../kernel/state/changes.ts";
 import type { Place } from "../../kernel/state/membrane.ts";
 import { StateTracker } from "../../kernel/state/membraneTracker.ts";
 import { isMutable, walkReferences } from "../../kernel/state/walkReferences.ts";
@@ -20,6 +22,7 @@ export type Need = { readonly field: string } & ({ readonly key: unknown } | { r
 
 interface BorrowedField {
   readonly extent: Extent;
+  readonly slot: FieldSlot;
   readonly lent: unknown;
   /** The form in which the handler receives `lent`: a view, if it is incomplete. */
   readonly shown: unknown;
@@ -33,20 +36,26 @@ export class BorrowedState {
   need: Need | undefined;
   fault: Error | undefined;
   readonly #lending: Lending;
+  readonly #storage: LenderStorage | undefined;
   readonly #partitions: readonly Copy[];
   readonly #replicas: Copy;
   readonly #fields = new Map<string, BorrowedField>();
   readonly #tracker = Object.assign(new StateTracker(undefined, undefined), { isTracked: false });
 
-  constructor(lending: Lending, extents: readonly Extent[], lent: readonly Lent[]) {
+  constructor(lending: Lending, extents: readonly Extent[], lent: readonly Lent[], storage: LenderStorage | undefined) {
     this.#lending = lending;
+    this.#storage = storage;
     this.#partitions = lent.map(({ own }) => new Copy(own, lending.names));
     this.#replicas = new Copy(lent[0]?.replicas ?? [], lending.names);
     for (const extent of extents) {
       const value = this.#unite(extent.field);
       const place = extent.others === "all" ? undefined : this.#placeFor(extent, value);
-      const shown = this.#tracker.lend(value, this, undefined, place);
-      this.#fields.set(extent.field, { extent, lent: value, shown, value: shown });
+      // As in the original, `quotas.set(team, JSON.parse(text))` throws at once if the field takes only primitives.
+      const slot = new FieldSlot(extent.field, value);
+      if (storage?.primitives.includes(slot.name) === true)
+        this.#tracker.primitiveSlots = [...this.#tracker.primitiveSlots, slot];
+      const shown = this.#tracker.lend(value, place === undefined ? slot : this, undefined, place);
+      this.#fields.set(extent.field, { extent, slot, lent: value, shown, value: shown });
     }
   }
 
@@ -57,7 +66,7 @@ export class BorrowedState {
   write(field: string, value: unknown): void {
     const borrowed = this.#require(field);
     if (borrowed.extent.others !== "all" && value !== borrowed.shown) this.#lack({ field, others: "all" });
-    borrowed.value = value;
+    borrowed.value = this.#tracker.adopt(value, borrowed.slot, undefined);
   }
 
   /**
@@ -75,9 +84,16 @@ export class BorrowedState {
       });
     }
     const checkCopied = this.#lending.route.copiesShared === true ? undefined : this.#createAliasCheck();
-    const onNew = (object: object): void => (divided.has(object) ? refuseAlias() : checkCopied?.(object));
+    const created: object[] = [];
+    const onNew = (object: object): void => {
+      if (divided.has(object)) refuseAlias();
+      checkCopied?.(object);
+      created.push(object);
+    };
     const replicas = this.#replicas.packChanges(onNew);
-    return this.#partitions.map((copy) => [copy.packChanges(onNew), replicas]);
+    const changes = this.#partitions.map((copy) => [copy.packChanges(onNew), replicas]);
+    this.#storage?.requireStorable(created);
+    return changes;
   }
 
   #unite(field: string): unknown {

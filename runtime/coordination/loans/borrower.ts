@@ -111,7 +111,7 @@ export class Borrower {
       prepare: () =>
         this.#explaining(input, () => {
           lent = decodeVotes(votes);
-          this.#state = new BorrowedState(this.#lending, loan.extents, lent);
+          this.#state = new BorrowedState(this.#lending, loan.extents, lent, this.#host?.storage);
         }),
       isAbandoned: () => this.#state?.need !== undefined,
       conclude: (isSuspended) => this.#explaining(input, () => this.#conclude(loan, isSuspended)),

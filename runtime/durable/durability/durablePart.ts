@@ -4,12 +4,14 @@ import { instanceDirectory } from "../storage/instanceDirectory.ts";
 import { Durability } from "./durability.ts";
 import { inspectedLogs, takeOnce } from "./inspectedLogs.ts";
 import { describeDisagreement } from "./sharedLogs.ts";
+import { createStorageCheck } from "./storageCheck.ts";
 
 export { takeDataDirectory } from "./dataDirectory.ts";
 export { readJournal } from "./readJournal.ts";
 
 export const durablePart: DurablePart = {
   Durability,
+  createStorageCheck,
   openLog: (data, instance, events) => {
     const directory = instanceDirectory(data, instance);
     return new FileLog(directory, { ...events, stored: takeOnce(inspectedLogs, directory) });

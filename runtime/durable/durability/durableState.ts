@@ -2,7 +2,6 @@
 import { isLattice, reviveLattice } from "../../../decorators/lattice.ts";
 import type { DurableFields } from "../../kernel/parts/durablePart.ts";
 import type { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
-import { classOf } from "../../kernel/wire/codec/plainData.ts";
 import { guardAliases } from "./aliases.ts";
 import { encodeRecord } from "./durableRecord.ts";
 import { ContainerNumbers } from "./containerNumbers.ts";
@@ -12,12 +11,12 @@ import { inspectedReplays, takeOnce } from "./inspectedLogs.ts";
 import { LargeRecords } from "./largeRecords.ts";
 import type { JournalEntry } from "../../kernel/state/journals.ts";
 import { OverlappingBytes } from "./overlappingBytes.ts";
-import { isStorableRecord, RecordWriter, type Draft, type LoggedState } from "./recordWriter.ts";
+import { RecordWriter, type Draft, type LoggedState } from "./recordWriter.ts";
 import { type Change, type FieldSlot, type StateActivity, listenToTargets } from "../../kernel/state/changes.ts";
 import type { StateTracker } from "../../kernel/state/membraneTracker.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
-import { ANY_CLASS, KnownClasses } from "./storedClasses.ts";
-import { walkReferences } from "../../kernel/state/walkReferences.ts";
+import { findRestorableClasses } from "./storageCheck.ts";
+import { ANY_CLASS } from "./storedClasses.ts";
 
 /** The limits of a log, in encoded bytes. */
 export interface SizeLimits {
@@ -73,14 +72,8 @@ export class DurableState implements DurableFields {
   }
 
   learnClasses(listed: readonly { readonly prototype: unknown }[]): void {
-    const classes = new KnownClasses();
-    for (const { prototype } of listed) classes.add(prototype as object);
-    for (const slot of this.#slots.values()) {
-      walkReferences(slot.value, (value) => {
-        const prototype = typeof value === "object" && isStorableRecord(value) ? classOf(value) : undefined;
-        if (prototype !== undefined) classes.add(prototype);
-      });
-    }
+    const initial = [...this.#slots.values()].map(({ value }) => value);
+    const classes = findRestorableClasses(listed, initial);
     this.#logged = { ...this.#logged, classes };
   }
 

@@ -1,6 +1,7 @@
 /** Builds the parts of a host around the object of its component, in the order in which they depend on each other. */
 
 import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
+import { describeDurableClasses } from "../../../decorators/markers.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/schema.ts";
 import type { Scheduler } from "../parts/asyncPart.ts";
 import type { Channels, Front, Precomputed } from "../parts/coordinationPart.ts";
@@ -12,7 +13,7 @@ import { requireSameInitialState } from "../system/initialState.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { Activations, type Entry } from "./activations.ts";
 import { HostOutbox } from "./hostOutbox.ts";
-import type { LoanInput, LoanSteps, Participant, CoordinationContext } from "../parts/participant.ts";
+import type { LenderStorage, LoanInput, LoanSteps, Participant, CoordinationContext } from "../parts/participant.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import type { DeployedAsk, DeployedComponent } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
@@ -305,15 +306,30 @@ export class HostAssembly {
     const methods = new Map(this.#findMethods(object, [...coordinated.loans.keys()], initial));
     this.coordination?.attach?.({
       object,
+      storage: this.#describeStorage(coordinated, object),
       run: (input, steps) => this.#runLoan(input, steps, (methods.get(input.handler) ?? noop).bind(object)),
     });
+  }
+
+  #describeStorage({ componentClass, durable }: DeployedComponent, object: object): LenderStorage | undefined {
+    if (durable.length === 0) return undefined;
+    const { createStorageCheck } = requirePart(this.options.parts, "durable", this.instance);
+    const initial = durable.map((field): unknown => Reflect.get(object, field));
+    return {
+      primitives: this.#durablePrimitives(),
+      requireStorable: createStorageCheck(describeDurableClasses(componentClass), initial),
+    };
+  }
+
+  #durablePrimitives(): readonly string[] {
+    return roleSchemaOf(this.options.deployment.schema, this.routes.role.name)?.durablePrimitives ?? [];
   }
 
   #runLoan({ handler: name, from: sender, payload, ask: address }: LoanInput, loan: LoanSteps, method: Method): void {
     const route = this.routes.role.handlers.get(name);
     const from = route && this.references.find(sender);
     const request = route?.ask && from && { ask: route.ask, asker: NodeReference.targetOf(from), address };
-    const decode = this.outbox.decoderOf(name, false);
+    const decode = this.outbox.decoderOf(name);
     const entry = { name, message: route?.message ?? name, decode, scope: undefined, loan };
     this.activations.run(entry, takingPayload(method, route?.parameters), from, payload, request);
   }
@@ -335,11 +351,11 @@ export class HostAssembly {
   }
 
   #wrapState(object: object): StateMembrane {
-    const { deployment, observer } = this.options;
+    const { observer } = this.options;
     const { role, deployed } = this.routes;
     if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
-    const { durablePrimitives: primitives = [], durableFrozen: frozen } =
-      roleSchemaOf(deployment.schema, role.name) ?? {};
+    const primitives = this.#durablePrimitives();
+    const frozen = roleSchemaOf(this.options.deployment.schema, role.name)?.durableFrozen;
     const own = this.coordination?.own ?? [];
     // A restart would repeat the fault of a logged round, so an instance with those must be able to undo it.
     const tracksAll = this.options.tracksAll === true || own.length > 0;
@@ -372,7 +388,6 @@ export class HostAssembly {
     if (role.issuesOperations) routed.push(requestMethodOf(role.roleClass));
     const names = deployed.coordinates === undefined ? routed : [];
     const methods = [...this.#findMethods(object, names, initial), ...(this.coordination?.methods ?? [])];
-    const forwarded = new Set(handlers.filter(({ internal }) => internal).map(({ name }) => name));
     const drawTests = drawTestsOf(table.roles[role.name], this.instance);
     const hosted = methods.map(([name, method]): HostedHandler => {
       const isRelayed = this.coordination?.passesOn === true && coordinationKind(name) === undefined;
@@ -383,7 +398,7 @@ export class HostAssembly {
         ask: route?.ask,
         yields: route?.yields === true,
         method: takingPayload(method, route?.parameters),
-        decode: isRelayed ? undecoded : this.outbox.decoderOf(name, forwarded.has(name)),
+        decode: isRelayed ? undecoded : this.outbox.decoderOf(name),
         scope: this.ownership?.scopeOf(name),
         drawTest: drawTests.get(name),
         isOneShot: handlersFor(this.routes, "after").includes(name),

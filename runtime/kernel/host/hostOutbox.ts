@@ -66,10 +66,14 @@ export class HostOutbox implements Outbox {
     this.sender = options.instance.node;
   }
 
-  /** Selects a decoder. Nothing is rejected in forwards, which the node computed itself, or at external roles. */
-  decoderOf(handler: string, isForwarded: boolean): (payload: Uint8Array) => unknown {
-    const decode = this.#role.external || isForwarded ? decodePayload : decodeMessage;
-    const reading = this.#role.handlers.get(handler)?.shapes.reading;
+  /**
+   * Selects a decoder. Nothing is rejected at external roles, or in what the node has computed itself: forwards, and
+   * the commits of loans, which carry any value that the state can hold.
+   */
+  decoderOf(name: string): (payload: Uint8Array) => unknown {
+    const handler = this.#role.handlers.get(name);
+    const decode = this.#role.external || handler?.internal === true ? decodePayload : decodeMessage;
+    const reading = handler?.shapes.reading;
     return (payload) => decode(payload, reading);
   }
 

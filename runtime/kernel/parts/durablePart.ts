@@ -19,6 +19,16 @@ export interface DurablePart {
     emit: Emit,
     own: readonly RuntimeState[],
   ) => ActivationLog;
+  /**
+   * Returns a function that throws what the log of a component would throw for a value.
+   *
+   * @param listed The classes that `@Durable` lists.
+   * @param initial The initial values of the durable fields.
+   */
+  readonly createStorageCheck: (
+    listed: readonly { readonly prototype: unknown }[],
+    initial: readonly unknown[],
+  ) => (value: unknown) => void;
   /** Opens the log of an instance in a data directory. */
   openLog(data: string, instance: InstanceAddress, events: LogEvents): OpenLog;
   /** Explains how to repair a log that does not belong with that of a sibling. */

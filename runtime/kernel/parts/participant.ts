@@ -57,9 +57,19 @@ export interface LoanSteps {
   conclude(isSuspended: boolean): void;
 }
 
+/** What the durable fields of the partitions accept. A partition cannot refuse a decision, so the coordinator checks it. */
+export interface LenderStorage {
+  /** See `RoleSchema.durablePrimitives`. */
+  readonly primitives: readonly string[];
+  /** @throws TypeError when the log of a partition could not store the value. */
+  readonly requireStorable: (value: unknown) => void;
+}
+
 /** A coordinator's own object of the coordinated component. */
 export interface BorrowingHost {
   readonly object: object;
+  /** Undefined if the component has no durable state. */
+  readonly storage: LenderStorage | undefined;
   /** Runs a handler on that object, as an activation. */
   run(input: LoanInput, steps: LoanSteps): void;
 }

@@ -64,6 +64,7 @@ const layers = {
     "keys",
     "uniqueness",
     "borrowing",
+    "comparisons",
     "paths",
   ],
   "plugin/rules": ["decoupling", "composition", "partitioning"],

@@ -121,8 +121,9 @@ export interface RoleSchema {
 export interface ProtocolSchema {
   readonly roles: { readonly [role: string]: RoleSchema };
   readonly definitions: Definitions;
-  /** Unlike the types, these depend on the plan. */
   readonly payloads?: PayloadFacts | undefined;
+  /** The only part that depends on the plan. The original runs without it. */
+  readonly plan?: PlanRules | undefined;
   /** The names of the exported subclasses of `Error`. An error in a reply keeps such a class. */
   readonly errors?: readonly string[];
 }
@@ -132,12 +133,27 @@ export interface ProtocolSchema {
  *
  * - `frozen`: no code changes it, so the runtime freezes it, and can then send and store it faster.
  * - `closed`: a proof relies on clients sending no undeclared properties.
- * - `ordered`: a proof relies on the absence of NaN.
  */
-export type PayloadFact = "frozen" | "closed" | "ordered";
+export type PayloadFact = "frozen" | "closed";
 
 /** By `Role.handler`. */
 export type PayloadFacts = { readonly [handler: string]: readonly PayloadFact[] };
+
+/** The names of properties, and steps to each value or each key of a collection. It covers all that lies below its end. */
+export type ValuePath = readonly (string | { readonly each: "value" | "key" })[];
+
+/** What the runtime enforces for the proofs of a plan. */
+export interface PlanRules {
+  /** The facts that hold in addition to those of the original. */
+  readonly payloads?: PayloadFacts;
+  /** By `Role.handler`, the columns that a proof compares. They hold neither NaN nor an invalid date. */
+  readonly comparedColumns?: { readonly [handler: string]: readonly ValuePath[] };
+  /**
+   * By role, the durable values that a proof compares, and in which no handler can store NaN. An earlier version may
+   * have. Each path begins with a field.
+   */
+  readonly comparedState?: { readonly [role: string]: readonly ValuePath[] };
+}
 
 /** The facts from the source that are needed to generate a workload for a protocol without a `run.ts`. */
 export interface WorkloadSpec {

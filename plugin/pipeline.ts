@@ -48,6 +48,7 @@ import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyWrittenPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfSplitWrites, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
 import { relianceOf } from "./rules/reliance.ts";
+import { refuseSeparatedRejections } from "./rules/separatedRejection.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
 import { warnOfReordering } from "./warnOfReordering.ts";
 import { hasKind } from "./model/reason.ts";
@@ -259,6 +260,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...reviewPlans(protocol, requested.plans, applied).filter(
           (refusal) => !followsFrom(language, refusal) && !concernsUnreadablePlan(refusal, requested),
         ),
+        ...(isRefused ? [] : refuseSeparatedRejections(protocol, applied.rewrite)),
         ...(isRefused ? [] : warnOfReordering(open, protocol, requested.plans, applied.rewrite)),
       ]);
   const result: CompileResult = {

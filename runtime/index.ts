@@ -172,7 +172,7 @@ export type { HandlerOf, PayloadOf, ReplyOf } from "./kernel/client/client.ts";
 export { nextTurn } from "./kernel/host/mailbox.ts";
 export { decodePayload } from "./kernel/wire/codec/payloadDecoder.ts";
 export { resetEncoder } from "./kernel/wire/codec/payloadEncoder.ts";
-export { findNaN } from "./kernel/wire/codec/payloadError.ts";
+export { findNaN } from "./kernel/wire/codec/findNaN.ts";
 export { classOf, kindOf } from "./kernel/wire/codec/plainData.ts";
 export { printInOrder, printPayload } from "./kernel/wire/codec/printPayload.ts";
 export type { Incoming, Outgoing, ReplyAddress } from "./kernel/wire/message.ts";

@@ -415,7 +415,15 @@ function receive(
       ? run.undefined
       : run.data(
           terms.payload([]),
-          declaredType(input, { heap, definitions, key: `${key} payload`, origin: "message", open, span: run.span }),
+          declaredType(input, {
+            heap,
+            definitions,
+            key: `${key} payload`,
+            origin: "message",
+            open,
+            mayHoldInvalidDates: open,
+            span: run.span,
+          }),
         );
   (run.instance.payloads ??= new Map()).set(run.name, payload);
   if (parameters !== undefined) return parameters.map((name) => load(run, payload, run.constant(name)));

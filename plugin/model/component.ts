@@ -294,8 +294,10 @@ export function isRewritten({ components }: RewrittenRole): boolean {
 export interface Reliance {
   /** Some proof takes the declared columns of an object for all of it. */
   readonly onColumns: boolean;
-  /** The roles about whose values a proof reasons, as it does about a maximum or a sorted list. */
-  readonly onValuesOf: readonly string[];
+  /** The roles in which a proof may reason about any condition or comparison, as it does about a maximum. */
+  readonly onComparisonsOf: readonly string[];
+  /** The roles in which a proof takes the order of a sorted list of entries to be total. */
+  readonly onSortsOf: readonly string[];
 }
 
 /** Returns the paths of the columns that a key segment reads, at any depth. */

@@ -10,6 +10,7 @@ import {
 import { functional } from "./decoupling/functional.ts";
 import { handOff } from "./decoupling/handOff.ts";
 import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
+import { borrowing } from "./partitioning/borrowing.ts";
 import { coHashing } from "./partitioning/coHashing.ts";
 import { dependencies } from "./partitioning/dependencies.ts";
 import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
@@ -28,11 +29,25 @@ export function relianceOf(rewrite: Rewrite): Reliance | undefined {
   const all = roles.flatMap(({ components }) => components);
   if (all.length === roles.length && all.every(({ partitioning }) => partitioning === undefined)) return undefined;
   const relying = all.filter(({ proofs }) => proofs.some(({ rule }) => !IGNORE_VALUES.has(rule)));
+  const comparing = relying.filter(({ proofs }) => proofs.some(({ rule }) => mayCompareAnything(rule)));
   const seals = all.flatMap(sealsOf);
+  const sorting = seals.filter(({ message, columns }) => message !== "reply" || columns.some(comparesNumbers));
+  // The proof of a sealed message covers its receiver, which may take a maximum.
+  const receivers = seals.flatMap(({ message }) => (message === "reply" ? [] : message.slice(0, message.indexOf("."))));
   return {
     onColumns: relying.length > 0 || seals.length > 0,
-    onValuesOf: [...relying.map(({ role }) => role), ...seals.flatMap(comparingRoles)],
+    onComparisonsOf: [...comparing.map(({ role }) => role), ...receivers],
+    onSortsOf: [...relying.map(({ role }) => role), ...sorting.map(({ sender }) => sender)],
   };
+}
+
+/** A loan runs the handler as it is written, so only the order in which it finds the entries needs a proof. */
+function mayCompareAnything(rule: string): boolean {
+  return !IGNORE_VALUES.has(rule) && rule !== borrowing.name;
+}
+
+function comparesNumbers(column: SealedColumn): boolean {
+  return column.comparesNumbers === true;
 }
 
 interface SealedSend {
@@ -46,10 +61,4 @@ function sealsOf({ role, partitioning }: Component): readonly SealedSend[] {
   return Object.values(runEverywhere(partitioning))
     .flatMap(({ sends }) => Object.entries(sends))
     .flatMap(([message, send]) => (send.kind === "sealed" ? [{ sender: role, message, columns: send.columns }] : []));
-}
-
-/** The proof of a sealed message covers its receiver, which may take a maximum. That of a reply covers only its sort. */
-function comparingRoles({ sender, message, columns }: SealedSend): readonly string[] {
-  if (message !== "reply") return [sender, message.slice(0, message.indexOf("."))];
-  return columns.some(({ comparesNumbers }) => comparesNumbers) ? [sender] : [];
 }

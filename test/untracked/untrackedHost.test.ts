@@ -189,3 +189,19 @@ it.each([
   deliver("put", { key: ["a", "b", "c", "d"].find((key) => partitionOf(key, 2) === 0) });
   expect([host.isTracked, problems]).toEqual([isTracked, [expect.stringContaining("wrote to the replica of banned")]]);
 });
+
+it("logs a write to an index that is no element, through a view and through a local", () => {
+  const { deliver, fireTimers, stored, problems } = hostOf(`
+    @Durable() readonly lists = new Map<string, number[]>([["old", [1]]]);
+    @On() async add(): Promise<void> {
+      this.lists.get("old")![-1] = 2;
+      const list = [3];
+      this.lists.set("new", list);
+      await new Promise((resolve) => setTimeout(resolve, 1));
+      list[list.indexOf(5)] = 4;
+    }`);
+  deliver("add");
+  fireTimers();
+  const lists = [...(stored("lists") as Map<string, number[]>).values()];
+  expect([problems, ...lists.map((list) => ({ ...list }))]).toEqual([[], { 0: 1, [-1]: 2 }, { 0: 3, [-1]: 4 }]);
+});

@@ -178,11 +178,25 @@ export const schema: ProtocolSchema = {
   },
   "definitions": {},
   "payloads": {
-    "Proposer.p1b": ["frozen", "closed", "ordered"],
-    "Proposer.request": ["frozen", "ordered"],
-    "Proposer.p2b": ["frozen", "closed", "ordered"],
-    "Acceptor.p1a": ["frozen", "ordered"],
-    "Acceptor.p2a": ["frozen", "closed", "ordered"],
-    "Replica.commit": ["frozen", "closed"]
+    "Proposer.p1b": ["frozen"],
+    "Proposer.request": ["frozen"],
+    "Proposer.p2b": ["frozen"],
+    "Acceptor.p1a": ["frozen"],
+    "Acceptor.p2a": ["frozen"],
+    "Replica.commit": ["frozen"]
+  },
+  "plan": {
+    "payloads": {
+      "Proposer.p1b": ["closed"],
+      "Proposer.p2b": ["closed"],
+      "Acceptor.p2a": ["closed"],
+      "Replica.commit": ["closed"]
+    },
+    "comparedColumns": {
+      "Acceptor.p1a": [["ballot"]],
+      "Acceptor.p2a": [["ballot"], ["slot"]],
+      "Proposer.p1b": [["ballot"], ["log", {"each": "value"}, "ballot"], ["log", {"each": "value"}, "slot"]],
+      "Proposer.p2b": [["ballot"], ["promised"]]
+    }
   }
 };

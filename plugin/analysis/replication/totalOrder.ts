@@ -70,7 +70,7 @@ export function sortOrder(
 }
 
 /** Returns the key of the entry that contains a column. A column that identifies its entry equals that key. */
-function keyBeside(column: Term): Term {
+export function keyBeside(column: Term): Term {
   return column.kind === "read" ? (column.cell.keys[0] ?? column) : column;
 }
 
@@ -188,7 +188,7 @@ export function isText(state: PartitionedState, element: Term): boolean {
  * Returns the type of a column of a field's entries, if its values are totally ordered: they are all strings, or all
  * numbers other than NaN. The column is the key of the entry, or a value in it.
  */
-function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primitive | undefined {
+export function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primitive | undefined {
   const read = column.kind === "element" ? column.of : (dateOf(column) ?? column);
   const isDate = dateOf(column) !== undefined;
   if (read.kind !== "read" || (column.kind === "element" && read.cell.keys.length > 0)) return undefined;

@@ -36,6 +36,8 @@ export interface Declaration {
   readonly isVolatile?: boolean;
   /** Tests whether recovery can restore a class, which only an earlier version may have stored. */
   readonly mayRestore?: (className: string) => boolean;
+  /** A server may send the value, and may have computed `new Date(text)` for it. */
+  readonly mayHoldInvalidDates?: boolean;
 }
 
 const PRIMITIVES: { readonly [kind in Schema["kind"]]?: number } = {
@@ -90,9 +92,10 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       return pointerTo(
         heap.object(key, "instance", origin, (object) => {
           object.prototype = "Date";
-          // The codec rejects an invalid date, and the type of a volatile field adds no values to those that the
-          // program stores.
-          if (origin === "message" || declaration.isVolatile === true) object.flags.add("valid");
+          // The codec rejects an invalid date from a client or in a reply, and the type of a volatile field adds no
+          // values to those that the program stores.
+          const isChecked = origin === "message" && declaration.mayHoldInvalidDates !== true;
+          if (isChecked || declaration.isVolatile === true) object.flags.add("valid");
         }),
       );
     case "opaque":

@@ -24,6 +24,7 @@ import { exchangesObjects, isReadonlyProperty } from "../types/frozenData.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
 import { isFollowed, payloadFacts } from "./payloadFacts.ts";
+import { derivePlanRules } from "./planRules.ts";
 import { permittedSenders } from "./senders.ts";
 import { messageOf } from "../../model/variants.ts";
 import { errorClassesOf } from "../read/classesOf.ts";
@@ -137,12 +138,14 @@ export function deriveSchema(
 
   const roles = protocol.roles.map((role) => [role.name, describeRole(role)] as const);
   const errors = errorClassesOf(open);
-  return {
+  const original = {
     roles: Object.fromEntries(roles),
     definitions: definitions(),
-    payloads: payloadFacts(protocol, reliance),
+    payloads: payloadFacts(protocol, undefined),
     ...(errors.length > 0 && { errors }),
   };
+  const plan = reliance === undefined ? {} : derivePlanRules(protocol, original, reliance);
+  return Object.keys(plan).length === 0 ? original : { ...original, plan };
 }
 
 /** A collection must be `readonly`, because after `this.seen = next` the local `next` would be a second name for it. */

@@ -13,6 +13,16 @@ const PEERS = 3;
 /** A longer string is prose or key material, and is unlikely to be compared with a payload. */
 const LONGEST_LITERAL = 40;
 
+const JSON_VALUE = String.raw`(?:[12]|"a"|null|\[1\]|\{"a":1\})`;
+/** Some of these dates have a month that does not exist. */
+const DATE_TEXT = String.raw`2027-[01][1-4]-[01]1`;
+/** By parser, texts whose values may contradict the type that code assumes. Few ordinary strings would parse at all. */
+const PARSED_TEXTS: ReadonlyMap<string, string> = new Map([
+  ["JSON.parse", String.raw`\{"a":${JSON_VALUE},"b":${JSON_VALUE}\}|\[${JSON_VALUE},${JSON_VALUE}\]|${JSON_VALUE}`],
+  ["Date", DATE_TEXT],
+  ["Date.parse", DATE_TEXT],
+]);
+
 /** Derives default membership and the literals of the modules that declare roles. */
 export function deriveWorkload(folder: string, protocol: Protocol, schema: ProtocolSchema): WorkloadSpec {
   const fields = protocol.roles.flatMap((role) => role.fields.map(({ is }) => is));
@@ -127,7 +137,11 @@ function patternOf(node: ts.Node): StringPattern | undefined {
   }
   if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return undefined;
   const [callee, argument] = [node.expression, node.arguments?.[0]];
-  if (argument === undefined || !ts.isStringLiteralLike(argument)) return undefined;
+  if (argument === undefined) return undefined;
+  if (!ts.isStringLiteralLike(argument)) {
+    const source = PARSED_TEXTS.get(callee.getText());
+    return source === undefined ? undefined : create(source, argument);
+  }
   if (!ts.isPropertyAccessExpression(callee))
     return callee.getText() === "RegExp" ? create(argument.text, node.parent, "") : undefined;
   const [text, free] = [argument.text.replaceAll(/\W/g, "\\$&"), "[a-z]+"];

@@ -1,45 +1,21 @@
 /** Decides in which ways each payload differs from a copy that `structuredClone` makes. */
 import type { PayloadFact, PayloadFacts } from "../../../decorators/schema.ts";
 import { termsOf } from "../../analysis/footprints/inferFootprints.ts";
-import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import type { Reliance } from "../../model/component.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { dependsOnAnything, sameTerm, termsWithin, type Term } from "../../model/term.ts";
 import { handlersNamed, messageOf } from "../../model/variants.ts";
 
 export function payloadFacts(protocol: Protocol, reliance: Reliance | undefined): PayloadFacts {
-  const excludesNaN = findExcludingNaN(protocol, reliance?.onValuesOf ?? []);
   const entries = protocol.roles
     .filter(({ external }) => !external)
     .flatMap((role) =>
       role.handlers
         .filter(({ trigger }) => trigger.kind === "message")
         .map(messageOf)
-        .map((message) => {
-          const facts = factsOf(role, message, reliance);
-          return [
-            `${role.name}.${message}`,
-            excludesNaN(role, message) ? [...facts, "ordered" as const] : facts,
-          ] as const;
-        }),
+        .map((message) => [`${role.name}.${message}`, factsOf(role, message, reliance)] as const),
     );
   return Object.fromEntries(entries.filter(([, facts]) => facts.length > 0));
-}
-
-/**
- * Returns a test for the messages that must not hold NaN. A role that could relay a client's NaN to one of `comparing`
- * rejects it too, or it would acknowledge a value that is then dropped.
- */
-function findExcludingNaN(protocol: Protocol, comparing: readonly string[]): (role: Role, message: string) => boolean {
-  if (comparing.length === 0) return () => false;
-  const sends = inferMessageFlow(protocol).edges.filter(({ from }) => from.kind !== "external");
-  const upstream = new Set(comparing);
-  for (const receiver of upstream) for (const { from, to } of sends) if (to.role === receiver) upstream.add(from.role);
-  const isSentByServer = (role: Role, { name }: Handler): boolean =>
-    sends.some(({ from, to }) => from.kind === "send" && to.role === role.name && to.handler === name);
-  return (role, message) =>
-    comparing.includes(role.name) ||
-    (upstream.has(role.name) && !handlersNamed(role, message).some((handler) => isSentByServer(role, handler)));
 }
 
 function factsOf(role: Role, message: string, reliance: Reliance | undefined): readonly PayloadFact[] {

@@ -12,7 +12,7 @@ import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { classNameOf, classOf, kindOf, isObject } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../../kernel/wire/codec/typedArrays.ts";
 import { applyEdit, editsBetween, pairsOf, put, valueAt, type Edit, type Pair } from "./containers.ts";
-import { indexOf } from "../../kernel/state/trackedRecord.ts";
+import { isNumeral } from "../../kernel/state/trackedRecord.ts";
 
 /** The objects of a value, beginning with the value itself. In `items`, `[i]` stands for the object at index i. */
 export type Graph = readonly Vertex[];
@@ -120,9 +120,9 @@ function kindOfContainer(raw: object, { classes }: Names): string {
   return Object.getPrototypeOf(raw) === null ? "bare" : "record";
 }
 
-/** After `list[-1] = x` in a loan, a partition with tracked state could not apply the decision. */
+/** After `list["total"] = x` in a loan, a partition with tracked state could not apply the decision. */
 function requireWritable(container: object, key: unknown): void {
-  if (Array.isArray(container) && key !== "length" && indexOf(key as string) < 0)
+  if (Array.isArray(container) && key !== "length" && !isNumeral(key as string))
     refuse(`an array with the property ${String(key)}`);
 }
 

@@ -139,6 +139,8 @@ export class Activations {
     membrane.commit();
     oneShots?.commit();
     outbox.commit(this.#failures);
+    const unsent = outbox.takeUnsent();
+    if (unsent !== undefined) this.#failures.push({ handler: entry.name, error: unsent, isAnswered: false });
     counters.sent += messages.length;
     this.#parts.channels?.commit(activation);
     if (durability !== undefined) durability.commit(messages, activation);

@@ -2,6 +2,8 @@
  * A rewrite may rely on facts about state that no handler has produced: that of a constructor's argument, or of the
  * log. The compiler cannot see that state, so an instance checks the facts before it starts.
  */
+import type { ValuePath } from "../../../decorators/schema.ts";
+import { findNaN } from "../wire/codec/findNaN.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { memberOf } from "../routing/fieldPaths.ts";
 import type { FieldSlot } from "../state/changes.ts";
@@ -41,6 +43,23 @@ export function checkKeyProperties(
           "Correct the constructor's argument, or the stored state with riven migrate.",
       );
     }
+  }
+}
+
+/** @throws Error when a restored value that a proof compares is NaN, as a version without the plan may have stored it. */
+export function checkComparable(
+  instance: DeployedInstance,
+  slots: Iterable<FieldSlot>,
+  compared: readonly ValuePath[],
+): void {
+  const state = Object.fromEntries([...slots].map(({ name, value }) => [name, raw(value)]));
+  for (const path of compared) {
+    const found = findNaN(state, path);
+    if (found === undefined) continue;
+    throw new Error(
+      `${printInstance(instance)} cannot start: this${found}, but a proof of the plan compares it. ` +
+        "An earlier version has stored it. Replace it with riven migrate, or run without this plan.",
+    );
   }
 }
 

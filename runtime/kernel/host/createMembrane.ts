@@ -41,7 +41,9 @@ export interface MembraneOptions {
   readonly primitives?: readonly string[];
   /** See `RoleSchema.durableFrozen`. */
   readonly frozen?: readonly string[] | undefined;
-  readonly tracksAll?: boolean;
+  /** Tracks state that a deployment would not. */
+  readonly tracksAll?: boolean | undefined;
+  readonly undoesFaults?: boolean;
   /** Tracks the durable fields, if there are any. */
   readonly durable?: Pick<ActivationLog, "state" | "dependencies"> | undefined;
 }
@@ -63,9 +65,10 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const fields = stateOf(instance).map(([name, value]) => ({ name, value }));
   // A field of the type `Map<string, number>` may hold a subclass, which has further state.
   const primitives = options.primitives?.filter((name) => !(ENTRIES in Object(initial.get(name))));
-  const isWatched = options.tracksAll === true || observer !== undefined || guard?.needsViews(fields) === true;
   const mayLogObjects = primitives === undefined || durable?.state.names.some((name) => !primitives.includes(name));
-  const isTracked = isWatched || mayLogObjects === true;
+  const needsViews = options.undoesFaults === true || mayLogObjects === true || guard?.needsViews(fields) === true;
+  const isTracked = needsViews || options.tracksAll === true || observer !== undefined;
+  tracker.isOnlyObserved = observer !== undefined && !needsViews;
   if (durable !== undefined && mayLogObjects === true) refuseNativePrivates(instance);
   tracker.isTracked = isTracked;
   if (durable !== undefined) durable.dependencies.areUnknown = !isTracked;

@@ -29,7 +29,7 @@ import {
 } from "../system/componentObject.ts";
 import { createCounters, type ComponentHostOptions, type HostTimer } from "./hostOptions.ts";
 import { roleSchemaOf } from "../schema/inputRules.ts";
-import { checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
+import { checkComparable, checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
 import { Journals } from "../state/journals.ts";
 import { createMembrane, stateOf } from "./createMembrane.ts";
 import { FieldSlot } from "../state/changes.ts";
@@ -351,16 +351,16 @@ export class HostAssembly {
   }
 
   #wrapState(object: object): StateMembrane {
-    const { observer } = this.options;
+    const { observer, tracksAll } = this.options;
     const { role, deployed } = this.routes;
     if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
     const primitives = this.#durablePrimitives();
     const frozen = roleSchemaOf(this.options.deployment.schema, role.name)?.durableFrozen;
     const own = this.coordination?.own ?? [];
     // A restart would repeat the fault of a logged round, so an instance with those must be able to undo it.
-    const tracksAll = this.options.tracksAll === true || own.length > 0;
+    const undoesFaults = own.length > 0;
     const watchers = { guard: this.ownership, durable: this.durability, continuations: this.continuations };
-    return createMembrane(object, { ...watchers, observer, primitives, frozen, tracksAll });
+    return createMembrane(object, { ...watchers, observer, primitives, frozen, tracksAll, undoesFaults });
   }
 
   /** Restores the durable state, and checks what the rewrite assumes about it. Returns whether a log had records. */
@@ -373,6 +373,7 @@ export class HostAssembly {
     const recovered = this.durability?.recover(trim, thawsPayloads(this.routes.role)) ?? false;
     const keyProperties = roleSchemaOf(deployment.schema, instance.role)?.keyProperties;
     if (deployment.rewritten && keyProperties !== undefined) checkKeyProperties(instance, fields(), keyProperties);
+    if (recovered) checkComparable(instance, fields(), deployment.schema?.plan?.comparedState?.[instance.role] ?? []);
     // Every partition has run the same initialiser, but must lend only its own entries.
     if (this.routes.deployed.loans.size > 0)
       for (const { name, value } of fields()) if (!this.routes.deployed.durable.includes(name)) trim?.(name, value);

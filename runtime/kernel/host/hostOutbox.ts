@@ -10,7 +10,7 @@ import type { Outbox, Target } from "../system/references.ts";
 import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { encodePayload, hasEncodedNaN } from "../wire/codec/payloadEncoder.ts";
+import { encodePayload, hasEncodedUnusual } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
 import type { ComponentHostOptions, DeadLetter, HostCounters } from "./hostOptions.ts";
@@ -48,6 +48,8 @@ export class HostOutbox implements Outbox {
    * Describes the first message that the running activation could not encode. A `catch` in the handler would hide that.
    */
   #unencoded: { readonly error: PayloadError; readonly text: string } | undefined;
+  /** The error for the first message of the running activation that its receiver would not get. */
+  #unsent: Error | undefined;
 
   constructor(
     host: SendingHost,
@@ -99,7 +101,15 @@ export class HostOutbox implements Outbox {
     this.#unencoded = undefined;
   }
 
+  /** Returns the error with which the activation that has just committed fails, if it could not send a message. */
+  takeUnsent(): Error | undefined {
+    const error = this.#unsent;
+    this.#unsent = undefined;
+    return error;
+  }
+
   rollback(): void {
+    this.#unsent = undefined;
     this.#messages = undefined;
     this.#deadLetters = [];
     this.fault = undefined;
@@ -128,16 +138,18 @@ export class HostOutbox implements Outbox {
     return { component: this.#component, partition: this.#instance.partition, id };
   }
 
-  /** Takes the right to reply from the running handler. */
-  #takeRequest(): Request {
+  /** Takes the right to reply from the running handler, unless that has to report a message that was not sent. */
+  #takeRequest(): ReplyAddress | undefined {
     const { request } = this;
     if (request === undefined || request.isHandedOff === true) throw new Error("The handler has no request to answer.");
+    if (request.failure !== undefined) return undefined;
     request.isHandedOff = true;
-    return request;
+    return request.address;
   }
 
-  reply(request: Request, outcome: Outcome): void {
+  reply(request: Request, result: Outcome): void {
     if (request.isHandedOff === true) return;
+    const outcome = request.failure === undefined ? result : { error: request.failure };
     if ("value" in outcome && typeof outcome.value === "symbol" && this.#delegate(request, outcome.value)) return;
     const reply = this.shareOfReply(request, outcome);
     if (reply !== undefined) this.#messages?.push(reply);
@@ -188,22 +200,30 @@ export class HostOutbox implements Outbox {
     // Encoding may throw, so it runs even if another partition sends.
     const encoded = this.#encode(target, handler, payload);
     // The receiver of a request rejects it with a reply. Any other message would seem to have failed in its handler.
-    const checksNaN = hasEncodedNaN() && handler.ask === undefined;
+    const isUnusual = hasEncodedUnusual() && handler.ask === undefined;
     const sending = this.#host.coordination?.sendingOf?.(target.role, handler.message);
-    if (sending?.leaves === false) return;
+    const leaves = sending?.leaves !== false;
     const { input } = handler;
     const { name: role, external } = this.#role;
-    const problem = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded, checksNaN);
-    if (problem !== undefined) return this.#reject(target, handler.message, problem);
-    const unknownVariant = findVariantProblem(handler, payload);
-    if (unknownVariant !== undefined) return this.#reject(target, handler.message, unknownVariant);
+    const refusal = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded, isUnusual);
+    const problem = refusal ?? findVariantProblem(handler, payload);
+    if (problem !== undefined) {
+      this.#fail(target, handler, problem);
+      if (leaves) this.#reject(target, handler.message, problem);
+      return;
+    }
     const reason = findSizeProblem(encoded, internal ? "forward" : external ? "external" : "server");
     if (reason !== undefined) {
       if (internal) throw (this.fault ??= new RangeError(`${name} is not forwarded, because ${reason}.`));
       if (external) return this.#reject(target, handler.message, reason);
-      this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
+      this.#fail(target, handler, reason);
+      if (leaves) this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
       return;
     }
+    // A client may have gone, but a server that is not a member has never existed.
+    if (target.instances.length === 0 && this.#options.deployment.roles.get(target.role)?.external === false)
+      this.#fail(target, handler, `there is no ${printLogical(target)}`);
+    if (!leaves) return;
     const from = internal ? this.sender : this.#instance.node;
     if (handler.broadcast !== undefined) {
       for (const destination of target.instances[handler.component] ?? [])
@@ -219,7 +239,7 @@ export class HostOutbox implements Outbox {
     const { channels } = this.#host;
     const stamp = undefined;
     const fragment = sending?.fragment;
-    const ask = internal && handler.ask !== undefined ? this.#takeRequest().address : undefined;
+    const ask = internal && handler.ask !== undefined ? this.#takeRequest() : undefined;
     const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment, ask };
     const stamped = channels === undefined ? message : channels.stamp(message, handler, payload);
     if (stamped !== undefined) this.#messages.push(stamped);
@@ -239,11 +259,17 @@ export class HostOutbox implements Outbox {
   }
 
   /**
-   * Rejects a message of this instance. A message of a server is dropped instead of failing the activation, because a
-   * rewrite may already have committed an earlier fragment of that activation.
-   *
-   * @throws InputError when this is an external role.
+   * Makes the activation of a server fail for a one-way message that cannot arrive, and rejects its request. The handler
+   * still runs to its end: the rules take a send for a statement that completes, and may have moved what follows it. The
+   * asker of a request that cannot arrive learns of that through its promise.
    */
+  #fail({ role }: Target, { message, ask }: DeployedHandler, problem: string): void {
+    if (this.#role.external || ask !== undefined) return;
+    this.#unsent ??= new Error(`${printLogical(this.#instance)} could not send ${role}.${message}: ${problem}.`);
+    if (this.request !== undefined) this.request.failure ??= this.#unsent;
+  }
+
+  /** @throws InputError when this is an external role. */
   #reject(target: Target, handler: string, problem: string): void {
     const rejection = printRejection(printLogical(this.#instance), target.role, handler, problem);
     this.reportRejection(rejection);

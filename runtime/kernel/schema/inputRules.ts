@@ -43,9 +43,9 @@ export interface InputRules {
   /**
    * Returns the reason why the handler does not accept a server's message, which may have undeclared properties.
    *
-   * @param checksNaN Also looks for a NaN that the plan excludes, and for an invalid date.
+   * @param isUnusual Also looks for a NaN that the plan excludes, and for too many levels.
    */
-  findServerProblem(role: string, bytes: Uint8Array, checksNaN: boolean): string | undefined;
+  findServerProblem(role: string, bytes: Uint8Array, isUnusual: boolean): string | undefined;
   /** Decodes and validates the payload of a message from an external role. */
   read(
     role: string,
@@ -72,6 +72,7 @@ export function createInputRules(
   const validate = createValidator(declared, schema.definitions, shapes.facts.includes("closed") ? "message" : "open");
   let accepts: ((payload: unknown) => boolean) | undefined;
   let reads = 0;
+  const isServer = roleSchemaOf(schema, role)?.external === false;
   const senders = new Set(described?.senders);
   const findSenderProblem = (sender: string): string | undefined => {
     if (senders.has(sender)) return undefined;
@@ -81,8 +82,9 @@ export function createInputRules(
   };
   return {
     findSenderProblem,
-    findServerProblem(sender, bytes, checksNaN) {
-      const problem = findSenderProblem(sender) ?? (checksNaN ? findDecodingProblem(bytes, shapes) : undefined);
+    findServerProblem(sender, bytes, isUnusual) {
+      const mayFailToDecode = isUnusual && isServer;
+      const problem = findSenderProblem(sender) ?? (mayFailToDecode ? findDecodingProblem(bytes, shapes) : undefined);
       if (problem !== undefined || described?.unproven?.includes(sender) !== true) return problem;
       const mismatch = findMismatch(declared, decodePayload(bytes, shapes.reading), schema.definitions);
       return mismatch && printMismatch("payload", mismatch);

@@ -67,6 +67,8 @@ export type DeletionChecks = Map<string, () => void>;
 /** The part of `StateTracker` to which views report. */
 export interface ViewTracker {
   readonly observer: StateObserver | undefined;
+  /** True if a deployment leaves this state untracked. Its views must then permit whatever the containers do. */
+  readonly isOnlyObserved: boolean;
   readonly hasFixedProperties: boolean;
   readonly changes: Change[];
   /** The checks that follow every activation, and those that follow only the running one. */

@@ -76,6 +76,7 @@ export class StateTracker implements StateActivity {
    * durable fields must then share no object with them.
    */
   isTracked = true;
+  isOnlyObserved = false;
   /** The durable fields that hold only primitives, directly or in a collection. */
   primitiveSlots: readonly FieldSlot[] = [];
   /** Knows the durable containers, if their data is frozen. */

@@ -2,8 +2,9 @@
 import { VIEWED } from "../wire/codec/plainData.ts";
 import type { Change, ChangeListener } from "./changes.ts";
 import type { Place, ViewTracker } from "./membrane.ts";
+import { permissiveView } from "./permissiveView.ts";
 import { printable } from "./plainView.ts";
-import { indexOf, REFUSING_TRAPS } from "./trackedRecord.ts";
+import { indexOf, isNumeral, REFUSING_TRAPS, TrackedRecord, type RawRecord } from "./trackedRecord.ts";
 
 /** Saves a range of elements and the array's length. */
 export class RangeChange implements Change {
@@ -136,7 +137,8 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   ) {}
 
   static proxyFor(raw: unknown[], tracker: ViewTracker, place?: Place): unknown[] {
-    return new Proxy(STAND_IN, new TrackedArray(raw, tracker, place));
+    const traps = new TrackedArray(raw, tracker, place);
+    return tracker.isOnlyObserved ? permissiveView(raw, traps, tracker) : new Proxy(STAND_IN, traps);
   }
 
   get(_target: unknown[], property: string | symbol): unknown {
@@ -153,7 +155,8 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (property === TRAPS) return this;
     const value: unknown = Reflect.get(raw, property);
     if (isMoving(property) && value === Array.prototype[property]) return MOVING[property];
-    // A new array may have brought a named property into the state, such as `row[-1]`.
+    if (startsLikeNumeral(property) && isNumeral(property)) return this.readNamed(property);
+    // A new array may have brought a named property into the state, such as `match.groups`.
     return typeof value === "object" && typeof property === "string" && Object.hasOwn(raw, property)
       ? tracker.lend(value, raw, property)
       : value;
@@ -182,7 +185,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   set(_target: unknown[], property: string | symbol, value: unknown): boolean {
     if (property === "length") return this.setLength(value);
     const index = indexOf(property);
-    if (index < 0) refuseName(property);
+    if (index < 0) return this.writeNamed(property, value).set({}, property, value);
     const { raw, tracker } = this;
     this.place?.entry(index, false)?.write(raw[index], value);
     const next = tracker.adopt(value, raw, index);
@@ -207,7 +210,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (index >= 0) this.place?.entry(index, false)?.write();
     if (index >= 0 && tracker.observer !== undefined) tracker.noteRead(raw, index, raw[index]);
     if (property === "length" || !Object.hasOwn(raw, property)) return Reflect.deleteProperty(raw, property);
-    if (index < 0) refuseName(property);
+    if (index < 0) return this.writeNamed(property).deleteProperty({}, property);
     const change = new RangeChange(raw, index, index + 1);
     if (!Object.isExtensible(raw) || !Reflect.deleteProperty(raw, property)) return false;
     tracker.changes.push(change);
@@ -231,6 +234,25 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     raw.splice(start, removed.length, ...inserted);
     tracker.changes.push(change);
     return lent;
+  }
+
+  private readNamed(name: string): unknown {
+    const { raw, tracker } = this;
+    const place = this.place?.entry(Number(name), false);
+    const value: unknown = Reflect.get(raw, name);
+    if (tracker.observer !== undefined) tracker.noteRead(raw, name, value);
+    return tracker.lend(value, raw, name, place);
+  }
+
+  /**
+   * Checks a write to a property that is no element, and returns the traps that make it. `list[list.indexOf(x)] = y`
+   * succeeds in an untracked array, so it must here too. The log could not keep any other name.
+   */
+  private writeNamed(name: string | symbol, value?: unknown): TrackedRecord {
+    const { raw, tracker } = this;
+    if (isNumeral(name)) this.place?.entry(Number(name), false)?.write(Reflect.get(raw, name), value);
+    else if (!tracker.isOnlyObserved) refuseName(name);
+    return new TrackedRecord(raw as unknown as RawRecord, tracker, undefined);
   }
 
   private setLength(value: unknown): boolean {
@@ -275,6 +297,11 @@ Object.assign(TrackedArray.prototype, REFUSING_TRAPS);
 
 function isMoving(property: string | symbol): property is keyof typeof MOVING {
   return property === "shift" || property === "unshift" || property === "splice";
+}
+
+/** Spares the names of methods, which begin with a lower-case letter, a conversion to a number. */
+function startsLikeNumeral(property: string | symbol): boolean {
+  return typeof property === "string" && property < "a";
 }
 
 const MAX_HOLES = 1024;

@@ -4,6 +4,7 @@ import { ownProperty } from "../../../decorators/constants.ts";
 import { classOf, VIEWED } from "../wire/codec/plainData.ts";
 import { type Change, type ChangeListener, Inserted } from "./changes.ts";
 import type { Place, ViewTracker } from "./membrane.ts";
+import { permissiveView } from "./permissiveView.ts";
 import { isStack, printable } from "./plainView.ts";
 import { isOwnAccessor } from "./walkReferences.ts";
 import { isHidden } from "./hiddenProperties.ts";
@@ -62,6 +63,11 @@ export function indexOf(property: string | symbol): number {
   if (!(first >= 0x30 && first <= 0x39)) return -1;
   const index = Number(property);
   return Number.isInteger(index) && index < 0xffff_ffff && String(index) === property ? index : -1;
+}
+
+/** Tests for a name that a computed index can be, such as `-1`, `0.5` or `NaN`. */
+export function isNumeral(name: string | symbol): name is string {
+  return typeof name === "string" && String(Number(name)) === name;
 }
 
 function listNames(record: object): NameList {
@@ -231,6 +237,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   }
 
   static proxyFor(raw: RawRecord, tracker: ViewTracker, place?: Place): RawRecord {
+    if (tracker.isOnlyObserved) return permissiveView(raw, new TrackedRecord(raw, tracker, place), tracker);
     const prototype = Object.getPrototypeOf(raw) as object | null;
     const standIn =
       prototype === Object.prototype

@@ -2,13 +2,7 @@
  * Lays a system out for a run: its nodes, their instances, the class of each instance, and the routes of messages.
  * Every process of a run computes the same deployment, so messages can carry numbers instead of names.
  */
-import {
-  initialInterval,
-  isInitialTimer,
-  type PayloadFact,
-  type ProtocolSchema,
-  type RoleSchema,
-} from "../../../decorators/schema.ts";
+import { initialInterval, isInitialTimer, type ProtocolSchema, type RoleSchema } from "../../../decorators/schema.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../../decorators/markers.ts";
 import type { ModuleConstant } from "../constants/moduleConstant.ts";
@@ -240,8 +234,11 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
 function schemaOf(system: SystemDefinition, options: DeploymentOptions): ProtocolSchema | undefined {
   const built = options.rewritten?.schema;
   const schema = options.schema ?? system.schema ?? built ?? system.rewritten?.schema;
+  if (schema === undefined) return undefined;
+  // The original keeps a NaN that the plan excludes, even if its schema comes from the build.
+  if (options.rewritten === undefined) return schema.plan === undefined ? schema : { ...schema, plan: undefined };
   // A schema that was derived without this rewrite's plan does not know what its proofs rely on.
-  return schema && built && schema !== built ? { ...schema, payloads: built.payloads } : schema;
+  return built === undefined || built === schema ? schema : { ...schema, plan: built.plan };
 }
 
 /** Tests whether other nodes can send a message of this name to a role. */
@@ -448,8 +445,12 @@ function deployRole(
   // A subclass has its own constructor, which the schema does not describe, and its overrides may change any payload.
   const isAnalysed = roleClass.name === name || classes !== undefined;
   const { parameters = [], rest } = (isAnalysed ? roleSchemaOf(schema, name) : undefined) ?? {};
-  const factsOf = (message: string): readonly PayloadFact[] =>
-    schema?.payloads?.[`${name}.${message}`]?.filter((fact) => isAnalysed || fact !== "frozen") ?? [];
+  const shapesOf = (message: string): MessageShapes => {
+    const handler = `${name}.${message}`;
+    const facts = [schema?.payloads, schema?.plan?.payloads].flatMap((all) => all?.[handler] ?? []);
+    const holding = facts.filter((fact) => isAnalysed || fact !== "frozen");
+    return new MessageShapes(holding, schema?.plan?.comparedColumns?.[handler]);
+  };
   const nodes = ids.map((id): DeployedNode => register(numbering.nodes, (number) => ({ role: name, id, number })));
   return {
     name,
@@ -457,7 +458,7 @@ function deployRole(
     external,
     issuesOperations: issuesOperations(roleClass),
     components,
-    handlers: deployHandlers(name, table, components, schema, triggersOf(roleClass), factsOf, errors),
+    handlers: deployHandlers(name, table, components, schema, triggersOf(roleClass), shapesOf, errors),
     timers: deployTimers(name, routes, roleClass, classes === undefined ? roleSchemaOf(schema, name)?.intervals : 0),
     nodes,
     configurations,
@@ -489,7 +490,7 @@ function deployHandlers(
   components: readonly DeployedComponent[],
   schema: ProtocolSchema | undefined,
   triggers: ReadonlyMap<string, Trigger>,
-  factsOf: (message: string) => readonly PayloadFact[],
+  shapesOf: (message: string) => MessageShapes,
   errors: ErrorClasses,
 ): ReadonlyMap<string, DeployedHandler> {
   const routes = table.roles[role] ?? fail(`There is no route to ${role}.`);
@@ -504,7 +505,7 @@ function deployHandlers(
     const problem = findChannelProblem(route, sealedBy);
     if (problem !== undefined) throw new Error(`${role}.${name} ${problem}. Build it again: riven build.`);
     const to = indexes.get(entryOf(routes, route)) ?? index;
-    const shapes = new MessageShapes(internal ? undefined : factsOf(message));
+    const shapes = internal ? new MessageShapes() : shapesOf(message);
     const input = internal ? undefined : createInputRules(schema, role, message, shapes);
     const trigger = internal ? undefined : triggers.get(message);
     const asked = internal ? route.replies : message;

@@ -36,6 +36,8 @@ export interface Request {
   readonly address: ReplyAddress | undefined;
   /** Set once the right to reply has left the handler, whose own outcome is then not sent. */
   isHandedOff?: true;
+  /** Set once a message of the handler was not sent. It replaces the outcome. */
+  failure?: Error;
 }
 
 /** The property of a forward that names the request which its result answers. No variable has this name. */

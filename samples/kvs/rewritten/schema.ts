@@ -158,9 +158,13 @@ export const schema: ProtocolSchema = {
   },
   "definitions": {},
   "payloads": {
-    "Leader.put": ["frozen", "ordered"],
-    "Leader.stored": ["frozen", "closed", "ordered"],
-    "Storage.store": ["frozen", "closed"],
-    "Storage.find": ["frozen", "ordered"]
+    "Leader.put": ["frozen"],
+    "Leader.stored": ["frozen"],
+    "Storage.store": ["frozen"],
+    "Storage.find": ["frozen"]
+  },
+  "plan": {
+    "payloads": {"Leader.stored": ["closed"], "Storage.store": ["closed"]},
+    "comparedColumns": {"Leader.stored": [["collisions"], ["signature"]]}
   }
 };

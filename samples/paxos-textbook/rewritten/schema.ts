@@ -109,11 +109,16 @@ export const schema: ProtocolSchema = {
   },
   "definitions": {},
   "payloads": {
-    "Acceptor.prepare": ["frozen", "ordered"],
-    "Acceptor.accept": ["frozen", "closed", "ordered"],
+    "Acceptor.prepare": ["frozen"],
+    "Acceptor.accept": ["frozen"],
     "Learner.learn": ["frozen"],
     "Learner.read": ["frozen"],
-    "Proposer.lead": ["frozen", "closed", "ordered"],
-    "Proposer.propose": ["frozen", "closed", "ordered"]
+    "Proposer.lead": ["frozen"],
+    "Proposer.propose": ["frozen"]
+  },
+  "plan": {
+    "payloads": {"Acceptor.accept": ["closed"], "Proposer.lead": ["closed"], "Proposer.propose": ["closed"]},
+    "comparedColumns": {"Acceptor.accept": [["slot"]]},
+    "comparedState": {"Acceptor": [["accepted", {"each": "value"}, "slot"]]}
   }
 };

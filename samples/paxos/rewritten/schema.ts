@@ -708,19 +708,47 @@ export const schema: ProtocolSchema = {
   },
   "definitions": {},
   "payloads": {
-    "Proposer.request": ["frozen", "closed", "ordered"],
-    "Proposer.flush": ["frozen", "ordered"],
-    "Proposer.p1b": ["frozen", "closed", "ordered"],
-    "Proposer.p2b": ["frozen", "closed", "ordered"],
-    "Proposer.preempted": ["frozen", "ordered"],
-    "Proposer.heartbeat": ["frozen", "ordered"],
-    "Proposer.savedBelow": ["frozen", "ordered"],
-    "Acceptor.p1a": ["frozen", "ordered"],
-    "Acceptor.p2a": ["frozen", "closed", "ordered"],
-    "Acceptor.truncate": ["frozen", "ordered"],
-    "Replica.commit": ["frozen", "closed", "ordered"],
-    "Replica.covered": ["frozen", "ordered"],
-    "Replica.reportedBelow": ["frozen", "ordered"],
-    "Replica.install": ["frozen", "closed", "ordered"]
+    "Acceptor.p1a": ["frozen"],
+    "Acceptor.p2a": ["frozen"],
+    "Acceptor.truncate": ["frozen"],
+    "Replica.commit": ["frozen"],
+    "Replica.covered": ["frozen"],
+    "Replica.reportedBelow": ["frozen"],
+    "Replica.install": ["frozen"]
+  },
+  "plan": {
+    "payloads": {
+      "Proposer.request": ["frozen", "closed"],
+      "Proposer.flush": ["frozen"],
+      "Proposer.p1b": ["frozen", "closed"],
+      "Proposer.p2b": ["frozen", "closed"],
+      "Proposer.preempted": ["frozen"],
+      "Proposer.heartbeat": ["frozen"],
+      "Proposer.savedBelow": ["frozen"],
+      "Acceptor.p2a": ["closed"],
+      "Replica.commit": ["closed"],
+      "Replica.install": ["closed"]
+    },
+    "comparedColumns": {
+      "Acceptor.p1a": [["ballot"]],
+      "Acceptor.p2a": [["ballot"], ["slot"], ["value"]],
+      "Acceptor.truncate": [["slot"]],
+      "Proposer.heartbeat": [["ballot"]],
+      "Proposer.p1b": [
+        ["ballot"],
+        ["log", {"each": "value"}, "ballot"],
+        ["log", {"each": "value"}, "slot"],
+        ["log", {"each": "value"}, "value"],
+        ["settled"]
+      ],
+      "Proposer.p2b": [["ballot"], ["promised"], ["slot"], ["value"]],
+      "Proposer.preempted": [["ballot"]],
+      "Proposer.request": [[]],
+      "Proposer.savedBelow": [["slot"]],
+      "Replica.commit": [["slot"], ["value"]],
+      "Replica.covered": [["slot"]],
+      "Replica.install": [["next"], ["sessions"], ["store"]],
+      "Replica.reportedBelow": [["slot"]]
+    }
   }
 };

@@ -469,19 +469,43 @@ export const schema: ProtocolSchema = {
     }
   },
   "definitions": {},
-  "payloads": {
-    "Replica.request": ["frozen", "closed", "ordered"],
-    "Replica.prePrepare": ["frozen", "closed", "ordered"],
-    "Replica.adopt": ["frozen", "closed", "ordered"],
-    "Replica.prepare": ["frozen", "closed", "ordered"],
-    "Replica.commit": ["frozen", "closed", "ordered"],
-    "Replica.decided": ["frozen", "closed", "ordered"],
-    "Replica.checkpoint": ["frozen", "closed", "ordered"],
-    "Replica.truncate": ["frozen", "ordered"],
-    "Replica.suspend": ["frozen", "ordered"],
-    "Replica.suspended": ["frozen", "closed", "ordered"],
-    "Replica.viewChange": ["frozen", "closed", "ordered"],
-    "Replica.newView": ["frozen", "closed", "ordered"],
-    "Replica.resume": ["frozen", "closed", "ordered"]
+  "payloads": {},
+  "plan": {
+    "payloads": {
+      "Replica.request": ["frozen", "closed"],
+      "Replica.prePrepare": ["frozen", "closed"],
+      "Replica.adopt": ["frozen", "closed"],
+      "Replica.prepare": ["frozen", "closed"],
+      "Replica.commit": ["frozen", "closed"],
+      "Replica.decided": ["frozen", "closed"],
+      "Replica.checkpoint": ["frozen", "closed"],
+      "Replica.truncate": ["frozen"],
+      "Replica.suspend": ["frozen"],
+      "Replica.suspended": ["frozen", "closed"],
+      "Replica.viewChange": ["frozen", "closed"],
+      "Replica.newView": ["frozen", "closed"],
+      "Replica.resume": ["frozen", "closed"]
+    },
+    "comparedColumns": {
+      "Replica.adopt": [["request"], ["slot"], ["view"]],
+      "Replica.checkpoint": [["signature"], ["slot"]],
+      "Replica.commit": [["signature"], ["slot"], ["view"]],
+      "Replica.decided": [["request"], ["slot"]],
+      "Replica.newView": [["changes"], ["view"]],
+      "Replica.prePrepare": [["request"], ["signature"], ["slot"], ["view"]],
+      "Replica.prepare": [["signature"], ["slot"], ["view"]],
+      "Replica.request": [[]],
+      "Replica.resume": [
+        ["firstFree"],
+        ["proposals", {"each": "value"}, "request"],
+        ["proposals", {"each": "value"}, "slot"],
+        ["proposals", {"each": "value"}, "view"],
+        ["view"]
+      ],
+      "Replica.suspend": [["view"]],
+      "Replica.suspended": [["prepared"], ["view"]],
+      "Replica.truncate": [["slot"]],
+      "Replica.viewChange": [[]]
+    }
   }
 };

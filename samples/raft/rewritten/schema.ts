@@ -181,11 +181,27 @@ export const schema: ProtocolSchema = {
   },
   "definitions": {},
   "payloads": {
-    "Server.submit": ["frozen", "ordered"],
-    "Server.relayed": ["frozen", "closed", "ordered"],
-    "Server.requestVote": ["frozen", "closed", "ordered"],
-    "Server.voted": ["frozen", "closed", "ordered"],
-    "Server.appendEntries": ["frozen", "closed", "ordered"],
-    "Server.appended": ["frozen", "closed", "ordered"]
+    "Server.submit": ["frozen"],
+    "Server.relayed": ["frozen"],
+    "Server.requestVote": ["frozen"],
+    "Server.voted": ["frozen"],
+    "Server.appendEntries": ["frozen"],
+    "Server.appended": ["frozen"]
+  },
+  "plan": {
+    "payloads": {
+      "Server.relayed": ["closed"],
+      "Server.requestVote": ["closed"],
+      "Server.voted": ["closed"],
+      "Server.appendEntries": ["closed"],
+      "Server.appended": ["closed"]
+    },
+    "comparedColumns": {
+      "Server.appendEntries": [[]],
+      "Server.appended": [[]],
+      "Server.relayed": [[]],
+      "Server.requestVote": [[]],
+      "Server.voted": [[]]
+    }
   }
 };

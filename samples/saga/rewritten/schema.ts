@@ -169,8 +169,7 @@ export const schema: ProtocolSchema = {
     "Hotels.reserve": ["frozen"],
     "Hotels.cancel": ["frozen"],
     "Flights.reserve": ["frozen"],
-    "Flights.cancel": ["frozen"],
-    "Agency.book": ["frozen", "closed"],
-    "Agency.status": ["frozen"]
-  }
+    "Flights.cancel": ["frozen"]
+  },
+  "plan": {"payloads": {"Agency.book": ["frozen", "closed"], "Agency.status": ["frozen"]}}
 };

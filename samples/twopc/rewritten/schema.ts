@@ -134,13 +134,16 @@ export const schema: ProtocolSchema = {
     }
   },
   "definitions": {},
-  "payloads": {
-    "Coordinator.begin": ["frozen", "closed"],
-    "Coordinator.voted": ["frozen"],
-    "Coordinator.ended": ["frozen"],
-    "Coordinator.acked": ["frozen"],
-    "Participant.prepare": ["frozen", "closed"],
-    "Participant.commit": ["frozen"],
-    "Participant.abort": ["frozen"]
+  "payloads": {},
+  "plan": {
+    "payloads": {
+      "Coordinator.begin": ["frozen", "closed"],
+      "Coordinator.voted": ["frozen"],
+      "Coordinator.ended": ["frozen"],
+      "Coordinator.acked": ["frozen"],
+      "Participant.prepare": ["frozen", "closed"],
+      "Participant.commit": ["frozen"],
+      "Participant.abort": ["frozen"]
+    }
   }
 };

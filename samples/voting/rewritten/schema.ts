@@ -67,5 +67,6 @@ export const schema: ProtocolSchema = {
     }
   },
   "definitions": {},
-  "payloads": {"Leader.propose": ["frozen", "closed"], "Leader.voted": ["frozen"], "Participant.vote": ["frozen"]}
+  "payloads": {"Participant.vote": ["frozen"]},
+  "plan": {"payloads": {"Leader.propose": ["frozen", "closed"], "Leader.voted": ["frozen"]}}
 };

@@ -2,7 +2,7 @@
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { describeDependencies, type Dependency } from "../../../decorators/markers.ts";
 import { peers, self, type Peers } from "../../../decorators/references.ts";
-import type { NamedSchema, Schema, WorkloadSpec } from "../../../decorators/schema.ts";
+import type { NamedSchema, Schema, ValuePath, WorkloadSpec } from "../../../decorators/schema.ts";
 import {
   type Choose,
   type ClientStyle,
@@ -28,6 +28,8 @@ interface Target {
   readonly handler: string;
   readonly payload: Schema | undefined;
   readonly dependencies: readonly Dependency[];
+  /** The columns in which the plan excludes NaN. */
+  readonly compared: readonly ValuePath[];
   /** See {@link WorkloadSpec.creators}. */
   readonly creates: boolean;
   /** See {@link WorkloadSpec.openers}. */
@@ -110,6 +112,7 @@ export function generateDriver(
       handler,
       payload: schema,
       dependencies,
+      compared,
       opens,
     } = pick(choose, creators.length > 0 ? creators : style === "load" ? mixOf(permitted, choose) : permitted);
     const ids = [rivenSelf.id, ...[...rivenPeers.values()].flatMap((members) => members.ids)];
@@ -130,13 +133,14 @@ export function generateDriver(
       const value = withoutUndeclared(property.schema, structuredClone(pick(choose, candidates)[1]), definitions);
       // A server may send what a client may not, and a generated client must never be rejected.
       const isAccepted =
-        findNaN(value, "") === undefined &&
-        createValidator(property.schema, definitions, "message")(value) === undefined;
+        findNaN(value) === undefined && createValidator(property.schema, definitions, "message")(value) === undefined;
       return isAccepted ? { value } : undefined;
     };
     const plain = { choose, definitions, recall, ...scalars(choose, options) };
     const source = style === "load" ? plain : byProperty(plain, spec, { style, burst: state.burst, fresh, operation });
     const payload = schema && generateValue(schema, source);
+    // A generated client must never be rejected.
+    if (compared.some((column) => findNaN(payload, column) !== undefined)) return undefined;
     if (schema !== undefined && dependencies.length > 0) {
       const payloadFor = (text: string, handlers: readonly string[]): unknown => {
         const first = roles[roleOf(role).name]?.handlers[handlers[0] ?? handler]?.payload ?? schema;
@@ -245,6 +249,7 @@ function targetsIn(role: RoleClass, sender: string, spec: WorkloadSpec): readonl
       handler,
       payload,
       dependencies: describeDependencies(role, handler),
+      compared: spec.schema.plan?.comparedColumns?.[`${roleOf(role).name}.${handler}`] ?? [],
       isRare: spec.rare?.includes(`${roleOf(role).name}.${handler}`) === true,
       creates: spec.creators?.includes(`${roleOf(role).name}.${handler}`) === true,
       opens: spec.openers?.includes(`${roleOf(role).name}.${handler}`) === true,

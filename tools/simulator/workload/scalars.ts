@@ -19,8 +19,7 @@ const BOUNDARY_STRINGS = [
   "constructor",
   "a".repeat(300),
 ];
-/** NaN is absent, because input validation rejects it. */
-const BOUNDARY_NUMBERS = [-1, 0.1, 0.2, 0.7, -0, Infinity, -Infinity, 2 ** 53, 1e300, 1000];
+const BOUNDARY_NUMBERS = [-1, 0.1, 0.2, 0.7, -0, Infinity, -Infinity, 2 ** 53, 1e300, 1000, NaN];
 /** Composite keys collide only if their segments contain the separator. */
 const SEPARATORS = [" ", "/", ":", ""];
 

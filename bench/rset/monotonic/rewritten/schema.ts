@@ -119,9 +119,14 @@ export const schema: ProtocolSchema = {
   },
   "definitions": {},
   "payloads": {
-    "Leader.insert": ["frozen", "closed", "ordered"],
-    "Leader.acked": ["frozen", "ordered"],
+    "Leader.insert": ["frozen"],
+    "Leader.acked": ["frozen"],
     "Replica.store": ["frozen"],
-    "Replica.find": ["frozen", "ordered"]
+    "Replica.find": ["frozen"]
+  },
+  "plan": {
+    "payloads": {"Leader.insert": ["closed"]},
+    "comparedColumns": {"Leader.acked": [["ballot"]], "Leader.insert": [["ballot"], ["sealed"]]},
+    "comparedState": {"Leader": [["ballot"]]}
   }
 };

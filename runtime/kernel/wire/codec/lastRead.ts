@@ -27,6 +27,8 @@ const LONGEST_ARRAY = 64;
 const NO_RECORD = {};
 
 class LastRead {
+  /** The payload holds NaN or an invalid date, or is deeply nested. */
+  isUnusual = false;
   /** The last array of the payload whose elements are all small records. */
   batch: object = NO_RECORD;
   /** The position of each of its elements, followed by its end. */
@@ -46,6 +48,7 @@ class LastRead {
 
   /** @param headroom The number of levels by which the payload stays below the nesting limit. */
   begin(source: Uint8Array, headroom: number): void {
+    this.isUnusual = false;
     this.#value = undefined;
     this.#headroom = headroom;
     this.#isCopyable = source.length <= LONGEST;

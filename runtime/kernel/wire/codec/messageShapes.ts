@@ -1,4 +1,4 @@
-import type { PayloadFact } from "../../../../decorators/schema.ts";
+import type { PayloadFact, ValuePath } from "../../../../decorators/schema.ts";
 import { decodePayload, DecodingSite } from "./payloadDecoder.ts";
 import { encodePayload, EncodingSite } from "./payloadEncoder.ts";
 
@@ -7,10 +7,16 @@ export class MessageShapes {
   readonly writing = new EncodingSite();
   readonly reading = new DecodingSite();
 
-  /** @param facts The default suits forwards, which no code changes. */
-  constructor(readonly facts: readonly PayloadFact[] = ["frozen"]) {
+  /**
+   * @param facts The default suits forwards, which no code changes.
+   * @param compared See `PlanRules.comparedColumns`.
+   */
+  constructor(
+    readonly facts: readonly PayloadFact[] = ["frozen"],
+    compared: readonly ValuePath[] = [],
+  ) {
     this.reading.isWritable = !facts.includes("frozen");
-    this.reading.keepsNaN = !facts.includes("ordered");
+    this.reading.compared = compared;
   }
 }
 

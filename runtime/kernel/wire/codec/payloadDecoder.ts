@@ -2,15 +2,17 @@
  * Decodes the CBOR subset that {@link encodePayload} writes. Results are fresh, and deeply frozen unless their site is
  * writable. Typed arrays cannot be frozen, and are only copied.
  */
+import type { ValuePath } from "../../../../decorators/schema.ts";
 import { asciiText } from "./asciiText.ts";
 import { haveCollisions, LONGEST_CHAIN, LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { TAG_BUFFER, TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
-import { notANumber, PayloadError } from "./payloadError.ts";
+import { findNaN } from "./findNaN.ts";
+import { PayloadError } from "./payloadError.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
-import { HEADROOM, MAX_NESTING } from "./plainData.ts";
-import { typedArrayClass } from "./typedArrays.ts";
+import { DEEP_NESTING, HEADROOM, MAX_NESTING } from "./plainData.ts";
+import { holdsNaN, typedArrayClass } from "./typedArrays.ts";
 import { decodeWtf8, TAG_WTF8 } from "./wtf8.ts";
 import { dateOfSeconds, TAG_DATE } from "./dates.ts";
 
@@ -46,7 +48,6 @@ interface Cursor {
 
 const HEAVY = FEW_PROPERTIES + 1;
 
-let notANumberCount = 0;
 let invalidDateCount = 0;
 
 const float = new Float64Array(1);
@@ -55,8 +56,9 @@ const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const names: (string | undefined)[] = new Array<string | undefined>(REMEMBERED_NAMES).fill(undefined);
 
 /**
- * Decodes a payload for a server. It rejects an invalid date, because the analysis assumes that `toISOString` succeeds.
- * Unless the site keeps NaN, it rejects that too: a maximum or a threshold over NaN would depend on arrival order.
+ * Decodes a payload for a server. It rejects NaN in the columns that a proof compares, because a maximum or a threshold
+ * over NaN would depend on the order of arrival. Untrusted input must hold no invalid date at all, because the analysis
+ * assumes that `toISOString` succeeds for it.
  *
  * @param headroom The number of levels by which the payload must stay below the nesting limit.
  * @throws PayloadError when the bytes are not exactly one payload, or contain such a value.
@@ -71,11 +73,20 @@ export function decodeMessage(
     validated.bytes = undefined;
     return validated.payload;
   }
-  notANumberCount = invalidDateCount = 0;
+  invalidDateCount = 0;
   const payload = decodePayload(bytes, site, headroom, isUntrusted);
-  if (notANumberCount > 0 && site?.keepsNaN !== true) throw notANumber(payload);
-  if (invalidDateCount > 0) throw new PayloadError("payload holds an invalid Date. Send null, or omit it.");
+  if (isUntrusted && invalidDateCount > 0)
+    throw new PayloadError("payload holds an invalid Date. Send null, or omit it.");
+  if (lastRead.isUnusual) requireComparable(payload, site?.compared ?? []);
   return payload;
+}
+
+function requireComparable(payload: unknown, columns: readonly ValuePath[]): void {
+  for (const column of columns) {
+    const found = findNaN(payload, column);
+    if (found !== undefined)
+      throw new PayloadError(`payload${found}, but a proof of the plan compares it. Send another value.`);
+  }
 }
 
 /** Lets the next {@link decodeMessage} of these bytes return a payload that was decoded only to be validated. */
@@ -157,7 +168,7 @@ type RecordReader = (depth: number, site: DecodingSite) => object;
 export class DecodingSite extends LearnedShapes<RecordReader> {
   /** The site of a whole payload decides these two for all of its parts. */
   isWritable = false;
-  keepsNaN = false;
+  compared: readonly ValuePath[] = [];
 
   constructor(allowance?: Allowance) {
     super(makeRecordReader, allowance);
@@ -317,7 +328,7 @@ function readTypedArray(tag: number): ArrayBufferView {
   const bytes = new Uint8Array(take(readHeadOf(2)));
   if (bytes.length % TypedArray.BYTES_PER_ELEMENT !== 0) throw malformed("a typed array ends inside an element");
   const array = new TypedArray(bytes.buffer);
-  if ((array instanceof Float32Array || array instanceof Float64Array) && array.includes(NaN)) notANumberCount++;
+  if (holdsNaN(array)) lastRead.isUnusual = true;
   return array;
 }
 
@@ -365,7 +376,10 @@ function readDate(): Date {
   const seconds = major < 2 || major === 7 ? read(0, undefined) : undefined;
   if (typeof seconds !== "number") throw malformed("a date is not a number");
   const date = dateOfSeconds(seconds);
-  if (Number.isNaN(date.getTime())) invalidDateCount++;
+  if (Number.isNaN(date.getTime())) {
+    invalidDateCount++;
+    lastRead.isUnusual = true;
+  }
   return from.freezes ? date : new Date(date);
 }
 
@@ -455,7 +469,7 @@ function readFloat(): number {
   for (let i = 0; i < 8; i++) floatBytes[7 - i] = source[position + i] ?? 0; // big-endian format, little-endian machine
   from.position = position + 8;
   const value = float[0] ?? 0;
-  if (Number.isNaN(value)) notANumberCount++;
+  if (Number.isNaN(value)) lastRead.isUnusual = true;
   return value;
 }
 
@@ -512,6 +526,8 @@ function take(length: number): Uint8Array {
 }
 
 function enter(depth: number): void {
+  if (depth < DEEP_NESTING) return;
+  lastRead.isUnusual = true;
   if (depth >= MAX_NESTING) throw malformed(`it is nested more than ${String(MAX_NESTING - from.headroom)} deep`);
 }
 

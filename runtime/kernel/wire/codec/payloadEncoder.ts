@@ -7,8 +7,8 @@
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { explainRefusal } from "./payloadError.ts";
-import { kindOf, MAX_NESTING, VIEWED } from "./plainData.ts";
-import { typedArrayTag } from "./typedArrays.ts";
+import { DEEP_NESTING, kindOf, MAX_NESTING, VIEWED } from "./plainData.ts";
+import { holdsNaN, typedArrayTag } from "./typedArrays.ts";
 import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
 import { isDate, TAG_DATE } from "./dates.ts";
 
@@ -36,7 +36,7 @@ class Cursor {
   position = 0;
   busy = false;
   keepsNaN = false;
-  hasNaN = false;
+  isUnusual = false;
 }
 
 // Encoding is synchronous and not reentrant, so one shared cursor avoids allocation. Returned bytes are never
@@ -68,16 +68,17 @@ export function encodePayload(payload: unknown, site?: EncodingSite): Uint8Array
   return new Uint8Array(out.buffer, out.start, out.position - out.start);
 }
 
-/** Tests whether the latest payload had NaN as a number, or as the time of a date. */
-export function hasEncodedNaN(): boolean {
-  return out.hasNaN;
+/** Tests whether the latest payload may hold NaN or an invalid date, or be deeply nested. A receiver may refuse those. */
+export function hasEncodedUnusual(): boolean {
+  return out.isUnusual;
 }
 
 function begin(keepsNaN = false): void {
   if (out.busy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
   out.busy = true;
   out.keepsNaN = keepsNaN;
-  out.hasNaN = false;
+  // The parts of a received payload are copied unseen.
+  out.isUnusual = lastRead.isUnusual;
   out.start = out.position;
 }
 
@@ -201,7 +202,10 @@ function write(value: unknown, depth: number, site: EncodingSite | undefined): v
 }
 
 function writeObject(value: object, depth: number, site: EncodingSite | undefined): void {
-  if (depth >= MAX_NESTING) throw REFUSED;
+  if (depth >= DEEP_NESTING) {
+    if (depth >= MAX_NESTING) throw REFUSED;
+    out.isUnusual = true;
+  }
   const received = lastRead.indexOf(value);
   // A record's depth cannot exceed its number of properties.
   if (received >= 0 && depth + FEW_PROPERTIES < MAX_NESTING) return writeReceived(received);
@@ -232,6 +236,7 @@ function writeDate(value: Date): void {
 function writeTypedArray(value: object): void {
   const tag = typedArrayTag(value);
   if (tag === undefined) throw REFUSED;
+  out.isUnusual ||= holdsNaN(value);
   const { buffer, byteOffset, byteLength } = value as ArrayBufferView;
   writeHead(0xc0, tag);
   writeBytes(new Uint8Array(buffer, byteOffset, byteLength));
@@ -301,7 +306,7 @@ function writeNumber(value: number): void {
   }
   reserve(9);
   const { slab } = out;
-  out.hasNaN ||= Number.isNaN(value);
+  out.isUnusual ||= Number.isNaN(value);
   if (Number.isNaN(value) && !out.keepsNaN) floatBytes.set(CANONICAL_NAN);
   else float[0] = value;
   slab[out.position++] = 0xfb;

@@ -16,24 +16,6 @@ export function explainRefusal(payload: unknown): PayloadError {
   return new PayloadError(fault ?? "payload changed while it was being encoded: it contains a computed value.");
 }
 
-/** Builds the error for a message that contains NaN. */
-export function notANumber(payload: unknown): PayloadError {
-  const path = findNaN(payload, "payload") ?? "payload";
-  return new PayloadError(`${path} is NaN, which the proof of the plan excludes. Send null, or omit it.`);
-}
-
-/** Returns the path of the first NaN in a value that is itself at `path`. */
-export function findNaN(value: unknown, path: string): string | undefined {
-  if (typeof value === "number" || isDate(value)) return Number.isNaN(Number(value)) ? path : undefined;
-  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return undefined;
-  if (value instanceof Float32Array || value instanceof Float64Array)
-    return value.includes(NaN) ? `${path}[${String(value.findIndex(Number.isNaN))}]` : undefined;
-  if (value instanceof Map || value instanceof Set)
-    return firstFault([...value].flat(), (element) => findNaN(element, path));
-  const within = (name: string): string => (Array.isArray(value) ? `${path}[${name}]` : joinPath(path, name));
-  return firstFault(Object.entries(value), ([name, element]) => findNaN(element, within(name)));
-}
-
 /** Describes the first unserializable value within `value`, or returns undefined if there is none. */
 function findFault(value: unknown, path: string, ancestors: readonly object[]): string | undefined {
   switch (typeof value) {
@@ -137,10 +119,10 @@ function describeLattice(lattice: object, path: string): string {
 
 const IDENTIFIER = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u;
 
-function joinPath(path: string, property: string): string {
+export function joinPath(path: string, property: string): string {
   return IDENTIFIER.test(property) ? `${path}.${property}` : `${path}[${JSON.stringify(property)}]`;
 }
 
-function printKey(key: unknown): string {
+export function printKey(key: unknown): string {
   return typeof key === "string" ? JSON.stringify(key) : String(key);
 }

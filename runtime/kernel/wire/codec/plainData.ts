@@ -16,6 +16,9 @@ export const MAX_NESTING = 216;
  */
 export const HEADROOM = 16;
 
+/** A payload that is nested less deeply than this is within every limit, even around the bytes of a received one. */
+export const DEEP_NESTING = MAX_NESTING / 3;
+
 /** The key under which a membrane view exposes its raw container. Views count as plain data. */
 export const VIEWED = Symbol("riven.viewed");
 

@@ -64,3 +64,7 @@ export function overlap(a: Uint8Array, b: Uint8Array): boolean {
   const end = Math.min(a.byteOffset + a.length, b.byteOffset + b.length);
   return Math.max(a.byteOffset, b.byteOffset) < end && a.buffer === b.buffer;
 }
+
+export function holdsNaN(array: object): boolean {
+  return (array instanceof Float32Array || array instanceof Float64Array) && array.includes(NaN);
+}

@@ -61,9 +61,5 @@ export const schema: ProtocolSchema = {
     }
   },
   "definitions": {},
-  "payloads": {
-    "Ledger.deposit": ["frozen", "ordered"],
-    "Ledger.transfer": ["frozen", "ordered"],
-    "Ledger.audit": ["frozen", "ordered"]
-  }
+  "payloads": {"Ledger.deposit": ["frozen"], "Ledger.transfer": ["frozen"], "Ledger.audit": ["frozen"]}
 };

@@ -9,7 +9,7 @@ function factsOf(members: string, components?: string): readonly string[] {
   const unplanned = { "protocol.ts": files["protocol.ts"] ?? "" };
   const { errors, schema } = checkFixture({ files: components === undefined ? unplanned : files });
   expect(errors).toEqual([]);
-  return schema?.payloads?.["Server.put"] ?? [];
+  return [schema?.payloads, schema?.plan?.payloads].flatMap((facts) => facts?.["Server.put"] ?? []);
 }
 
 it.each([
@@ -37,11 +37,11 @@ it("freezes nothing that unanalysed code may change", () => {
 it.each([
   ["", []],
   ["this.whole.set(m.id, m);", ["closed"]],
-])("excludes NaN if partitions sort by a number, and closes a payload that is kept (%s)", (keep, closed) => {
+])("closes a payload that is kept, if partitions sort (%s)", (keep, closed) => {
   const members = `private readonly rows = new Map<string, number>(); private readonly whole = new Map<string, Row>();
     @On() put(m: Row): void { this.rows.set(m.id, m.n); ${keep} }
     @Ask() list(): [string, number][] { return [...this.rows].sort((a, b) => a[1] - b[1] || (a[0] < b[0] ? -1 : 1)); }`;
-  expect([factsOf(members, PARTITIONED), factsOf(members)]).toEqual([["frozen", ...closed, "ordered"], ["frozen"]]);
+  expect([factsOf(members, PARTITIONED), factsOf(members)]).toEqual([["frozen", ...closed], ["frozen"]]);
 });
 
 it.each([
@@ -53,18 +53,4 @@ it.each([
     @Ask() put(m: Row): Row { this.rows.add(m.id); ${keep} return m; }
     @Ask() list(): string[] { return [...this.rows].sort(); }`;
   expect(factsOf(members, PARTITIONED)).toEqual(["frozen", ...closed]);
-});
-
-it.each([
-  ["this.rows.size", []],
-  ["[...this.rows].sort((a, b) => a - b)", ["Front.add", "Server.put", "Server.all"]],
-])("excludes NaN only on the way to a comparison of numbers in %s", (reply, ordered) => {
-  const members = `private readonly rows = new Set<number>();
-    @On() put(m: { id: number }): void { this.rows.add(m.id); }
-    @Ask() all() { return ${reply}; }`;
-  const top = `@Role() export class Audit { @On() note(m: { mean: number }): void {} }
-    @Role() export class Front { private server = peer(() => Server); @Ask() add(m: { id: number }): void { this.server.put(m); } }`;
-  const { errors, schema } = checkFixture(serverFixture(members, PARTITIONED, top));
-  const excluding = Object.entries(schema?.payloads ?? {}).filter(([, facts]) => facts.includes("ordered"));
-  expect([errors, excluding.map(([name]) => name)]).toEqual([[], ordered]);
 });

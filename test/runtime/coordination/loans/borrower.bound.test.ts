@@ -161,8 +161,10 @@ it("changes the object that a continuation may hold, and replaces it only if the
 it("refuses an edit that the view of an array would refuse after the decision", async () => {
   const { put, borrow } = await open({}, "anywhere");
   await put(A, { list: [1] });
-  await expect(borrow((store) => ((store.row(A)["list"] as number[])[-1] = 2))).rejects.toThrow("the property -1");
-  expect(await borrow((store) => store.row(A))).toEqual({ list: [1] });
+  const assign = (name: string) => borrow((store) => Reflect.set(store.row(A)["list"] as object, name, 2));
+  await expect(assign("total")).rejects.toThrow("the property total");
+  await assign("-1");
+  expect(await borrow((store) => Object.keys(store.row(A)["list"] as object))).toEqual(["0", "-1"]);
 });
 
 it("lends references to nodes, and instances of the listed classes", async () => {
@@ -170,6 +172,13 @@ it("lends references to nodes, and instances of the listed classes", async () =>
   await borrow(({ rows }, from) => void rows.set(A, { counter: new Counter(), from }));
   const use: Step = (store, from) => [(store.row(A)["counter"] as Counter).next(), store.row(A)["from"] === from];
   expect([await at(A, use), await borrow(use), await at(A, use)]).toEqual([1, 2, 3].map((count) => [count, true]));
+});
+
+it("rejects an instance that it could copy, but that the log of a partition could not restore", async () => {
+  const { at, borrow } = await open({ classes: () => [Counter], durable: ["ballot", "total", "view", "rows"] });
+  const store: Step = ({ rows }) => void rows.set(A, { counters: [new Counter()] });
+  await expect(borrow(store)).rejects.toThrow("would hold an instance of Counter");
+  expect(await at(A, ({ rows }) => rows.has(A))).toBe(false);
 });
 
 it.each<[string, Step]>([

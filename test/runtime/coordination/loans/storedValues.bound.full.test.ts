@@ -19,41 +19,24 @@ it("throws where a collection of primitives receives an object, and keeps the ea
     ["Server.quota", { team: "a" }, 1],
     ["Server.quota", { team: "b" }, 3],
     ["Server.quota", { team: "c" }, 0],
+    // After this many keys, the whole collection is lent.
+    ["Server.load", { json: '{"a":1,"b":2,"c":3,"d":4,"e":5,"f":6,"g":[]}' }, NO_OBJECT],
+    ["Server.quota", { team: "f" }, 6],
   ]));
 
-it("throws likewise for a primitive field, and for a collection that is lent whole", () => {
+it("throws likewise for a primitive field", () => {
   const members = `@Durable() private readonly quotas = new Map<string, number>();
     @Durable() private fallback = 0;
     @Ask() quota(m: { team: string }): number { return this.quotas.get(m.team) ?? this.fallback; }
     @Ask() setQuota(m: { team: string; quota: number }): void { this.quotas.set(m.team, m.quota); }
-    @Ask() load(m: { all: string; fallback: string }): string {
-      try {
-        for (const team of this.quotas.keys()) this.quotas.set(team, JSON.parse(m.all));
-      } catch {
-        return "refused";
-      }
+    @Ask() load(m: { teams: string[]; fallback: string }): void {
+      for (const team of m.teams) this.quotas.set(team, 4);
       this.fallback = JSON.parse(m.fallback);
-      return "loaded";
     }`;
-  const plan = `{ main: { by: "team", into: 2, borrows: ["load"], network: "unordered" } }`;
+  const plan = `{ main: { by: { quota: "team", setQuota: "team" }, into: 2, borrows: ["load"] } }`;
   return expectAnswers(compileBothForms(serverFixture(members, plan)), [
-    ["Server.setQuota", { team: "a", quota: 3 }, undefined],
-    ["Server.load", { all: "[]", fallback: "1" }, "refused"],
-    ["Server.load", { all: "4", fallback: "{}" }, NO_OBJECT],
+    ["Server.load", { teams: ["a"], fallback: "{}" }, NO_OBJECT],
     ["Server.quota", { team: "a" }, 4],
     ["Server.quota", { team: "b" }, 0],
-  ]);
-});
-
-it("rejects an instance that the log of a partition could not restore", () => {
-  const top = "export class Label { constructor(readonly text: string) {} size() { return this.text.length; } }";
-  const members = `@Durable() private readonly rows = new Map<string, unknown>();
-    @Ask() has(m: { id: string }): boolean { return this.rows.has(m.id); }
-    @Ask() put(m: { id: string }): void { this.rows.set(m.id, 1); }
-    @Ask() label(m: { ids: string[] }): void { for (const id of m.ids) this.rows.set(id, [new Label(id)]); }`;
-  const plan = `{ main: { by: { has: "id", put: "id" }, into: 2, borrows: ["label"] } }`;
-  return expectAnswers(compileBothForms(serverFixture(members, plan, top)), [
-    ["Server.label", { ids: IDS }, expect.stringContaining("would hold an instance of Label")],
-    ...IDS.map((id) => ["Server.has", { id }, false] as const),
   ]);
 });

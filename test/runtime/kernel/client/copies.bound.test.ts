@@ -141,8 +141,7 @@ it("answers, throws and stores what the class does without a host, also across r
 });
 
 it("rejects what a proof excludes, and lets the caller change a reply", () =>
-  withTable(["frozen", "closed", "ordered"], async (table) => {
-    await expect(table.put({ id: "a", n: NaN })).rejects.toThrow("payload.n is NaN");
+  withTable(["frozen", "closed"], async (table) => {
     await expect(table.put({ id: "a", list: [] })).rejects.toThrow("payload.list is not declared");
     await table.put({ id: "a", n: undefined });
     expect(Object.assign(await table.get({ id: "a" }), { id: "b" })).toStrictEqual({ id: "b", n: undefined });

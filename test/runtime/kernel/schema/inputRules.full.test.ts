@@ -46,7 +46,6 @@ describe.each(["as written", "rewritten"])("in the simulator, %s", (form) => {
     ["Names.claim", { name: 1 }, NUMBER_AS_NAME],
     ["Names.claim", undefined, "payload is missing, but must be an object"],
     ["Names.claim", { name: { toString: 1 } }, "payload.name is an object"],
-    ["Names.claim", { name: "1", admin: true }, "payload.admin is not declared"],
     [
       "Names.claim",
       { name: JSON.parse(`${"[".repeat(190)}${"]".repeat(190)}`) as unknown },
@@ -59,6 +58,12 @@ describe.each(["as written", "rewritten"])("in the simulator, %s", (form) => {
     expect(result).toMatchObject({ activations: [], problems: [], rejections: [expect.stringContaining(problem)] });
   });
 
+  it("rejects an undeclared property only for the plan", () => {
+    const rejection: unknown = expect.stringContaining("payload.admin is not declared");
+    const { rejections } = run(["a", "Names.claim", { name: "1", admin: true }]);
+    expect(rejections).toEqual(form === "rewritten" ? [rejection] : []);
+  });
+
   it("accepts optional properties, no payload, and NaN where no proof excludes it", () => {
     const result = run(["a", "Directory.reset"], ["a", "Names.claim", { name: "1", rank: NaN }]);
     expect(result.rejections).toEqual([]);
@@ -67,15 +72,16 @@ describe.each(["as written", "rewritten"])("in the simulator, %s", (form) => {
     ]);
   });
 
-  it("reports a server's NaN that a proof excludes as a rejection, and runs no handler for it", () => {
-    const schema = { ...names.schema, payloads: { "Directory.changed": ["ordered"] } } as never;
+  it("reports a server's NaN that a proof compares as a rejection, unless the system runs without the plan", () => {
+    const schema = { ...names.schema, plan: { comparedColumns: { "Directory.changed": [["rank"]] } } } as never;
     const result = runScript({ ...names, schema }, form === "rewritten" ? { ...rewritten, schema } : undefined, [
       ["a", "Names.claim", { name: "1", rank: NaN }],
     ]);
-    expect(result.rejections).toEqual([expect.stringMatching(/^Directory.changed rejected .*payload.rank is NaN/)]);
+    const rejection: unknown = expect.stringMatching(/^Directory.changed rejected .*payload.rank is NaN/);
+    expect(result.rejections).toEqual(form === "rewritten" ? [rejection] : []);
   });
 
-  it("drops the message of a server that the handler does not name, and completes the activation", () => {
+  it("fails the activation of a server that the handler does not name", () => {
     const schema = JSON.parse(
       JSON.stringify(names.schema).replaceAll('"senders":["Names"]}', '"senders":["Directory"]}'),
     ) as never;
@@ -86,12 +92,15 @@ describe.each(["as written", "rewritten"])("in the simulator, %s", (form) => {
       expect.stringContaining("Client.claimed rejected a message from Names/n"),
       expect.stringContaining("Directory.changed rejected a message from Names/n"),
     ]);
-    expect(result.activations).toMatchObject([{ handler: "claim", fragments: [{ failure: undefined, sent: [] }] }]);
+    const failure = { isRolledBack: false };
+    expect(result.activations).toMatchObject([{ handler: "claim", fragments: [{ failure, sent: [] }] }]);
   });
 });
 
-test("the verifier gives the original the schema of the rewrite", () => {
-  expect(planRuns({ system: { ...names, schema: undefined }, rewritten }).original.schema).toBe(rewritten.schema);
+test("the verifier gives the original the schema of the rewrite, without the rules of the plan", () => {
+  const { original, deployment } = planRuns({ system: { ...names, schema: undefined }, rewritten });
+  expect(deployment.schema?.plan).toBeDefined();
+  expect(original.schema).toEqual({ ...rewritten.schema, plan: undefined });
 });
 
 test("the verifier reports rejected messages", () => {
@@ -178,7 +187,6 @@ test("a relay answers wrong input with an error", async () => {
     await expect(refused.read()).rejects.toThrow("closed the connection");
     await client.hello("client-1");
     expect(await ask(claim({ name: 1 }))).toMatchObject(error(NUMBER_AS_NAME));
-    expect(await ask(claim({ name: "1", admin: true }))).toMatchObject(error("payload.admin is not declared"));
     expect(await ask(claim({ name: { $bytes: "AAAA".repeat(3e6) } }))).toMatchObject(error("is a Uint8Array"));
     const changed = { to: { role: "Directory", id: "d" }, handler: "changed", payload: { name: "1" } };
     expect(await ask(changed)).toMatchObject(error(ONLY_NAMES));

@@ -86,9 +86,18 @@ describe("a named property that a new array has brought into the state", () => {
     expect(node.rows[-1]?.length).toBe(1);
   });
 
-  it("cannot be deleted", () => {
+  it("can be replaced, deleted and added, and each is rolled back", () => {
+    const [node, membrane] = start();
+    run(membrane, "rollback", () => (node.rows[-1] = [1]));
+    run(membrane, "rollback", () => Reflect.deleteProperty(node.rows, -1));
+    run(membrane, "rollback", () => (node.rows[0.5] = [2]));
+    run(membrane, "commit", () => (node.rows[NaN] = [3]));
+    expect(JSON.stringify(Object.entries(node.rows))).toBe('[["-1",[0]],["NaN",[3]]]');
+  });
+
+  it("must have a name that the log keeps", () => {
     const [node] = start();
-    expect(() => Reflect.deleteProperty(node.rows, -1)).toThrow("cannot have a property -1");
+    expect(() => Reflect.set(node.rows, "total", 1)).toThrow("cannot have a property total");
   });
 });
 

@@ -210,7 +210,8 @@ describe("the input of a client, which is decoded before it is validated,", () =
   });
 
   it.each([Float32Array, Float64Array])("cannot hide NaN in a %p", (Floats) => {
-    expect(() => decodeMessage(encodePayload({ a: Floats.of(0, NaN) }))).toThrow("payload.a[1] is NaN");
+    const comparing = Object.assign(new DecodingSite(), { compared: [["a"]] });
+    expect(() => decodeMessage(encodePayload({ a: Floats.of(0, NaN) }), comparing)).toThrow("payload.a[1] is NaN");
     expect(() => decodePayload(encodePayload({ a: Floats.of(0, NaN) }))).not.toThrow();
   });
 

@@ -1,6 +1,7 @@
 import { decode as decodeCbor } from "cbor-x";
 import fc from "fast-check";
-import { decodeMessage, decodePayload } from "../../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import type { ValuePath } from "../../../../../decorators/schema.ts";
+import { decodeMessage, decodePayload, DecodingSite } from "../../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../../../../../runtime/kernel/wire/codec/payloadError.ts";
 
@@ -299,14 +300,25 @@ describe("malformed bytes", () => {
 });
 
 describe("messages", () => {
-  it.each([
-    [{ amount: Number.NaN }, "payload.amount is NaN"],
-    [[1, [Number.NaN]], "payload[1][0] is NaN"],
-    [new Map([["a", Number.NaN]]), "payload is NaN"],
-  ])("cannot contain NaN: %j", (value, reason) => {
+  const comparing = (path: ValuePath): DecodingSite => Object.assign(new DecodingSite(), { compared: [path] });
+  const SCORES: ValuePath = ["rows", { each: "value" }, "score"];
+
+  it.each<[unknown, ValuePath, string]>([
+    [{ amount: Number.NaN }, ["amount"], "payload.amount is NaN"],
+    [[1, [Number.NaN]], [], "payload[1][0] is NaN"],
+    [new Map([["a", Number.NaN]]), [], 'payload.get("a") is NaN'],
+    [new Set([Number.NaN]), [{ each: "key" }], "payload has the key NaN"],
+    [{ rows: [{ score: 1 }, { score: Number.NaN }] }, SCORES, "payload.rows[1].score is NaN"],
+    [{ due: new Date(Number.NaN) }, ["due"], "payload.due is an invalid Date"],
+  ])("cannot contain NaN where a proof compares it: %j", (value, path, reason) => {
     const bytes = encodePayload(value);
-    expect(canonical(decodePayload(bytes))).toEqual(canonical(value));
-    expect(() => decodeMessage(bytes)).toThrow(reason);
+    expect(() => decodeMessage(bytes)).not.toThrow();
+    expect(() => decodeMessage(bytes, comparing(path))).toThrow(reason);
+  });
+
+  it("may contain NaN beside a compared column", () => {
+    const value = { score: Number.NaN, rows: [{ score: 1, mean: Number.NaN }] };
+    expect(decodeMessage(encodePayload(value), comparing(SCORES))).toEqual(value);
   });
 
   it("may contain any other number", () => {

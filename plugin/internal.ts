@@ -54,11 +54,13 @@ export {
   writeCached,
 } from "./describe/prediction.ts";
 export { type PlanText, isUneditedPlan, printOptions } from "./describe/printPlan.ts";
+export { declaresUnordered } from "./frontend/read/readPlans.ts";
+export { UNORDERED } from "./model/requestedPlan.ts";
 export type { OpenProject } from "./frontend/project/project.ts";
 export { type Fragment, describeFragments } from "./planner/describeFragments.ts";
 export { enumeratePlans, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
-export { type ComponentRequest, type Trial, tryPlan } from "./planner/trial.ts";
+export { type ComponentRequest, type Trial, keepingOrder, tryPlan } from "./planner/trial.ts";
 export {
   type PlanFile,
   compileWithFix,

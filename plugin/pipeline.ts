@@ -47,6 +47,7 @@ import { contains } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyWrittenPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfSplitWrites, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
+import { refuseReordering } from "./rules/messageOrder.ts";
 import { relianceOf } from "./rules/reliance.ts";
 import { refuseSeparatedRejections } from "./rules/separatedRejection.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
@@ -260,7 +261,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...reviewPlans(protocol, requested.plans, applied).filter(
           (refusal) => !followsFrom(language, refusal) && !concernsUnreadablePlan(refusal, requested),
         ),
-        ...(isRefused ? [] : refuseSeparatedRejections(protocol, applied.rewrite)),
+        ...(isRefused ? [] : checkRewrite(protocol, requested.plans, applied.rewrite)),
         ...(isRefused ? [] : warnOfReordering(open, protocol, requested.plans, applied.rewrite)),
       ]);
   const result: CompileResult = {
@@ -276,6 +277,16 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   };
   if (needsPrecision(result)) return runPasses(open, { ...options, precise: true });
   return options.emit === false ? result : withOutput(open, result, options);
+}
+
+/** Checks the accepted steps of all roles together. The order of messages comes last, because a plan may give it up. */
+export function checkRewrite(
+  protocol: Protocol,
+  plans: readonly RequestedPlan[],
+  rewrite: Rewrite,
+): readonly Diagnostic[] {
+  const rejections = refuseSeparatedRejections(protocol, rewrite);
+  return rejections.length > 0 ? rejections : refuseReordering(protocol, plans, rewrite);
 }
 
 export function hasSummaries({ protocol }: CompileResult): boolean {

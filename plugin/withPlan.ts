@@ -14,7 +14,14 @@ import type { Protocol } from "./model/protocol.ts";
 import { UNORDERED } from "./model/requestedPlan.ts";
 import { warnOfReordering } from "./warnOfReordering.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
-import { compileProject, emptyResult, withOutput, type CompileOptions, type CompileResult } from "./pipeline.ts";
+import {
+  checkRewrite,
+  compileProject,
+  emptyResult,
+  withOutput,
+  type CompileOptions,
+  type CompileResult,
+} from "./pipeline.ts";
 
 export interface PlanFile {
   /** Absolute. */
@@ -32,7 +39,7 @@ export function planFile(open: OpenProject, protocol: Protocol, plan: PlanText):
   return { path, text: declaresUnordered(open) ? `${text}\n${UNORDERED}\n` : text };
 }
 
-/** Suggests the declaration about order if a plan, by default the existing one, would need it. */
+/** Suggests the declaration about order if it would remove fences from a plan, by default the existing one. */
 export function suggestUnordered(open: OpenProject, protocol: Protocol, file: PlanFile | undefined): readonly string[] {
   const planned = file === undefined ? open : withPlan(open, file);
   reuseAnalysis(open, planned);
@@ -41,8 +48,8 @@ export function suggestUnordered(open: OpenProject, protocol: Protocol, file: Pl
   const found = all.filter(({ fixes }) => fixes.length > 0);
   if (found.length === 0) return [];
   const reasons = found.map(({ message, code }) => `${message} (${code})`).join("; ");
-  const cost = found.some(({ code }) => code === "RVN381") ? " The prediction omits the waiting of such a sender." : "";
-  return [`If the protocol tolerates reordering, add \`${UNORDERED}\` to the plan: ${reasons}.${cost}`];
+  const cost = "The prediction omits the waiting of such a sender.";
+  return [`If the protocol tolerates reordering, add \`${UNORDERED}\` to the plan: ${reasons}. ${cost}`];
 }
 
 /**
@@ -60,7 +67,8 @@ export function compileWithPlan(
   reuseAnalysis(open, planned);
   const { plans, diagnostics } = readPlans(planned, roleDeclarations(planned.sources));
   const applied = applyPlans(protocol, plans);
-  const all = [...diagnostics, ...applied.diagnostics];
+  const refusals = [...diagnostics, ...applied.diagnostics];
+  const all = refusals.some(isError) ? refusals : [...refusals, ...checkRewrite(protocol, plans, applied.rewrite)];
   return withOutput(
     planned,
     { ...emptyResult(open.folder, all), root: open.root, protocol, plans, rewrite: applied.rewrite },

@@ -72,4 +72,5 @@ export const SHAPES: readonly Shape[] = [
 export const PLAN = `import { plan } from "riven";
 import { Server } from "./protocol.ts";
 export default [plan(Server, { main: { by: "key", into: 3 } })];
+export const network = "unordered";
 `;

@@ -58,7 +58,7 @@ export async function observe(folder: string, partitions: readonly number[]): Pr
     return observed;
   });
   const conditions = { calibration: taken.calibration, hops: taken.hops };
-  return { roles: profiledRoles(protocol, taken, false), conditions, systems };
+  return { roles: profiledRoles(protocol, taken, { oneAddress: false, isUnordered: true }), conditions, systems };
 }
 
 type Recorded = Awaited<ReturnType<typeof recordSystem>>;

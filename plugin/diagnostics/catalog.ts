@@ -784,9 +784,9 @@ const entries = {
   },
   RVN380: {
     name: "messages-reordered",
-    severity: "warning",
+    severity: "error",
     label: "this may overtake an earlier message",
-    help: 'if the order matters, combine the messages, or change the plan. If the whole protocol tolerates reordering, as when senders await each reply, add `export const network = "unordered";` to the plan.',
+    help: 'give both messages one path. If the whole protocol tolerates reordering, add `export const network = "unordered";` to the plan.',
   },
   RVN381: {
     name: "order-limits-pipelining",

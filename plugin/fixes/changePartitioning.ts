@@ -51,11 +51,12 @@ export function dropPartitioning(diagnostic: Diagnostic, context: FixContext): r
 /** Prints the options of a component without `by`. */
 function printOptions(
   context: FixContext,
-  { moves, hold, into, order, borrows, restart }: RequestedComponent,
+  { moves, ahead, hold, into, order, borrows, restart }: RequestedComponent,
   isPartitioned: boolean,
 ): string {
   const options = [
     ...(moves === undefined ? [] : [`moves: [${moves.map(({ span }) => textOf(context, span)).join(", ")}]`]),
+    ...(ahead === undefined ? [] : [`ahead: [${ahead.map(({ span }) => textOf(context, span)).join(", ")}]`]),
     ...(hold === undefined ? [] : ["hold: true"]),
     ...(isPartitioned && into !== undefined ? [`into: ${String(into.partitions)}`] : []),
     ...(isPartitioned && order !== undefined ? ['order: "any"'] : []),

@@ -32,7 +32,9 @@ export function fixChecker(
     if (after === undefined || after.some((one) => isSame(diagnostic, one, edits))) return false;
     // A violation of the language hides the verdict on a plan, so its fix may reveal a refusal.
     const relevant = isOfLanguage(diagnostic) && isError(diagnostic) ? after.filter(isOfLanguage) : after;
-    return addsNoError(before, relevant, edits);
+    // Any other refusal hides the verdict on the order of messages, which has fixes of its own.
+    const hidesOrder = isError(diagnostic) && diagnostic.code !== "RVN380";
+    return addsNoError(before, hidesOrder ? relevant.filter(({ code }) => code !== "RVN380") : relevant, edits);
   };
 }
 

@@ -8,6 +8,7 @@ import { countSenders } from "./countSenders.ts";
 import { deduplicate } from "./deduplicate.ts";
 import { delayOutputs } from "./delayOutputs.ts";
 import { giveUpOrder } from "./giveUpOrder.ts";
+import { declareUnordered, routeBySender } from "./keepOrder.ts";
 import { nameBorrowers } from "./nameBorrowers.ts";
 import { nameKeys } from "./nameKeys.ts";
 import { assumeDependency } from "./assumeDependency.ts";
@@ -41,7 +42,8 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN240: [delayOutputs],
   RVN241: [delayOutputs],
   RVN305: [nameKeys, addColumn],
-  RVN335: [giveUpOrder],
+  RVN335: [giveUpOrder, declareUnordered],
+  RVN380: [routeBySender, declareUnordered],
 };
 
 export function proposeFixes(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {

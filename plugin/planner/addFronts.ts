@@ -25,7 +25,8 @@ export function addFronts(
     const role = findRole(protocol, rewritten.role);
     const request = plans.find((plan) => plan.role === rewritten.role)?.components.find(({ ahead }) => ahead);
     if (role === undefined || request === undefined) return rewritten;
-    const { front, refusals } = computeAhead({ role, request, roles: decided });
+    const isUnordered = plans.some((plan) => plan.isUnordered);
+    const { front, refusals } = computeAhead({ protocol, isUnordered, role, request, roles: decided });
     diagnostics.push(...validateComponent(protocol, role, request), ...refusals);
     return refusals.length > 0 && !force ? rewritten : { ...rewritten, components: [...rewritten.components, front] };
   });

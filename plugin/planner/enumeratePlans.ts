@@ -4,12 +4,13 @@
  */
 import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
 import { freshName } from "../analysis/slicing/freshNames.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component } from "../model/component.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import { memoise } from "../model/term.ts";
 import type { Candidate, Heat } from "./findCandidates.ts";
-import { codeOf, divisionOf, isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
+import { codeOf, divisionOf, isLegal, keepingOrder, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
 import { aheadSteps, sendsOf } from "./steps.ts";
 
 /** The facts about the workload that guide the search. */
@@ -27,6 +28,8 @@ export interface Guide {
   readonly isCostly?: (name: string) => boolean;
   /** Gives `order: "any"` to a component that has no key without it, or only one that costs more. */
   readonly mayGiveUpOrder?: boolean;
+  /** The plan declares the network unordered. */
+  readonly isUnordered: boolean;
   readonly beforeTrial?: () => void;
 }
 
@@ -35,6 +38,8 @@ export interface LegalPlans {
   readonly plans: readonly Trial[];
   /** True if there were too many plans to try them all. */
   readonly isTruncated: boolean;
+  /** The first refusal that the declaration of an unordered network would have removed. */
+  readonly reordering: Diagnostic | undefined;
 }
 
 /** Beyond this number of trials, only the cheapest plans are extended, and only while that lowers the cost. */
@@ -48,6 +53,7 @@ const COLUMNS_TRIED = 3;
 const HARMLESS_SKEW = 0.05;
 /** Stands for any number of partitions above one. */
 const INTO = 2;
+const BY_SENDER = "from.id";
 
 export function enumeratePlans(
   protocol: Protocol,
@@ -55,9 +61,14 @@ export function enumeratePlans(
   candidates: readonly Candidate[],
   guide: Guide,
 ): LegalPlans {
-  const attempt = (requests: readonly ComponentRequest[]): Trial => {
+  let reordering: Diagnostic | undefined;
+  const attempt = (requests: readonly ComponentRequest[]): Attempted => {
     guide.beforeTrial?.();
-    return tryPlan(protocol, role, requests);
+    const trial = tryPlan(protocol, role, requests);
+    if (guide.isUnordered || !isLegal(trial)) return { ...trial, onlyReorders: false };
+    const ordered = keepingOrder(protocol, role, trial);
+    reordering ??= ordered.refusals[0];
+    return { ...ordered, onlyReorders: !isLegal(ordered) };
   };
   const isEntry = (one: Component): boolean => (one.ahead ?? one).handlers.some((name) => guide.entries.includes(name));
   // Two plans may differ only in which part is `main`, so this test must precede the removal of duplicates.
@@ -111,7 +122,7 @@ export function enumeratePlans(
   });
   // A front may be illegal only because of a partitioning, so the unpartitioned role is tried as well.
   const fronted = withFronts(role, [...all.slice(0, 1), ...plans], guide, attempt).filter(keepsEntries);
-  return { plans: [...plans, ...fronted], isTruncated };
+  return { plans: [...plans, ...fronted], isTruncated, reordering };
 }
 
 /** Extends each plan by a front for the costly functions, where that is legal. */
@@ -119,13 +130,26 @@ function withFronts(role: Role, plans: readonly Trial[], { isCostly }: Guide, at
   const front = { name: "front", into: INTO };
   const ahead = aheadSteps(role)
     .flatMap((step) => step.ahead)
-    .filter((name) => isCostly?.(name) === true && isLegal(attempt([{ ...front, ahead: [name] }])));
+    .filter((name) => {
+      if (isCostly?.(name) !== true) return false;
+      const alone = attempt([{ ...front, ahead: [name] }]);
+      return isLegal(alone) || alone.onlyReorders;
+    });
   if (ahead.length === 0) return [];
-  return [...new Set(plans)].map(({ requests }) => attempt([...requests, { ...front, ahead }])).filter(isLegal);
+  const extend = ({ requests }: Trial): Trial => {
+    const inTurn = attempt([...requests, { ...front, ahead }]);
+    return inTurn.onlyReorders ? attempt([...requests, { ...front, ahead, by: BY_SENDER }]) : inTurn;
+  };
+  return [...new Set(plans)].map(extend).filter(isLegal);
 }
 
 type Key = Pick<ComponentRequest, "by" | "borrows" | "order">;
-type Attempt = (requests: readonly ComponentRequest[]) => Trial;
+type Attempt = (requests: readonly ComponentRequest[]) => Attempted;
+
+interface Attempted extends Trial {
+  /** The trial is refused only for the order of messages, which another key may keep. */
+  readonly onlyReorders: boolean;
+}
 
 /** Returns the legal key that spreads a component's load best, or undefined if it has none. */
 function findKey(role: Role, trial: Trial, component: Component, guide: Guide, attempt: Attempt): Key | undefined {
@@ -136,7 +160,7 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
     .filter(({ trigger }) => trigger.kind === "message");
   if (messages.length === 0) return undefined;
   const measured = { borrows: handlers.filter(guide.isMeasured) };
-  const partitioned = (key: Key): Trial => attempt(withKeys(trial, [[name, { ...measured, ...key }]]));
+  const partitioned = (key: Key): Attempted => attempt(withKeys(trial, [[name, { ...measured, ...key }]]));
   const isUseful = (keyed: Trial): boolean => isLegal(keyed) && !borrowsForHotKey(role, keyed, name, guide.heat);
   const costOf = (keyed: Trial): number => (isUseful(keyed) ? guide.cost(keyed.components, name) : Infinity);
   // The compiler finds a key if there is one, so its refusal saves a trial for every column.
@@ -144,7 +168,7 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
   const anyOrder: Key = { order: "any" };
   const unordered = guide.mayGiveUpOrder === true ? partitioned(anyOrder) : plain;
   const [automatic, options] = costOf(unordered) < costOf(plain) ? [unordered, anyOrder] : [plain, {}];
-  if (!isUseful(automatic)) return undefined;
+  if (!isUseful(automatic) && !automatic.onlyReorders) return undefined;
   const routes = automatic.components.find((one) => one.name === name)?.partitioning?.keys ?? {};
   const chosen = Object.values(routes).flatMap((key) => key.map((segment) => printKeySegment(segment)));
   const columns = [...new Set(messages.flatMap(routableKeys).map(printKey))]
@@ -152,17 +176,18 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
     .filter(({ skew }) => skew < 1)
     .map(({ by, skew }) => ({ by, rank: chosen.includes(by) ? skew - HARMLESS_SKEW : skew }))
     .sort((a, b) => a.rank - b.rank)
-    .filter(({ by }, i) => i < COLUMNS_TRIED || chosen.includes(by));
+    .filter(({ by }, i) => i < COLUMNS_TRIED || chosen.includes(by) || (automatic.onlyReorders && by === BY_SENDER));
   let best: { readonly key: Key; readonly cost: number } = { key: { ...options }, cost: costOf(automatic) };
   for (const { by } of columns) {
     const explicit = partitioned({ ...options, by });
+    if (!isUseful(explicit)) continue;
     // A plan that names its key is easier to read, so the first column wins a tie.
     if (costOf(explicit) > best.cost * (best.key.by === undefined ? 1.01 : 0.99)) continue;
     best = { key: { ...options, by }, cost: costOf(explicit) };
     // Borrowing makes many keys legal, and the one with the least skew may pause the partitions most often.
     if (explicit.components.every(({ partitioning }) => partitioning?.replication?.borrowing === undefined)) break;
   }
-  return { ...measured, ...best.key };
+  return isUseful(automatic) || best.key.by !== undefined ? { ...measured, ...best.key } : undefined;
 }
 
 /** Tests whether a frequent request for one key would always borrow, as one with `this.seq++` does. */

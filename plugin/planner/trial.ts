@@ -4,6 +4,7 @@ import type { Component } from "../model/component.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import { requestedColumn, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
+import { refuseReordering } from "../rules/messageOrder.ts";
 import { applyPlans } from "./applyPlans.ts";
 
 /** A component of a plan, with the options that `riven.plan.ts` would give it. */
@@ -34,6 +35,13 @@ export interface Decision {
 /** @param force Builds refused steps too, so that they can be priced. Such a plan must never be written. */
 export function tryPlan(protocol: Protocol, role: Role, requests: readonly ComponentRequest[], force = false): Trial {
   return { requests, ...decidePlan(protocol, toRequestedPlan(role, requests), force) };
+}
+
+/** Adds the refusal that a legal trial would get in a plan which does not declare the network unordered. */
+export function keepingOrder(protocol: Protocol, role: Role, trial: Trial): Trial {
+  if (!isLegal(trial)) return trial;
+  const rewrite = { roles: [{ role: role.name, components: trial.components }] };
+  return { ...trial, refusals: refuseReordering(protocol, [toRequestedPlan(role, trial.requests)], rewrite) };
 }
 
 export function decidePlan(protocol: Protocol, plan: RequestedPlan, force = false): Decision {

@@ -12,7 +12,8 @@
  * - Causal and external order: the front sends nothing but the message, at most once and under its sender. The detour
  *   is therefore network delay, which every other proof allows for. Losing it, or the front, is an omission.
  * - Channel order: if one `@Fifo` message takes the detour, all do, and those of one sender pass the same partition.
- *   Each link on that path keeps their order.
+ *   Each link on that path keeps their order. The runtime restarts the node with such a front, because the loss of the
+ *   front alone would leave a gap among messages whose effects the node remembers.
  */
 import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
@@ -26,12 +27,15 @@ import {
 } from "../model/component.ts";
 import { lookUp } from "../model/lookUp.ts";
 import { predictedFunctions } from "../model/predictor.ts";
-import { findColumn, isFifo, type Handler, type Role } from "../model/protocol.ts";
+import { findColumn, isFifo, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedKey, RequestedMove } from "../model/requestedPlan.ts";
 import { messageOf } from "../model/variants.ts";
+import { mustShareFront } from "./messageOrder.ts";
 import { headline } from "./wording.ts";
 
 interface Step {
+  readonly protocol: Protocol;
+  readonly isUnordered: boolean;
   readonly role: Role;
   readonly request: RequestedComponent;
   /** The result of all other steps, for every role. */
@@ -47,7 +51,7 @@ export function computeAhead(step: Step): { readonly front: Component; readonly 
     predictedFunctions(role.predictions, messageOf(handler)).filter((one) => functions.includes(one));
   const calling = role.handlers.filter((handler) => calledBy(handler).length > 0);
   const ordered = calling.some(isFifo) ? role.handlers.filter(isFifo) : [];
-  const passing = [...new Set([...calling, ...ordered])];
+  const passing = withOvertaking(step, [...calling, ...ordered]);
   const refusals = [
     ...ahead.flatMap((one) => refuseFunction(step, one)),
     ...passing.flatMap((handler) => [...refuseKey(request, handler), ...refuseWaiting(step, handler)]),
@@ -71,6 +75,29 @@ export function computeAhead(step: Step): { readonly front: Component; readonly 
     proofs: refusals.length === 0 ? [proof] : [],
   };
   return { front, refusals };
+}
+
+/**
+ * A front with one path for each sender keeps that sender's order only if no message overtakes it. So if `append` passes,
+ * a `finish` that reads the same list passes too, although there is nothing to compute for it.
+ */
+function withOvertaking(step: Step, handlers: readonly Handler[]): readonly Handler[] {
+  const { protocol, role, request, isUnordered } = step;
+  const passing = new Set(handlers);
+  const isBySender = (handler: Handler): boolean => {
+    const [segment, ...others] = keyOf(request, handler);
+    return request.into === undefined || (segment?.kind === "sender" && others.length === 0);
+  };
+  const candidates = role.handlers.filter(
+    (handler) => handler.trigger.kind === "message" && isBySender(handler) && refuseWaiting(step, handler).length === 0,
+  );
+  // The loop also visits the handlers that it adds.
+  for (const passes of isUnordered ? [] : passing) {
+    for (const handler of candidates)
+      if (!passing.has(handler) && mustShareFront(protocol, role, [{ handler: passes }, { handler }]))
+        passing.add(handler);
+  }
+  return [...passing];
 }
 
 function refuseFunction({ role, roles }: Step, { text, span }: RequestedMove): readonly Diagnostic[] {

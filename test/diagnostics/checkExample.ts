@@ -37,11 +37,6 @@ export function checkExample(example: Example): readonly Diagnostic[] {
   return diagnostics;
 }
 
-/** A plan that a page makes legal may still reorder messages, which is the subject of another page. */
-export function checkRightExample(code: Code, example: Example): readonly Diagnostic[] {
-  return checkExample(example).filter((one) => one.code !== "RVN380" || code === "RVN380");
-}
-
 function diagnose({ files, command }: Example): readonly Diagnostic[] {
   if (command === undefined) return compileProject(openInMemory(files)).diagnostics;
   return command === "riven build" ? buildOnDisk(files) : openOnDisk(files, command.split(" ").at(-1) ?? ".");

@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from "node:fs";
 import { catalog } from "../../plugin/diagnostics/catalog.ts";
 import { PAGES } from "../../plugin/diagnostics/pageOf.ts";
 import { readPage } from "../../plugin/diagnostics/readPage.ts";
-import { checkExample, checkRightExample, codesOf, expectedCodes } from "./checkExample.ts";
+import { checkExample, codesOf, expectedCodes } from "./checkExample.ts";
 import { CODES, INDEX, refreshedIndex, refreshedPage } from "./generatedBlocks.ts";
 import { styleViolations } from "./style.ts";
 import { WORKLOADS } from "./workloads.ts";
 import { byTier } from "../support/tier.ts";
 
 /** The refusals whose failure no simulated run shows. Each page explains why. */
-const NOT_SIMULATED = ["RVN260", "RVN310", "RVN316", "RVN320", "RVN324", "RVN325"];
+const NOT_SIMULATED = ["RVN260", "RVN310", "RVN316", "RVN320", "RVN324", "RVN325", "RVN380"];
 
 /** These examples need a verified build, which takes seconds. The tests of `riven build` produce the same codes. */
 const SLOW = ["RVN432", "RVN435"];
@@ -20,7 +20,7 @@ it.each(CHECKED)("%s is reported for its wrong example as quoted, and not for it
   const page = readPage(code);
   const diagnostics = checkExample(page.wrong);
   expect(codesOf(diagnostics)).toEqual(expectedCodes(code));
-  expect(checkRightExample(code, page.right).map(({ message }) => message)).toEqual([]);
+  expect(checkExample(page.right).map(({ message }) => message)).toEqual([]);
   expect(page.markdown).toBe(refreshedPage(code, page));
   expect(diagnostics.flatMap(styleViolations)).toEqual([]);
 });

@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import type { Code } from "../../plugin/diagnostics/catalog.ts";
 import { pageOf } from "../../plugin/diagnostics/pageOf.ts";
 import { readPage } from "../../plugin/diagnostics/readPage.ts";
-import { checkExample, checkRightExample, codesOf, expectedCodes } from "./checkExample.ts";
+import { checkExample, codesOf, expectedCodes } from "./checkExample.ts";
 import { CODES, INDEX, refreshedIndex, refreshedPage } from "./generatedBlocks.ts";
 import { styleViolations } from "./style.ts";
 
@@ -31,7 +31,7 @@ async function refresh(code: Code): Promise<readonly string[]> {
   return [
     ...diagnostics.filter((one) => one.code === code).flatMap(styleViolations),
     ...(values.right === true
-      ? codesOf(checkRightExample(code, page.right)).map((one) => `the right example produces ${one}`)
+      ? codesOf(checkExample(page.right)).map((one) => `the right example produces ${one}`)
       : []),
     ...(values.run === true ? await (await import("./runExample.ts")).checkScenario(code, page) : []),
   ];

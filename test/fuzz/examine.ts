@@ -18,7 +18,8 @@ import { roleDeclarations } from "../../plugin/frontend/syntax/riven/roleDeclara
 import { validateLanguage } from "../../plugin/frontend/validate/validateLanguage.ts";
 import type { Rewrite } from "../../plugin/model/component.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
-import { compileProject, OUTPUT_FOLDER } from "../../plugin/pipeline.ts";
+import { OUTPUT_FOLDER } from "../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import { inferRewrites, type RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
 import { verifySystem, type Coverage, type Verification } from "../../tools/verify/index.ts";
@@ -114,7 +115,7 @@ function emit(
 
 /** Runs the whole pipeline, as `riven build` does. */
 export function compilePlan(tree: ProtocolTree, plan: FuzzedPlan): Compiled {
-  const result = compileProject(
+  const result = compileInAnyOrder(
     openInMemory({
       "protocol.ts": printProtocol(tree)["protocol.ts"],
       [PLAN_FILE]: printPlan(plan, columnsOf(tree)),
@@ -137,7 +138,7 @@ export function exploreText(text: string): {
   readonly errors: readonly Diagnostic[];
   readonly exploration: readonly RoleRewrites[];
 } {
-  const result = compileProject(openInMemory({ "protocol.ts": text }), { explore: true, emit: false });
+  const result = compileInAnyOrder(openInMemory({ "protocol.ts": text }), { explore: true, emit: false });
   return { errors: result.diagnostics.filter(isError), exploration: result.exploration };
 }
 

@@ -1,6 +1,6 @@
 /** Regression tests for fuzzer failures. The compiler must refuse each case or rewrite it correctly. */
 import { openInMemory } from "../support/openInMemory.ts";
-import { compileProject } from "../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
 import { FIXTURES, readFuzzFixtures } from "./fixtures.ts";
@@ -18,7 +18,7 @@ it("stores a protocol, a plan and a system in each fixture", () => {
 for (const { name, files } of fixtures) {
   it(name, () => {
     const { "run.ts": _run, ...sources } = files;
-    const { diagnostics, files: emitted } = compileProject(openInMemory(sources));
+    const { diagnostics, files: emitted } = compileInAnyOrder(openInMemory(sources));
     const errors = diagnostics.filter(({ severity }) => severity === "error");
     expect(errors.filter(({ code }) => code === "RVN100" || code === "RVN430" || code === "RVN431")).toEqual([]);
     if (errors.length > 0) return;

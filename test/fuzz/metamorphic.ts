@@ -1,7 +1,7 @@
 /** Metamorphic tests: edits that preserve a protocol's behaviour must not change which rewrites are legal. */
 import type { RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
 import { openInMemory } from "../support/openInMemory.ts";
-import { compileProject } from "../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import { columnsOf, exploreText } from "./examine.ts";
 import { optionsOf, printPlan, type Option } from "./plans.ts";
 import { printProtocol, type ProtocolFiles } from "./printProtocol.ts";
@@ -93,7 +93,7 @@ function isAccepted(files: ProtocolFiles, { option }: Listed, columns: readonly 
   const into = component.by === undefined ? {} : { into: 2 };
   const plan = printPlan({ roles: [{ role, components: [{ ...component, ...into }] }] }, columns);
   const open = openInMemory({ "protocol.ts": files["protocol.ts"], "riven.plan.ts": plan });
-  return compileProject(open, { emit: false }).diagnostics.every(({ severity }) => severity !== "error");
+  return compileInAnyOrder(open, { emit: false }).diagnostics.every(({ severity }) => severity !== "error");
 }
 
 function renamed(tree: ProtocolTree): ProtocolFiles {

@@ -8,7 +8,8 @@ import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
 import { openInMemory } from "./openInMemory.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
-import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
+import type { CompileResult } from "../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "./compileInAnyOrder.ts";
 import { verifySystem, type Verification } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
 import type { ExpectedDiagnostic } from "./expectedDiagnostics.ts";
@@ -122,7 +123,7 @@ export function checkFixture(fixture: Pick<Fixture, "files">, force: Force = fal
 /** Returns a function that compiles the fixture. A second call reuses the first call's TypeScript program. */
 export function openFixture(fixture: Pick<Fixture, "files">): (force: Force) => CheckedFixture {
   const project = openInMemory(sourcesOf(fixture));
-  return (force) => toChecked(compileProject(project, { forceUnsafe: force }));
+  return (force) => toChecked(compileInAnyOrder(project, { forceUnsafe: force }));
 }
 
 /** Returns the files that the compiler reads. */

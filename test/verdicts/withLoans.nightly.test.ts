@@ -4,6 +4,7 @@
  */
 import { applyEdits } from "../../plugin/diagnostics/applyEdits.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import {
   hasSystem,
   printVerification,
@@ -46,7 +47,7 @@ it.each(LENDABLE.map((one) => [one.name, one] as const))(
   async (name, original) => {
     const plan = planWithLoans(original);
     const fixture = { ...original, name: `${name}-with-loans`, files: { ...original.files, "riven.plan.ts": plan } };
-    const checked = toChecked(compileProject(openInMemory(sourcesOf(fixture)), VERDICT_ONLY));
+    const checked = toChecked(compileInAnyOrder(openInMemory(sourcesOf(fixture)), VERDICT_ONLY));
     if (checked.errors.length > 0) return;
     accepted += 1;
     if (hasSystem(fixture)) expect(printVerification(await verifyFixture(fixture, checked, 8))).toMatch(/^refines/);

@@ -82,7 +82,7 @@ function isSource(term: Term, scanned: Scanned): boolean {
 
 /** Tests whether the iterations of a loop over `source` may perform an effect in any order. */
 function commutes({ reads, effects }: HandlerBody, effect: Effect, source: Term, scanned: Scanned): boolean {
-  // The network may reorder the messages anyway.
+  // Whether the receiver can tell is decided by rules/messageOrder.ts.
   if (effect.kind !== "write") return effect.kind === "send";
   const { field, keys } = effect.cell;
   const isInLoop = (one: { readonly cell: Cell; readonly iterations?: readonly number[] }): boolean =>

@@ -2,9 +2,15 @@
 import type { Component } from "../../model/component.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
-import type { Handler } from "../../model/protocol.ts";
-import { productOf, sendsOf, targetsOf } from "./conflicts.ts";
-import type { PlannedRole } from "./findReordering.ts";
+import { sendsIn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { receiversOf } from "../../model/variants.ts";
+import { productOf } from "./messages.ts";
+
+export interface PlannedRole {
+  readonly protocol: Protocol;
+  readonly role: Role;
+  readonly components: readonly Component[];
+}
 
 export function findAlternation({
   protocol,
@@ -12,9 +18,9 @@ export function findAlternation({
   components,
 }: PlannedRole): { readonly wide: SendEffect; readonly keyed: SendEffect } | undefined {
   for (const sender of protocol.roles.flatMap(({ handlers }) => handlers)) {
-    const sends = sendsOf({ handler: sender })
-      .filter(({ roles }) => roles.includes(role.name))
-      .flatMap((send) => targetsOf(protocol, sender, send, role).map(({ handler }) => ({ send, handler })));
+    const sends = sendsIn(sender)
+      .flatMap((send) => receiversOf(protocol, sender, send).map((handler) => ({ send, handler })))
+      .filter(({ handler }) => handler.role === role.name);
     for (const component of components) {
       const own = sends.filter(({ handler }) => component.handlers.includes(handler.name));
       for (const [wide, keyed] of productOf(own, own)) {

@@ -1,9 +1,12 @@
 /** Describes the instances through which an activation passes inside its node. Only equal paths keep an order. */
 import { rotates, runEverywhere, type Component, type Forward, type KeySegment } from "../../model/component.ts";
+import { sortOf } from "../../model/comprehension.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { sameTerm, type Term } from "../../model/term.ts";
+import { cellsRead, sameTerm, type Term } from "../../model/term.ts";
+import type { Equalities } from "./commutation.ts";
+import type { Output, Target } from "./messages.ts";
 
 export interface Hop {
   readonly component: Component;
@@ -11,56 +14,114 @@ export interface Hop {
    * The routing key that selects the partition, which is empty for the first or only one.
    *
    * - `any`: one instance that no key predicts.
-   * - `each`: every partition sends its own messages.
    * - `sealed`: every partition sends a fragment.
    */
-  readonly at: readonly Term[] | "any" | "each" | "sealed" | "coordinator";
-  readonly forward?: Forward | undefined;
+  readonly at: readonly Term[] | "any" | "sealed" | "coordinator";
+  /** The message may wait here, in the queue of the entry that `at` names. */
+  readonly isParked?: true;
 }
 
-/** Terms of two activations that are known to have equal values. */
-export type Equalities = readonly (readonly [Term | undefined, Term | undefined])[];
+/** The first place at which two paths may part. A hop is undefined if its path has ended. */
+export type Fork = readonly [Hop | undefined, Hop | undefined];
 
-/** Lists the front, if there is one, and the component at which a handler's message enters. */
-export function hopsTo(components: readonly Component[], handler: Handler, output = ""): readonly Hop[] {
-  const fronts = components.filter(({ ahead }) => ahead?.handlers.includes(handler.name));
-  const entries = components.filter(({ handlers }) => handlers.includes(handler.name));
-  return [...fronts, ...entries].map((component) => ({ component, at: placeOf(component, handler, output) }));
+/** Lists the front through which a message passes, if there is one. A reply passes through none. */
+export function hopsInFront(components: readonly Component[], { handler, request }: Target): readonly Hop[] {
+  const fronts = components.filter(({ ahead }) => request === undefined && ahead?.handlers.includes(handler.name));
+  return fronts.map((component) => ({ component, at: instanceOf(component, handler) }));
 }
 
-/** Lists the hops up to the instance that performs a send or, without one, replies. */
-export function hopsOfOutput(
-  components: readonly Component[],
-  handler: Handler,
-  send: SendEffect | undefined,
-  receiver: string,
-): readonly Hop[] {
-  const output = send === undefined ? "reply" : `${receiver}.${send.message}`;
-  const performs = ({ effects, yields, handOff }: Forward): boolean =>
-    send === undefined ? yields !== undefined || handOff?.replies !== undefined : effects.includes(send.id);
+/** Lists the hops within the component at which a handler's message enters. */
+export function hopsAtEntry(components: readonly Component[], handler: Handler, output?: Output): readonly Hop[] {
+  const component = components.find(({ handlers }) => handlers.includes(handler.name));
+  if (component === undefined) return [];
+  const entry: Hop = { component, at: instanceOf(component, handler, output) };
+  const awaited = lookUp(component.parks, handler.name);
+  return awaited === undefined ? [entry] : [entry, { component, at: awaited.key.map(termOf), isParked: true }];
+}
+
+/** Lists the paths from the entry of a handler to an instance that may perform one of its outputs. */
+export function pathsOf(components: readonly Component[], output: Output): readonly (readonly Hop[])[] {
+  const { handler } = output;
+  const direct = hopsAtEntry(components, handler, output);
   const forwarded = components.flatMap((component) =>
     component.forwards
-      .filter((forward) => forward.handler === handler.name && performs(forward))
-      .map((forward) => ({ component, forward, at: placeOf(component, handler, output, forward) })),
+      .filter((forward) => forward.handler === handler.name && performs(forward, output))
+      .map((forward) => [...direct, { component, at: instanceOf(component, handler, output, forward) }]),
   );
-  return [...hopsTo(components, handler, output), ...forwarded];
+  // The handler may return before it forwards.
+  const mayStay = output.kind === "opaque" || (output.kind === "reply" && !output.receiver.external);
+  return forwarded.length === 0 || mayStay ? [direct, ...forwarded] : forwarded;
 }
 
-function placeOf(component: Component, handler: Handler, output: string, forward?: Forward): Hop["at"] {
+function performs({ effects, yields, handOff }: Forward, output: Output): boolean {
+  switch (output.kind) {
+    case "send":
+      return effects.includes(output.send.id);
+    case "reply":
+      return yields !== undefined || handOff?.replies !== undefined;
+    case "opaque":
+      return true;
+  }
+}
+
+function instanceOf(component: Component, handler: Handler, output?: Output, forward?: Forward): Hop["at"] {
   const { partitioning } = component;
   const { name } = forward ?? handler;
   if (partitioning === undefined) return [];
+  if (output?.kind === "send" && sendsForEachEntry(component, output, forward)) {
+    const [loop] = loopsOverEntries(component, output.send);
+    return loop?.isRoutingKey === true ? [loop.key] : "any";
+  }
   const everywhere = lookUp(runEverywhere(partitioning), name);
   if (everywhere !== undefined) {
-    const kind = everywhere.isPerEntry === true ? "each" : (lookUp(everywhere.sends, output)?.kind ?? "once");
+    if (output === undefined) return "coordinator";
+    const kind = lookUp(everywhere.sends, nameOf(output))?.kind ?? "once";
+    if (kind === "each" || output.kind === "opaque") return "any";
     return kind === "once" ? [] : kind;
   }
   const borrowing = lookUp(partitioning.replication?.borrowing?.handlers, name);
   if (borrowing !== undefined) return borrowing.escalates === undefined ? "coordinator" : "any";
   if (forward === undefined && handler.trigger.kind === "after" && handler.trigger.key) return [{ kind: "timerKey" }];
-  if (forward === undefined && handler.trigger.kind === "recover") return "each";
+  if (forward === undefined && handler.trigger.kind === "recover") return "any";
   const key = lookUp(partitioning.keys, name) ?? [];
   return key.length === 0 && rotates(component, name) ? "any" : key.map(termOf);
+}
+
+function nameOf(output: Output): string {
+  return output.kind === "send" ? `${output.receiver.name}.${output.send.message}` : "reply";
+}
+
+/** Tests whether every partition performs a send, each for its own entries. */
+export function sendsForEachEntry({ partitioning }: Component, output: Output, forward?: Forward): boolean {
+  if (partitioning === undefined) return false;
+  const everywhere = lookUp(runEverywhere(partitioning), (forward ?? output.handler).name);
+  if (everywhere === undefined) return forward === undefined && output.handler.trigger.kind === "recover";
+  return everywhere.isPerEntry === true || lookUp(everywhere.sends, nameOf(output))?.kind === "each";
+}
+
+export interface LoopOverEntries {
+  readonly field: string;
+  /** The loop's variable. */
+  readonly key: Term;
+  readonly isRoutingKey: boolean;
+  /** The rule for loans has checked that such a sort leaves no ties. */
+  readonly isSorted: boolean;
+}
+
+/** Lists the loops around a send that visit the entries of several partitions. */
+export function loopsOverEntries({ partitioning }: Component, send: SendEffect): readonly LoopOverEntries[] {
+  const sorts = send.guard.filter(({ term, ofLoop }) => ofLoop === true && sortOf(term) !== undefined);
+  return (send.loops ?? []).flatMap(({ variable }) => {
+    if (variable.of.kind !== "read" || partitioning === undefined) return [];
+    const { cell } = variable.of;
+    const { field, keys } = cell;
+    const positions = lookUp(partitioning.positions, field) ?? [];
+    if (!positions.some((position) => position >= keys.length)) return [];
+    const isComputed = lookUp(partitioning.owners, field) !== undefined || partitioning.unknownOwners?.includes(field);
+    const isOnlyKey = positions.length === 1 && positions[0] === keys.length;
+    const isSorted = sorts.some(({ term }) => cellsRead(term).includes(cell));
+    return { field, key: variable, isRoutingKey: isOnlyKey && isComputed !== true, isSorted };
+  });
 }
 
 function termOf(segment: KeySegment): Term {
@@ -69,27 +130,28 @@ function termOf(segment: KeySegment): Term {
   return { kind: "pure", name: segment.name, args: segment.args.map(termOf), injective: false };
 }
 
-/** Finds the first place at which two paths may part. One of the hops is undefined if that path has ended. */
-export function findFork(
-  one: readonly Hop[],
-  other: readonly Hop[],
-  isSameInstance: (a: Hop, b: Hop) => boolean,
-): readonly [Hop | undefined, Hop | undefined] | undefined {
-  for (let i = 0; i < Math.max(one.length, other.length); i++) {
-    const [a, b] = [one[i], other[i]];
-    if (a === undefined || a.component !== b?.component || !isSameInstance(a, b)) return [a, b];
+/** Returns undefined if the equalities imply that two paths pass through the same instances. */
+export function findFork(first: readonly Hop[], second: readonly Hop[], equalities: Equalities): Fork | undefined {
+  for (let i = 0; i < Math.max(first.length, second.length); i++) {
+    const [a, b] = [first[i], second[i]];
+    if (a === undefined || b === undefined || !isSameInstance(a, b, equalities)) return [a, b];
   }
   return undefined;
 }
 
-/** Tests whether two hops at one component reach the same instance. */
-export function meet({ at: one }: Hop, { at: other }: Hop, equalities: Equalities): boolean {
-  const areEqual = (a: Term, b: Term): boolean =>
-    equalities.some(([left, right]) => left && right && sameTerm(a, left) && sameTerm(b, right)) ||
-    (a.kind === "literal" && sameTerm(a, b)) ||
-    (a.kind === "pure" && b.kind === "pure" && a.name === b.name && areAllEqual(a.args, b.args));
-  const areAllEqual = (a: readonly Term[], b: readonly Term[]): boolean =>
-    a.length === b.length && a.every((term, i) => areEqual(term, b[i] as Term));
-  if (typeof one !== "string" && typeof other !== "string") return areAllEqual(one, other);
-  return one === other && (one === "coordinator" || one === "sealed");
+function isSameInstance(first: Hop, second: Hop, equalities: Equalities): boolean {
+  if (first.component !== second.component || first.isParked !== second.isParked) return false;
+  if (typeof first.at === "string" || typeof second.at === "string")
+    return first.at === second.at && first.at !== "any";
+  return areAllEqual(first.at, second.at, equalities);
+}
+
+function areAllEqual(first: readonly Term[], second: readonly Term[], equalities: Equalities): boolean {
+  return first.length === second.length && first.every((term, i) => areEqual(term, second[i] as Term, equalities));
+}
+
+export function areEqual(a: Term, b: Term, equalities: Equalities): boolean {
+  if (equalities.some(([left, right]) => left && right && sameTerm(a, left) && sameTerm(b, right))) return true;
+  if (a.kind === "pure" && b.kind === "pure") return a.name === b.name && areAllEqual(a.args, b.args, equalities);
+  return a.kind === "literal" && sameTerm(a, b);
 }

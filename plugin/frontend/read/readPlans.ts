@@ -41,8 +41,8 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
     });
     return { plans: [], diagnostics };
   }
-  const calls = planCalls(exported.getExpression(), report);
   const isUnordered = declaresUnordered(open, report);
+  const calls = planCalls(exported.getExpression(), isUnordered, report);
   const plans: RequestedPlan[] = [];
   for (const call of calls) {
     const role = plannedRole(call, roles, report);
@@ -82,11 +82,12 @@ export function declaresUnordered({ plan }: OpenProject, report?: Report): boole
 }
 
 /** Lists the `plan` calls in the default export. */
-function planCalls(expression: Expression, report: Report): readonly CallExpression[] {
+function planCalls(expression: Expression, isUnordered: boolean, report: Report): readonly CallExpression[] {
   const bare = withoutAssertions(expression);
   if (!Node.isArrayLiteralExpression(bare)) return planCall(bare, report);
   const elements = bare.getElements();
-  if (elements.length === 0)
+  // A file with nothing but the declaration tells `riven plan` that it may reorder messages.
+  if (elements.length === 0 && !isUnordered)
     report("RVN410", "the plan file exports an empty list", bare, {
       label: "this is empty",
       help: "add a call of `plan`, or delete the plan file.",

@@ -37,6 +37,7 @@ import type { StateMembrane } from "../state/membrane.ts";
 import type { Emit } from "../wire/message.ts";
 import {
   handlersFor,
+  hasOrderedFront,
   isEndOfChannels,
   losesStateInCrash,
   routesOf,
@@ -150,7 +151,8 @@ export class HostAssembly {
     // These depend on what the constructor has created.
     const hasChannels = isEndOfChannels(routes, forwardsTo);
     const hasPendingWork = hasChannels || continues || startsContinuations;
-    this.hasVolatileState = !role.external && !isFront && (hasPendingWork || losesStateInCrash(routes, object));
+    if (isFront) this.hasVolatileState = hasOrderedFront(role);
+    else this.hasVolatileState = !role.external && (hasPendingWork || losesStateInCrash(routes, object));
     this.channels = isFront ? undefined : this.#openChannels(hasChannels, role.external || continues);
     const emit = this.channels?.pass ?? options.emit;
     this.durability = isFront ? undefined : this.#openStorage(emit);

@@ -68,6 +68,14 @@ export function losesStateInCrash(routes: InstanceRoutes, object: object): boole
   );
 }
 
+/**
+ * Tests whether `@Fifo` messages pass through a role's front. If that restarted alone, the messages inside it would leave
+ * a gap between others that the node remembers.
+ */
+export function hasOrderedFront({ handlers }: DeployedRole): boolean {
+  return [...handlers.values()].some(({ onward, isOrdered }) => onward !== undefined && isOrdered === true);
+}
+
 /** Tests whether handlers may change a payload that an earlier version has stored frozen. */
 export function thawsPayloads({ handlers }: DeployedRole): boolean {
   return [...handlers.values()].some(({ shapes }) => shapes.reading.isWritable);

@@ -21,7 +21,7 @@ const rewritten: RewrittenSystem = {
     stack: new Error().stack,
     digests: {
       "samples/notary/riven.plan.ts": "579ece94634190ca",
-      "samples/notary/protocol.ts": "33d40af6f5f535f4",
+      "samples/notary/protocol.ts": "5f91977923f7291f",
       "samples/notary/signatures.ts": "e60867e4c031a146",
     },
   },

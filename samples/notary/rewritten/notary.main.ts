@@ -23,12 +23,13 @@ export class NotaryMain {
 
   @On() record(m: Deed & { id: string }, from: Ref<Client>): void {
     if (!this.isWitnessed(m)) {
-      from.rejected({ id: m.id });
+      from.rejected({ id: m.id, parcel: m.parcel });
       return;
     }
     const number = (this.latest.get(m.parcel) ?? 0) + 1;
     this.latest.set(m.parcel, number);
-    from.recorded({ id: m.id, number, signature: sign(this.secret, receiptText(m.parcel, m.text, number)) });
+    const signature = sign(this.secret, receiptText(m.parcel, m.text, number));
+    from.recorded({ id: m.id, parcel: m.parcel, number, signature });
   }
 
   private isWitnessed({ parcel, text, signatures }: Deed): boolean {

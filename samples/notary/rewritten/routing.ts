@@ -7,7 +7,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "5682d2d8b432affe",
+  messages: "03efb52063a70e0f",
   roles: {
     Notary: {
       components: {

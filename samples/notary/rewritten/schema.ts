@@ -20,13 +20,20 @@ export const schema: ProtocolSchema = {
             "properties": [
               {"name": "number", "schema": {"kind": "number"}},
               {"name": "signature", "schema": {"kind": "typedArray", "name": "Uint8Array"}},
-              {"name": "id", "schema": {"kind": "string"}}
+              {"name": "id", "schema": {"kind": "string"}},
+              {"name": "parcel", "schema": {"kind": "string"}}
             ]
           },
           "senders": ["Notary"]
         },
         "rejected": {
-          "payload": {"kind": "object", "properties": [{"name": "id", "schema": {"kind": "string"}}]},
+          "payload": {
+            "kind": "object",
+            "properties": [
+              {"name": "id", "schema": {"kind": "string"}},
+              {"name": "parcel", "schema": {"kind": "string"}}
+            ]
+          },
           "senders": ["Notary"]
         }
       }

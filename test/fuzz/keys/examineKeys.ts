@@ -1,7 +1,7 @@
 /** Routes messages with the generated routing table, and compares the replies of the partitions with those of one instance in V8. */
 import { inspect } from "node:util";
 import { openInMemory } from "../../support/openInMemory.ts";
-import { compileProject } from "../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
 import { partitionOfMessage } from "../../../runtime/kernel/routing/partitionOf.ts";
 import type { RoutingTable } from "../../../runtime/kernel/routing/routingTable.ts";
 import { Random } from "../generate/random.ts";
@@ -22,7 +22,7 @@ export function examineKeys(seed: number, distort = (routing: string): string =>
   const random = new Random(seed);
   const program = generateKeys(random);
   const { files } = program;
-  const result = compileProject(openInMemory(files));
+  const result = compileInAnyOrder(openInMemory(files));
   const errors = result.diagnostics.filter(({ severity }) => severity === "error");
   if (errors.some(({ code }) => code === "RVN100")) return { kind: "invalid" };
   const broken = errors.find(({ code }) => code.startsWith("RVN43"));

@@ -1,6 +1,6 @@
 /** Compares what the compiler concludes about initialisation with processes that V8 runs. */
 import { openInMemory } from "../../support/openInMemory.ts";
-import { compileProject } from "../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
 import { Random } from "../generate/random.ts";
 import { ModulesInMemory } from "../inMemory.ts";
 import { generateModules } from "./generateModules.ts";
@@ -59,8 +59,8 @@ function replyOf(files: Files, path: string, { seed, before = [], after = [], ac
   }
 }
 
-function compile(files: Files): ReturnType<typeof compileProject> {
-  return compileProject(openInMemory(files), { typeCheckOutput: false });
+function compile(files: Files): ReturnType<typeof compileInAnyOrder> {
+  return compileInAnyOrder(openInMemory(files), { typeCheckOutput: false });
 }
 
 export type Examined =

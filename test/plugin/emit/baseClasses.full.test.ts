@@ -1,5 +1,5 @@
 import { openInMemory } from "../../support/openInMemory.ts";
-import { compileProject } from "../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
 
 const files = (base: string, role: string): { readonly [path: string]: string } => ({
   "base.ts": base,
@@ -32,8 +32,8 @@ import { Telling } from "./base.ts";
 }
 `;
 
-function compile(base: string, role: string): ReturnType<typeof compileProject> {
-  return compileProject(openInMemory({ ...files(base, role), "limits.ts": "export const LIMIT = 1;" }));
+function compile(base: string, role: string): ReturnType<typeof compileInAnyOrder> {
+  return compileInAnyOrder(openInMemory({ ...files(base, role), "limits.ts": "export const LIMIT = 1;" }));
 }
 
 test("slices a handler inherited from another file, and maps the output to that file", () => {
@@ -73,6 +73,6 @@ import { Base } from "./base.ts";
   private tells = 0;
   @On() tell(m: { id: string }): void { this.tells++; for (const one of this.watchers) one.told({ word: this.word ?? m.id }); }
 }`;
-  const { diagnostics } = compileProject(openInMemory(files(base, role)));
+  const { diagnostics } = compileInAnyOrder(openInMemory(files(base, role)));
   expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
 });

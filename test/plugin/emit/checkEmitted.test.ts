@@ -31,7 +31,8 @@ abstract class Base {
 `,
   "riven.plan.ts": `import { plan } from "riven";
 import { Shop } from "./protocol.ts";
-export default plan(Shop, { sender: { moves: ["compare -> Client.compared"] } });`,
+export default plan(Shop, { sender: { moves: ["compare -> Client.compared"] } });
+export const network = "unordered";`,
 };
 
 /** Replacements in one component. They leave the copied code in its place, so that the source map stays valid. */

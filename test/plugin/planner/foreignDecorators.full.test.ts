@@ -1,6 +1,7 @@
 /** A decorator from outside Riven is ignored, inlined or opaque, and no emitted code loses one. */
 import { openInMemory } from "../../support/openInMemory.ts";
-import { compileProject, type CompileOptions, type CompileResult } from "../../../plugin/pipeline.ts";
+import { type CompileOptions, type CompileResult } from "../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
 import { describeDiagnostic } from "../../support/expectedDiagnostics.ts";
 
 const PARTITIONED = '{ main: { by: "id", into: 2 } }';
@@ -32,7 +33,7 @@ ${onClass} @Role() export class Store ${heritage} {
 }`;
   const plan = `import { plan } from "riven"; import { Store } from "./protocol.ts"; export default plan(Store, ${steps ?? ""});`;
   const files = { "protocol.ts": protocol, ...(steps !== undefined && { "riven.plan.ts": plan }) };
-  return compileProject(openInMemory(files), options);
+  return compileInAnyOrder(openInMemory(files), options);
 }
 
 function diagnosticsOf({ protocol, diagnostics }: CompileResult): readonly string[] {

@@ -33,7 +33,8 @@ export class Pages {
 const PLAN = `
 import { plan } from "riven";
 import { Pages } from "./protocol.ts";
-export default plan(Pages, { main: { by: "page", into: 2 } });`;
+export default plan(Pages, { main: { by: "page", into: 2 } });
+export const network = "unordered";`;
 const RIGHT = "export const encode = (page: string): string => `/${page}`;";
 const WRONG = "export const encode = (page: string): string => String(page.length);";
 
@@ -231,7 +232,8 @@ itNightly("refuses a key that an installed package salts when it loads", async (
     import { SALT } from "salt";
     import { Pages } from "./protocol.ts";
     export const salted = (page: string): string => SALT + page;
-    export default plan(Pages, { main: { by: { visit: (m) => salted(m.page) }, into: 2 } });`;
+    export default plan(Pages, { main: { by: { visit: (m) => salted(m.page) }, into: 2 } });
+    export const network = "unordered";`;
   const root = writeTemporaryProject({
     "protocol.ts": PROTOCOL,
     "key.ts": RIGHT,
@@ -247,7 +249,8 @@ it("refuses a key that an installed package takes from the time zone", async () 
     "protocol.ts": `${PROTOCOL} export { keyOf };`,
     "key.ts": 'export { encode } from "zoned";',
     "riven.plan.ts": `import { plan } from "riven"; import { keyOf, Pages } from "./protocol.ts";
-      export default plan(Pages, { main: { by: (m) => keyOf(m.page), into: 2 } });`,
+      export default plan(Pages, { main: { by: (m) => keyOf(m.page), into: 2 } });
+      export const network = "unordered";`,
     ...packageOf(
       "zoned",
       "export const encode = (page) => page + new Date(0).getHours();",

@@ -9,6 +9,7 @@ import {
   type CompileResult,
   compileWithFix,
   compileWithPlan,
+  declaresUnordered,
   type OpenProject,
   planFile,
   type PlanFile,
@@ -78,7 +79,7 @@ export interface Optimized {
 export async function optimize(request: Request): Promise<Optimized> {
   const { open, protocol, profile, program, inFlight, oneAddress, progress } = request;
   const conditions: Conditions = { calibration: profile.calibration, inFlight, hops: profile.hops };
-  const profiled = profiledRoles(protocol, profile, oneAddress);
+  const profiled = profiledRoles(protocol, profile, { oneAddress, isUnordered: declaresUnordered(open) });
   const nodes = total(profiled, (one) => one.profile.nodes);
   const existing = request.existing && priceExisting(profiled, request.existing, conditions);
   const widest = Math.max(CURVE.least, CURVE.perNode * nodes);
@@ -211,11 +212,11 @@ function firstAccepted(
 export function profiledRoles(
   protocol: Protocol,
   { roles, calibration }: Profile,
-  oneAddress: boolean,
+  limits: Pick<ProfiledRole, "oneAddress" | "isUnordered">,
 ): readonly ProfiledRole[] {
   return protocol.roles.flatMap((role) => {
     const profile = Object.hasOwn(roles, role.name) ? roles[role.name] : undefined;
-    return profile === undefined ? [] : [{ protocol, role, profile, calibration, oneAddress }];
+    return profile === undefined ? [] : [{ protocol, role, profile, calibration, ...limits }];
   });
 }
 

@@ -2,6 +2,7 @@
  * Runs the compiler's two passes of the optimizer, which find candidates and enumerate legal plans, with a profile as
  * their guide.
  */
+import type { Diagnostic } from "../../../plugin/diagnostics/index.ts";
 import {
   calledByClients,
   type Candidates,
@@ -26,12 +27,16 @@ export interface ProfiledRole {
   readonly profile: RoleProfile;
   readonly calibration: Calibration;
   readonly oneAddress: boolean;
+  /** The existing plan declares the network unordered. */
+  readonly isUnordered: boolean;
 }
 
 export interface SearchedRole extends ProfiledRole {
   readonly candidates: Candidates;
   readonly options: readonly RoleOption[];
   readonly isTruncated: boolean;
+  /** The first refusal that this declaration would have removed. */
+  readonly reordering: Diagnostic | undefined;
 }
 
 export function searchRole(
@@ -42,13 +47,14 @@ export function searchRole(
   const { protocol, role, profile, calibration } = profiled;
   const heat = heatOf(profile);
   const candidates = findCandidates(protocol, role, heat, beforeTrial);
-  const { plans, isTruncated } = enumeratePlans(protocol, role, candidates.legal, {
+  const { plans, isTruncated, reordering } = enumeratePlans(protocol, role, candidates.legal, {
     heat,
     entries: entriesOf(profiled),
     beforeTrial,
     isCostly: (name) => isCostly(profiled, name),
     isMeasured: (handler) => isMeasured(profile, handler),
     mayGiveUpOrder,
+    isUnordered: profiled.isUnordered,
     skew: (handler, column) => skewOf(profile, handler, column),
     cost: (components, only) =>
       Math.max(
@@ -61,7 +67,7 @@ export function searchRole(
           ),
       ),
   });
-  return { ...profiled, candidates, options: plans.map((trial) => optionOf(profiled, trial)), isTruncated };
+  return { ...profiled, candidates, options: plans.map((trial) => optionOf(profiled, trial)), isTruncated, reordering };
 }
 
 /** A cheaper function cannot pay for the machine and the hop of a front. */

@@ -6,11 +6,13 @@ import type { Diagnostic } from "../../../plugin/diagnostics/index.ts";
 import {
   type ComponentRequest,
   describeFragments,
+  keepingOrder,
   type Limit,
   named,
   printOptions,
   type Suggestion,
   tryPlan,
+  UNORDERED,
 } from "../../../plugin/internal.ts";
 import { type Component, contains, findHandler, type Protocol } from "../../../plugin/model/index.ts";
 import { total } from "../../collections.ts";
@@ -28,6 +30,9 @@ const LEAST_GAIN = 1.1;
 /** This option gives up a guarantee, so only the author may choose it. */
 const GIVE_UP_ORDER =
   'Write `order: "any"` in the plan. Handlers then see the entries in any order, not in that of their insertion.';
+
+/** Only the author knows whether this is true. */
+const DECLARE_UNORDERED = `If the protocol tolerates reordered messages, add \`${UNORDERED}\` to the plan, and run riven plan again.`;
 
 /** Applies a quick fix in memory that makes a role's refused plan legal, and returns the changed protocol. */
 export type Fixer = (
@@ -61,10 +66,12 @@ export function suggest(situation: Situation): readonly Suggestion[] {
   if (bottleneck === undefined) return [];
   const { index, searched, partitioned } = bottleneck;
   const { protocol, role } = searched;
-  const ifFaster = (own: readonly RoleOption[]): readonly Allocation[] =>
-    allocate(roles.map(({ options }) => options).with(index, own), budget, conditions, false)
+  const ifAllFaster = (options: readonly (readonly RoleOption[])[]): readonly Allocation[] =>
+    allocate(options, budget, conditions, false)
       .slice(0, 1)
       .filter(({ peak }) => best.peak / peak >= LEAST_GAIN);
+  const ifFaster = (own: readonly RoleOption[]): readonly Allocation[] =>
+    ifAllFaster(roles.map(({ options }) => options).with(index, own));
   const outcomeOf = (allocation: Allocation): Omit<Suggestion, "change" | "span"> => {
     const { load, name } = busiestOf(allocation);
     const choice = allocation.choices[index];
@@ -84,7 +91,13 @@ export function suggest(situation: Situation): readonly Suggestion[] {
     isLegalInAnyOrder && !scales(bottleneck.load)
       ? ifFaster(searchRole(searched, undefined, { mayGiveUpOrder: true }).options)
       : [];
-  const inAnyOrder = faster.map((allocation) => ({ ...outcomeOf(allocation), change: GIVE_UP_ORDER, span }));
+  const declarations = faster.map((allocation) => ({ ...outcomeOf(allocation), change: GIVE_UP_ORDER, span }));
+  const reordering = searched.reordering ?? roles.find((other) => other.reordering !== undefined)?.reordering;
+  if (reordering !== undefined) {
+    for (const allocation of ifAllFaster(roles.map(optionsIfUnordered)))
+      declarations.push({ ...outcomeOf(allocation), change: DECLARE_UNORDERED, span: reordering.span });
+  }
+  declarations.sort((a, b) => b.speedup - a.speedup);
   const promising =
     fix === undefined ? [] : refusedPlans(bottleneck, (option) => ifFaster([...searched.options, option]).length > 0);
   for (const requests of promising) {
@@ -94,9 +107,13 @@ export function suggest(situation: Situation): readonly Suggestion[] {
     const [allocation] = ifFaster(searchRole({ ...searched, protocol: fixed.protocol, role: changed }).options);
     if (allocation === undefined) continue;
     const suggestion = { ...outcomeOf(allocation), change: `${fixed.title}.`, span: fixed.refusal.span };
-    return [...inAnyOrder, suggestion].sort((a, b) => b.speedup - a.speedup);
+    return [...declarations, suggestion].sort((a, b) => b.speedup - a.speedup);
   }
-  return inAnyOrder;
+  return declarations;
+}
+
+function optionsIfUnordered(searched: SearchedRole): readonly RoleOption[] {
+  return searched.reordering === undefined ? searched.options : searchRole({ ...searched, isUnordered: true }).options;
 }
 
 function bottleneckOf(roles: readonly SearchedRole[], best: Allocation): Bottleneck | undefined {
@@ -155,7 +172,8 @@ export function findLimit(roles: readonly SearchedRole[], best: Allocation): Lim
     const message = `\`${pause.handler}\` would pause all partitions ${rate} times in 100 commands`;
     return { message, code: null, span: pause.cause ?? (findHandler(role, pause.handler) ?? role).nameSpan };
   }
-  const [refusal] = tryPlan(protocol, role, partitioned({})).refusals;
+  const trial = tryPlan(protocol, role, partitioned({}));
+  const [refusal] = (searched.isUnordered ? trial : keepingOrder(protocol, role, trial)).refusals;
   if (refusal === undefined) return null;
   const { message, code, span } = refusal;
   // A trial's requests are located at the role's name, so a refusal there is about a plan that the author has not seen.

@@ -1,6 +1,6 @@
 /** Logs and counters constrain no plan, unless something flows back from them. */
 import { openInMemory } from "../../../support/openInMemory.ts";
-import { compileProject } from "../../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../../support/compileInAnyOrder.ts";
 
 function codesOf(statements: string, members = "", level = "error"): readonly string[] {
   const files = {
@@ -22,7 +22,7 @@ export const log = sink(console);
     "riven.plan.ts": `import { plan } from "riven"; import { Store } from "./protocol.ts";
 export default plan(Store, { main: { by: "id", into: 2 } });`,
   };
-  const { diagnostics } = compileProject(openInMemory(files));
+  const { diagnostics } = compileInAnyOrder(openInMemory(files));
   return diagnostics.filter(({ severity }) => severity === level).map(({ code }) => code);
 }
 

@@ -1,4 +1,4 @@
-import { compileProject } from "../../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../../support/compileInAnyOrder.ts";
 import { removeScratchFolder } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
@@ -33,7 +33,7 @@ function compile(members: string) {
     "riven.plan.ts": `import { plan } from "riven"; import { Shop } from "./protocol.ts";
       export default plan(Shop, { main: { by: "id", into: 2${members.includes(BORROWING) ? ', borrows: ["most"]' : ""} } });`,
   };
-  const result = compileProject(openInMemory(files));
+  const result = compileInAnyOrder(openInMemory(files));
   const errors = result.diagnostics.filter(({ severity }) => severity === "error");
   return {
     files,

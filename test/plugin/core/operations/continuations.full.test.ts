@@ -1,6 +1,6 @@
 /** Each case partitions a role by `k`. A continuation's accesses must count as those of the handler that creates it. */
 import { openInMemory } from "../../../support/openInMemory.ts";
-import { compileProject } from "../../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../../support/compileInAnyOrder.ts";
 import { bodyOf } from "../analysed.ts";
 
 const PLAN = `import { plan } from "riven"; import { Node } from "./protocol.ts";
@@ -26,7 +26,7 @@ class Refused extends Error { constructor(readonly retry: () => void) { super("r
   @On() async h(m: M, from: Ref<Client>): Promise<void> { from.done({ value: this.bump(m.k) }); ${statements} }
   ${members}
 }`;
-  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": source, "riven.plan.ts": PLAN }), {
+  const { diagnostics } = compileInAnyOrder(openInMemory({ "protocol.ts": source, "riven.plan.ts": PLAN }), {
     emit: false,
   });
   return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);

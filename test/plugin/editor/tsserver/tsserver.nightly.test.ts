@@ -37,6 +37,7 @@ const LOBBY_PLAN = `import { plan } from "riven";
 import { Lobby } from "./protocol.ts";
 
 export default plan(Lobby, { main: { by: "name", into: 2 } });
+export const network = "unordered";
 `;
 
 let scratch: string;

@@ -1,5 +1,5 @@
 import type { Role } from "../../../../plugin/model/index.ts";
-import { compileProject } from "../../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../../support/compileInAnyOrder.ts";
 import { verifySystem, type Workload } from "../../../../tools/verify/index.ts";
 import { removeScratchFolder } from "../../../support/fixtures.ts";
 import { loadGenerated } from "../../../support/generatedClients.ts";
@@ -37,7 +37,7 @@ function compile({ body, head = HEAD, members = "", top = "", plan = FRONT }: Pr
       }`,
     "riven.plan.ts": `import { plan } from "riven"; import { Node } from "./protocol.ts"; export default plan(Node, { ${plan} });`,
   };
-  const result = compileProject(openInMemory(files));
+  const result = compileInAnyOrder(openInMemory(files));
   return { files, result, errors: result.diagnostics.filter(({ severity }) => severity === "error") };
 }
 

@@ -37,6 +37,7 @@ export class Store {
     [`p/riven.plan${extension}`]: `import { plan } from "riven";
 import { Store } from "./protocol${ending}";
 export default plan(Store, { main: { into: 2 } });
+export const network = "unordered";
 `,
     [`p/run${extension}`]: `import { peer, self } from "riven";
 import { instances, system } from "riven/runtime";

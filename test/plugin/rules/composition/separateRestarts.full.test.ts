@@ -1,6 +1,6 @@
 /** Varies a lease service whose partitions restart alone, and checks that the rule and the verifier agree. */
 import { describePlan } from "../../../../plugin/describe/describePlan.ts";
-import { compileProject } from "../../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../../support/compileInAnyOrder.ts";
 import type { InterceptorFactory } from "../../../../tools/simulator/index.ts";
 import { verifySystem, type Workload } from "../../../../tools/verify/index.ts";
 import { printVerification, removeScratchFolder, toChecked } from "../../../support/fixtures.ts";
@@ -59,7 +59,7 @@ function build(members: string, components = ALONE, forceUnsafe = false) {
     "riven.plan.ts": `import { plan } from "riven"; import { Leases } from "./protocol.ts";
       export default plan(Leases, { ${components} });`,
   };
-  const result = compileProject(openInMemory(files), { forceUnsafe, typeCheckOutput: false });
+  const result = compileInAnyOrder(openInMemory(files), { forceUnsafe, typeCheckOutput: false });
   const checked = toChecked(result);
   return {
     errors: checked.errors.map(({ code, label }) => `${code} ${label ?? ""}`),

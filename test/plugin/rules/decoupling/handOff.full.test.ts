@@ -1,4 +1,4 @@
-import { compileProject } from "../../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../../support/compileInAnyOrder.ts";
 import { verifySystem } from "../../../../tools/verify/index.ts";
 import { printVerification, removeScratchFolder } from "../../../support/fixtures.ts";
 import { loadGenerated } from "../../../support/generatedClients.ts";
@@ -10,7 +10,7 @@ afterAll(removeScratchFolder);
 
 function compile(name: string, proposer: Proposer, force = false) {
   const files = filesOf(proposer);
-  const result = compileProject(openInMemory(files), { forceUnsafe: force });
+  const result = compileInAnyOrder(openInMemory(files), { forceUnsafe: force });
   const errors = result.diagnostics.filter(({ severity }) => severity === "error");
   const verify = async (seeds: number) => {
     const fixture = { name: name.replaceAll(/\W+/g, "-"), files };

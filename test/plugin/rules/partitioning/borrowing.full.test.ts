@@ -1,6 +1,7 @@
 /** Rewrites the accepted fixtures of borrowing in other styles, and into twins that break one condition each. */
 import { describePlan } from "../../../../plugin/describe/describePlan.ts";
-import { compileProject, type CompileOptions } from "../../../../plugin/pipeline.ts";
+import { type CompileOptions } from "../../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../../support/compileInAnyOrder.ts";
 import { readFixture, removeScratchFolder, toChecked } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
@@ -59,7 +60,7 @@ function build(fixture: string, edits: readonly Edit[], options: CompileOptions 
   const added = handlersIn(edited["protocol.ts"]).filter((name) => !known.includes(name));
   const plan = edited["riven.plan.ts"]?.replace("borrows: [", `$&${added.map((name) => `"${name}", `).join("")}`);
   const files = { ...edited, "riven.plan.ts": plan ?? "" };
-  const result = compileProject(openInMemory(files), { ...options, typeCheckOutput: false });
+  const result = compileInAnyOrder(openInMemory(files), { ...options, typeCheckOutput: false });
   const checked = toChecked(result);
   return {
     ...result,

@@ -1,7 +1,7 @@
 /** The choice of a routing key when the plan names none. */
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { printKeySegment } from "../../../../plugin/model/printKeySegment.ts";
-import { compileProject } from "../../../../plugin/pipeline.ts";
+import { compileInAnyOrder } from "../../../support/compileInAnyOrder.ts";
 import { applySource, componentOf } from "../../../support/protocolInMemory.ts";
 
 const node = (body: string, decorators: string): string => `
@@ -81,7 +81,7 @@ it.each([
     "riven.plan.ts": `import { plan } from "riven"; import { Warehouse } from "./protocol.ts"; ${imports}
       export default plan(Warehouse, { main: { by: { order: (m) => region(m.order), ship: (m) => other(m.order) }, into: 2 } });`,
   });
-  const { diagnostics, rewrite } = compileProject(project, { emit: false });
+  const { diagnostics, rewrite } = compileInAnyOrder(project, { emit: false });
   expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   expect(rewrite.roles[0]?.components[0]?.partitioning?.replication?.fields).toEqual(replicated);
 });

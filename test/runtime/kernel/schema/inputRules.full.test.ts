@@ -27,7 +27,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(process.cwd(), "test/.tmp/names-"));
   cpSync("test/fixtures/input/names", folder, { recursive: true });
   const { root, files, diagnostics } = compile(folder);
-  expect(diagnostics.map(({ code }) => code)).toEqual(["RVN380"]);
+  expect(diagnostics).toEqual([]);
   writeEmitted(root, join(folder, "rewritten").slice(root.length + 1), files);
   names = ((await import(join(folder, "run.ts"))) as { default: SystemDefinition }).default;
   rewritten = ((await import(join(folder, "rewritten/index.ts"))) as { default: RewrittenSystem }).default;

@@ -76,7 +76,7 @@ let charges: (() => void)[] | undefined;
 let transports: Set<TcpTransport>;
 
 async function up(name: keyof typeof PLANS): Promise<void> {
-  const plan = `import { plan } from "riven"; import { Shop } from "./protocol.ts"; export default plan(Shop, ${PLANS[name]});`;
+  const plan = `import { plan } from "riven"; import { Shop } from "./protocol.ts"; export default plan(Shop, ${PLANS[name]}); export const network = "unordered";`;
   const protocol =
     loaded.get(name) ?? loadProtocol({ name, files: { "protocol.ts": PROTOCOL, "riven.plan.ts": plan } });
   loaded.set(name, protocol);

@@ -175,14 +175,20 @@ it("reports a key that is too hot for any partitioning to help", async () => {
 
 describe("a sequential role with a pure function", () => {
   const open = openFolder("test/fixtures/protocols/computing-ahead/accepted/ordered-entries-pass-one-front");
-  const planFor = async (microseconds: number, oneAddress = false) => {
+  const planFor = async (microseconds: number, oneAddress = false, project = open) => {
     const files = ["protocol.ts", "run.ts"].map(
       (name) => [name, readFileSync(`${open.folder}/${name}`, "utf8")] as const,
     );
     const ledger = new ModulesInMemory(files).loadDefault("run.ts") as SystemDefinition;
-    const plan = plannerFor(open, ledger, { append: 100, checksum: microseconds });
+    const plan = plannerFor(project, ledger, { append: 100, checksum: microseconds });
     return componentsOf(await plan({ machines: 4, existing: undefined, oneAddress }));
   };
+
+  it("routes the front by sender for one-way messages without `@Fifo` too", async () => {
+    const path = `${open.folder}/protocol.ts`;
+    const edited = open.withTexts(new Map([[path, readFileSync(path, "utf8").replaceAll("@Fifo()", "")]]));
+    expect(await planFor(95, false, edited)).toEqual(["Ledger.main", "Ledger.front: checksum by from.id × 3"]);
+  });
 
   it("gets a front only if that function takes the time, and clients can route", async () => {
     expect(await planFor(95)).toEqual(["Ledger.main", "Ledger.front: checksum by from.id × 3"]);

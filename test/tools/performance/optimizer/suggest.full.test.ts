@@ -41,3 +41,16 @@ it("suggests giving up the order of a listing, but does not choose that", async 
   expect(prediction.suggestions.map(({ plan }) => plan)).toEqual([expect.stringContaining('order: "any"')]);
   expect(prediction.suggestions[0]?.speedup).toBeGreaterThan(2);
 });
+
+it("keeps the order of one-way messages, and says what declaring the network unordered would gain", async () => {
+  const { prediction, file } = await (await plannerOfFixture("unnamed-answers", { add: 20 }))({ machines: 5 });
+  expect(file?.text).not.toMatch(/into|network/);
+  expect(prediction.limit?.code).toBe("RVN380");
+  expect(prediction.suggestions).toMatchObject([
+    {
+      change: expect.stringContaining('network = "unordered"') as string,
+      plan: expect.stringContaining('by: "key"') as string,
+    },
+  ]);
+  expect(prediction.suggestions[0]?.speedup).toBeGreaterThan(2);
+});

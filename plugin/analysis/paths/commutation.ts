@@ -1,0 +1,176 @@
+/**
+ * Proves that two messages commute, by listing the conditions under which they may not. These two do, unless they have
+ * the same key:
+ *
+ * ```ts
+ * @On() set(m: Row): void { this.rows.set(m.key, m.value); }
+ * @On() drop(m: Row): void { this.rows.delete(m.key); }
+ * ```
+ *
+ * Whatever is unknown yields a condition that always holds.
+ */
+import { effectsIn, sendsIn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { isSameSpan } from "../../model/span.ts";
+import { mayOverlap, memoise, sameTerm, termsWithin, writtenKey, type Term } from "../../model/term.ts";
+import { isScan, observesOrder } from "../borrowing/observedOrder.ts";
+import { sentAs } from "../dependencies/inferDependencies.ts";
+import { inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
+import {
+  firstEffectOf,
+  haveOrder,
+  orderingOfOutput,
+  outputsOf,
+  productOf,
+  targetsOf,
+  type Output,
+  type Target,
+} from "./messages.ts";
+
+/** Terms of two activations that have equal values. An unknown term is undefined. */
+export type Equalities = readonly (readonly [Term | undefined, Term | undefined])[];
+
+/** A way in which the order of two activations may matter. */
+export interface Conflict {
+  /** The role that may notice the order. */
+  readonly observer: Role;
+  /** The state that both use, if it is known. */
+  readonly field?: string;
+  /** The conflict arises only if these hold. */
+  readonly equalities: Equalities;
+  /** For a client, the columns that both messages have. If one of them differs, they are for different keys. */
+  readonly columns?: Equalities;
+}
+
+export const SENDER: Term = { kind: "sender" };
+
+/** Messages that are passed on more often than this, as in a cycle, are not proved to commute. */
+const MAX_RELAYS = 4;
+
+/** Yields the conflicts of two activations of one node, including those of the messages that they send. */
+export function* conflictsOfTargets(
+  protocol: Protocol,
+  role: Role,
+  [first, second]: readonly [Target, Target],
+  relays = 0,
+): Generator<Conflict> {
+  yield* conflictsInState(role, first, second);
+  yield* conflictsInSequence(role, first, second);
+  for (const [a, b] of productOf(outputsOf(protocol, first), outputsOf(protocol, second))) {
+    if (a.receiver !== b.receiver) continue;
+    // The caller's runtime matches a reply to its request, so only the state above relates it to another activation.
+    if (a.receiver.external && (a.kind === "reply" || b.kind === "reply")) continue;
+    const orderings = [orderingOfOutput(protocol, a), orderingOfOutput(protocol, b)] as const;
+    if (haveOrder(...orderings)) yield* conflictsOfOutputs(protocol, [a, b], relays + 1);
+  }
+}
+
+/** Yields the conflicts of two outputs at their common receiver, in the terms of their senders. */
+export function* conflictsOfOutputs(
+  protocol: Protocol,
+  [first, second]: readonly [Output, Output],
+  relays = 0,
+): Generator<Conflict> {
+  const { receiver } = first;
+  const addressees = [addresseeOf(first), addresseeOf(second)] as const;
+  if (first.kind === "opaque" || second.kind === "opaque" || relays > MAX_RELAYS) {
+    yield { observer: receiver, equalities: [addressees] };
+    return;
+  }
+  for (const [a, b] of productOf(targetsOf(protocol, first), targetsOf(protocol, second))) {
+    const translate = (equalities: Equalities): Equalities =>
+      equalities.flatMap(([x, y]) => productOf(atSender(first, a, x), atSender(second, b, y)));
+    const conflicts = receiver.external
+      ? [{ observer: receiver, equalities: [], columns: commonColumns(a.handler, b.handler) }]
+      : conflictsOfTargets(protocol, receiver, [a, b], relays);
+    for (const conflict of conflicts) {
+      const equalities = [...translate(conflict.equalities), addressees];
+      yield { ...conflict, equalities, columns: translate(conflict.columns ?? []) };
+    }
+  }
+}
+
+/** Yields the ways in which two activations may use one cell, with the keys that are then equal. */
+export function* conflictsInState(role: Role, first: Target, second: Target): Generator<Conflict> {
+  const [accesses, others] = [accessesOf(role, first), accessesOf(role, second)];
+  for (const [a, b] of productOf(accesses, others)) {
+    if (!mayOverlap(a.cell, b.cell) || (a.write ?? b.write) === undefined) continue;
+    if (a.write === b.write && COMMUTATIVE.has(a.write) && a.cell.keys.length === b.cell.keys.length) continue;
+    yield { observer: role, field: a.cell.field, equalities: a.cell.keys.map((key, i) => [key, b.cell.keys[i]]) };
+  }
+  const mayWriteAnything = ({ handler }: Target): boolean =>
+    inferFootprint(role, handler).opaque.length > 0 || (handler.body?.untracked ?? []).length > 0;
+  if (mayWriteAnything(first) || mayWriteAnything(second)) yield { observer: role, equalities: [] };
+}
+
+/** Two such writes leave the same value in either order. A read of that value is an access of its own. */
+const COMMUTATIVE: ReadonlySet<StateAccess["write"]> = new Set(["add", "delete", "clear", "max"]);
+const INSERTING: ReadonlySet<StateAccess["write"]> = new Set(["set", "putIfAbsent", "add", "increment", "max"]);
+
+/** Yields the journals, Maps and Sets that remember which of two activations came first, even under different keys. */
+function* conflictsInSequence(role: Role, first: Target, second: Target): Generator<Conflict> {
+  const journalsOf = ({ handler }: Target): readonly string[] =>
+    effectsIn(handler).flatMap((effect) => (effect.kind === "append" ? effect.journal : []));
+  for (const field of journalsOf(first))
+    if (journalsOf(second).includes(field)) yield { observer: role, field, equalities: [] };
+
+  const insertionsOf = (target: Target): readonly StateAccess[] =>
+    accessesOf(role, target).filter(({ write }) => INSERTING.has(write));
+  for (const [{ cell: a }, { cell: b }] of productOf(insertionsOf(first), insertionsOf(second))) {
+    const depth = a.keys.length - 1;
+    const [key, other] = [a.keys[depth], b.keys[depth]];
+    if (a.field !== b.field || b.keys.length !== a.keys.length || key === undefined || other === undefined) continue;
+    const areProperties = depth > 0 && writtenKey(key) !== undefined && writtenKey(other) !== undefined;
+    if (areProperties || !isOrderRead(role, a.field, depth)) continue;
+    yield { observer: role, field: a.field, equalities: a.keys.slice(0, depth).map((outer, i) => [outer, b.keys[i]]) };
+  }
+}
+
+/** Tests whether a handler may reveal the insertion order of the collections `depth` keys below a field. */
+function isOrderRead(role: Role, field: string, depth: number): boolean {
+  const scanned = { field, depth, state: { role, fields: new Set([field]) } };
+  return role.handlers.some((handler) => {
+    const { accesses, opaque } = inferFootprint(role, handler);
+    if (opaque.length > 0) return true;
+    const reads = accesses.filter(({ write, cell }) => write === undefined && cell.field === field);
+    if (depth > 0)
+      return reads.some(({ cell }) => cell.keys.length <= depth && ["order", "value"].includes(cell.aspect));
+    const sendsInLoop = sendsIn(handler).some(({ iterations = [] }) => iterations.length > 0);
+    return reads.some(({ cell }) => isScan(cell, scanned)) && (sendsInLoop || observesOrder(handler, scanned));
+  });
+}
+
+function accessesOf(role: Role, target: Target): readonly StateAccess[] {
+  const { accesses } = inferFootprint(role, target.handler);
+  const start = firstEffectOf(target);
+  if (start === 0) return accesses;
+  const { effects = [], reads = [] } = target.handler.body ?? {};
+  const remaining = [...effects.slice(start), ...reads.filter(({ after = start }) => after >= start)];
+  return accesses.filter(({ span }) => remaining.some((later) => isSameSpan(later.span, span)));
+}
+
+export function addresseeOf(output: Output): Term | undefined {
+  if (output.kind === "opaque") return undefined;
+  if (output.kind === "reply" || output.send.destination.kind === "reply") return SENDER;
+  return output.send.destination.kind === "one" ? output.send.destination.id : undefined;
+}
+
+/** Lists the columns of a handler's message that could be keys. */
+export const keyColumnsOf = memoise(({ payload }: Handler): readonly Term[] =>
+  (payload?.columns ?? []).filter(({ keyable }) => keyable).map(({ path }) => ({ kind: "payload", path })),
+);
+
+function commonColumns(first: Handler, second: Handler): Equalities {
+  const common = keyColumnsOf(first).filter((column) => keyColumnsOf(second).some((other) => sameTerm(column, other)));
+  return common.map((column) => [column, column]);
+}
+
+/** Lists the terms of the sender that equal a term of the target. For a reply, those are the columns of the request. */
+function atSender(output: Output, { request }: Target, term: Term | undefined): readonly (Term | undefined)[] {
+  if (term === undefined) return [];
+  if (output.kind === "send") return [sentAs(output.send, term)];
+  if (request === undefined || termsWithin(term).some(({ kind }) => kind === "element")) return [];
+  return keyColumnsOf(output.handler).filter((column) => {
+    const sent = sentAs(request, column);
+    return sent !== undefined && sameTerm(sent, term);
+  });
+}

@@ -1,0 +1,164 @@
+/** Lists the messages that pass between roles, and says which of them have an order. */
+import type { SendEffect } from "../../model/effect.ts";
+import { classRoles, findRole, isFifo, sendsIn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { memoise } from "../../model/term.ts";
+import { receiversOf } from "../../model/variants.ts";
+import { inferFootprint } from "../footprints/inferFootprints.ts";
+
+/** The code that a message starts: a whole handler or, for a reply, the part after its request. */
+export interface Target {
+  readonly handler: Handler;
+  readonly request?: SendEffect;
+}
+
+/** A message that a handler may send to a role. */
+export type Output = { readonly handler: Handler; readonly receiver: Role } & (
+  | { readonly kind: "send"; readonly send: SendEffect }
+  | { readonly kind: "reply" }
+  /** Opaque code may send anything. */
+  | { readonly kind: "opaque" }
+);
+
+/**
+ * - `one-way`: a link of the original keeps it in order with all other messages.
+ * - `follows`: a request, or its reply, that passes on the order of one-way messages. In
+ *   `@On() async put(m) { await this.auth.check(m); this.values.set(m.key, m.value); }`, two `put`s take effect in the
+ *   order of the replies.
+ * - `none`: any other request or reply. Those that are in flight together have no order.
+ */
+export type Ordering = "one-way" | "follows" | "none";
+
+export function haveOrder(first: Ordering, second: Ordering): boolean {
+  return first === "one-way" || second === "one-way" || (first === "follows" && second === "follows");
+}
+
+export function orderingOfTarget(protocol: Protocol, { handler, request }: Target): Ordering {
+  if (request === undefined && isOneWay(handler)) return "one-way";
+  return orderedHandlers(protocol).has(handler) ? "follows" : "none";
+}
+
+export function orderingOfOutput(protocol: Protocol, output: Output): Ordering {
+  if (output.kind === "opaque") return "one-way";
+  if (output.kind === "reply" && output.receiver.external) return "none";
+  const targets = targetsOf(protocol, output);
+  const areAllAsked = targets.length > 0 && targets.every(({ handler }) => isAsked(handler));
+  const isRequest = areAllAsked || output.receiver.isPort === true;
+  if (output.kind === "send" && !isRequest) return "one-way";
+  const askers = output.kind === "send" ? [output.handler] : targets.map(({ handler }) => handler);
+  return askers.some((asker) => orderedHandlers(protocol).has(asker)) ? "follows" : "none";
+}
+
+function isAsked({ trigger }: Handler): boolean {
+  return trigger.kind === "message" && trigger.replies === true;
+}
+
+function isOneWay(handler: Handler): boolean {
+  return handler.trigger.kind === "message" && !isAsked(handler);
+}
+
+/** The handlers of one-way and `@Fifo` messages, and those that they ask, directly or through others. */
+const orderedHandlers = memoise((protocol: Protocol): ReadonlySet<Handler> => {
+  const handlers = protocol.roles.filter(({ external }) => !external).flatMap((role) => role.handlers);
+  const ordered = new Set(handlers.filter((handler) => isOneWay(handler) || isFifo(handler)));
+  // The loop also visits the handlers that it adds.
+  for (const asker of ordered) {
+    const asked = isOpaque(protocol, asker)
+      ? reachableRoles(protocol, asker).flatMap((role) => role.handlers.filter(isAsked))
+      : sendsIn(asker).flatMap((send) => receiversOf(protocol, asker, send));
+    for (const handler of asked) if (handler.body !== undefined) ordered.add(handler);
+  }
+  return ordered;
+});
+
+export function isOpaque(protocol: Protocol, handler: Handler): boolean {
+  const role = findRole(protocol, handler.role);
+  return role !== undefined && !role.external && inferFootprint(role, handler).opaque.length > 0;
+}
+
+/** Lists the roles to which a handler could get a reference: its role's peers, and the senders of any of its messages. */
+function reachableRoles(protocol: Protocol, handler: Handler): readonly Role[] {
+  const { fields = [], handlers = [] } = findRole(protocol, handler.role) ?? {};
+  const peers = fields.flatMap(({ is }) => (is.kind === "peer" || is.kind === "peers" ? is.role : []));
+  const senders = handlers.flatMap(({ from }) => from?.roles ?? []);
+  const reachable = new Set([...peers, ...senders]);
+  if (fields.some(({ is }) => is.kind === "self")) reachable.add(handler.role);
+  const hasMessages = (role: Role): boolean => role.handlers.some(({ trigger }) => trigger.kind === "message");
+  return classRoles(protocol).filter((role) => reachable.has(role.name) && hasMessages(role));
+}
+
+/** Lists the roles whose message may start a target. */
+export function sendersOf(protocol: Protocol, { handler, request }: Target): readonly string[] {
+  return request?.roles ?? sendersIn(protocol)(handler);
+}
+
+const sendersIn = memoise((protocol: Protocol) => {
+  const handlers = protocol.roles.flatMap((role) => role.handlers);
+  const clients = classRoles(protocol).flatMap(({ name, external }) => (external ? name : []));
+  const opaque = handlers.filter((handler) => isOpaque(protocol, handler));
+  return memoise((receiver: Handler): readonly string[] => {
+    if (receiver.from !== undefined) return receiver.from.roles;
+    const known = handlers.filter((sender) =>
+      sendsIn(sender).some((send) => receiversOf(protocol, undefined, send).includes(receiver)),
+    );
+    const unknown = opaque.filter((sender) =>
+      reachableRoles(protocol, sender).some(({ name }) => name === receiver.role),
+    );
+    const isPublic = known.length === 0 || "external" in receiver.trigger;
+    return [...new Set([...(isPublic ? clients : []), ...[...known, ...unknown].map(({ role }) => role)])];
+  });
+});
+
+/** Lists the code of a role that messages and replies start. A port is no node, and its replies have no order. */
+export function inputsOf(protocol: Protocol, role: Role): readonly Target[] {
+  const messages = role.handlers.filter(({ trigger }) => trigger.kind === "message").map((handler) => ({ handler }));
+  const isAskedOfNode = (asked: Handler): boolean => isAsked(asked) && findRole(protocol, asked.role)?.isPort !== true;
+  const replies = role.handlers.flatMap((handler) =>
+    sendsIn(handler)
+      .filter((request) => receiversOf(protocol, handler, request).some(isAskedOfNode))
+      .map((request) => ({ handler, request })),
+  );
+  return [...messages, ...replies];
+}
+
+/** Lists what a target may send, and then its reply. */
+export function outputsOf(protocol: Protocol, target: Target): readonly Output[] {
+  const { handler } = target;
+  const rolesNamed = (names: readonly string[]): readonly Role[] =>
+    protocol.roles.filter(({ name }) => names.includes(name));
+  const sends = sendsIn(handler)
+    .filter(({ id }) => id >= firstEffectOf(target))
+    .flatMap((send) => rolesNamed(send.roles).map((receiver): Output => ({ kind: "send", handler, receiver, send })));
+  const reachable = isOpaque(protocol, handler) ? reachableRoles(protocol, handler) : [];
+  const askers = isAsked(handler) ? rolesNamed(sendersOf(protocol, { handler })) : [];
+  return [
+    ...sends,
+    ...reachable.map((receiver): Output => ({ kind: "opaque", handler, receiver })),
+    ...askers.map((receiver): Output => ({ kind: "reply", handler, receiver })),
+  ];
+}
+
+/** Lists the code that an output may start at its receiver. */
+export function targetsOf(protocol: Protocol, output: Output): readonly Target[] {
+  const { handler: sender, receiver } = output;
+  switch (output.kind) {
+    case "send":
+      return receiversOf(protocol, sender, { ...output.send, roles: [receiver.name] }).map((handler) => ({ handler }));
+    case "opaque":
+      return inputsOf(protocol, receiver);
+    case "reply":
+      return receiver.handlers.flatMap((handler): readonly Target[] => {
+        if (isOpaque(protocol, handler)) return [{ handler }];
+        const requests = sendsIn(handler).filter((send) => receiversOf(protocol, handler, send).includes(sender));
+        return requests.map((request) => ({ handler, request }));
+      });
+  }
+}
+
+/** In a loop, the code before a request also follows a reply. */
+export function firstEffectOf({ request }: Target): number {
+  return request === undefined || (request.iterations?.length ?? 0) > 0 ? 0 : request.id + 1;
+}
+
+export function productOf<T>(firsts: readonly T[], seconds: readonly T[]): readonly (readonly [T, T])[] {
+  return firsts.flatMap((first) => seconds.map((second) => [first, second] as const));
+}

@@ -1,0 +1,250 @@
+/**
+ * The order of messages. In the original, one link carries all messages from one node to another, in order. Code relies
+ * on that without saying so, although the model promises it only to `@Fifo` handlers. The other rules argue within the
+ * model, so this one checks the paths that they have created.
+ *
+ * Precondition, unless the plan declares the network unordered. If two messages have one sender and one receiver, and
+ * have an order (see `Ordering`), then they take the same path, or they commute:
+ * - Into the role, the path leads through the front to the instance that has the state.
+ * - Out of the role, it leads from the instance at which the activation enters to the one that sends.
+ * - A loop over partitioned entries has lost the order of its iterations, so its sends must commute.
+ *
+ * Argument. Links and mailboxes keep their order, so only messages on different paths change places. Each conflict of
+ * two messages implies equal routing keys at every hop, and hence one path. Messages on different paths therefore have
+ * no conflict: swapping them changes no state, and at most swaps further messages, for which the same holds.
+ *
+ * The state of a client is unknown. Two messages to it count as commuting if they name different keys in one column, and
+ * no state of the role has put them in sequence. Calls of a port have no columns, and never commute.
+ */
+import {
+  addresseeOf,
+  conflictsInState,
+  conflictsOfOutputs,
+  conflictsOfTargets,
+  keyColumnsOf,
+  SENDER,
+  type Conflict,
+  type Equalities,
+} from "../analysis/paths/commutation.ts";
+import {
+  areEqual,
+  findFork,
+  hopsAtEntry,
+  hopsInFront,
+  loopsOverEntries,
+  pathsOf,
+  sendsForEachEntry,
+  type Fork,
+  type Hop,
+} from "../analysis/paths/hops.ts";
+import {
+  haveOrder,
+  inputsOf,
+  orderingOfOutput,
+  orderingOfTarget,
+  outputsOf,
+  sendersOf,
+  type Ordering,
+  type Output,
+  type Target,
+} from "../analysis/paths/messages.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { Component, Rewrite } from "../model/component.ts";
+import { findRole, movedEffects, type Protocol, type Role } from "../model/protocol.ts";
+import type { RequestedPlan } from "../model/requestedPlan.ts";
+import type { Term } from "../model/term.ts";
+import { describeInput, describeOutput, refuseFork, refuseLoop } from "./messageOrderRefusals.ts";
+
+interface RoleWithPlan {
+  readonly protocol: Protocol;
+  readonly role: Role;
+  readonly plan: RequestedPlan;
+  readonly components: readonly Component[];
+}
+
+const SAME_SENDER: Equalities = [[SENDER, SENDER]];
+
+/** Returns at most one refusal for each role. The other rules must have accepted the plans. */
+export function refuseReordering(
+  protocol: Protocol,
+  plans: readonly RequestedPlan[],
+  { roles }: Rewrite,
+): readonly Diagnostic[] {
+  return roles.flatMap(({ role: name, components }) => {
+    const role = findRole(protocol, name);
+    const plan = plans.find((candidate) => candidate.role === name);
+    if (role === undefined || plan === undefined || plan.isUnordered === true) return [];
+    if (components.length === 1 && components[0]?.partitioning === undefined) return [];
+    const planned = { protocol, role, plan, components };
+    return checkInputs(planned) ?? checkLoops(planned) ?? checkOutputs(planned) ?? [];
+  });
+}
+
+/** Tests whether one of two inputs of a role must not bypass a front through which the other passes. */
+export function mustShareFront(protocol: Protocol, role: Role, pair: readonly [Target, Target]): boolean {
+  return (
+    findOrderedSender(protocol, pair) !== undefined && conflictsOfTargets(protocol, role, pair).next().done !== true
+  );
+}
+
+/** Finds a role that may send both inputs, if they have an order. */
+function findOrderedSender(protocol: Protocol, [first, second]: readonly [Target, Target]): string | undefined {
+  if (!haveOrder(orderingOfTarget(protocol, first), orderingOfTarget(protocol, second))) return undefined;
+  return sendersOf(protocol, first).find((sender) => sendersOf(protocol, second).includes(sender));
+}
+
+function checkInputs(planned: RoleWithPlan): Diagnostic | undefined {
+  const { protocol, role, plan } = planned;
+  for (const pair of pairsOf(inputsOf(protocol, role))) {
+    const sender = findOrderedSender(protocol, pair);
+    const found = sender === undefined ? undefined : (forkInFront(planned, pair) ?? forkAtEntry(planned, pair));
+    if (sender === undefined || found === undefined) continue;
+    const [earlier, later] = [describeInput(pair[0]), describeInput(pair[1])];
+    return refuseFork(plan, { earlier, later, sender, receiver: role.name, ...found });
+  }
+  return undefined;
+}
+
+interface ForkWithConflict {
+  readonly fork: Fork;
+  readonly conflict: Conflict;
+}
+
+function forkInFront(planned: RoleWithPlan, pair: readonly [Target, Target]): ForkWithConflict | undefined {
+  const { protocol, role, components } = planned;
+  const [first, second] = [hopsInFront(components, pair[0]), hopsInFront(components, pair[1])];
+  if (findFork(first, second, SAME_SENDER) === undefined) return undefined;
+  for (const conflict of conflictsOfTargets(protocol, role, pair)) {
+    const fork = findFork(first, second, [...conflict.equalities, ...(conflict.columns ?? []), ...SAME_SENDER]);
+    if (fork !== undefined) return { fork, conflict };
+  }
+  return undefined;
+}
+
+/** Considers only the role's own state. What the two activations send is left to {@link checkOutputs}. */
+function forkAtEntry(
+  { role, components }: RoleWithPlan,
+  pair: readonly [Target, Target],
+): ForkWithConflict | undefined {
+  const [first, second] = [hopsAtEntry(components, pair[0].handler), hopsAtEntry(components, pair[1].handler)];
+  const hops = [...first, ...second];
+  // Keys bring the users of a cell to one partition. Fences order messages at a coordinator, but not replies.
+  const isUnfenced = pair.some(({ request }) => request !== undefined) && hops.some(({ at }) => at === "coordinator");
+  const staysInOrder = hops.every(({ component, isParked }) => component === hops[0]?.component && isParked !== true);
+  for (const conflict of conflictsInState(role, ...pair)) {
+    if (staysInOrder && !isUnfenced && !isWrittenDownstream(role, components, conflict.field)) continue;
+    const fork = findFork(first, second, [...conflict.equalities, ...SAME_SENDER]);
+    if (fork !== undefined) return { fork, conflict };
+  }
+  return undefined;
+}
+
+/** Repeatable forwards do not count, because their rule has proved that they commute. */
+function isWrittenDownstream(role: Role, components: readonly Component[], field: string | undefined): boolean {
+  return components
+    .flatMap(({ forwards }) => forwards.filter(({ channel }) => channel !== "repeatable"))
+    .flatMap((forward) => movedEffects(role, forward))
+    .some((effect) => effect.kind === "write" && (field === undefined || effect.cell.field === field));
+}
+
+/** Checks sends such as `for (const user of this.waiting.keys()) this.hall.admit({ user })`. */
+function checkLoops({ protocol, role, plan, components }: RoleWithPlan): Diagnostic | undefined {
+  for (const output of role.handlers.flatMap((handler) => outputsOf(protocol, { handler }))) {
+    if (output.kind !== "send" || orderingOfOutput(protocol, output) === "none") continue;
+    const component = pathsOf(components, output)[0]?.at(-1)?.component;
+    const request = plan.components.find(({ name }) => name === component?.name);
+    if (component === undefined || request === undefined || request.order !== undefined) continue;
+    const forward = component.forwards.find(
+      ({ effects, handler }) => handler === output.handler.name && effects.includes(output.send.id),
+    );
+    // Partitions that each sort their own entries still send in no common order.
+    const isDivided = sendsForEachEntry(component, output, forward);
+    const loop = loopsOverEntries(component, output.send).find(({ isSorted }) => isDivided || !isSorted);
+    if (loop === undefined && !isDivided) continue;
+    for (const conflict of conflictsOfOutputs(protocol, [output, output])) {
+      const needsSameEntry = loop !== undefined && areEqual(loop.key, loop.key, conflict.equalities);
+      if (!needsSameEntry) return refuseLoop(request, output, loop?.field, conflict);
+    }
+  }
+  return undefined;
+}
+
+interface RoutedOutput {
+  readonly output: Output;
+  readonly ordering: Ordering;
+  readonly path: readonly Hop[];
+}
+
+function checkOutputs(planned: RoleWithPlan): Diagnostic | undefined {
+  const { protocol, role, plan, components } = planned;
+  const routed = role.handlers
+    .flatMap((handler) => outputsOf(protocol, { handler }))
+    .flatMap((output) => {
+      const ordering = orderingOfOutput(protocol, output);
+      return pathsOf(components, output).map((path): RoutedOutput => ({ output, ordering, path }));
+    });
+  for (const [first, second] of pairsOf(routed)) {
+    const { receiver } = first.output;
+    if (second.output.receiver !== receiver || !haveOrder(first.ordering, second.ordering)) continue;
+    const found = forkOfOutputs(planned, first, second);
+    if (found === undefined) continue;
+    const [earlier, later] = [describeOutput(role, first.output), describeOutput(role, second.output)];
+    return refuseFork(plan, { earlier, later, sender: role.name, receiver: receiver.name, ...found });
+  }
+  return undefined;
+}
+
+function forkOfOutputs(planned: RoleWithPlan, first: RoutedOutput, second: RoutedOutput): ForkWithConflict | undefined {
+  // Requests have no order but that of the messages which caused them, and only those of one sender have one.
+  const areRequests = first.ordering === "follows" && second.ordering === "follows";
+  const given = areRequests ? SAME_SENDER : [];
+  if (findFork(first.path, second.path, given) === undefined) return undefined;
+  for (const conflict of conflictsOnPaths(planned, first, second)) {
+    const fork = findFork(first.path, second.path, [...conflict.equalities, ...(conflict.columns ?? []), ...given]);
+    if (fork !== undefined) return { fork, conflict };
+  }
+  return undefined;
+}
+
+function* conflictsOnPaths(
+  { protocol, role }: RoleWithPlan,
+  first: RoutedOutput,
+  second: RoutedOutput,
+): Generator<Conflict> {
+  const [a, b] = [first.output, second.output];
+  const addressees = [addresseeOf(a), addresseeOf(b)] as const;
+  /** A client may rely on a sequence that the role's state has given the two, as with numbered entries of a feed. */
+  function* inSequence(observer: Role): Generator<Conflict> {
+    for (const { equalities } of conflictsInState(role, a, b))
+      yield { observer, equalities: [...equalities, addressees] };
+  }
+
+  if (a.receiver.external && (a.kind === "reply" || b.kind === "reply")) {
+    // A client knows to which request a reply belongs, and so needs no key in it.
+    const sameActivation = [...keyColumnsOf(a.handler), SENDER].map((term) => [term, term] as const);
+    if (a.handler === b.handler) yield { observer: a.receiver, equalities: sameActivation };
+    // An iteration of a loop over the entries shares state only with the activations for its own key.
+    const [key, other] = [soleKeyOf(first), soleKeyOf(second)];
+    const sameEntry = key?.kind === "element" || other?.kind === "element" ? [[key, other] as const] : [];
+    for (const conflict of inSequence(a.receiver))
+      yield { ...conflict, equalities: [...conflict.equalities, ...sameEntry] };
+    return;
+  }
+  // Activations that enter at different partitions, and stay there, have met nowhere.
+  const isForwarded = [first, second].some(({ path }) => path.at(-1)?.component !== path[0]?.component);
+  for (const conflict of conflictsOfOutputs(protocol, [a, b])) {
+    yield conflict;
+    if (conflict.observer.external && isForwarded) yield* inSequence(conflict.observer);
+  }
+}
+
+function soleKeyOf({ path }: RoutedOutput): Term | undefined {
+  const at = path[0]?.at;
+  return typeof at === "object" && at.length === 1 ? at[0] : undefined;
+}
+
+/** Yields the pairs of different items first, because they make the clearer example. */
+function* pairsOf<T>(items: readonly T[]): Generator<readonly [T, T]> {
+  for (const [i, first] of items.entries()) for (const second of items.slice(i + 1)) yield [first, second];
+  for (const item of items) yield [item, item];
+}

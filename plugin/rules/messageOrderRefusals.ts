@@ -1,0 +1,123 @@
+/** Words the refusals of messageOrder.ts. */
+import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
+import type { Conflict } from "../analysis/paths/commutation.ts";
+import type { Fork, Hop } from "../analysis/paths/hops.ts";
+import type { Output, Target } from "../analysis/paths/messages.ts";
+import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { Role } from "../model/protocol.ts";
+import { UNORDERED, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
+import { isSameSpan, type Span } from "../model/span.ts";
+import { headline } from "./wording.ts";
+
+interface Message {
+  /** A noun phrase. */
+  readonly name: string;
+  readonly span: Span;
+}
+
+interface Reordering {
+  readonly earlier: Message;
+  readonly later: Message;
+  readonly sender: string;
+  readonly receiver: string;
+  readonly fork: Fork;
+  readonly conflict: Conflict;
+}
+
+const OR_DECLARE = `If the whole protocol tolerates reordering, add \`${UNORDERED}\` to the plan.`;
+
+export function describeInput({ handler, request }: Target): Message {
+  if (request === undefined) return { name: `\`${handler.name}\``, span: handler.nameSpan };
+  return { name: `the reply to \`${request.message}\``, span: request.span };
+}
+
+export function describeOutput(role: Role, output: Output): Message {
+  const { handler } = output;
+  switch (output.kind) {
+    case "send":
+      return { name: `\`${output.send.message}\``, span: output.send.span };
+    case "reply":
+      return { name: `the reply to \`${handler.name}\``, span: handler.nameSpan };
+    case "opaque":
+      return {
+        name: "a message of opaque code",
+        span: inferFootprint(role, handler).opaque[0]?.span ?? handler.nameSpan,
+      };
+  }
+}
+
+export function refuseFork(plan: RequestedPlan, reordering: Reordering): Diagnostic {
+  const { earlier, later, sender, receiver, fork, conflict } = reordering;
+  const overtaken = earlier.name === later.name ? "an earlier one" : earlier.name;
+  const message = headline(
+    `the plan of \`${plan.role}\` may reorder ${later.name} and ${overtaken}`,
+    `the plan may reorder ${later.name} and ${overtaken}`,
+    "the plan may reorder two messages",
+  );
+  const requests = fork.flatMap((hop) => plan.components.filter(({ name }) => name === hop?.component.name));
+  const request = requests.find(({ moves, ahead }) => (moves ?? ahead) !== undefined) ?? requests[0];
+  const requested = request?.into?.span ?? request?.span;
+  const other = { message: `this ${describeHop(fork[0], fork[1])}`, span: earlier.span };
+  return createDiagnostic("RVN380", message, later.span, {
+    label: `this ${describeHop(fork[1], fork[0])}`,
+    related: [
+      ...(isSameSpan(earlier.span, later.span) ? [] : [other]),
+      ...(requested === undefined ? [] : [{ message: "the plan requests that here", span: requested }]),
+    ],
+    scenario: [
+      `without the plan, one link takes both from \`${sender}\` to \`${receiver}\`. With it, either may arrive first, and ${describeConflict(conflict)}.`,
+    ],
+    help: `${helpFor(fork, conflict)} ${OR_DECLARE}`,
+  });
+}
+
+export function refuseLoop(
+  request: RequestedComponent,
+  { send, receiver }: Extract<Output, { kind: "send" }>,
+  field: string | undefined,
+  conflict: Conflict,
+): Diagnostic {
+  const entries = field === undefined ? "the entries" : `\`${field}\``;
+  const refusal = `cannot partition \`${request.name}\``;
+  const message = headline(`${refusal}: \`${send.message}\` is sent in the order of ${entries}`, refusal);
+  return createDiagnostic("RVN335", message, send.span, {
+    label: "this sends in the order in which the entries were inserted",
+    related: [{ message: "the plan requests the partitioning here", span: request.into?.span ?? request.nameSpan }],
+    scenario: [
+      "two partitions each insert an entry, and neither knows which was first.",
+      `\`${receiver.name}\` receives the messages in another order, and ${describeConflict(conflict)}.`,
+    ],
+    help: `sort the entries by their keys, or add \`order: "any"\` to \`${request.name}\` if any order will do. ${OR_DECLARE}`,
+  });
+}
+
+function describeConflict({ observer, field }: Conflict): string {
+  if (observer.isPort === true) return `the service behind \`${observer.name}\` may rely on their order`;
+  if (observer.external) return `the client \`${observer.name}\` may rely on their order`;
+  if (field === undefined) return `Riven cannot prove that they commute at \`${observer.name}\``;
+  return `their order may matter to \`${field}\` of \`${observer.name}\``;
+}
+
+function helpFor([first, second]: Fork, { observer }: Conflict): string {
+  const front = [first, second].find((hop) => hop?.component.ahead !== undefined)?.component;
+  if (front !== undefined) return `give \`${front.name}\` the key \`by: "from.id"\`, which keeps each sender's order.`;
+  if (first === undefined || first.component !== second?.component) return "keep both in one component.";
+  if (observer.isPort === true) return "make the handler a request with `@Ask`, or call the port from one instance.";
+  const hasKeys = typeof first.at !== "string" && typeof second.at !== "string";
+  if (hasKeys && observer.external) return "put the routing key into both messages, in a column of the same name.";
+  return "route both by one key, such as that of the receiver's state, or combine them into one message.";
+}
+
+function describeHop(hop: Hop | undefined, other: Hop | undefined): string {
+  if (hop === undefined)
+    return `does not ${other?.isParked ? "wait in" : "pass through"} \`${other?.component.name ?? ""}\``;
+  const { component, at, isParked } = hop;
+  const name = `\`${component.name}\``;
+  if (isParked === true) return `may be parked in ${name}`;
+  if (component !== other?.component) return `passes through ${name}`;
+  if (typeof at === "string") return `passes through ${INSTANCES[at]} of ${name}`;
+  return `passes through ${at.length === 0 ? "the first" : "its key's"} partition of ${name}`;
+}
+
+const INSTANCES = { any: "any instance", sealed: "all partitions", coordinator: "the coordinator" };

@@ -1,0 +1,16 @@
+import type { OpenProject } from "../../plugin/frontend/project/project.ts";
+import { reuseAnalysis } from "../../plugin/frontend/read/analyseRoles.ts";
+import { declaresUnordered } from "../../plugin/frontend/read/readPlans.ts";
+import { UNORDERED } from "../../plugin/model/requestedPlan.ts";
+import { compileProject, type CompileOptions, type CompileResult } from "../../plugin/pipeline.ts";
+
+/** Compiles a plan for a test of another rule. If the plan may reorder messages, it gets the declaration. */
+export function compileInAnyOrder(project: OpenProject, options?: CompileOptions): CompileResult {
+  const result = compileProject(project, options);
+  const mayReorder = result.diagnostics.some(({ code }) => code === "RVN380" || code === "RVN335");
+  if (!mayReorder || project.plan === undefined || declaresUnordered(project)) return result;
+  const text = `${project.plan.getFullText()}\n${UNORDERED}\n`;
+  const declared = project.withTexts(new Map([[project.plan.getFilePath(), text]]));
+  reuseAnalysis(project, declared);
+  return compileProject(declared, options);
+}

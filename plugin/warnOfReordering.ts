@@ -28,14 +28,14 @@ export function warnOfReordering(
     const role = findRole(protocol, name);
     if (role === undefined || plans.every((plan) => plan.role !== name)) return [];
     const planned = { protocol, role, components };
-    // The declaration does not remove the fences at a coordinator, so it neither fixes nor hides this hint.
-    const alternation = hintAtAlternation(planned);
+    // The declaration does not remove the fences at a coordinator, so it neither fixes nor hides this warning.
+    const alternation = warnOfAlternation(planned);
     if (isUnordered) return alternation;
-    return [...hintAtEscalation(planned).map((hint) => ({ ...hint, fixes: [fix] })), ...alternation];
+    return [...warnOfEscalation(planned).map((warning) => ({ ...warning, fixes: [fix] })), ...alternation];
   });
 }
 
-function hintAtAlternation(planned: PlannedRole): readonly Diagnostic[] {
+function warnOfAlternation(planned: PlannedRole): readonly Diagnostic[] {
   const alternation = findAlternation(planned);
   if (alternation === undefined) return [];
   const { wide, keyed } = alternation;
@@ -53,21 +53,26 @@ function hintAtAlternation(planned: PlannedRole): readonly Diagnostic[] {
   ];
 }
 
-/** A sender cannot know which of its messages will escalate, so it must treat each like a replicated one. */
-function hintAtEscalation({ role, components }: PlannedRole): readonly Diagnostic[] {
-  const escalating = components
-    .flatMap(({ partitioning }) => Object.entries(partitioning?.replication?.borrowing?.handlers ?? {}))
-    .flatMap(([name, { escalates }]) => (escalates && findHandler(role, name)) ?? []);
-  return escalating.slice(0, 1).map(({ name, nameSpan }) =>
-    createDiagnostic(
-      "RVN381",
-      headline(`a sender of \`${name}\` uses one partition at a time`, "a sender uses one partition at a time"),
-      nameSpan,
-      {
-        scenario: [
-          "to keep its order, a sender with many messages in flight waits a round trip at each change of partition.",
-        ],
-      },
-    ),
+/** A sender that cannot predict which of its messages will escalate must treat each like a replicated one. */
+function warnOfEscalation({ role, components }: PlannedRole): readonly Diagnostic[] {
+  const behindFront = components.flatMap(({ ahead }) => ahead?.handlers ?? []);
+  const borrowers = components.flatMap(({ partitioning }) =>
+    Object.entries(partitioning?.replication?.borrowing?.handlers ?? {}),
   );
+  return borrowers.flatMap(([name, { prediction }]) => {
+    const handler = findHandler(role, name);
+    if (handler === undefined || prediction === undefined) return [];
+    if (prediction.kind === "level" && !behindFront.includes(name)) return [];
+    const message = headline(
+      `a sender of \`${name}\` uses one partition at a time`,
+      "a sender uses one partition at a time",
+    );
+    const scenario = [
+      "to keep its order, a sender with many messages in flight waits a round trip at each change of partition.",
+    ];
+    if (prediction.kind === "level")
+      scenario.push("a front passes these messages on, and does not predict which of them escalate.");
+    const related = prediction.kind === "level" ? [] : [{ message: prediction.why, span: prediction.span }];
+    return createDiagnostic("RVN381", message, handler.nameSpan, { related, scenario });
+  });
 }

@@ -32,8 +32,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       takesNames: true,
     },
     escalation: {
-      about: "the share of escalated messages at which partitioning stops paying, and the cost of a loan",
+      about:
+        "what fences cost a sender, and the share of loans at which partitioning stops paying; takes fences or capacity",
       command: tsx("bench/escalation/main.ts"),
+      takesNames: true,
     },
     etcd: {
       about: "durable puts of batched Multi-Paxos and of etcd; needs the etcd program",

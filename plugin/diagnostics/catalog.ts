@@ -790,9 +790,9 @@ const entries = {
   },
   RVN381: {
     name: "order-limits-pipelining",
-    severity: "hint",
+    severity: "warning",
     label: "any of these messages may need all partitions",
-    help: 'if the whole protocol tolerates reordering, add `export const network = "unordered";` to the plan.',
+    help: 'let the message alone decide whether it needs them, or a column that exceeds a number which only grows. If the whole protocol tolerates reordering, add `export const network = "unordered";` to the plan.',
   },
   RVN385: {
     name: "cannot-restart-alone",

@@ -1,6 +1,7 @@
 /** The result of applying a plan: which code runs in which component, by which rule, and how messages are routed. */
 import type { Access, Answer, LocalUse, Operand } from "./effect.ts";
 import type { Span } from "./span.ts";
+import type { Term } from "./term.ts";
 
 /** The rule that makes a step safe, and the facts that it checked, as sentences about the protocol. */
 export interface Proof {
@@ -188,6 +189,27 @@ export interface BorrowingHandler {
   readonly resemblesKeyed?: true;
   /** The first access that no partition can make alone. */
   readonly cause: Span;
+  /** Present if the handler escalates. */
+  readonly prediction?: Prediction;
+}
+
+/** What a sender can know about the escalation of its message. See analysis/borrowing/predictEscalation.ts. */
+export type Prediction =
+  | {
+      readonly kind: "level";
+      /** A number that depends only on the payload. */
+      readonly level: Term;
+      /** The replica that only grows, if the level may be finite. */
+      readonly field?: string;
+      /** The columns that may become its value. They must not be NaN. */
+      readonly compared: readonly ComparedColumn[];
+    }
+  | { readonly kind: "unpredictable"; readonly why: string; readonly span: Span };
+
+export interface ComparedColumn {
+  readonly role: string;
+  readonly handler: string;
+  readonly path: readonly string[];
 }
 
 /** The entries with which a loan begins. The runtime fetches any others that the handler turns out to need. */
@@ -298,6 +320,8 @@ export interface Reliance {
   readonly onComparisonsOf: readonly string[];
   /** The roles in which a proof takes the order of a sorted list of entries to be total. */
   readonly onSortsOf: readonly string[];
+  /** The columns that raise a field on whose growth senders rely, to predict escalation. */
+  readonly onGrowthBy: readonly ComparedColumn[];
 }
 
 /** Returns the paths of the columns that a key segment reads, at any depth. */

@@ -2,6 +2,7 @@
 import {
   runEverywhere,
   withoutFronts,
+  type ComparedColumn,
   type Component,
   type Reliance,
   type Rewrite,
@@ -38,7 +39,14 @@ export function relianceOf(rewrite: Rewrite): Reliance | undefined {
     onColumns: relying.length > 0 || seals.length > 0,
     onComparisonsOf: [...comparing.map(({ role }) => role), ...receivers],
     onSortsOf: [...relying.map(({ role }) => role), ...sorting.map(({ sender }) => sender)],
+    onGrowthBy: all.flatMap(comparedByLevels),
   };
+}
+
+function comparedByLevels({ partitioning, isUnordered }: Component): readonly ComparedColumn[] {
+  if (isUnordered === true) return [];
+  const borrowers = Object.values(partitioning?.replication?.borrowing?.handlers ?? {});
+  return borrowers.flatMap(({ prediction }) => (prediction?.kind === "level" ? prediction.compared : []));
 }
 
 /** A loan runs the handler as it is written, so only the order in which it finds the entries needs a proof. */

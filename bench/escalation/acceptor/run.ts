@@ -2,7 +2,7 @@ import { peer } from "riven";
 import { instances, system } from "riven/runtime";
 import { Acceptor, Client } from "./protocol.ts";
 
-/** One in this many commands escalates, or borrows all slots. Zero means none. main.ts sets these. */
+/** One in this many commands escalates, or borrows all slots. Zero means none. capacity.ts sets these. */
 const [escalating = 0, scanning = 0, slots = 1000] = (process.env["ESCALATION_MIX"] ?? "0").split(" ").map(Number);
 let issued = 0;
 

@@ -21,10 +21,11 @@ export interface ComparedValues {
   readonly state: readonly { readonly role: string; readonly path: ValuePath }[];
 }
 
-export function findComparedValues(protocol: Protocol, { onComparisonsOf, onSortsOf }: Reliance): ComparedValues {
+export function findComparedValues(protocol: Protocol, reliance: Reliance): ComparedValues {
+  const { onComparisonsOf, onSortsOf, onGrowthBy } = reliance;
   const tracer = new ValueTracer(protocol);
   const state: ComparedValues["state"][number][] = [];
-  const relying = new Set([...onComparisonsOf, ...onSortsOf]);
+  const relying = new Set([...onComparisonsOf, ...onSortsOf, ...onGrowthBy.map(({ role }) => role)]);
   for (const role of protocol.roles.filter(({ name }) => relying.has(name))) {
     for (const handler of role.handlers) {
       const { body } = handler;
@@ -32,6 +33,9 @@ export function findComparedValues(protocol: Protocol, { onComparisonsOf, onSort
       const sorted = listSortColumns(role, body);
       const compared = onComparisonsOf.includes(role.name) ? listOperands(body) : [];
       for (const term of [...sorted, ...compared]) tracer.trace(handler, term, ITSELF);
+      for (const column of onGrowthBy)
+        if (column.role === role.name && column.handler === handler.name)
+          tracer.trace(handler, { kind: "payload", path: column.path }, ITSELF);
       const neverNaN = [
         ...sorted.filter((column) => isOrderedNumber(role, column)),
         ...compared.filter((operand) => holdsOnlyColumns(role, operand)),

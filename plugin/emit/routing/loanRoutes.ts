@@ -2,6 +2,8 @@
 import type { Component, LoanExtent, LoanKey } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { findStateField, type Role } from "../../model/protocol.ts";
+import { printApplication, printLiteral, tight, type Printed } from "../../model/printApplication.ts";
+import { termsWithin, type Term } from "../../model/term.ts";
 import { printAccess, printPropertyName, printTableKey } from "../text/names.ts";
 import { printList, printObject } from "../text/objects.ts";
 import type { RoutingNames } from "./routingNames.ts";
@@ -28,12 +30,49 @@ export function printLending(
   ];
 }
 
-/** Prints the properties `escalates` and `borrows` of a handler's route. */
-export function printBorrows({ partitioning }: Component, handler: string, names: RoutingNames): readonly string[] {
-  const { loan, escalates } = lookUp(partitioning?.replication?.borrowing?.handlers, handler) ?? {};
+/** Prints the properties `escalates`, `level` and `borrows` of a handler's route. */
+export function printBorrows(component: Component, handler: string, names: RoutingNames): readonly string[] {
+  const { loan, escalates, prediction } =
+    lookUp(component.partitioning?.replication?.borrowing?.handlers, handler) ?? {};
   if (loan === undefined) return [];
   const fields = Object.entries(loan).map(([field, one]) => `${printTableKey(field)}: ${printExtent(one, names)}`);
-  return [...(escalates === undefined ? [] : [`escalates: "${escalates}"`]), `borrows: ${printObject(fields)}`];
+  const isPredicted = prediction?.kind === "level" && component.isUnordered !== true;
+  return [
+    ...(escalates === undefined ? [] : [`escalates: "${escalates}"`]),
+    ...(isPredicted ? [`level: ${printLevel(prediction.level, prediction.field)}`] : []),
+    `borrows: ${printObject(fields)}`,
+  ];
+}
+
+function printLevel(level: Term, field: string | undefined): string {
+  const { text } = printOfPayload(level);
+  const paths = termsWithin(level).flatMap((term) => (term.kind === "payload" ? [term.path] : []));
+  // TypeScript would narrow any other type, and then reject `m.kind !== "a" || m.kind === "b"`, which joins two guards.
+  const type = printColumns(paths, level.kind === "payload" ? "number" : "never");
+  return printObject([
+    `of: (m: ${type}) => ${text}`,
+    `by: ${JSON.stringify(text)}`,
+    ...(field === undefined ? [] : [`field: ${JSON.stringify(field)}`]),
+  ]);
+}
+
+function printOfPayload(term: Term): Printed {
+  if (term.kind === "pure") return printApplication(term.name, term.args.map(printOfPayload));
+  if (term.kind === "payload")
+    return tight(term.path.reduce((object, name, i) => printAccess(object, name, i > 0), "m"));
+  if (term.kind === "literal" && term.value === null) return tight("null");
+  if (term.kind === "literal" && typeof term.value !== "object") return printLiteral(term.value);
+  throw new Error(`A level cannot depend on a term of the kind ${term.kind}.`);
+}
+
+/** Prints the type of an object that has a value of the type `leaf` at each path. */
+function printColumns(paths: readonly (readonly string[])[], leaf: string): string {
+  const names = new Set(paths.flatMap((path) => path.slice(0, 1)));
+  const properties = [...names].map((name) => {
+    const inner = paths.filter(([first]) => first === name).map((path) => path.slice(1));
+    return `${printPropertyName(name)}: ${printColumns(inner, leaf)}`;
+  });
+  return properties.length === 0 ? leaf : `{ ${properties.join("; ")} }`;
 }
 
 function printExtent(extent: LoanExtent, names: RoutingNames): string {

@@ -4,6 +4,7 @@ import type { Classification } from "../../analysis/borrowing/classifyState.ts";
 import { deriveLoan, loanKeyOf } from "../../analysis/borrowing/deriveLoan.ts";
 import { alwaysEscalates, escalatesBeforeWriting } from "../../analysis/borrowing/escalation.ts";
 import { isScan, observesOrder } from "../../analysis/borrowing/observedOrder.ts";
+import { predictEscalation } from "../../analysis/borrowing/predictEscalation.ts";
 import {
   inferFootprint,
   stateFields,
@@ -111,7 +112,7 @@ function routeByList(
 }
 
 export function describeBorrowers(arranged: Arrangement): Borrowing["handlers"] {
-  const { borrowers, partitioned } = arranged;
+  const { borrowers, partitioned, division } = arranged;
   return Object.fromEntries(
     borrowers.map((borrower) => {
       const { handler, strays, escalates } = borrower;
@@ -121,10 +122,9 @@ export function describeBorrowers(arranged: Arrangement): Borrowing["handlers"] 
         cause: strays[0]?.span ?? handler.nameSpan,
         ...(resemblesKeyed(arranged, borrower) && { resemblesKeyed: true }),
       };
-      return [
-        handler.name,
-        escalates ? { ...described, escalates: isEarly ? "before writing" : "anywhere" } : described,
-      ];
+      if (!escalates) return [handler.name, described];
+      const prediction = predictEscalation(division.state.role, handler, strays, division.replicas);
+      return [handler.name, { ...described, escalates: isEarly ? "before writing" : "anywhere", prediction }];
     }),
   );
 }

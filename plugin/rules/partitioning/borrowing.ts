@@ -35,6 +35,8 @@
  * - Channel order. A borrowing handler neither receives nor sends an ordered message, and a frozen partition keeps its
  *   queue in order.
  *
+ * Senders fence the messages that may escalate, to keep the order of a link. predictEscalation.ts proves which may not.
+ *
  * Crashes. The partitions never give up their entries, so an undecided loan is a lost message. A decided one is repeated
  * from its changed entries, as a round of partial partitioning is from its input. One without changes leaves nothing
  * to repeat, and has read only stable state.

@@ -12,10 +12,12 @@
 import { randomUUID } from "node:crypto";
 import { isAbandoned, withDeadline } from "../../kernel/host/openRequests.ts";
 import type { Fences, FencesOptions } from "../../kernel/parts/coordinationPart.ts";
-import type { HostCoordination } from "../../kernel/parts/participant.ts";
+import type { HostCoordination, Mark } from "../../kernel/parts/participant.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import { targetOf } from "../../kernel/system/references.ts";
 import { printInstance, printLogical, type DeployedInstance } from "../../kernel/wire/address.ts";
+import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import type { Incoming, Outgoing } from "../../kernel/wire/message.ts";
 import { FENCE, FENCE_PASSED, resumptionOf } from "../../kernel/wire/reservedHandlers.ts";
 import type { Delivery } from "../../kernel/wire/transport.ts";
@@ -81,11 +83,23 @@ class ProcessFences implements Fences {
 
   receive({ to, from, handler, ask, payload }: Delivery): boolean {
     const isFence = handler === FENCE_PASSED;
-    const id = isFence ? idOf(payload) : ask && resumptionOf(handler) && ask.id;
-    if (id === undefined) return false;
-    for (const [{ coordinator }, lane] of this.#lanes.get(to) ?? [])
-      if (coordinator.id === from.id && coordinator.role === from.role) lane.confirm(id);
+    const request = ask && resumptionOf(handler) && ask.id;
+    if (!isFence && request === undefined) return false;
+    for (const [{ coordinator }, lane] of this.#lanes.get(to) ?? []) {
+      if (coordinator.id !== from.id || coordinator.role !== from.role) continue;
+      const passed = isFence ? readPassed(payload) : undefined;
+      if (passed !== undefined) lane.learn(passed.id, passed.marks);
+      const id = passed?.id ?? request;
+      if (id !== undefined) lane.confirm(id);
+    }
     return isFence;
+  }
+
+  forget(instances: readonly DeployedInstance[]): void {
+    for (const instance of instances) {
+      const group = this.#groups[instance.number];
+      if (group !== undefined) for (const lanes of this.#lanes.values()) lanes.get(group)?.forget(instance);
+    }
   }
 
   answer({ node }: DeployedInstance, coordination: HostCoordination | undefined, { from, payload }: Incoming): void {
@@ -94,7 +108,8 @@ class ProcessFences implements Fences {
     const destination = role && targetOf(role, from.id).instances.flat()[Number.parseInt(id)];
     if (destination === undefined || coordination === undefined) return;
     const { begun = 0 } = coordination;
-    const message = { destination, handler: FENCE_PASSED, from: node, payload: Buffer.from(id), internal: false };
+    const passed = encodePayload({ id, marks: coordination.marksFor?.(from) ?? [] } satisfies Passed);
+    const message = { destination, handler: FENCE_PASSED, from: node, payload: passed, internal: false };
     this.#returning.push({ isDue: () => (coordination.decided ?? 0) >= begun, message });
   }
 
@@ -121,17 +136,24 @@ class ProcessFences implements Fences {
   }
 
   #tryToLeave(lane: Lane, message: Outgoing): boolean {
-    if (lane.awaitedBy(message).length > 0 || this.#wouldStrand(lane, message)) return false;
-    lane.record(message);
+    const isWide = this.#isWide(lane, message);
+    if (lane.awaitedBy(message, isWide).length > 0) return false;
+    if (isWide && this.#wouldStrand(lane, message)) return false;
+    lane.record(message, isWide);
     return true;
   }
 
+  #isWide(lane: Lane, message: Outgoing): boolean {
+    const { coordinator, escalating } = lane.group;
+    if (!escalating.has(message.handler)) return message.destination.number === coordinator.number;
+    return !lane.isCovered(message) || this.#options.transport.wouldHold?.(message) === true;
+  }
+
   /**
-   * Tests for a wide message that needs a missing process. While it stays here, it can expire or be withdrawn, and
+   * Tests whether a wide message needs a missing process. While it stays here, it can expire or be withdrawn, and
    * its sender then reaches the other partitions again.
    */
   #wouldStrand(lane: Lane, message: Outgoing): boolean {
-    if (!lane.isWide(message)) return false;
     const isClient = this.#options.deployment.roles.get(lane.sender.role)?.external === true;
     if (!isClient && message.ask === undefined) return false;
     const { escalating, members } = lane.group;
@@ -157,11 +179,12 @@ class ProcessFences implements Fences {
       if (!hasExpired) transport.send([next]);
     }
     if (next === undefined) return void this.#blocked.delete(lane);
-    for (const awaited of lane.awaitedBy(next)) {
+    for (const awaited of lane.awaitedBy(next, this.#isWide(lane, next))) {
       const { member: destination, fence } = awaited;
       if ((fence !== undefined && !repeats) || this.#isDisconnected(destination)) continue;
-      const payload = Buffer.from((awaited.fence ??= this.#createId(sender)));
-      transport.send([{ destination, handler: FENCE, from: sender.node, payload, internal: false }]);
+      const id = fence ?? this.#createId(sender);
+      if (fence === undefined) lane.recordFence(awaited, id);
+      transport.send([{ destination, handler: FENCE, from: sender.node, payload: Buffer.from(id), internal: false }]);
     }
   }
 
@@ -194,6 +217,23 @@ function idOf(payload: Uint8Array): string {
   return Buffer.from(payload.subarray(0, MAX_ID_BYTES)).toString();
 }
 
+/** The payload with which a fence returns. */
+interface Passed {
+  readonly id: string;
+  readonly marks: readonly Mark[];
+}
+
+/** Returns undefined for a malformed payload, which must not end the process. */
+function readPassed(payload: Uint8Array): Passed | undefined {
+  try {
+    const { id, marks } = decodePayload(payload) as Passed;
+    const isWellFormed = typeof id === "string" && marks.every(({ level }) => typeof level === "number");
+    return isWellFormed ? { id, marks } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 function groupsOf({ roles }: Deployment): readonly Group[] {
   return [...roles.values()].flatMap(({ components, handlers, instances }) =>
     components.flatMap(({ coordinator: index, loans, route }, component) => {
@@ -201,7 +241,9 @@ function groupsOf({ roles }: Deployment): readonly Group[] {
       const keyedLoans = [...handlers.values()].filter(
         (handler) => handler.component === component && loans.has(handler.carries ?? handler.name),
       );
-      const escalating = new Set(route.network === "unordered" ? [] : keyedLoans.map(({ name }) => name));
+      const escalating = new Map(
+        route.network === "unordered" ? [] : keyedLoans.map((handler) => [handler.name, handler]),
+      );
       return [...instances.values()].map((node) => {
         const coordinator = node[index]?.[0] as DeployedInstance;
         return { coordinator, members: [coordinator, ...(node[component] ?? [])], escalating };

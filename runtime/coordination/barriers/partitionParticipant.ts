@@ -6,11 +6,13 @@ import { type ChangeListener, FieldSlot } from "../../kernel/state/changes.ts";
 import type { Incoming } from "../../kernel/wire/message.ts";
 import type { ReplicatedSend } from "../../kernel/routing/routingTable.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
-import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
-import type { CoordinationContext, Participant, Sending } from "../../kernel/parts/participant.ts";
+import { printInstance, type DeployedInstance, type LogicalAddress } from "../../kernel/wire/address.ts";
+import type { CoordinationContext, Mark, Participant, Sending } from "../../kernel/parts/participant.ts";
 import type { Release, Vote } from "./coordinatorParticipant.ts";
 import { Lender } from "../loans/lender.ts";
 import type { Escalation, LoanCommit, LoanRequest, LoanVote } from "../loans/messages.ts";
+import { REPORT_DEFECT } from "../../kernel/host/ownershipError.ts";
+import { HandledLevels } from "./levels.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import { containerOf } from "../../../decorators/lattice.ts";
@@ -34,6 +36,7 @@ export class PartitionParticipant implements Participant {
   readonly #context: CoordinationContext;
   readonly #partitions: number;
   readonly #coordinator: DeployedInstance;
+  readonly #levels: HandledLevels;
   /** The last applied round. It is logged in the same record as that round's writes. */
   readonly #round = new FieldSlot("#round", 0);
   #writtenRound = 0;
@@ -50,6 +53,8 @@ export class PartitionParticipant implements Participant {
     this.#context = context;
     this.#partitions = partitions;
     this.#coordinator = destination;
+    const handlers = [...role.handlers.values()].filter((handler) => loans.has(handler.name));
+    this.#levels = new HandledLevels(handlers, context.peek);
     const isDurable = durable.length > 0;
     this.gate = new PartitionGate({
       kindOf: arrivalOf,
@@ -75,6 +80,10 @@ export class PartitionParticipant implements Participant {
     return this.gate.isStopped;
   }
 
+  marksFor(sender: LogicalAddress): readonly Mark[] {
+    return this.#levels.marksFor(sender);
+  }
+
   refusalOf(message: Incoming): string | undefined {
     const { instance } = this.#context;
     const isDirect = message.round === undefined && this.#replicatedHandler(message) !== undefined;
@@ -88,7 +97,7 @@ export class PartitionParticipant implements Participant {
   begin(message: Incoming, method: Method): Method {
     const handler = this.#replicatedHandler(message);
     const { round } = message;
-    if (handler === undefined || round === undefined) return method;
+    if (handler === undefined || round === undefined) return this.#levels.observe(message.handler, method);
     const clock = this.#clock;
     this.#clock = undefined;
     if (round <= this.#last) return nothing;
@@ -114,7 +123,13 @@ export class PartitionParticipant implements Participant {
   }
 
   end(message: Incoming, hasFailed: boolean): void {
-    if (message.round === undefined || this.#replicatedHandler(message) === undefined) return;
+    if (message.round === undefined) {
+      if (!hasFailed) this.#levels.record(message.from, message.handler);
+      return;
+    }
+    const fallen = this.#levels.findFallenField();
+    if (fallen !== undefined) return this.#stop(`${fallen} has fallen, although senders rely on its growth`);
+    if (this.#replicatedHandler(message) === undefined) return;
     const { instance, crash } = this.#context;
     this.#running = undefined;
     if (hasFailed && coordinationKind(message.handler) === "commit")
@@ -124,6 +139,8 @@ export class PartitionParticipant implements Participant {
 
   escalate({ handler, from: sender, payload, ask }: Incoming): void {
     const { instance, find, forward, run } = this.#context;
+    if (this.#levels.isCovered(handler))
+      return this.#stop(`${handler} has escalated, although its level rules that out`);
     const message = {
       destination: this.#coordinator,
       handler: coordinationHandler("escalate", instance.component),
@@ -134,6 +151,11 @@ export class PartitionParticipant implements Participant {
     };
     this.gate.isEscalating = true;
     run(message.handler, () => forward(message));
+  }
+
+  #stop(problem: string): void {
+    const { instance, crash } = this.#context;
+    crash(new Error(`${printInstance(instance)} has stopped, because ${problem}. ${REPORT_DEFECT}`));
   }
 
   sendingOf(role: string, message: string): Sending {

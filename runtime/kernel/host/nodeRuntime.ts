@@ -218,7 +218,8 @@ export class NodeRuntime implements Backlog {
   /** Sends the messages of a local instance, in their order. */
   send(sender: DeployedInstance, messages: readonly Outgoing[]): void {
     const { fences } = this;
-    this.transport.send(fences === undefined ? messages : messages.filter((one) => fences.pass(sender, one)));
+    if (fences === undefined) this.transport.send(messages);
+    else for (const message of messages) if (fences.pass(sender, message)) this.transport.send([message]);
     this.#mailbox.wake();
   }
 
@@ -241,8 +242,9 @@ export class NodeRuntime implements Backlog {
     await elapse(0); // the clients of this process receive the last replies
   }
 
-  /** Brings forward the deadlines of the requests that were sent on a link that has ended. */
-  failRequests(reset: Reset): void {
+  /** Discards the marks of a link that has ended, and brings forward the deadlines of the requests that it carried. */
+  noteReset(reset: Reset): void {
+    this.fences?.forget(reset.instances);
     const lost = new Set(reset.instances.map(printInstance));
     for (const [host, clock] of this.#clocks) {
       for (const { handler, key, destination, explain } of Array.from(host.awaited)) {

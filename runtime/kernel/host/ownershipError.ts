@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 
-const REPORT_DEFECT =
+export const REPORT_DEFECT =
   "The rewrite is unsafe for this code. Run riven build again, and resolve its warnings. If the error remains, remove the step from the plan, and report a defect in Riven.";
 
 /** An access that the routing table does not allow. */

@@ -27,7 +27,7 @@ export interface CoordinationPart {
 export interface Fences {
   /** The weight, in bytes, of the messages that wait for a receiver which makes progress. */
   readonly held: number;
-  /** Returns true if a message may leave now. Otherwise a later {@link flush} sends it. */
+  /** Returns true if a message may leave, which it must do before the next call. Otherwise {@link flush} sends it. */
   pass(sender: DeployedInstance, message: Outgoing): boolean;
   /** Removes a message that still waits. Returns false if it does not. */
   withdraw(message: Outgoing): boolean;
@@ -37,6 +37,8 @@ export interface Fences {
   receive(delivery: Delivery): boolean;
   /** Takes a fence in place of its delivery to a host. */
   answer(receiver: DeployedInstance, coordination: HostCoordination | undefined, fence: Incoming): void;
+  /** Must be called when the link to these instances is reset, before anything is sent on the next one. */
+  forget(instances: readonly DeployedInstance[]): void;
   /** Must be called at the end of every turn, before the transport flushes. */
   flush(): void;
   stop(): void;
@@ -44,7 +46,7 @@ export interface Fences {
 
 export interface FencesOptions {
   readonly deployment: Deployment;
-  readonly transport: Pick<Transport, "send" | "isDisconnected">;
+  readonly transport: Pick<Transport, "send" | "isDisconnected" | "wouldHold">;
   /** Schedules a turn. */
   readonly wake: () => void;
   readonly log: Log;

@@ -13,7 +13,7 @@ export interface CoordinationContext {
   readonly instance: DeployedInstance;
   readonly role: DeployedRole;
   readonly shares: ComponentRoute["state"];
-  /** Returns the collection in a field, between two activations. */
+  /** Returns the value of a field, between two activations. */
   readonly peek: (field: string) => unknown;
   /** Returns the node incarnation, on which siblings agree only after their hosts have recovered. */
   readonly incarnation: () => number;
@@ -112,6 +112,16 @@ export interface HostCoordination {
   readonly decided?: number;
   /** The number of rounds that a coordinator has begun, including the decided ones. */
   readonly begun?: number;
+  /** Returns what a partition tells a sender with each fence. It must be called between activations. */
+  marksFor?(sender: LogicalAddress): readonly Mark[];
+}
+
+/** A partition's word that the messages of a handler do not escalate up to a level, until it restarts. */
+export interface Mark {
+  readonly handler: string;
+  /** See `LevelRoute.by`. */
+  readonly by: string;
+  readonly level: number;
 }
 
 export interface Participant extends HostCoordination {

@@ -81,8 +81,19 @@ export interface HandlerRoute {
    * - `anywhere`: the partitions track their state.
    */
   readonly escalates?: "before writing" | "anywhere";
+  /** Tells senders which messages cannot escalate. Without it, they place fences around all. */
+  readonly level?: LevelRoute;
   /** The entries that this forward may create, and for which messages may be parked. */
   readonly wakes?: readonly { readonly field: string; readonly key: KeyFunction }[];
+}
+
+/** A message does not escalate if its level is -Infinity, or is finite and no greater than `field`. */
+export interface LevelRoute {
+  readonly of: (payload: never) => number;
+  /** A readable form of `of`, such as `m.ballot`. A sender predicts only if its partition has the same. */
+  readonly by: string;
+  /** A replicated number that no handler lowers. */
+  readonly field?: string;
 }
 
 export interface DrawnKey {

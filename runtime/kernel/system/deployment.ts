@@ -100,6 +100,7 @@ export interface DeployedHandler {
   readonly wakes?: HandlerRoute["wakes"];
   readonly yields?: HandlerRoute["yields"];
   readonly broadcast?: HandlerRoute["broadcast"];
+  readonly level?: HandlerRoute["level"];
   /** Defined when every partition of a component runs the handler. */
   readonly replicated: DeployedReplication | undefined;
   /** If the messages go to a front, the route on which it forwards them. */
@@ -525,6 +526,7 @@ function deployHandlers(
       above,
       yields: route.yields,
       broadcast: route.broadcast,
+      level: route.level,
       parks,
       wakes,
       replicated,

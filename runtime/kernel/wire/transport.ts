@@ -74,6 +74,8 @@ export interface Transport {
   reject?(sender: LogicalAddress, rejection: string): void;
   /** Tests whether an instance is in another process that is not connected, or whose disk is stalled. */
   isDisconnected?(instance: DeployedInstance): boolean;
+  /** Tests whether a message that is sent now would wait outside its link's stream, and so outlast a {@link Reset}. */
+  wouldHold?(message: Outgoing): boolean;
   /** Takes a message back if the process has no room for its output now. {@link resume} returns it. */
   postpones?(delivery: Delivery, backlog: Backlog): boolean;
   resume?(handle: (delivery: Delivery) => void, backlog: Backlog): void;

@@ -21,7 +21,7 @@ export function createTcpRuntime(options: TcpRuntimeOptions): TcpRuntime {
   const created: TcpTransport[] = [];
   try {
     const onReset: TcpTransportOptions["onReset"] = (reset) => {
-      runtime.failRequests(reset);
+      runtime.noteReset(reset);
       options.onReset?.(reset);
     };
     const runtime: NodeRuntime = new NodeRuntime({

@@ -183,7 +183,7 @@ export class Link {
 
   send(message: Outgoing): void {
     if (this.#isFull()) this.#drop(message);
-    else if (this.#mustWait(message)) this.#awaitingCredit.add(message);
+    else if (this.mustWait(message)) this.#awaitingCredit.add(message);
     else {
       this.#append(message);
       this.#owner.onAdmitted?.(message);
@@ -337,7 +337,7 @@ export class Link {
   }
 
   /** A server keeps a request, and all that follows it, from a process that may end before it answers. */
-  #mustWait(message: Outgoing): boolean {
+  mustWait(message: Outgoing): boolean {
     const { isClient } = this.#owner;
     if (this.peer.kind === "client") return false;
     if (this.#isPeerDraining() && isReply(message)) return !this.#hasCredit();

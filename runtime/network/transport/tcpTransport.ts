@@ -157,6 +157,10 @@ export class TcpTransport implements Transport {
     return link?.isConnected === false || link?.status?.report?.isStalled === true;
   }
 
+  wouldHold(message: Outgoing): boolean {
+    return this.#linkTo(message.destination)?.mustWait(message) === true;
+  }
+
   get neighbours(): readonly Readonly<Neighbour>[] {
     return [...this.#neighbours.values()];
   }

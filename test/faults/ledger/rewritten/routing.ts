@@ -35,6 +35,11 @@ export const routing: RoutingTable = {
           key: (m: { account: string }) => m.account,
           by: "m.account",
           escalates: "before writing",
+          level: {
+            of: (m: { epoch: number }) => m.epoch,
+            by: "m.epoch",
+            field: "epoch",
+          },
           borrows: {
             epoch: "whole",
             balances: (m: { account: KeyValue }) => [m.account],

@@ -61,5 +61,6 @@ export const schema: ProtocolSchema = {
     }
   },
   "definitions": {},
-  "payloads": {"Ledger.deposit": ["frozen"], "Ledger.transfer": ["frozen"], "Ledger.audit": ["frozen"]}
+  "payloads": {"Ledger.deposit": ["frozen"], "Ledger.transfer": ["frozen"], "Ledger.audit": ["frozen"]},
+  "plan": {"comparedColumns": {"Ledger.deposit": [["epoch"]]}}
 };

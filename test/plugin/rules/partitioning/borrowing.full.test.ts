@@ -390,7 +390,7 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
 });
 
 it.each<[title: string, codes: string[], ...edits: Edit[]]>([
-  ["both loans", ["RVN381"]],
+  ["both loans", []],
   ["one of two loans", ["RVN360"], borrows('"accept"')],
   ["an unknown handler", ["RVN450"], borrows('"acept"')],
   ["no loan", ["RVN330", "RVN332"], WITHOUT_LOANS],

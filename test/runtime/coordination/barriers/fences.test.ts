@@ -3,12 +3,14 @@ import { OutputGate } from "../../../../runtime/durable/durability/outputGate.ts
 import { ApplicationClient, NotSent, type Client } from "../../../../runtime/kernel/client/client.ts";
 import { nextTurn } from "../../../../runtime/kernel/host/mailbox.ts";
 import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
+import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
+import type { HandlerRoute, LevelRoute, RoleRoutes } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { MemoryTransport } from "../../../../runtime/kernel/wire/memoryTransport.ts";
 import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
-import { FENCE } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
+import { FENCE, FENCE_PASSED } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
 import { deliveryOf, type Delivery } from "../../../../runtime/kernel/wire/transport.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { start } from "../../../../runtime/loading/start.ts";
@@ -45,15 +47,21 @@ class Links {
   readonly client: Client<object>;
   readonly self: DeployedInstance;
   isDown = (_: DeployedInstance): boolean => false;
+  lacksCredit = false;
   readonly #queues = new Map<string, Outgoing[]>();
   readonly #receivers = new Map<number, (delivery: Delivery) => void>();
   readonly #deployment: Deployment;
 
-  constructor(readonly program = prices) {
+  /** @param ofClient The program of the client, if it has another routing table. */
+  constructor(
+    readonly program = prices,
+    ofClient = program,
+  ) {
     this.#deployment = deploy(program.system, program);
-    this.self = select(this.#deployment, "Client")[0] as DeployedInstance;
+    const own = deploy(ofClient.system, ofClient);
+    this.self = select(own, "Client")[0] as DeployedInstance;
     this.restart();
-    this.client = new ApplicationClient(this.#deployment, this.self, ({ deployment, onAdmitted }) => {
+    this.client = new ApplicationClient(own, this.self, ({ deployment, onAdmitted }) => {
       const runtime = this.#open(deployment, this.self, onAdmitted);
       return { runtime, withdraw: () => false, close: () => runtime.stop() };
     });
@@ -63,6 +71,11 @@ class Links {
   restart(): void {
     this.#queues.clear();
     for (const instance of select(this.#deployment, "Cache")) this.#open(this.#deployment, instance);
+  }
+
+  /** Tells the client that its links have been reset. */
+  reset(): void {
+    this.runtimes.get(this.self.number)?.fences?.forget(select(this.#deployment, "Cache"));
   }
 
   call(steps: readonly Step[], deadline = 600_000): Promise<unknown[]> {
@@ -75,7 +88,7 @@ class Links {
     for (;;) {
       await turn();
       const ready = [...this.#queues.values()].filter(([first]) => first && !this.isDown(first.destination));
-      const message = ready[choose() % ready.length]?.shift();
+      const message = ready.at(choose() % ready.length)?.shift();
       if (message === undefined) return;
       this.#receivers.get(message.destination.number)?.(deliveryOf(message));
     }
@@ -94,6 +107,7 @@ class Links {
       deployment,
       instances: [instance],
       log: (line) => this.log.push(line),
+      onStorageFailure: ({ message }) => this.log.push(message),
       transport: (receive) => {
         this.#receivers.set(instance.number, receive);
         const transport = new MemoryTransport(
@@ -101,7 +115,10 @@ class Links {
           { onAcknowledgement: (one) => this.runtimes.get(one.sender)?.hosts[0]?.channels?.acknowledge(one) },
           divert,
         );
-        return Object.assign(transport, { isDisconnected: (one: DeployedInstance) => this.isDown(one) });
+        return Object.assign(transport, {
+          isDisconnected: (member: DeployedInstance) => this.isDown(member),
+          wouldHold: () => this.lacksCredit,
+        });
       },
     });
     this.runtimes.set(instance.number, runtime);
@@ -116,7 +133,8 @@ it("is tested on every kind of route", () => {
   expect(handlers).toMatchObject({
     clear: { replicated: {} },
     size: { replicated: { sends: { reply: { sealed: [{}] } } } },
-    raise: { escalates: expect.any(String) as string },
+    raise: { escalates: expect.any(String) as string, level: { field: "floor" } },
+    bump: { level: { by: "m.n > 45 ? Infinity : -Infinity" } },
     copy: { borrows: {} },
   });
 });
@@ -177,6 +195,156 @@ describe("a client with many calls in flight", () => {
     await links.run();
     expect([await cleared, await read]).toEqual([expect.any(NotSent), [7]]);
     expect(links.log).toEqual([expect.stringContaining("2 messages to Cache/cache have waited at a fence")]);
+  });
+});
+
+describe("a sender that predicts escalation", () => {
+  const raises = (n: number, kind: Step["kind"] = "raise"): Step[] => KEYS.map((key) => step(kind, key, n));
+
+  /** Returns the results of some steps, and the number of their fences. The newest link delivers first. */
+  async function run(links: Links, steps: readonly Step[]) {
+    links.sent.length = 0;
+    const [results] = await Promise.all([links.call(steps), links.run(() => -1)]);
+    return { results, fences: links.sent.filter(({ handler }) => handler === FENCE).length };
+  }
+
+  /** Returns links whose client has had the level 20 confirmed by every partition. */
+  async function confirmed(...programs: ConstructorParameters<typeof Links>): Promise<Links> {
+    const links = new Links(...programs);
+    await run(links, [...raises(20), ...raises(20)]);
+    return links;
+  }
+
+  /** Returns the prices that puts store after a rise of the floor, which they add. */
+  async function pricesAfter(links: Links, rise: Step): Promise<unknown[]> {
+    const { results } = await run(links, [rise, ...puts, ...gets]);
+    return results.slice(-gets.length);
+  }
+
+  function withLevel(handler: string, level: Partial<LevelRoute>): typeof prices {
+    const { routing } = prices.rewritten;
+    const cache = routing.roles["Cache"] as RoleRoutes;
+    const route = cache.handlers[handler] as HandlerRoute;
+    const forged = { ...route, level: { ...(route.level as LevelRoute), ...level } };
+    const roles = { ...routing.roles, Cache: { ...cache, handlers: { ...cache.handlers, [handler]: forged } } };
+    return { ...prices, rewritten: { ...prices.rewritten, routing: { ...routing, roles } } };
+  }
+
+  const all = (price: number): number[] => KEYS.map(() => price);
+
+  it("needs no fence up to a confirmed level, or for a payload that fails its guard", async () => {
+    const links = await confirmed();
+    expect((await run(links, [...raises(20), ...gets, ...raises(3), ...raises(45, "bump")])).fences).toBe(0);
+  });
+
+  it.each([
+    [step("raise", 0, 21), 21],
+    [{ ...step("raise"), n: Infinity }, Infinity],
+    [step("bump", 0, 46), 21],
+  ])("keeps the order after %j", async (rise, floor) => {
+    expect(await pricesAfter(await confirmed(), rise)).toEqual(all(floor));
+  });
+
+  it("would reorder its messages after a wrong prediction", async () => {
+    const links = await confirmed(prices, withLevel("raise", { of: () => 0 }));
+    expect(await pricesAfter(links, step("raise", 0, 21))).toContain(20);
+  });
+
+  it("does not predict for a partition of another version", async () => {
+    const links = await confirmed(prices, withLevel("raise", { of: () => 0, by: "0" }));
+    expect(await pricesAfter(links, step("raise", 0, 21))).toEqual(all(21));
+  });
+
+  it.each([NaN, "1", null])("takes the level %p for wide", async (level) => {
+    const links = await confirmed(prices, withLevel("raise", { of: () => level as number }));
+    expect(await pricesAfter(links, step("raise", 0, 21))).toEqual(all(21));
+  });
+
+  it("gets no mark for messages that have thrown before they raised the field", async () => {
+    const links = await confirmed();
+    const failing = raises(30).map((raise) => ({ ...raise, a: -1 }));
+    await run(links, [...failing, ...failing]);
+    expect(await pricesAfter(links, step("raise", 0, 30))).toEqual(all(30));
+  });
+
+  it("cannot probe the field with messages that throw", async () => {
+    const links = await confirmed();
+    await run(links, [step("bump", 0, 46), ...raises(21).map((raise) => ({ ...raise, a: -1 }))]);
+    expect((await run(links, raises(21))).fences).toBeGreaterThan(0);
+  });
+
+  it("would reorder its messages after a restart, unless it forgot its marks", async () => {
+    const [unaware, aware] = [await confirmed(), await confirmed()];
+    unaware.restart();
+    expect(await pricesAfter(unaware, step("raise", 0, 20))).toContain(0);
+    aware.restart();
+    aware.reset();
+    expect(await pricesAfter(aware, step("raise", 0, 20))).toEqual(all(20));
+  });
+
+  it("ignores the marks of a fence that left before a reset", async () => {
+    const links = new Links();
+    await run(links, [...raises(20), ...raises(20)]);
+    const answers = links.sent.filter(({ handler }) => handler === FENCE_PASSED);
+    links.restart();
+    links.reset();
+    links.runtimes.get(links.self.number)?.transport.send(answers);
+    await links.run();
+    expect(await pricesAfter(links, step("raise", 0, 20))).toEqual(all(20));
+  });
+
+  it("fences a message that waits for credit, and so may reach the next incarnation", async () => {
+    const links = await confirmed();
+    links.lacksCredit = true;
+    links.restart();
+    expect(await pricesAfter(links, step("raise", 0, 20))).toEqual(all(20));
+  });
+
+  it("cannot store NaN in the field", async () => {
+    await expect(new Links().call([step("raise", 0, NaN)])).rejects.toThrow("NaN");
+  });
+
+  it("stops a partition on which a covered message escalates", async () => {
+    const links = new Links(withLevel("raise", { of: () => 0 }));
+    await run(links, [step("raise", 0, 1)]);
+    expect(links.log).toEqual([expect.stringContaining("raise has escalated, although its level rules that out")]);
+  });
+
+  it("stops the partitions whose field falls", async () => {
+    const links = new Links(withLevel("bump", { field: "credit" }));
+    await run(links, [step("bump", 0, 46)]);
+    expect(links.log[0]).toContain("credit has fallen");
+  });
+
+  it("forgets its marks when a link over TCP is reset, and knows which messages that link would hold", async () => {
+    const network = new Network();
+    closers.push(() => network.close());
+    const deployment = deploy(prices.system, prices);
+    const first = await network.start(deployment, "Cache", { withHosts: true });
+    await network.start(deployment, "Server");
+    const client = await network.start(deployment, "Client", { withHosts: true });
+    await network.join();
+    const sender = client.instances[0] as DeployedInstance;
+    const partitions = first.instances.filter(({ component }) => component === "main");
+    const messages = [...raises(20), ...raises(20)].map((raise) => ({
+      destination: partitions[partitionOf(raise.key, partitions.length)] as DeployedInstance,
+      handler: "raise",
+      from: sender.node,
+      payload: encodePayload(raise),
+      internal: false,
+    }));
+    const isFenced = async (): Promise<boolean> => {
+      client.runtime?.send(sender, messages);
+      const { held = 0 } = client.runtime ?? {};
+      await until(() => client.runtime?.held === 0);
+      return held > 0;
+    };
+    expect([await isFenced(), await isFenced()]).toEqual([true, false]);
+    first.transport.abort();
+    await until(() => client.transport.wouldHold(messages[0] as Outgoing));
+    await network.start(deployment, "Cache", { withHosts: true, incarnation: 2 });
+    await network.join();
+    expect([await isFenced(), await isFenced()]).toEqual([true, false]);
   });
 });
 

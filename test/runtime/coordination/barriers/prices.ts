@@ -9,11 +9,17 @@ import { Ask, Durable, On, Role, peer, type Ref } from "riven";
 @Role() export class Cache {
   private readonly prices = new Map<number, number>();
   private floor = 0;
+  private credit = 0;
   @On() clear(_: Step, _from: Ref<Server | Client>): void { this.prices.clear(); }
   @On() put(m: Step, _from: Ref<Server | Client>): void { this.prices.set(m.key, m.n + this.floor); }
   @On() raise(m: Step, _from: Ref<Server | Client>): void {
+    if (m.a < 0) throw new Error("forged");
     if (m.n > this.floor) this.floor = m.n;
     this.prices.set(m.key, this.floor);
+  }
+  @On() bump(m: Step): void {
+    if (m.n > 45) { this.floor++; this.credit--; }
+    this.prices.set(m.key, this.floor + this.credit);
   }
   @On() copy(m: { a: number; b: number }, _from: Ref<Server | Client>): void {
     this.prices.set(m.b, this.prices.get(m.a) ?? -1);
@@ -38,7 +44,7 @@ export interface Step { kind: string; key: number; n: number; a: number; b: numb
   }
 }`;
 
-export const KINDS = ["clear", "put", "raise", "copy", "get", "size"] as const;
+export const KINDS = ["clear", "put", "raise", "bump", "copy", "get", "size"] as const;
 
 export function step(kind: (typeof KINDS)[number], key = 0, n = 0) {
   return { kind, key, n, a: key, b: n % 6 };
@@ -59,7 +65,7 @@ interface Roles {
 
 export function buildPrices(declaration = "") {
   const plan = `import { plan } from "riven"; import { Cache } from "./protocol.ts";
-    export default plan(Cache, { main: { by: "key", into: 3 } }); ${declaration}`;
+    export default plan(Cache, { main: { by: "key", into: 3, borrows: ["raise", "bump", "copy"] } }); ${declaration}`;
   const { modules } = loadProtocol({ name: "prices", files: { "protocol.ts": PROTOCOL, "riven.plan.ts": plan } });
   const roles = modules.load("protocol.ts") as unknown as Roles;
   return {

@@ -77,6 +77,7 @@ export class Network {
           handle?.(delivery);
         },
         wake: () => void setImmediate(flush),
+        onReset: (reset) => runtime?.noteReset(reset),
         ...options,
       });
     const runtime = options.withHosts && new NodeRuntime({ parts: ALL_PARTS, ...common, transport: create });

@@ -280,6 +280,8 @@ export interface ModuleSource {
 export interface Protocol {
   readonly roles: readonly Role[];
   readonly modules: readonly ModuleSource[];
+  /** The texts of the project's other modules, if it has a pure function. Generated clients try to pass their tests. */
+  readonly helperTexts?: readonly string[];
 }
 
 /** Lists the roles that have a class, which are all but the ports. */

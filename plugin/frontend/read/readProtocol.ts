@@ -47,9 +47,12 @@ export function readProtocol(open: OpenProject, options?: ProjectOptions): Proto
     const predictions = predictCalls(graph, open.root, role, declaration.node.compilerNode, methods);
     return predictions === undefined ? role : { ...role, predictions };
   });
+  const declaring = new Set([...files].map(({ compilerNode }) => compilerNode));
+  const helpers = [...(graph?.files ?? [])].filter((file) => !declaring.has(file));
   return {
     roles: [...roles, ...readPorts(open)],
     modules: [...files].map((file) => readModule(file, open.root)),
+    ...(helpers.length > 0 && { helperTexts: helpers.map(({ text }) => text) }),
   };
 }
 

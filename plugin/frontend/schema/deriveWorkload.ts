@@ -1,27 +1,18 @@
 /** Reads from the source what generated clients need besides the schema. */
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
-import type { ProtocolSchema, StringPattern, WorkloadSpec } from "../../../decorators/schema.ts";
+import type { ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts";
 import { classRoles, type Handler, type Protocol } from "../../model/protocol.ts";
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
 import type { Effect } from "../../model/effect.ts";
 import { nodesIn } from "../syntax/walk.ts";
+import { derivePatterns } from "./derivePatterns.ts";
 
 /** Three nodes are the fewest in which a majority differs from all of them. */
 const PEERS = 3;
 /** A longer string is prose or key material, and is unlikely to be compared with a payload. */
 const LONGEST_LITERAL = 40;
-
-const JSON_VALUE = String.raw`(?:[12]|"a"|null|\[1\]|\{"a":1\})`;
-/** Some of these dates have a month that does not exist. */
-const DATE_TEXT = String.raw`2027-[01][1-4]-[01]1`;
-/** By parser, texts whose values may contradict the type that code assumes. Few ordinary strings would parse at all. */
-const PARSED_TEXTS: ReadonlyMap<string, string> = new Map([
-  ["JSON.parse", String.raw`\{"a":${JSON_VALUE},"b":${JSON_VALUE}\}|\[${JSON_VALUE},${JSON_VALUE}\]|${JSON_VALUE}`],
-  ["Date", DATE_TEXT],
-  ["Date.parse", DATE_TEXT],
-]);
 
 /** Derives default membership and the literals of the modules that declare roles. */
 export function deriveWorkload(folder: string, protocol: Protocol, schema: ProtocolSchema): WorkloadSpec {
@@ -32,11 +23,9 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
     if (isReached(name, "peer")) return [[name, 1] as const];
     return external ? [] : [[name, isReached(name, "peers") ? PEERS : 1] as const];
   });
-  const syntax = protocol.modules.flatMap(({ file, text }) =>
-    nodesIn(ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true), isSeenByHandlers),
-  );
+  const syntax = protocol.modules.flatMap(({ text }) => parse(text));
   const literals = [...new Set(syntax.flatMap(literalsOf))];
-  const patterns = syntax.flatMap((node) => patternOf(node) ?? []);
+  const patterns = derivePatterns([...syntax, ...(protocol.helperTexts ?? []).flatMap(parse)]);
   const nameOf = (handler: Handler): string => `${handler.role}.${messageOf(handler)}`;
   const creators = protocol.roles.flatMap(({ handlers }) => handlers.filter(createsKeys)).map(nameOf);
   const openers = protocol.roles.flatMap(({ handlers }) => openersAmong(handlers)).map(nameOf);
@@ -103,6 +92,10 @@ export function roleModules(root: string, protocol: Protocol): readonly string[]
   return [...new Set(classRoles(protocol).map(({ file }) => join(root, file)))];
 }
 
+function parse(text: string): readonly ts.Node[] {
+  return nodesIn(ts.createSourceFile("module.ts", text, ts.ScriptTarget.Latest, true), isSeenByHandlers);
+}
+
 /** No handler sees a module specifier or a decorator's argument. The schema already has the literals of types. */
 function isSeenByHandlers(node: ts.Node): boolean {
   return !ts.isImportDeclaration(node) && !ts.isExportDeclaration(node) && !ts.isDecorator(node);
@@ -112,40 +105,4 @@ function literalsOf(node: ts.Node): readonly (string | number)[] {
   if (ts.isStringLiteralLike(node)) return [node.text];
   if (ts.isNumericLiteral(node)) return [Number(node.text)];
   return ts.isRegularExpressionLiteral(node) ? (node.text.match(/(?<![\\\w])\w+(?=.*\/)/g) ?? []) : [];
-}
-
-/** Goes by names alone, because a wrong guess costs only a few generated values. */
-function patternOf(node: ts.Node): StringPattern | undefined {
-  const create = (source: string, near: ts.Node, flags?: string): StringPattern => {
-    const names =
-      near
-        .getText()
-        .replace(flags === undefined ? "" : source, "")
-        .match(/\w+/g) ?? [];
-    const words = names
-      .flatMap((name) => [name, ...name.split(/_|(?<=[a-z])(?=[A-Z])/)])
-      .map((word) => word.toLowerCase());
-    return { source, flags: flags ?? "", words: [...new Set(words)], isWritten: flags !== undefined };
-  };
-  if (ts.isRegularExpressionLiteral(node)) {
-    const end = node.text.lastIndexOf("/");
-    return create(node.text.slice(1, end), node.parent.parent, node.text.slice(end + 1));
-  }
-  if (ts.isBinaryExpression(node) && ts.isPropertyAccessExpression(node.left) && ts.isNumericLiteral(node.right)) {
-    const isLimit = node.left.name.text === "length" && /^(?:[3-9]|\d{2,3})$/.test(node.right.text);
-    return isLimit ? create(`\\w{${node.right.text}}\\w?`, node.left.expression) : undefined;
-  }
-  if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return undefined;
-  const [callee, argument] = [node.expression, node.arguments?.[0]];
-  if (argument === undefined) return undefined;
-  if (!ts.isStringLiteralLike(argument)) {
-    const source = PARSED_TEXTS.get(callee.getText());
-    return source === undefined ? undefined : create(source, argument);
-  }
-  if (!ts.isPropertyAccessExpression(callee))
-    return callee.getText() === "RegExp" ? create(argument.text, node.parent, "") : undefined;
-  const [text, free] = [argument.text.replaceAll(/\W/g, "\\$&"), "[a-z]+"];
-  if (callee.name.text === "startsWith") return create(text + free, callee.expression);
-  if (callee.name.text === "endsWith") return create(free + text, callee.expression);
-  return callee.name.text === "includes" ? create(free + text + free, callee.expression) : undefined;
 }

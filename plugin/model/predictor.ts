@@ -37,6 +37,8 @@ export interface PureDeclaration extends TopLevelName {
   readonly captures: readonly TopLevelName[];
   /** A place that shows why its result may differ between processes even so. */
   readonly unstableAt?: Span;
+  /** A random draw or a reading of the clock that makes it another function in each process. */
+  readonly drawnAt?: Span;
 }
 
 export interface Predictions {

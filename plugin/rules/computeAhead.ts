@@ -4,7 +4,9 @@
  *
  * The rule assumes nothing about the handlers, which may be inexact or opaque, or about the prediction. It relies on
  * `pure`, and on what the runtime enforces: only a sibling can supply a result, the operands and the constants that the
- * function captures are equal, and nothing else refers to the result. A call that throws is repeated by the handler.
+ * function captures are equal, and nothing else refers to the result. The compiler admits only captures
+ * that can be compared (frontend/ahead/capturedValues.ts). A result serves only the message that brought it, so a call
+ * that has thrown on the front is repeated by the handler.
  *
  * τ(a) is the instant that the rest of the plan gives a; without other steps, that is when the handler ran.
  *
@@ -118,8 +120,8 @@ function refuseFunction({ role, roles }: Step, { text, span }: RequestedMove): r
   const unstableAt = declarations.find((one) => one.unstableAt !== undefined)?.unstableAt;
   if (unstableAt !== undefined)
     return refuse(
-      "the function depends on this, which may differ between processes",
-      "pass the data as an operand.",
+      "the function depends on this, which two processes cannot compare",
+      "keep the data in a top-level constant of plain data, or pass it as an operand. Create other objects inside the function.",
       unstableAt,
     );
   if (!predicted.includes(text))

@@ -3,14 +3,13 @@
  * reaction that follows, so the host drains the queue of reactions before it commits.
  */
 import type { SchedulerOptions, TimerClock } from "../kernel/parts/asyncPart.ts";
-import { runningScope, type HostScope } from "../kernel/scope/hostScope.ts";
+import { runningScope, type HostScope, type Inherited } from "../kernel/scope/hostScope.ts";
 import { rawOf } from "../kernel/state/membraneViews.ts";
 import type { Captures } from "./captures.ts";
 import type { HeldState } from "./heldState.ts";
 import type { Holder } from "./holders.ts";
 import type { InitialTimers } from "../kernel/scope/initialTimers.ts";
 import type { Inputs } from "../kernel/scope/inputs.ts";
-import type { DrawTest } from "../kernel/scope/drawnKeys.ts";
 
 /** An activation that has created promises or timers. Its continuations run as part of it, under its scope and key. */
 export class Origin implements Holder {
@@ -40,7 +39,7 @@ export class Origin implements Holder {
   constructor(
     readonly handler: string,
     readonly bornIn: number,
-    readonly drawTest?: DrawTest,
+    readonly inherited: Inherited,
   ) {
     this.visitedIn = bornIn;
   }
@@ -51,7 +50,7 @@ export class Origin implements Holder {
 
   /** Creates an origin for one pending callback, with the same scope and key but without locals. */
   fork(isTemplate: boolean): Origin {
-    const fork = new Origin(this.handler, this.bornIn, this.drawTest);
+    const fork = new Origin(this.handler, this.bornIn, this.inherited);
     return Object.assign(fork, { restore: this.restore, pending: 1, isTemplate });
   }
 }
@@ -126,7 +125,8 @@ export class Continuations {
   /** The origin of the running code. */
   get origin(): Origin {
     if (this.#origin !== undefined) return this.#origin;
-    const origin = new Origin(this.#scope.start.message, this.#scope.activation, this.#scope.start.drawTest);
+    const { start, activation, callPure } = this.#scope;
+    const origin = new Origin(start.message, activation, { drawTest: start.drawTest, callPure });
     origin.isInitial = this.initial !== undefined;
     // The simulator does not record the names that a constructor draws.
     if (origin.isInitial) origin.name = origin.handler;
@@ -332,7 +332,7 @@ export class Continuations {
     if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
     const previous = this.#origin;
     this.#origin = origin;
-    this.#scope.drawTest = origin.drawTest;
+    this.#scope.resume(origin.inherited);
     origin.restore?.();
     this.#options.observer?.onResume?.(origin.bornIn === this.#scope.activation ? undefined : origin.handler);
     const resumes = origin.ranIn !== this.#scope.activation;

@@ -62,6 +62,8 @@ declare module "node:crypto" {
   interface Hash { update(data: string | Uint8Array): Hash; copy(): Hash; digest(): Buffer; digest(encoding: string): string }
   export function createHash(name: string): Hash;
   export function createHmac(name: string, key: string | Uint8Array): Hash;
+  interface Decipher { setAuthTag(tag: Uint8Array): void; update(data: string, from: string, to: string): string; final(to: string): string }
+  export function createDecipheriv(name: string, key: Uint8Array, nonce: Uint8Array): Decipher;
   export class KeyObject { type: string }
   export function createPrivateKey(key: string | object): KeyObject;
   export function createPublicKey(key: string | object): KeyObject;
@@ -73,5 +75,5 @@ declare module "node:assert" {
   function assert(value: unknown, message?: string | Error): asserts value;
   export default assert;
 }
-declare module "node:os" { export function hostname(): string }
+declare module "node:os" { export function hostname(): string; export function freemem(): number }
 `;

@@ -29,10 +29,13 @@ const UNSUPPORTED: ReadonlySet<ts.SyntaxKind> = new Set([
   ...[Kind.TaggedTemplateExpression, Kind.ClassDeclaration, Kind.ClassExpression, Kind.MetaProperty],
 ]);
 
+/** Tests whether the language or Node declares something. */
+export function isOfStandardLibrary(declaration: ts.Node): boolean {
+  return /\/lib\.[\w.]+\.d\.ts$|\/@types\/node\//.test(declaration.getSourceFile().fileName);
+}
+
 export function isHarmlessLibrary(declaration: ts.Declaration | undefined): boolean {
-  if (declaration === undefined || ts.isSourceFile(declaration)) return false;
-  const { fileName } = declaration.getSourceFile();
-  if (!/\/lib\.[\w.]+\.d\.ts$|\/@types\/node\//.test(fileName)) return false;
+  if (declaration === undefined || ts.isSourceFile(declaration) || !isOfStandardLibrary(declaration)) return false;
   const isMember = ts.isClassElement(declaration) || ts.isTypeElement(declaration);
   const owner = nameOf(isMember ? declaration.parent : declaration).replace(/Constructor$/, "");
   return LIBRARY.has(owner) && !EXCLUDED.has(nameOf(declaration));

@@ -8,9 +8,9 @@ import type { OpenProject } from "../project/project.ts";
 import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 import { CallGraph, isCallee, nameOf } from "./callGraph.ts";
+import { describePure } from "./capturedValues.ts";
 import { inlineFunction } from "./inlineFunction.ts";
 import { PartialRun, path, type Surroundings } from "./partialRun.ts";
-import { describePure } from "./topLevelNames.ts";
 
 const MAX_HELPER_DEPTH = 3;
 

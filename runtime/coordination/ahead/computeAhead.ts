@@ -10,12 +10,12 @@ import { copyPayload, MessageShapes } from "../../kernel/wire/codec/messageShape
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { describeResult, describeValues } from "./describeValues.ts";
-import { digestOf } from "../../kernel/constants/digests.ts";
+import { digestOf, isFullyDigested } from "../../kernel/constants/digests.ts";
 
 type Result = readonly [call: string, value: unknown];
 type Forwarded = readonly [payload: Uint8Array, results: readonly Result[]];
 
-/** These bound the speculation for one message, and each generation of the results that a component keeps. */
+/** These bound the speculation for one message. */
 const MAX_CALLS = 1024;
 const MAX_SIZE = 4 * 1024 * 1024;
 
@@ -33,12 +33,20 @@ const knownIds = new WeakMap<Computed, ReadonlyMap<PureFunction, string>>();
 /**
  * Identifies the functions that the front of a role computes. With `const SECRET = randomBytes(32)`, each process has
  * other functions, and so gets other ids.
+ *
+ * @throws Error if a captured constant is not the plain data that its type suggests.
  */
-function functionIds({ components }: DeployedRole): ReadonlyMap<PureFunction, string> {
+function functionIds({ name, components }: DeployedRole): ReadonlyMap<PureFunction, string> {
   const front = components.find(({ isFront }) => isFront);
   const computed = Reflect.get(front?.componentClass ?? {}, "computedAhead") as Computed;
   const known = knownIds.get(computed);
   if (known !== undefined) return known;
+  if (!computed.captured.every(isFullyDigested)) {
+    throw new Error(
+      `A function that the front of ${name} computes reads a constant that two processes cannot compare, because it ` +
+        "holds a function, a getter or an instance of a class. Keep only plain data in it, or pass the data as an operand.",
+    );
+  }
   const constants = computed.captured.length === 0 ? "" : digestOf(computed.captured.map((value) => digestOf(value)));
   const ids = new Map(computed.functions.map((declared, i) => [declared, `${constants}${String(i)}`]));
   knownIds.set(computed, ids);
@@ -89,31 +97,30 @@ export function createFront(role: DeployedRole): Front {
   };
 }
 
-/** Results outlive their activation, because a handler may await, or keep a message until its round begins. */
+/**
+ * A result belongs to the message that brought it. If a package that tests a token reads the clock, the front's call
+ * throws once the token has expired, and the result for an earlier message must not take its place.
+ */
 export function createPrecomputed(role: DeployedRole, counters: AheadCounters): Precomputed {
   const ids = functionIds(role);
-  let recent = new Map<string, unknown>();
-  let older = new Map<string, unknown>();
-  let size = 0;
-  return {
-    unpack(forward) {
-      const [payload, results] = decodePayload(forward) as Forwarded;
-      if (recent.size > MAX_CALLS || size > MAX_SIZE) [older, recent, size] = [recent, new Map<string, unknown>(), 0];
-      for (const [call, value] of results) recent.set(call, value);
-      size += forward.length - payload.length;
-      return payload;
-    },
-    callPure(declared, operands, compute) {
+  const answerFrom =
+    (results: ReadonlyMap<string, unknown>): CallPure =>
+    (declared, operands, compute) => {
       const id = ids.get(declared);
       if (id === undefined) return compute();
-      const call = describeValues([id, ...operands]) ?? "";
-      const generation = recent.has(call) ? recent : older;
-      if (generation.has(call)) {
+      const call = results.size === 0 ? undefined : describeValues([id, ...operands]);
+      if (call !== undefined && results.has(call)) {
         counters.predicted++;
-        return copyOf(generation.get(call));
+        return copyOf(results.get(call));
       }
       counters.unpredicted++;
       return compute();
+    };
+  return {
+    callPure: answerFrom(new Map()),
+    unpack(forward) {
+      const [payload, results] = decodePayload(forward) as Forwarded;
+      return { payload, callPure: answerFrom(new Map(results)) };
     },
   };
 }

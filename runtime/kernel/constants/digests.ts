@@ -55,6 +55,30 @@ export function digestOf(root: unknown, start: readonly string[] = [], isExempt:
   return hash.digest("base64url");
 }
 
+/** The prototypes of the objects whose content {@link partsOf} lists. */
+const PLAIN_PROTOTYPES: ReadonlySet<unknown> = new Set([null, Object.prototype, Array.prototype]);
+const SLOT_PROTOTYPES: ReadonlySet<unknown> = new Set([Map.prototype, Set.prototype, Date.prototype, RegExp.prototype]);
+
+/** Tests whether equal digests imply equal values. A digest misses what a closure, a getter or a `#` field holds. */
+export function isFullyDigested(root: unknown): boolean {
+  const values = new Set([root]);
+  for (const value of values) {
+    if (typeof value === "function") return false;
+    if (!hasIdentity(value) || ArrayBuffer.isView(value) || value instanceof KeyObject) continue;
+    if (!SLOT_PROTOTYPES.has(Object.getPrototypeOf(value)) && !isPlain(value)) return false;
+    for (const [, part] of partsOf(value)) values.add(part);
+  }
+  return true;
+}
+
+function isPlain(object: object): boolean {
+  const isListed = (key: string | symbol): boolean => {
+    const property = Reflect.getOwnPropertyDescriptor(object, key) ?? {};
+    return typeof key === "string" && "value" in property && (property.enumerable === true || key === "length");
+  };
+  return PLAIN_PROTOTYPES.has(Object.getPrototypeOf(object)) && Reflect.ownKeys(object).every(isListed);
+}
+
 /** Lists the content of an object without running a getter. The names in collections are those of `isSharedAt`. */
 function partsOf(object: object): readonly (readonly [string, unknown])[] {
   if (ArrayBuffer.isView(object))

@@ -4,7 +4,7 @@
  */
 import { ownProperty } from "../../../decorators/constants.ts";
 import type { AwaitedEvent } from "../parts/asyncPart.ts";
-import type { Channels, Front, Precomputed } from "../parts/coordinationPart.ts";
+import type { Channels, Front } from "../parts/coordinationPart.ts";
 import { ABANDONED, type Entry } from "./activations.ts";
 import type { Participant } from "../parts/participant.ts";
 import { resumptionOf } from "../wire/reservedHandlers.ts";
@@ -79,8 +79,21 @@ export class ComponentHost {
    * @returns the handler's result, which for a driver is the id of a completed operation; undefined if it failed.
    */
   deliver(arrival: Incoming): unknown {
-    const { precomputed, references, front, routes, handlers, activations } = this.#assembly;
-    const incoming = precomputed === undefined ? arrival : this.#unpack(precomputed, arrival);
+    const { precomputed, routes, scope } = this.#assembly;
+    const handler = precomputed && routes.role.handlers.get(arrival.handler)?.carries;
+    if (precomputed === undefined || handler === undefined) return this.#deliver(arrival);
+    // A front has forwarded the message with its results.
+    const { payload, callPure } = precomputed.unpack(arrival.payload);
+    scope.callPure = callPure;
+    try {
+      return this.#deliver({ ...arrival, handler, payload });
+    } finally {
+      scope.callPure = precomputed.callPure;
+    }
+  }
+
+  #deliver(incoming: Incoming): unknown {
+    const { references, front, routes, handlers, activations } = this.#assembly;
     const from = references.find(incoming.from);
     const onward = front && routes.role.handlers.get(incoming.handler)?.onward;
     if (front && onward && from) return this.#computeAhead(front, onward, incoming, from);
@@ -137,12 +150,6 @@ export class ComponentHost {
       method && takingPayload(method, parameters).call(view, payload, from);
     const passOn = (): void => outbox.passOn(incoming, onward, front.pack(incoming.payload, predict));
     return activations.run(this.#resumption(message), passOn, from);
-  }
-
-  /** Restores a message that a front has forwarded. */
-  #unpack(precomputed: Precomputed, arrival: Incoming): Incoming {
-    const handler = this.#assembly.routes.role.handlers.get(arrival.handler)?.carries;
-    return handler === undefined ? arrival : { ...arrival, handler, payload: precomputed.unpack(arrival.payload) };
   }
 
   /** The violation of ownership that has stopped this instance. A stopped instance runs no handler. */

@@ -111,7 +111,7 @@ export class HostAssembly {
   recovers: boolean | undefined;
   readonly #journals = new Journals();
   #oneShots: OneShotTimers | undefined;
-  readonly #scope: HostScope;
+  readonly scope: HostScope;
 
   constructor(options: ComponentHostOptions) {
     const { deployment, instance } = options;
@@ -124,7 +124,7 @@ export class HostAssembly {
     // The component's constructor uses these.
     const { inputs = machineInputs(), parts } = options;
     const scope = new HostScope(inputs, parts.async?.globals ?? KERNEL_GLOBALS, () => this.#refuseScheduling());
-    this.#scope = scope;
+    this.scope = scope;
     const { isFront } = routes.deployed;
     if (isFront) this.front = requirePart(parts, "coordination", instance).createFront(role);
     else if (routes.handlers.some(({ onward }) => onward !== undefined))
@@ -209,7 +209,7 @@ export class HostAssembly {
     const { parts, clock, observer } = this.options;
     if (parts.async === undefined) return undefined;
     return new parts.async.Scheduler({
-      scope: this.#scope,
+      scope: this.scope,
       clock,
       observer: this.routes.role.external ? undefined : observer,
       save: () => {
@@ -281,7 +281,7 @@ export class HostAssembly {
       continuations?.drain();
       return object;
     };
-    this.#scope.enter({ message: ALL_INITIAL_TIMERS });
+    this.scope.enter({ message: ALL_INITIAL_TIMERS });
     this.ownership?.begin(this.ownership.scopeOf(ALL_INITIAL_TIMERS), undefined, undefined);
     if (continuations !== undefined) continuations.initial = initial;
     try {
@@ -290,7 +290,7 @@ export class HostAssembly {
       return object;
     } finally {
       if (continuations !== undefined) continuations.initial = undefined;
-      this.#scope.leave();
+      this.scope.leave();
     }
   }
 
@@ -441,8 +441,8 @@ export class HostAssembly {
       },
       onDisagreement: (problem) =>
         context.crash(new Error(requirePart(parts, "durable", instance).describeDisagreement(instance, problem))),
-      readClock: () => this.#scope.inputs.now(),
-      setClock: (reading) => this.#scope.inputs.adopt(reading),
+      readClock: () => this.scope.inputs.now(),
+      setClock: (reading) => this.scope.inputs.adopt(reading),
     };
     return parts.coordination?.createParticipant(context, component);
   }

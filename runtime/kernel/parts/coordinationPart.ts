@@ -62,9 +62,10 @@ export interface Front {
 
 /** Answers the pure calls of a component behind a front. */
 export interface Precomputed {
+  /** Serves the code that no message of the front has started, and only counts its calls. */
   readonly callPure: CallPure;
-  /** Keeps the results in a forward, and returns the message's payload. */
-  unpack(forward: Uint8Array): Uint8Array;
+  /** Returns the payload of the message in a forward, and the function that answers calls from its results. */
+  unpack(forward: Uint8Array): { readonly payload: Uint8Array; readonly callPure: CallPure };
 }
 
 /** The calls of the functions that a front computes, by whether it has supplied the result. */

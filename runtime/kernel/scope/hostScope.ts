@@ -9,6 +9,13 @@ interface Start {
   readonly drawTest?: DrawTest | undefined;
 }
 
+/** What a continuation keeps of the activation that created it. */
+export interface Inherited {
+  readonly drawTest: DrawTest | undefined;
+  /** Behind a front, it holds the results that came with that activation's message. */
+  readonly callPure: CallPure | undefined;
+}
+
 let current: HostScope | undefined;
 
 /** @throws Error outside an activation. */
@@ -33,6 +40,7 @@ export class HostScope {
   drawTest: DrawTest | undefined;
   /** Set by the async part, whose promises and timers find their scheduler here. */
   scheduler: object | undefined;
+  /** Wraps the pure calls of the next activation, and of the continuations that it creates. */
   callPure: CallPure | undefined;
   /** Reports the use of a promise or a timer in a host without the async part. */
   readonly refuseScheduling: () => never;
@@ -56,6 +64,12 @@ export class HostScope {
     this.start = start;
     this.drawTest = start.drawTest;
     this.inputs.begin();
+  }
+
+  /** Gives a continuation what the activation that created it had. */
+  resume({ drawTest, callPure }: Inherited): void {
+    this.drawTest = drawTest;
+    ambient.callPure = callPure;
   }
 
   leave(): void {

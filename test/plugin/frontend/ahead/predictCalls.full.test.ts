@@ -189,6 +189,48 @@ it.each(Object.entries(REFUSED))("a call that %s is refused", (_, program) => {
   expect(compile(program).errors.map(({ code }) => code)).toContain("RVN260");
 });
 
+/** Each declares `secret()`, whose result differs between processes in a way that no digest shows. */
+const HIDDEN_SECRETS = {
+  "a record's method":
+    "const make = (n: number) => ({ get: () => n }); const box = make(draw()); const secret = () => box.get();",
+  "a table of closures":
+    "const make = (n: number) => () => n; const all = [make(draw())]; const secret = () => all[0]!();",
+  "a static field":
+    "class Keys { static #n = draw(); static get() { return Keys.#n; } } const secret = () => Keys.get();",
+  "a namespace": "namespace Keys { export const n = draw(); } const secret = () => Keys.n;",
+  "a variable that the module assigns": "let n = 0; n = draw(); const secret = () => n;",
+  "a variable that the first call assigns": "let n: number | undefined; const secret = () => (n ??= draw());",
+  "a closure that the first call fills":
+    "const lazy = () => { let n = 0; return () => (n ||= draw()); }; const secret = lazy();",
+  "a cache that the module fills":
+    "const keys = new Map<string, number>(); keys.set('a', draw()); const secret = () => keys.set('b', 1).get('a');",
+  "a callback of the library":
+    "const make = () => { const all = [0].map(() => draw()); return () => all[0]; }; const secret = make();",
+  "a weak map": "const id = {}; const keys = new WeakMap([[id, draw()]]); const secret = () => keys.get(id);",
+  "the process": "const secret = () => process.pid;",
+};
+
+it.each(Object.entries(HIDDEN_SECRETS))("a function with a secret in %s is refused", (_, declarations) => {
+  const top = `import { freemem as draw } from "node:os"; ${declarations}
+    const other = pure((id: string): string => id + String(secret()));`;
+  const { errors } = compile({ top, body: tell("other(m.id)"), plan: OTHER });
+  expect(errors.filter(({ code }) => code === "RVN260").map(({ label }) => label)).toEqual([
+    expect.stringContaining("cannot compare"),
+  ]);
+});
+
+it("compares a drawn constant of plain data, however it was computed", () => {
+  const { result, errors } = compile({
+    top: `class Vault { readonly #n = Math.random(); read() { return this.#n; } }
+      export const KEYS = { all: new Map([["a", [new Vault().read()]]]) };
+      const other = pure((id: string): string => id + String(KEYS.all.size));`,
+    body: tell("other(m.id)"),
+    plan: OTHER,
+  });
+  expect(errors).toEqual([]);
+  expect(result.files.find(({ path }) => /front\.ts$/i.test(path))?.text).toContain("captured: [KEYS]");
+});
+
 it("keeps the tests of the message, and runs no helper that has an effect", () => {
   const { result } = compile({
     top: "export function textOf(m: Vote): string { console.log(m); return m.id; }",

@@ -7,8 +7,8 @@ import type { DeployedInstance } from "../../../../runtime/kernel/wire/address.t
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { LinkDecoder, numberingOf, type Peer } from "../../../../runtime/network/transport/linkCodec.ts";
 import type { MessageFrame } from "../../../../runtime/network/transport/frame.ts";
-import { On, pure, Role } from "riven";
-import { instances, system } from "riven/runtime";
+import { Ask, On, pure, Role } from "riven";
+import { instances, start, system } from "riven/runtime";
 
 const parse = pure((text: string) => ({ text }));
 
@@ -47,31 +47,77 @@ function connect(ofFront: unknown = 0, ofCore: unknown = 0) {
     predicted: 0,
     unpredicted: 0,
   });
-  return {
-    send: (text: string) =>
-      core.unpack(front.pack(encodePayload({}), () => front.callPure(parse, [text], () => parse(text)))),
-    call: (text: string) => core.callPure(parse, [text], () => "computed"),
+  /** Passes a message whose predictor parses `text`, and returns the calls of its handler. */
+  return (text: string) => {
+    const forward = front.pack(encodePayload({}), () => front.callPure(parse, [text], () => parse(text)));
+    const { callPure } = core.unpack(forward);
+    return (operand: string) => callPure(parse, [operand], () => "computed");
   };
 }
 
 const keyOf = (byte: number) => createSecretKey(Buffer.of(byte));
 
-it("gives each call with equal operands its own copy of the result, until many others have arrived", () => {
-  const { send, call } = connect();
-  for (const text of ["a", "b"]) send(text);
-  expect([call("a"), call("c")]).toEqual([{ text: "a" }, "computed"]);
-  expect(call("a")).not.toBe(call("a"));
-  for (let i = 0; i < 3000; i++) send(String(i));
-  expect([call("a"), call("2500")]).toEqual(["computed", { text: "2500" }]);
+it("gives each call with equal operands its own copy of the result that its message has brought", () => {
+  const send = connect();
+  const [first, second] = [send("a"), send("b")];
+  expect([first("a"), first("b"), second("a")]).toEqual([{ text: "a" }, "computed", "computed"]);
+  expect(first("a")).not.toBe(first("a"));
+});
+
+it("repeats a call that has thrown on the front, although an earlier message had a result for it", async () => {
+  let hasExpired = false;
+  const userOf = pure((token: string): string => {
+    if (hasExpired) throw new Error("The token has expired.");
+    return token;
+  });
+
+  @Role()
+  class Shop {
+    @Ask() order(m: { token: string }): string {
+      return userOf(m.token);
+    }
+  }
+
+  class Front extends Shop {
+    static readonly computedAhead = { functions: [userOf], captured: [] };
+
+    override order(m: { token: string }): string {
+      return userOf(m.token);
+    }
+  }
+
+  const single = { partitions: 1, partitioned: false };
+  const routes = {
+    components: { main: single, front: { ...single, ahead: { order: {} } } },
+    handlers: { order: { component: "main" } },
+    timers: {},
+  };
+  const shop = await start({
+    system: system({ name: "shop", roles: [instances(Shop, ["shop"])], clients: { driver: Client } }),
+    rewritten: { components: { Shop: { main: Shop, front: Front } }, routing: { roles: { Shop: routes } } },
+    log: () => undefined,
+  });
+  const server = shop.connect(Client).at(Shop, "shop");
+  await expect(server.order({ token: "ann" })).resolves.toBe("ann");
+  hasExpired = true;
+  await expect(server.order({ token: "ann" })).rejects.toThrow("expired");
+  await shop.stop();
+});
+
+it.each([
+  ["a closure", { sign: () => "" }],
+  ["a getter", Object.defineProperty({}, "secret", { get: () => "", enumerable: true })],
+  ["an instance", new Map([["a", [new Client()]]])],
+])("refuses to start if a captured constant hides %s", (_, captured) => {
+  expect(() => connect(captured)).toThrow("cannot compare");
 });
 
 it.each([
   [1, { text: "a" }],
   [2, "computed"],
 ])("takes a result only from a process with the same constants (key %i)", (byte, expected) => {
-  const { send, call } = connect({ key: keyOf(1) }, { key: keyOf(byte) });
-  send("a");
-  expect(call("a")).toEqual(expected);
+  const send = connect({ key: keyOf(1) }, { key: keyOf(byte) });
+  expect(send("a")("a")).toEqual(expected);
 });
 
 it("accepts results from a sibling, and from no client or other node", () => {

@@ -1,9 +1,12 @@
 import { ambient } from "./ambient.ts";
 
 /**
- * Declares the assumption that `fn` is deterministic, free of side effects, and total: it returns a result for every
- * argument of its type. Use it for code that the compiler cannot analyse, such as a library call. The compiler relies
- * on one declared result type, so call a generic or overloaded function from an arrow function with concrete types.
+ * Declares the assumption that `fn` is deterministic, has no side effects, and ends for every argument of its type. Use
+ * it for code that the compiler cannot analyse, such as a library call. The compiler relies on one declared result
+ * type, so call a generic or overloaded function from an arrow function with concrete types.
+ *
+ * `fn` may throw, and a call that may throw cannot move to another component. To let it move, make the whole body a
+ * `try` whose `catch` returns a constant.
  *
  * @returns a function that behaves like `fn`, and that a plan can compute `ahead`.
  * @example

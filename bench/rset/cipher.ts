@@ -17,28 +17,33 @@ const TAG_BYTES = 16;
  *
  * @param label A name that is unique to this text, such as `request 7`.
  */
-export const seal = pure((cipher: Cipher, label: string, text: string): Uint8Array =>
-  repeat(cipher, () => {
-    const encryption = createCipheriv(ALGORITHM, keyOf(cipher), nonceOf(label));
-    const encrypted = encryption.update(text, "utf8");
-    return new Uint8Array(Buffer.concat([encrypted, encryption.final(), encryption.getAuthTag()]));
-  }),
-);
+export const seal = pure((cipher: Cipher, label: string, text: string): Uint8Array => {
+  try {
+    return repeat(cipher, () => encrypt(cipher, label, text));
+  } catch {
+    return new Uint8Array(); // a call that may throw could not move to another component
+  }
+});
 
 /** Decrypts a text. Returns undefined unless `seal` produced the bytes with the same label. */
-export const unseal = pure((cipher: Cipher, label: string, sealed: Uint8Array): string | undefined =>
-  sealed.byteLength < TAG_BYTES ? undefined : repeat(cipher, () => decrypt(cipher, label, sealed)),
-);
-
-function decrypt(cipher: Cipher, label: string, sealed: Uint8Array): string | undefined {
-  const decryption = createDecipheriv(ALGORITHM, keyOf(cipher), nonceOf(label));
-  decryption.setAuthTag(sealed.subarray(-TAG_BYTES));
-  const text = decryption.update(sealed.subarray(0, -TAG_BYTES), undefined, "utf8");
+export const unseal = pure((cipher: Cipher, label: string, sealed: Uint8Array): string | undefined => {
   try {
-    return text + decryption.final("utf8");
+    return sealed.byteLength < TAG_BYTES ? undefined : repeat(cipher, () => decrypt(cipher, label, sealed));
   } catch {
     return undefined; // forged, or sealed under another label
   }
+});
+
+function encrypt(cipher: Cipher, label: string, text: string): Uint8Array {
+  const encryption = createCipheriv(ALGORITHM, keyOf(cipher), nonceOf(label));
+  const encrypted = encryption.update(text, "utf8");
+  return new Uint8Array(Buffer.concat([encrypted, encryption.final(), encryption.getAuthTag()]));
+}
+
+function decrypt(cipher: Cipher, label: string, sealed: Uint8Array): string {
+  const decryption = createDecipheriv(ALGORITHM, keyOf(cipher), nonceOf(label));
+  decryption.setAuthTag(sealed.subarray(-TAG_BYTES));
+  return decryption.update(sealed.subarray(0, -TAG_BYTES), undefined, "utf8") + decryption.final("utf8");
 }
 
 function repeat<T>({ rounds }: Cipher, work: () => T): T {

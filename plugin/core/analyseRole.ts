@@ -535,7 +535,9 @@ export function analyseKey(world: World, code: Code, message: Message, definitio
       ),
       ...inputs.map(({ name, span }) => ({ why: `\`${name}()\` differs between two messages with one key`, span })),
       ...effects.map(({ span }) => ({ why: "a key only computes a value: it sends and changes nothing", span })),
-      ...throws.map(({ why, span }) => ({ why: `${why}, and a sender must not fail`, span })),
+      ...throws
+        .filter(({ isPureCall }) => isPureCall !== true)
+        .map(({ why, span }) => ({ why: `${why}, and a sender must not fail`, span })),
       ...(isKey
         ? []
         : [

@@ -541,6 +541,12 @@ const entries = {
     label: "this is forwarded once per receiver",
     help: "give the sends a loop of their own, so that the whole loop moves.",
   },
+  RVN252: {
+    name: "call-stays-upstream",
+    severity: "warning",
+    label: "only the result of this call moves",
+    help: "put the whole body of the `pure` function in a `try` whose `catch` returns a constant, or name the function in `ahead`.",
+  },
   RVN260: {
     name: "cannot-compute-ahead",
     severity: "error",
@@ -558,6 +564,12 @@ const entries = {
     severity: "warning",
     label: "the handlers stay where they are",
     help: "replace `moves` with `ahead`.",
+  },
+  RVN263: {
+    name: "drawn-constant",
+    severity: "error",
+    label: "each process gets its own value here",
+    help: "pass the value to the constructor of the role, and from there to the function.",
   },
   RVN265: {
     name: "no-hand-off",

@@ -167,13 +167,22 @@ export function causeOf(span: Span, cause: Span): Pick<OpaqueConstruct, "cause">
 /** An expression that may throw. The exception ends its handler, and the earlier effects stand. */
 export interface ThrowSite {
   readonly why: string;
-  /** How to avoid the exception, if computing the value in a `pure` function would not. */
+  /** How to avoid the exception, if its kind has a fix of its own. An imperative without its full stop. */
   readonly fix?: string;
   readonly span: Span;
   /** The conditions under which the expression is evaluated. Absent if unknown. */
   readonly guard?: readonly Condition[];
   /** The values that, with the guard, decide whether it throws. Absent if unknown. */
   readonly causes?: readonly Term[];
+  /** The site is a call of a `pure` function. A routing key may contain one; see routeFunctions.ts. */
+  readonly isPureCall?: true;
+  /** The code of that function is not analysed, so the exception may be any value. */
+  readonly isForeign?: true;
+  /**
+   * A list may be too long for the stack. The error's text is fixed, but the free space decides along with `causes`, so
+   * two processes may disagree about one list.
+   */
+  readonly isOverflow?: true;
   /** If set, the expression throws only when this value is absent. */
   readonly unless?: Term;
   /** The number of effects that come before it in program order. */

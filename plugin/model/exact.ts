@@ -8,7 +8,7 @@ import { hasKind, type ReasonKind } from "./reason.ts";
 
 declare const EXACT: unique symbol;
 
-export const LATE_THROW = {
+const LATE_THROW = {
   what: "an exception that may follow an effect",
   fix: "evaluate whatever may throw before the handler's first write or send",
 };
@@ -65,7 +65,7 @@ function findSummary({ opaque, inexact }: HandlerBody): OpaqueConstruct | undefi
 /** Considers only the effects that the body still lists, so a metric such as `this.hits++` makes no site late. */
 function findLateThrow({ throws, effects }: HandlerBody): OpaqueConstruct | undefined {
   const late = throws.find(({ follows }) => effects.some(({ id }) => follows.includes(id)));
-  return late && { why: LATE_THROW, span: late.span };
+  return late && { why: { ...LATE_THROW, fix: late.fix ?? LATE_THROW.fix }, span: late.span };
 }
 
 /**

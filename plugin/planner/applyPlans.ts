@@ -10,6 +10,7 @@ import type { Component, Rewrite, RewrittenRole } from "../model/component.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { movingDraft, nameForwards, stayingDraft, type Draft } from "./draft.ts";
+import { refuseDrawnConstants } from "./drawnConstants.ts";
 import { refuseForeignDecorators } from "./foreignDecorators.ts";
 import { resolveMoves, type ResolvedComponent } from "./resolveMoves.ts";
 import { NOT_PARTITIONED, partitionComponent } from "./partitionComponent.ts";
@@ -96,7 +97,7 @@ function applyPlan(
     ...refuseEmptyMain(role, resolved.components),
   ];
   const isMalformed = hasError(diagnostics);
-  diagnostics.push(...refuseForeignDecorators(role, plan));
+  diagnostics.push(...refuseForeignDecorators(role, plan), ...refuseDrawnConstants(role, plan));
   if (isMalformed || (hasError(diagnostics) && !force)) return { role: unrewritten(role), diagnostics };
 
   const moving = resolved.components.filter(({ request }) => request.moves !== undefined);

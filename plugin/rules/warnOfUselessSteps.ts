@@ -26,9 +26,14 @@ export function warnOfUselessSteps(protocol: Protocol, plan: RequestedPlan, { ro
   return plan.components.flatMap((request) => {
     const component = components.find(({ name }) => name === request.name);
     if (role === undefined || component === undefined) return [];
-    return [warnOfRelay, warnOfForwardsPerReceiver, warnOfFrequentRounds, hintAtAnyOrder, warnOfFewValues].flatMap(
-      (warn) => warn({ role, request, component, components }),
-    );
+    return [
+      warnOfRelay,
+      warnOfForwardsPerReceiver,
+      warnOfCallsThatStay,
+      warnOfFrequentRounds,
+      hintAtAnyOrder,
+      warnOfFewValues,
+    ].flatMap((warn) => warn({ role, request, component, components }));
   });
 }
 
@@ -91,6 +96,24 @@ function warnOfForwardsPerReceiver({ role, request, component }: Step): readonly
       help: "give the sends a loop of their own, and compute their values before it, so that the whole loop moves.",
     });
   });
+}
+
+/** A send often moves for the sake of the signature in it, which slicing then hoists because it may throw. */
+function warnOfCallsThatStay({ request, component }: Step): readonly Diagnostic[] {
+  return component.forwards.flatMap(({ handler, hoisted }) =>
+    hoisted.flatMap(({ operand }) => {
+      const site = operand.throwSites.find(({ isForeign }) => isForeign);
+      if (site === undefined || operand.reads.length > 0) return [];
+      const message = headline(`a call that may throw stays in \`${handler}\``, "a call that may throw does not move");
+      return createDiagnostic("RVN252", message, site.span, {
+        label: `only the result of this call moves to \`${component.name}\``,
+        related: requestedAt(request.nameSpan, "the move"),
+        scenario: [
+          `an exception must skip the rest of \`${handler}\`, so \`${handler}\` still does the work of the call.`,
+        ],
+      });
+    }),
+  );
 }
 
 /** A round takes two trips to the coordinator, so a shorter period than this leaves the partitions little time. */

@@ -10,7 +10,7 @@ import { WORKLOADS } from "./workloads.ts";
 import { byTier } from "../support/tier.ts";
 
 /** The refusals whose failure no simulated run shows. Each page explains why. */
-const NOT_SIMULATED = ["RVN260", "RVN310", "RVN316", "RVN320", "RVN324", "RVN325", "RVN380"];
+const NOT_SIMULATED = ["RVN260", "RVN263", "RVN310", "RVN316", "RVN320", "RVN324", "RVN325", "RVN380"];
 
 /** These examples need a verified build, which takes seconds. The tests of `riven build` produce the same codes. */
 const SLOW = ["RVN432", "RVN435"];

@@ -40,14 +40,12 @@ export function observesOrder(handler: Handler, scanned: Scanned): boolean {
   const sees = dependenceOn(scanned);
   const reply = body.sequence?.reply;
   // An exception ends a loop at whichever entry comes first, and its text may list the entries.
-  const throwsInOrder = body.throws.some(
-    ({ guard, causes, unless }) =>
-      guard === undefined ||
-      [...guard.map(({ term }) => term), ...(causes ?? []), ...(unless ? [unless] : [])].some(sees) ||
-      (reply?.rejectionReads ?? (causes === undefined && unless === undefined ? body.reads : [])).some(({ cell }) =>
-        isScan(cell, scanned),
-      ),
-  );
+  const throwsInOrder = body.throws.some(({ guard, causes, unless, isOverflow }) => {
+    if (guard === undefined) return true;
+    if ([...guard.map(({ term }) => term), ...(causes ?? []), ...(unless ? [unless] : [])].some(sees)) return true;
+    const shown = reply?.rejectionReads ?? (causes === undefined && unless === undefined ? body.reads : []);
+    return isOverflow !== true && shown.some(({ cell }) => isScan(cell, scanned));
+  });
   const isLoop = ({ term, ofLoop, negated }: Condition): boolean =>
     ofLoop === true && !negated && isSource(term, scanned);
   const actsInOrder = (effect: Effect): boolean => {

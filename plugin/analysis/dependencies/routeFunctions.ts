@@ -4,8 +4,8 @@
  * therefore total and printable (printableKey.ts), and take only strings, numbers, bigints and booleans, or the text of
  * a list of those, which serialization preserves. The term of a module function says whether it may fail for any values
  * of its arguments, because the guards and the `try` of a handler do not protect a sender. Wrapping a function in
- * `pure` or `injective` declares that it does not. These checks miss some failures that a guard hides, so the runtime
- * also tolerates an exception (`partitionOfMessage`).
+ * `pure` or `injective` declares that it ends, but it may throw. These checks also miss some failures that a guard
+ * hides. Both are safe, because the runtime treats an exception as one more key (`partitionOfMessage`).
  */
 import { tupleOf } from "../../model/comprehension.ts";
 import { pureForm } from "../../model/pureForm.ts";

@@ -20,15 +20,15 @@ export function checkThrows(component: ComponentView, view: HandlerView): readon
   const place = { handler: name, other: undefined };
   const onState = throws.filter((site) => dependsOnState(site, body.reads));
   if (onState.length > 0) {
-    return onState.map(({ why, span }) => ({
+    return onState.map(({ why, fix, span }) => ({
       kind: "opaque",
       ...place,
       span,
-      why: `${why}; and whether it does depends on what has been handled before`,
+      why: { what: `${why}; and whether it does depends on what has been handled before`, fix },
     }));
   }
   const exact = exactly({ ...body, throws });
-  return "why" in exact ? [{ kind: "late-throw", ...place, span: exact.span }] : [];
+  return "why" in exact ? [{ kind: "late-throw", ...place, span: exact.span, why: exact.why }] : [];
 }
 
 function dependsOnState({ causes, guard = [] }: ThrowSite, reads: readonly Access[]): boolean {

@@ -73,7 +73,7 @@ export type OrderBlocker =
   /** A timer is set, is cancelled or fires. */
   | (Place & { readonly kind: "timer"; readonly other: undefined })
   /** An exception may leave only some effects of a handler. */
-  | (Place & { readonly kind: "late-throw"; readonly other: undefined })
+  | (Place & { readonly kind: "late-throw"; readonly other: undefined; readonly why: Reason })
   /** A value differs between executions, as a random number does. */
   | (Place & { readonly kind: "random"; readonly other: undefined })
   | (Place & { readonly kind: "opaque"; readonly why: Reason; readonly other: undefined });

@@ -61,5 +61,5 @@ export function* findEntryBlockers({ name, body }: Handler, state: PartitionedSt
 function findExceptions(body: HandlerBody, { throws }: EntryLoop, state: PartitionedState): readonly EntryBlocker[] {
   return body.throws
     .filter((site) => throws.some((span) => isSameSpan(span, site.span)) && !needsOnlyOwnEntry(body, site, state))
-    .map(({ span, why }) => ({ span, problem: { kind: "throws", why } }));
+    .map((site) => ({ span: site.span, problem: { kind: "throws", site } }));
 }

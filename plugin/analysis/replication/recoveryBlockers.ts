@@ -9,7 +9,7 @@ import { printReason, type Reason } from "../../model/reason.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { loopOf } from "../../model/comprehension.ts";
 import { exactlyUntilThrow } from "../../model/exact.ts";
-import type { Coupling, Effect, HandlerBody, InputSite } from "../../model/effect.ts";
+import type { Coupling, Effect, HandlerBody, InputSite, ThrowSite } from "../../model/effect.ts";
 import { shapeOf, type Handler, type Role } from "../../model/protocol.ts";
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import type { Span } from "../../model/span.ts";
@@ -32,7 +32,7 @@ export type RecoveryProblem =
   | { readonly kind: "continues" }
   | { readonly kind: "input"; readonly name: string }
   /** An exception would end the handler on one partition only. */
-  | { readonly kind: "throws"; readonly why: string }
+  | { readonly kind: "throws"; readonly site: ThrowSite }
   | { readonly kind: "not-partitioned"; readonly access: StateAccess }
   /** The access involves an entry other than that of the current iteration, or all entries at once. */
   | { readonly kind: "other-entry"; readonly access: StateAccess }
@@ -90,7 +90,7 @@ function checkRecovery(
   const exact = exactlyUntilThrow(body);
   if ("why" in exact) return found(exact.span, { kind: "opaque", why: exact.why });
   const [thrown] = body.throws;
-  if (thrown !== undefined) return found(thrown.span, { kind: "throws", why: thrown.why });
+  if (thrown !== undefined) return found(thrown.span, { kind: "throws", site: thrown });
   const input = findObservedInput(body);
   if (input !== undefined) return found(input.span, { kind: "input", name: input.name });
   for (const access of inferFootprint(role, handler).accesses) {

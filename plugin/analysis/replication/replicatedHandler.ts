@@ -163,7 +163,8 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
   const { isAsync = false, certain = [], reply } = body.sequence ?? {};
   const isReachable = ({ guard = [] }: ThrowSite): boolean =>
     !guard.some(({ term, negated }) => negated && certain.includes(term));
-  const throws = body.throws.filter((site) => isReachable(site) && !needsOnlyOwnEntry(body, site, state));
+  const sites = body.throws.filter((site) => isReachable(site) && !needsOnlyOwnEntry(body, site, state));
+  const throws = sites.filter(({ isOverflow }) => isOverflow !== true);
   blockers.push(
     ...sentTwoWays(sent).map((reason) => found(reason.effect.span, reason)),
     ...throws
@@ -178,6 +179,11 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
   else if (answer?.kind === "sealed") sends.push(["reply", answer]);
   const timer = body.effects.find(({ kind }) => kind === "timer");
   if (isAsync && timer !== undefined) blockers.push(found(timer.span, { kind: "async" }));
+  // Partitions may overflow their stacks at different lengths. Any other blocker says more, such as the aggregate in
+  // `Math.max(...this.rows.keys())`.
+  const overflow = sites.find(({ isOverflow }) => isOverflow);
+  if (overflow !== undefined && blockers.length === 0)
+    blockers.push(found(overflow.span, { kind: "throws", site: overflow }));
   // The checks of a request overlap, so that one cause may fail several.
   return { sends: Object.fromEntries(sends), sealed, blockers: body.sequence ? blockers.slice(0, 1) : blockers };
 }

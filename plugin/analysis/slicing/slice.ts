@@ -74,7 +74,7 @@ export type SliceBlocker =
   /** The statement reads upstream state outside every operand. */
   | { readonly kind: "reads"; readonly access: Access; readonly region: Region }
   /** The statement may throw outside every operand, for example in a pattern. */
-  | { readonly kind: "throws"; readonly why: string; readonly span: Span; readonly region: Region };
+  | { readonly kind: "throws"; readonly site: ThrowSite; readonly region: Region };
 
 export interface RefusedEffect {
   /** In a handler that replies, a read must move although no effect depends on it. */

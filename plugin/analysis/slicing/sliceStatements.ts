@@ -223,7 +223,7 @@ function unaccountedBlocker(
   if (read !== undefined) return { kind: "reads", access: read, region };
   const hoistedSites = operands.flatMap(({ throwSites }) => throwSites);
   const [site] = mayThrow ? [] : without(region.throws, hoistedSites);
-  return site === undefined ? undefined : { kind: "throws", why: site.why, span: site.span, region };
+  return site === undefined ? undefined : { kind: "throws", site, region };
 }
 
 /** Subtracts one multiset from another. A helper that is called twice may report the same event twice. */

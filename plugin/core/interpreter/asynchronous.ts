@@ -12,7 +12,7 @@ import { awaitValue, changeCell, checkResolution, promise, settle, suspend } fro
 import { objectsOf, unanalysed } from "../operations/operators.ts";
 import { load } from "../operations/properties.ts";
 import { encoded } from "../operations/rivenCalls.ts";
-import { attempt } from "./attempt.ts";
+import { attempt, withoutForeignErrors } from "./attempt.ts";
 
 /**
  * Calls an `async` function. If the caller awaits the result at once, the two run in sequence, and the result needs no
@@ -138,7 +138,9 @@ export function reply(run: Activation, result: Value): void {
   const value = run.control.reachable ? encoded(run, settled) : run.undefined.term;
   const mark = run.mark();
   const errors = run.control.exits.splice(0);
-  for (const { guard, value: error } of errors.filter((exit) => !isPrimitive(exit.value))) {
+  for (const { guard, value: thrown } of errors) {
+    const error = withoutForeignErrors(run, thrown);
+    if (isPrimitive(error)) continue;
     // The asker receives these properties of an error; see `describeError` in the runtime.
     for (const name of ["name", "message", ...ERROR_CODES]) {
       run.control.guard = guard;

@@ -3,6 +3,9 @@
  * assigned.
  */
 import { TRY } from "../../model/effect.ts";
+import { isSameReason } from "../../model/reason.ts";
+import { mapLeaves } from "../domain/choices.ts";
+import type { Escape, HeapObject } from "../domain/heap.ts";
 import { pointerTo, primitive, STRING } from "../domain/types.ts";
 import type { Value } from "../domain/values.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
@@ -27,7 +30,7 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
   };
   const [carried, thrown] = [new Carried(), new Widened()];
   const completes = terms.pending(why);
-  let isUnknown = false;
+  let foreignThrow: Escape | undefined;
   const unknown = (): ReturnType<typeof terms.opaque> => terms.opaque(why, [terms.payload([])]);
   branch(
     run,
@@ -38,8 +41,8 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
       const exits = run.control.exits.splice(start.exits);
       run.control.exits.push(...exits.filter(({ target }) => target !== undefined));
       const events = run.log.since(start);
-      for (const event of events) if (event.kind === "throw") event.isCaught = true;
-      isUnknown = events.some(({ kind }) => kind === "opaque");
+      foreignThrow = findForeignThrow(run, events);
+      for (const event of events) if (isFallible(event)) event.isCaught = true;
       const summary = run.log.events[position];
       const alwaysCompletes = exits.every(({ target }) => target !== undefined) && !events.some(mayInterrupt);
       if (summary?.kind === "inexact" && alwaysCompletes)
@@ -61,7 +64,7 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
         object.flags.add("open");
         object.properties.set("message", primitive(STRING)).set("name", primitive(STRING));
       });
-      const foreign = isUnknown ? [run.foreign({ why, span: run.span, reported: run.phase === "handler" })] : [];
+      const foreign = foreignThrow === undefined ? [] : [run.foreign(foreignThrow)];
       handler(
         run.anyOf([run.data(unknown(), pointerTo(error)), thrown.value(run, unknown, run.scope), ...foreign], []),
       );
@@ -69,6 +72,37 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
     },
   );
 }
+
+/** Tests for a throw site, or for a construct whose exceptions the analysis may not list. */
+export function isFallible(event: Event): event is Extract<Event, { kind: "throw" | "opaque" | "inexact" }> {
+  return event.kind === "throw" || event.kind === "opaque" || event.kind === "inexact";
+}
+
+/** Tests whether an exception of code that is not analysed leaves the code that has recorded these events. */
+export function throwsForeign(events: readonly Event[]): boolean {
+  return events.some((event) => event.kind === "throw" && event.site.isForeign === true && event.isCaught !== true);
+}
+
+/** In `catch (error) { if (error instanceof Forged) … }`, the branch is live if unanalysed code may have thrown. */
+function findForeignThrow({ span, phase }: Activation, events: readonly Event[]): Escape | undefined {
+  if (events.some(({ kind }) => kind === "opaque")) return { why: TRY, span, reported: phase === "handler" };
+  return throwsForeign(events) ? { why: FOREIGN_ERROR, span, reported: false } : undefined;
+}
+
+/** Leaves out the exceptions of `pure` functions, for code that only passes an error on. They reveal only arguments. */
+export function withoutForeignErrors(run: Activation, thrown: Value): Value {
+  const isForeignError = ({ kind, escape }: HeapObject): boolean =>
+    kind === "foreign" && isSameReason(escape?.why, FOREIGN_ERROR);
+  return mapLeaves(run.terms, thrown, (leaf) => {
+    if (leaf.kind !== "data" || !leaf.objects.some(isForeignError)) return leaf;
+    return { ...leaf, objects: leaf.objects.filter((object) => !isForeignError(object)) };
+  });
+}
+
+const FOREIGN_ERROR = {
+  what: "the exception of a `pure` function whose code is not analysed",
+  fix: "catch it inside that function, and return a value",
+};
 
 /** A block without such an event completes, so its effects are exact. The runtime may reject a message or a timer. */
 function mayInterrupt(event: Event): boolean {

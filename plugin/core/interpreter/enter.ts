@@ -17,6 +17,7 @@ import { UNSTABLE } from "../memory/state.ts";
 import { Widened } from "../memory/widening.ts";
 import { allArguments, type Given, ANY_USE, type Usage } from "../operations/arguments.ts";
 import { unanalysed } from "../operations/operators.ts";
+import { throwsForeign } from "./attempt.ts";
 
 /** Executes a function's body. `target` is `new.target`, or the result of a generator function. */
 export type Inline = (
@@ -57,6 +58,7 @@ interface Generic {
   hasGrown: boolean;
   isQuiet: boolean;
   mayThrow: boolean;
+  throwsForeign: boolean;
   mayNotEnd: boolean;
   takesInput: boolean;
   /** The last event of the execution. If a loop has taken it back, the execution no longer counts. */
@@ -170,6 +172,7 @@ function callGeneric(
         hasGrown: true,
         isQuiet: true,
         mayThrow: false,
+        throwsForeign: false,
         mayNotEnd: false,
         takesInput: false,
         witness: undefined,
@@ -207,6 +210,8 @@ function callGeneric(
     run.mayThrow(`${closure.code().name} leads to another call of itself, so Riven assumes that it may throw`);
   else if (generic.hasGrown) execute(run, inline, generics, generic, closure, unknown);
   else if (generic.mayThrow) run.mayThrow(`${closure.code().name} throws for some arguments`);
+  if (generic.throwsForeign)
+    run.mayThrowInPure(`${closure.code().name} calls a \`pure\` function that may throw`, { isForeign: true });
   // The stack bounds the depth of a recursion, but not its number of calls.
   if (generic.recurs || generic.mayNotEnd) run.endless += 1;
   if (
@@ -297,6 +302,10 @@ function execute(
       run.control.reachable = true;
       generic.throwsAt ??= span;
       if (generic.thrown.add(run, value, boundary)) generic.hasGrown ||= generic.recurs;
+    }
+    if (!generic.throwsForeign && throwsForeign(run.log.since(mark))) {
+      generic.throwsForeign = true;
+      generic.hasGrown ||= generic.recurs;
     }
     if (generic.isQuiet && !isQuiet(run.log.since(mark), mark)) {
       generic.isQuiet = false;

@@ -30,7 +30,7 @@ import { closuresOf } from "../memory/unanalysed/escape.ts";
 import { escape, loseTrack } from "../memory/publish.ts";
 import { boundByPath, nativeAlias } from "../memory/unanalysed/nativeAliases.ts";
 import { noteUnanalysed } from "../memory/unanalysed/unanalysedCode.ts";
-import { allArguments, argumentAt, restFrom, type Given, ANY_USE } from "../operations/arguments.ts";
+import { allArguments, argumentAt, noteSpread, restFrom, type Given, ANY_USE } from "../operations/arguments.ts";
 import { awaitValue, settle } from "../operations/continuations.ts";
 import { spread } from "../operations/copies.ts";
 import { useDecorated } from "../operations/decorators.ts";
@@ -522,12 +522,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         why: run.context.isModel ? "this method throws for some arguments" : "this throws",
         span: run.span,
       };
-      run.record({
-        kind: "throw",
-        site: { ...site, causes: [] },
-        guard: run.control.guard,
-        explicit: !run.context.isModel,
-      });
+      run.record({ kind: "throw", site: { ...site, causes: [] }, guard: run.control.guard });
       return run.exit(undefined, value(instruction.value), run.span);
     }
     case "statement": {
@@ -603,7 +598,12 @@ function defineClass(run: Activation, constructs: Value, prototype: Value, base:
 function given(run: Activation, frame: Frame, args: Arguments): Given {
   if (!("spread" in args)) return args.map((temp) => use(run, frame, temp));
   const array = use(run, frame, args.spread);
-  return knownElements(run, array) ?? { spread: array };
+  const elements = knownElements(run, array);
+  if (elements !== undefined) return elements;
+  // Other models only pass on arguments that were on the stack already.
+  const takesList = frame.code.span.file !== LIBRARY_FILE || frame.code.name === "Function.prototype.apply";
+  if (takesList) noteSpread(run, array);
+  return { spread: array };
 }
 
 function each(

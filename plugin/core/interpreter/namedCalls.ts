@@ -32,6 +32,7 @@ import { noteView } from "../operations/bytes.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { mayHaveStack } from "../operations/properties.ts";
 import { enter, isQuiet, type Inline } from "./enter.ts";
+import { noteExceptions } from "./pureExceptions.ts";
 import { leadsToRole } from "./roleClass.ts";
 import type { Event } from "../memory/events.ts";
 
@@ -89,9 +90,10 @@ type Definition = Pick<Details, "means" | "failsAt" | "partialAt"> & {
   readonly mayGive?: number;
 };
 
-/** Finds the first place where a call throws or, contrary to a function of its arguments, does anything else. */
+/** Finds the first place where a call throws outside `pure`, or does more than a function of its arguments. */
 function failureIn(run: Activation, mark: Mark): Span | undefined {
-  return run.log.since(mark).find((event) => event.kind === "throw" || !isQuiet([event], mark))?.span;
+  const fails = (event: Event): boolean => event.kind === "throw" && event.site.isPureCall !== true;
+  return run.log.since(mark).find((event) => fails(event) || !isQuiet([event], mark))?.span;
 }
 
 /** Describes a call that began at a mark, and that has assumed nothing. */
@@ -290,7 +292,8 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
 }
 
 /**
- * Calls the result of `pure(f)`. The author's word counts for exceptions, and for all of `f` if it cannot be analysed.
+ * Calls the result of `pure(f)`. If `f` cannot be analysed, the author's word counts for its result and for the absence
+ * of effects, but not for its exceptions; see pureExceptions.ts.
  */
 export function callTrusted(
   run: Activation,
@@ -325,12 +328,7 @@ export function callTrusted(
   // Reads of the arguments are listed below if the function is not analysed. Any other access contradicts the author.
   const excused: readonly Event["kind"][] = !isAnalysed && hasState ? ["opaque", "read", "touch"] : ["opaque"];
   const seen = events.filter(({ kind }) => !excused.includes(kind));
-  if (!isQuiet(seen, mark) || (isAnalysed && hasState)) {
-    run.log.events.push(
-      ...run.log.events.splice(mark.events).filter((event) => event.kind !== "throw" || event.explicit),
-    );
-    return result;
-  }
+  if (!isQuiet(seen, mark) || (isAnalysed && hasState)) return result;
   // The author's word does not cover code that runs after the call, and the summary of the result cannot describe it.
   const thrown = isFollowed
     ? run.control.exits.slice(mark.exits).flatMap((exit) => (exit.target === undefined ? exit.value : []))
@@ -348,8 +346,6 @@ export function callTrusted(
   run.rewind(mark);
   // The term of an enclosing function hides this one, so that function learns of the loop from the count.
   run.endless = endless + (hasLoop && !areDeclared(run, declaredAt, args) ? 1 : 0);
-  if (errors.length > 0 || (isAnalysed && events.some((event) => event.kind === "throw" && event.explicit)))
-    run.mayThrow("this function throws for some arguments");
   const hasFunction = (arg: Value): boolean => !isPrimitive(arg) && codeWithin(contentsOf(run, arg)) !== undefined;
   if (allArguments(args).some(hasFunction))
     return unanalysed(
@@ -361,7 +357,8 @@ export function callTrusted(
       allArguments(args),
     );
   const terms = termsOf();
-  // A `throw` statement contradicts the author, and a caller may catch its value.
+  noteExceptions(run, inner, events, terms);
+  // A caller may catch the value of a `throw` statement.
   for (const error of errors) {
     const unknown = (): Term => run.terms.opaque("an exception of a `pure` function", terms);
     const [value, { span }] = [run.data(unknown(), error), run];

@@ -359,15 +359,19 @@ export class Activation {
     causes = unless === undefined ? this.operands() : [unless],
   ): void {
     const site = { ...describeThrow(why), span, ...(unless && { unless }), ...(causes && { causes }) };
-    this.record({ kind: "throw", site, guard: this.control.guard, explicit: false }, span);
+    this.record({ kind: "throw", site, guard: this.control.guard }, span);
   }
 
   /** Notes an exception that more than the operands decide, such as a fact that the heap holds for all paths. */
   mayThrowAnyway(why: Reason, span = this.span): void {
-    this.record(
-      { kind: "throw", site: { ...describeThrow(why), span }, guard: this.control.guard, explicit: false },
-      span,
-    );
+    this.record({ kind: "throw", site: { ...describeThrow(why), span }, guard: this.control.guard }, span);
+  }
+
+  /** Notes an exception of a `pure` function. If it `isForeign`, a `catch` may receive any value. */
+  mayThrowInPure(why: Reason, { isForeign }: { readonly isForeign: boolean }, causes = this.operands()): void {
+    const details = { isPureCall: true, ...(isForeign && { isForeign }), ...(causes && { causes }) } as const;
+    const site = { ...describeThrow(why), span: this.span, ...details };
+    this.record({ kind: "throw", site, guard: this.control.guard });
   }
 
   /** Notes a loop that may not end in a function that senders may evaluate. */

@@ -64,7 +64,6 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
       readonly kind: "throw";
       readonly site: Omit<ThrowSite, "guard" | "after" | "follows">;
       readonly guard: Guard;
-      readonly explicit: boolean;
       /** Set once a `try`, or the promise of an `async` function, has received the exception. */
       isCaught?: true;
     }
@@ -100,6 +99,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
       readonly completes?: Term;
       /** A call accesses state or takes inputs, which only an earlier execution of its function lists. */
       readonly hidesAccesses?: true;
+      /** Set once a `try` is known to receive any exception of the construct. */
+      isCaught?: true;
     }
   | {
       readonly kind: "assign";

@@ -5,6 +5,7 @@ import { allocate } from "./objects.ts";
 import { append, arrayOf, forEach } from "./iteration.ts";
 import { load, moveElements } from "./properties.ts";
 import { dispatch } from "../memory/dispatch.ts";
+import { peek } from "../memory/observe.ts";
 
 /** A list of values, or an array of unknown length that holds them. */
 export type Given = readonly Value[] | { readonly spread: Value };
@@ -27,6 +28,18 @@ export function restFrom(run: Activation, args: Given, index: number): Value {
     moveElements(run, array, []);
     return array;
   });
+}
+
+/** Notes the throw site of a spread of unknown length. `Math.max(...m.samples)` fails for about 120,000 samples. */
+export function noteSpread(run: Activation, array: Value): void {
+  const site = {
+    why: "a long list overflows the stack when it is spread into a call",
+    fix: "replace the spread with a loop or `reduce`",
+    span: run.span,
+    causes: [run.probe(() => peek(run, load(run, array, run.constant("length"))))],
+    isOverflow: true,
+  } as const;
+  run.record({ kind: "throw", site, guard: run.control.guard });
 }
 
 /** The caller's use of the result of a call. */

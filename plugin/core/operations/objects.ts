@@ -59,7 +59,7 @@ const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
 ]);
 
 const WRAP_FUNCTION =
-  "move the whole call into `pure((x: Data) => …)` if it is deterministic, has no effects and never throws, wrap a logger or a metric in `sink`, draw an id with `randomUUID` of `node:crypto`, or model I/O as an external role";
+  "move the whole call into `pure((x: Data) => …)` if it is deterministic and has no effects, wrap a logger or a metric in `sink`, draw an id with `randomUUID` of `node:crypto`, or model I/O as an external role";
 const IMPORTED_JSON = {
   what: "the content of a JSON module",
   fix: "import it in `run.ts` and pass it to the constructor, or make it a constant of a TypeScript module",

@@ -101,10 +101,7 @@ function readFunction(
     const { what: label, fix } = reasonParts(problem.why);
     report("RVN410", "senders cannot evaluate this key", problem.span, {
       label,
-      help:
-        fix === undefined
-          ? "compute the key in an exported function that is wrapped in `pure` and never throws."
-          : `${fix}.`,
+      help: fix === undefined ? "compute the key in an exported function that is wrapped in `pure`." : `${fix}.`,
       related,
       scenario: [SENDER_NOTE],
     });

@@ -29,7 +29,8 @@
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
  * Evaluating t cannot fail for any message of the type, whatever the handler tests first, so a sender never fails in
- * place of the receiver.
+ * place of the receiver. The exception is a `pure` function that throws. It does so in every process, and the runtime
+ * treats that as one more value of t.
  *
  * Configuration. φ may strip configuration from the ends of a key. That makes φ differ between nodes, which is
  * harmless: two activations conflict only within one node, whose partitions all have its arguments. t and the equations

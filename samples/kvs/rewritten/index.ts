@@ -27,7 +27,7 @@ const rewritten: RewrittenSystem = {
     digests: {
       "samples/kvs/riven.plan.ts": "a7060763b9ea2eb3",
       "samples/kvs/protocol.ts": "5eec9ece56355b37",
-      "samples/kvs/signatures.ts": "abe5a472ee6d40eb",
+      "samples/kvs/signatures.ts": "885988b34fcb30b0",
     },
   },
 };

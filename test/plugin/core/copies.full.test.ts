@@ -1,16 +1,17 @@
 /** Code that tells a value from another with the same content: by its class, its aliases or the kind of its elements. */
 import { checkFixture } from "../../support/fixtures.ts";
-import { codesOf } from "../../support/serverFixture.ts";
+import { codesOf, expectVerified } from "../../support/serverFixture.ts";
 
 const TWICE = `function twice(list: { n: number }[]): boolean {
   const copy = structuredClone(list);
   for (const one of copy) one.n++;
   return copy[0]?.n === 3;
 }`;
-const DISTINCT =
-  "const distinct = pure((...all: object[][]): number => (Reflect.construct(Set, [all.flat()]) as Set<object>).size);";
+const DISTINCT = `const distinct = pure((...all: object[][]): number => {
+  try { return (Reflect.construct(Set, [all.flat()]) as Set<object>).size; } catch { return 0; } });`;
 const KIND = `class Point { constructor(readonly x: number) {} }
-  const kind = pure((o: object): boolean => Reflect.getPrototypeOf(Reflect.getPrototypeOf(o) ?? {}) !== null);`;
+  const kind = pure((o: object): boolean => {
+    try { return Reflect.getPrototypeOf(Reflect.getPrototypeOf(o) ?? {}) !== null; } catch { return false; } });`;
 const DECODE = "const decode = pure((s: string): BigInt64Array => Reflect.construct(BigInt64Array, [s.length]));";
 
 function check(top: string, statements: string, components: string): ReturnType<typeof checkFixture> {
@@ -151,7 +152,8 @@ it("does not compare copies that a spread passes to the library", () => {
   const members = `private n = 0; @On() go(m: { more: boolean }, from: Ref<Client>): void {
     const row = { n: this.n }; const rows = [row, row]; if (m.more) rows.push(row); this.n++;
     from.got({ text: String(Object.is(...(rows as [object, object]))) }); }`;
-  expect(codesOf(members, '{ out: { moves: ["go -> Client.got"] } }')).toEqual(["RVN207"]);
+  // The spread may throw, so it stays with the objects themselves.
+  return expectVerified(members, '{ out: { moves: ["go -> Client.got"] } }');
 });
 
 describe("a listed clone of an unknown value", () => {

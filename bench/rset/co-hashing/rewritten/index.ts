@@ -23,7 +23,7 @@ const rewritten: RewrittenSystem = {
     digests: {
       "bench/rset/co-hashing/riven.plan.ts": "0882759b716fc8ae",
       "bench/rset/co-hashing/protocol.ts": "d74ef8817380b62a",
-      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
     },
   },
 };

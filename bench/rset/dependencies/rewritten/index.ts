@@ -24,7 +24,7 @@ const rewritten: RewrittenSystem = {
       "bench/rset/dependencies/riven.plan.ts": "962fa5fb6e025052",
       "bench/rset/dependencies/protocol.ts": "feffd2516260537f",
       "bench/rset/hash.ts": "4feb70dfff51f8c0",
-      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
       "bench/rset/receipts.ts": "dae7cf71b6ff0dcd",
     },
   },

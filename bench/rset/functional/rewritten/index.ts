@@ -23,7 +23,7 @@ const rewritten: RewrittenSystem = {
     digests: {
       "bench/rset/functional/riven.plan.ts": "7bce1f2fc2d72547",
       "bench/rset/functional/protocol.ts": "c8e8bc087d01a4c3",
-      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
     },
   },
 };

@@ -24,7 +24,7 @@ const rewritten: RewrittenSystem = {
     digests: {
       "bench/rset/monotonic/riven.plan.ts": "0ce6ec06084c286b",
       "bench/rset/monotonic/protocol.ts": "d9a993b7f9787873",
-      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
     },
   },
 };

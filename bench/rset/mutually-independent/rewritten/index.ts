@@ -24,7 +24,7 @@ const rewritten: RewrittenSystem = {
     digests: {
       "bench/rset/mutually-independent/riven.plan.ts": "cec67a0fadca70c7",
       "bench/rset/mutually-independent/protocol.ts": "d74ef8817380b62a",
-      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
     },
   },
 };

@@ -23,7 +23,7 @@ const rewritten: RewrittenSystem = {
     digests: {
       "bench/rset/partial/riven.plan.ts": "533ed677c3f1be11",
       "bench/rset/partial/protocol.ts": "550239a797b91811",
-      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
       "bench/rset/receipts.ts": "dae7cf71b6ff0dcd",
     },
   },

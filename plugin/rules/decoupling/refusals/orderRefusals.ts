@@ -5,7 +5,7 @@ import type { Divergence } from "../../../analysis/reordering/findDivergence.ts"
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { LATE_THROW } from "../../../model/exact.ts";
+import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { printReason } from "../../../model/reason.ts";
 import { findHandler, type Handler } from "../../../model/protocol.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
@@ -266,7 +266,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         summary: "a handler may stop halfway",
         label: "this may throw after an effect",
         note: `the exception would keep the earlier effects and skip the later ones, such as the test of a threshold. Reordered forwards could then change the result in \`${component}\`.`,
-        help: LATE_THROW.fix,
+        help: explainOpaque(blocker).fix,
       };
     case "opaque":
       return {

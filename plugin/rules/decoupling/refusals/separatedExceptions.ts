@@ -9,12 +9,15 @@ export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[]
   return slices
     .filter(({ slice }) => !slice.whole && slice.yields?.kind !== "outcome")
     .flatMap(({ name, handler, fragment }) =>
-      (findHandler(receiver.role, name)?.body?.throws ?? []).map(({ why, span }) =>
+      (findHandler(receiver.role, name)?.body?.throws ?? []).map(({ why, fix, span }) =>
         createDiagnostic("RVN206", cannotSlice(handler, receiver.component, "it may throw"), span, {
           label: "this may throw",
           related: requestedAt(fragment.request, "the move"),
           scenario: [`${why}.`, describeLateThrow(handler, receiver.component)],
-          help: `compute the value in a local before the moved statement, or add \`${handler}\` to \`moves\`.`,
+          help: helpForThrow(
+            `compute the value in a local before the moved statement, or add \`${handler}\` to \`moves\``,
+            fix,
+          ),
         }),
       ),
     );
@@ -22,4 +25,9 @@ export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[]
 
 export function describeLateThrow(handler: string, component: string): string {
   return `an exception in \`${component}\` would come after the rest of \`${handler}\` has taken effect. The original node stops at the exception.`;
+}
+
+/** Adds the fix of a throw site to the general help. That fix lets the computation itself move. */
+export function helpForThrow(general: string, fix: string | undefined): string {
+  return fix === undefined ? `${general}.` : `${general}. Or ${fix}.`;
 }

@@ -3,13 +3,13 @@ import type { SliceBlocker, RefusedEffect } from "../../../analysis/slicing/infe
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Access, type LocalUse, type Operand, type Region } from "../../../model/effect.ts";
+import { type Access, type LocalUse, type Operand, type Region, type ThrowSite } from "../../../model/effect.ts";
 import { hasKind, withDefaultFix } from "../../../model/reason.ts";
 import { contains, type Span } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
 import { refuseInexactSlice } from "./opaqueCode.ts";
-import { describeLateThrow } from "./separatedExceptions.ts";
+import { describeLateThrow, helpForThrow } from "./separatedExceptions.ts";
 
 interface Reason {
   readonly code: Code;
@@ -132,7 +132,7 @@ function reasonOf(
         ...operandReason(move, operand, `it is inside ${place}`),
         code: "RVN208",
         summary: operand.throws === undefined ? "a helper reads state" : "a helper may throw",
-        help: `compute the value in \`${handler}\` and pass it as a parameter.`,
+        help: helpForThrow(`compute the value in \`${handler}\` and pass it as a parameter`, operand.throws?.fix),
       };
     }
     case "mixed":
@@ -205,14 +205,14 @@ function reasonOf(
       return readsState(move, blocker.access.span, blocker.access);
     case "late-throw":
       return {
-        ...mayThrow(move, blocker.site.span, blocker.site.why),
+        ...mayThrow(move, blocker.site.span, blocker.site),
         label: "this may throw between the effects of the moved code",
         notes: [
           `${blocker.site.why}. The original node keeps the effects before the exception, but \`${handler}\` would evaluate this first, and forward nothing.`,
         ],
       };
     case "throws":
-      return mayThrow(move, blocker.span, blocker.why);
+      return mayThrow(move, blocker.site.span, blocker.site);
   }
 }
 
@@ -226,7 +226,7 @@ function sharedHelperAround({ children, effects }: Region, effect: number): stri
 
 /** Explains an operand that must be hoisted out of the slice, and cannot be for the given reason. */
 function operandReason(move: Move, { span, reads: [read], throws }: Operand, because: string): Reason {
-  const reason = throws === undefined ? readsState(move, span, read) : mayThrow(move, span, throws.why);
+  const reason = throws === undefined ? readsState(move, span, read) : mayThrow(move, span, throws);
   return {
     ...reason,
     notes: [...reason.notes, `the compiler cannot evaluate this before forwarding, because ${because}.`],
@@ -249,14 +249,17 @@ function readsState({ handler, component }: Move, span: Span, read: Access | und
   };
 }
 
-function mayThrow({ handler, component }: Move, span: Span, why: string): Reason {
+function mayThrow({ handler, component }: Move, span: Span, { why, fix }: ThrowSite): Reason {
   return {
     code: "RVN206",
     summary: "it may throw",
     span,
     label: "this may throw",
     notes: [`${why}, and ${describeLateThrow(handler, component)}`],
-    help: `compute the value in a local before the moved statement, so that \`${handler}\` throws before it forwards.`,
+    help: helpForThrow(
+      `compute the value in a local before the moved statement, so that \`${handler}\` throws before it forwards`,
+      fix,
+    ),
   };
 }
 

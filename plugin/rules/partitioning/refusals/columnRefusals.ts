@@ -90,7 +90,7 @@ function explainUncomputable(
         scenario: [
           `in the original, a failure of ${key} affects only \`${handler}\`. After partitioning, the sender evaluates it, so the failure would interrupt the sender's own work.`,
         ],
-        help: "return a result for every argument, or wrap the function in `pure` to declare that it never fails.",
+        help: "return a result for every argument, or wrap the function in `pure` to declare that it always ends.",
       };
     case "not-computable":
       return {

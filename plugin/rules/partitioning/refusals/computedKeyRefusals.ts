@@ -136,7 +136,7 @@ function helpForDerivedKey(field: string, key: Term, handler: Handler | undefine
     ["any", "unknown"].includes(findColumn(handler, one.path)?.type ?? "");
   if (termsWithin(key).some(isUntyped))
     return "declare the type of the column that holds the key, in place of `any` or `unknown`.";
-  if (problem === "throws") return `${asColumn}, or wrap its function in \`pure\` to declare that it never fails.`;
+  if (problem === "throws") return `${asColumn}, or wrap its function in \`pure\` to declare that it always ends.`;
   if (problem === "not-computable" || problem === "optional")
     return `${asColumn}, or compute the key in an exported function that is wrapped in \`pure\`.`;
   if (!isKeyTerm(key) || !isQuotable(key))

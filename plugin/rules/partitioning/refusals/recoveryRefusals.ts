@@ -67,10 +67,10 @@ function describe(reason: RecoveryProblem): {
       };
     case "throws":
       return {
-        label: labelThrow(reason.why),
+        label: labelThrow(reason.site.why),
         consequence:
           "An exception would stop one partition only, whereas the original node skips all remaining entries.",
-        help: "handle this case without throwing",
+        help: reason.site.fix ?? "handle this case without throwing",
       };
     case "not-partitioned":
       return {

@@ -243,7 +243,7 @@ function explainReplication(
           everywhere,
           "a partition that throws would skip the rest of the handler, while the others would run it.",
         ],
-        help: `${reason.site.fix ?? "avoid the exception, or make it depend only on the message and on state without keys. If it cannot occur, compute the value in a `pure` function"}.`,
+        help: `${reason.site.fix ?? "avoid the exception, or make it depend only on the message and on state without keys"}.`,
       };
     case "journal":
     case "timer": {

@@ -1,7 +1,7 @@
 /** Keeps one client running through every documented change, and audits all acknowledged writes after each. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
@@ -36,9 +36,6 @@ async function storePassword(password: string): Promise<string> {
 }
 
 async function deploy(): Promise<void> {
-  writeFileSync(join(root, "package.json"), JSON.stringify({ type: "module" }));
-  writeFileSync(join(root, "tsconfig.json"), JSON.stringify({ extends: resolve("tsconfig.json"), include: ["v*"] }));
-  symlinkSync(resolve("node_modules"), join(root, "node_modules"));
   await buildStore("v1", "");
   await deployFirst("v1");
   await bundleClients(`import { runClient } from "${root}/v1/client.ts";

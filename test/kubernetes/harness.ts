@@ -1,6 +1,6 @@
 /** Runs Riven, buildah and kubectl in a temporary directory and a namespace of their own. */
 import { execFile, spawn, type ChildProcess } from "node:child_process";
-import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -126,6 +126,12 @@ export async function requireNoExits(): Promise<void> {
 
 export async function runScenario(scenario: () => Promise<void>): Promise<void> {
   mkdirSync(root);
+  writeFileSync(join(root, "package.json"), JSON.stringify({ type: "module" }));
+  writeFileSync(
+    join(root, "tsconfig.json"),
+    JSON.stringify({ extends: resolve("tsconfig.json"), include: ["v*", "paxos"] }),
+  );
+  symlinkSync(resolve("node_modules"), join(root, "node_modules"));
   try {
     await shell(`kubectl create namespace ${namespace}`);
     await scenario();

@@ -222,16 +222,16 @@ describeNightly("a role that is not rewritten", () => {
        @Role() export class Audit { @On() record(m: { id: string }, _from: Ref<Visitor>): void { if (m.id === "b") log(); } }`,
       packageOf("logger", "export const log = () => void new Date();", "export declare const log: () => void;"),
     );
-    expect(parse(built)).toMatchObject({ exitCode: 0, diagnostics: [{ code: "RVN435" }] });
+    expect(parse(built)).toMatchObject({ exitCode: 0, diagnostics: [{ code: "RVN185" }, { code: "RVN435" }] });
     expect(built.out).toContain("Audit.record calls new Date()");
   });
 });
 
 itNightly("refuses a key that an installed package salts when it loads", async () => {
-  const plan = `import { plan } from "riven";
+  const plan = `import { plan, pure } from "riven";
     import { SALT } from "salt";
     import { Pages } from "./protocol.ts";
-    export const salted = (page: string): string => SALT + page;
+    export const salted = pure((page: string): string => SALT + page);
     export default plan(Pages, { main: { by: { visit: (m) => salted(m.page) }, into: 2 } });
     export const network = "unordered";`;
   const root = writeTemporaryProject({

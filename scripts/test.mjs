@@ -3,7 +3,7 @@
  * `npm run test:full`, or `nightly`. Arguments go to Jest, and leave out the static checks. The last line counts each
  * test and each static check.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { JEST, root, run } from "./lib/commands.mjs";
@@ -25,15 +25,9 @@ function selectionOf(tier) {
     case "full":
       return ["--testMatch", "**/*.suite.ts", "**/*.isolated.full.test.ts"];
     case "nightly":
-      // The tests that import tier.ts do more in this tier.
-      return ["--findRelatedTests", "test/support/tier.ts", ...nightlyFiles()];
+      return ["--testMatch", "**/*.suite.ts", "**/*.isolated.*test.ts", "**/*.nightly.test.ts"];
   }
   throw new Error(`There is no tier ${tier}.`);
-}
-
-function nightlyFiles() {
-  const files = readdirSync(join(root, "test"), { recursive: true });
-  return files.filter((file) => file.endsWith(".nightly.test.ts")).map((file) => join("test", file));
 }
 
 /** Returns the counts of each file. */

@@ -9,7 +9,7 @@ const tonight = `${String((day % INTEGRATION_PARTS) + 1)}/${String(INTEGRATION_P
 
 const parts = {
   tests: {
-    about: "the files *.nightly.test.ts, and other tests with more seeds and cases; takes paths",
+    about: "the files *.nightly.test.ts, and all other tests with more seeds and cases; takes paths",
     command: ["scripts/test.mjs", "nightly"],
   },
   "node-versions": {

@@ -38,8 +38,9 @@ export function importSuite(suite: Suite): void {
   }
 }
 
-/** The name of a test file states its tier. */
+/** The name of a test file states its tier. The nightly tier repeats the others, and runs its own files by themselves. */
 function belongsToTier(file: string): boolean {
+  if (process.env["RIVEN_TIER"] === "nightly") return !file.endsWith(".nightly.test.ts");
   if (process.env["RIVEN_TIER"] === "full") return file.endsWith(".full.test.ts");
   return !/\.(full|nightly)\.test\.ts$/.test(file);
 }

@@ -1,4 +1,4 @@
-/** Lets a test do more at night than on each push. `npm run test:nightly` repeats every test that depends on this file. */
+/** Lets a test do more at night than on each push. `npm run test:nightly` repeats the tests of the other tiers. */
 
 export const isNightly = process.env["RIVEN_TIER"] === "nightly";
 

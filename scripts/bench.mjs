@@ -51,6 +51,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       command: tsx("bench/latency.ts"),
       takesNames: true,
     },
+    loans: {
+      about: "the CPU time and the syncs of a loan, and the time to copy a collection",
+      command: tsx("bench/loans.ts"),
+    },
     playground: {
       about: "the time until the playground's first diagnostic, and its size with gzip; needs Chromium",
       command: tsx("bench/playground.ts"),

@@ -12,6 +12,7 @@ import {
   type Segment,
   SEGMENT_HEAD,
 } from "../../runtime/index.ts";
+import { LoanRound } from "../../runtime/coordination/loans/loanRound.ts";
 import { PartitionParticipant } from "../../runtime/coordination/barriers/partitionParticipant.ts";
 import { OutputGate } from "../../runtime/durable/durability/outputGate.ts";
 import { isReliable } from "../../tools/simulator/forwards.ts";
@@ -368,31 +369,18 @@ function mutateCommits(
 
 // Loans
 
-/** Lets a frozen partition lend again at once, as it answers an ordinary prepare. Both loans are for `borrowing`. */
-export function overlapsLoans(borrowing: string): Mutant {
-  return (context) => {
-    const affected = new Set<number | undefined>();
-    const gates = patchGates((gate) => {
-      const admit = gate.admit.bind(gate);
-      gate.admit = (message) => {
-        const { handler, round = 0 } = message;
-        const isSecond = coordinationKind(handler) === "lend" && affected.has(round) && affected.has(round - 1);
-        if (!isSecond || gate.queued.length > 0) return admit(message);
-        gate.release(1);
-        return { now: true };
-      };
-    });
-    return {
-      ...gates(context),
-      transmit(arrival, next) {
-        const { content } = arrival.packet;
-        if (content.kind === "forward" && content.activation.handler === borrowing)
-          affected.add(content.outgoing.round);
-        next(arrival);
-      },
-    };
-  };
-}
+/** Runs the later loans of a round on copies that lack the changes of the earlier ones. */
+export const keepsStaleCopies: Mutant = () => ({
+  execute(_, next) {
+    const apply = Reflect.get(LoanRound.prototype, "apply");
+    LoanRound.prototype.apply = () => undefined;
+    try {
+      return next();
+    } finally {
+      LoanRound.prototype.apply = apply;
+    }
+  },
+});
 
 /** Lets a partition handle the messages of `served` while it lends to the handler `borrowing`. */
 export function servesWhileLending(borrowing: string, served: string): Mutant {

@@ -35,6 +35,8 @@ export type Command =
   | { readonly kind: "fire"; readonly handler: string }
   /** A coordinator repeats a round that an earlier incarnation decided. */
   | { readonly kind: "repeat"; readonly round: number }
+  /** A coordinator takes the next step of a round that had to wait. */
+  | { readonly kind: "advance"; readonly handler: string }
   | { readonly kind: "expire"; readonly timer: PendingTimer }
   | { readonly kind: "request"; readonly operation: number; readonly choose?: Choose };
 
@@ -74,6 +76,8 @@ interface RunningProcess<Owner> {
   readonly clock: SimulatedClock;
   /** The owner of each activation of the host, by ordinal. */
   readonly owners: Map<number, Owner>;
+  /** The log position after a coordinator's latest decision. A loan that logs nothing may have read its changes. */
+  lastDecision?: number;
 }
 
 /**
@@ -153,19 +157,22 @@ export class SimulatedCluster<Owner> {
     const wroteRecord = storage.length > before;
     const records = storage.recordsFrom(before).map(decodeRecord);
     const hasChanges = records.some(changesFields);
+    const hasDecided = counters.rounds > rounds;
+    if (hasDecided && wroteRecord) current.lastDecision = storage.length;
     // A replicated round that is rolled back still logs its number, but none of its writes.
     const kept = failure?.isRolledBack !== true ? accesses : accesses.filter(({ kind }) => kind === "read");
+    const position = positionOf(kept, durable, wroteRecord ? storage.length : undefined, hasChanges);
     return {
       accesses: [...firing, ...kept],
       sent,
       held: current.host.counters.sent - sentBefore - sent.length,
       deadLetters: this.#deadLetters,
       inputs: isAbandoned ? [] : this.#inputs.drawn,
-      outcome: isAbandoned ? "abandoned" : counters.rounds > rounds ? "decided" : undefined,
+      outcome: isAbandoned ? "abandoned" : hasDecided ? "decided" : undefined,
       orders,
       returned,
       failure,
-      position: positionOf(kept, durable, wroteRecord ? storage.length : undefined, hasChanges),
+      position: hasDecided ? current.lastDecision : position,
       wroteRecord,
       appended: records.flatMap((record) => (record.kind === "changes" ? record.journals : [])),
     };
@@ -297,6 +304,7 @@ export class SimulatedCluster<Owner> {
           (this.#failure ??= { error, isRolledBack, ...(isAnswered && !isRolledBack && { request: handler }) }),
         comparesRoutingKeys: true,
         tracksAll: true,
+        callerAdvances: true,
         onViolation: (error) => {
           this.#failure = { error, isRolledBack: true };
           this.violation ??= error;
@@ -349,6 +357,7 @@ function handlerOf(command: Command): string {
     case "deliver":
       return command.incoming.handler;
     case "fire":
+    case "advance":
       return command.handler;
     case "expire":
       return command.timer.handler;
@@ -381,6 +390,9 @@ function execute(host: ComponentHost, command: Command): unknown {
       return host.expire(command.timer.handler, command.timer.key);
     case "repeat":
       host.coordination?.repeat?.(command.round);
+      return undefined;
+    case "advance":
+      host.coordination?.advance?.();
       return undefined;
     case "request":
       return host.request(command.operation, command.choose);

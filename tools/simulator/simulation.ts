@@ -419,6 +419,14 @@ class Simulation {
   }
 
   #runFragment(activation: Activation, instance: DeployedInstance, handler: string, command: Command): void {
+    this.#runStep(activation, instance, handler, command);
+    // One vote may let the loans of several activations run.
+    for (let due = this.#rounds.due(instance); due !== undefined; due = this.#rounds.due(instance))
+      this.#runStep(due, instance, due.handler, { kind: "advance", handler: due.handler });
+  }
+
+  #runStep(activation: Activation, instance: DeployedInstance, handler: string, command: Command): void {
+    const progress = this.#rounds.progressOf(instance);
     const work: Work = { activation, fragment: undefined };
     const step = this.#perform(instance, handler, command, work);
     const fragment: Fragment = {
@@ -431,6 +439,7 @@ class Simulation {
       inputs: step.inputs,
       failure: step.failure,
       outcome: step.outcome,
+      round: step.outcome === "decided" ? progress.decided + 1 : undefined,
       orders: step.orders,
       durability: this.#ledger.open(step),
     };
@@ -438,7 +447,7 @@ class Simulation {
     this.#oneShots.noteStep(activation, step);
     work.fragment = fragment;
     activation.fragments.push(fragment);
-    this.#rounds.noteFragment(instance, activation);
+    this.#rounds.noteFragment(instance, activation, progress);
     this.#release(work, instance, step.sent);
     this.#ledger.watch(fragment, this.#cluster.storageOf(instance).stable, this.#now);
   }

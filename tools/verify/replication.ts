@@ -41,6 +41,11 @@ export function decisionOf({ fragments }: Activation): Fragment | undefined {
   return fragments.find(({ outcome, durability }) => outcome === "decided" && !durability.lost);
 }
 
+/** Tests whether an activation is a loan that was decided without a record, as one without a net change is. */
+export function isUnloggedLoan(deployment: Deployment, activation: Activation): boolean {
+  return isLoan(deployment, activation) && decisionOf(activation)?.durability.wroteRecord === false;
+}
+
 /** Returns the route of a fragment that its activation has forwarded to every partition. */
 export function broadcastOf({ table }: Deployment, { instance, handler }: Fragment): ReplicatedRoute | undefined {
   return table.roles[instance.role]?.handlers[handler]?.broadcast;

@@ -8,9 +8,12 @@ import { printInstance, type DeployedInstance, type DeployedNode } from "../../k
 import type { BorrowingHost, CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { Borrower } from "../loans/borrower.ts";
+import type { Loan } from "../loans/loanRound.ts";
+import { splitIntoPieces } from "../loans/pieces.ts";
 import type { Escalation, LoanVote } from "../loans/messages.ts";
 import { Coordinator, type Decided } from "./coordinator.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
+import { Queue } from "./queue.ts";
 import { WrittenEntries } from "./writtenEntries.ts";
 
 /** A message, the firing of a timer, whose payload is `undefined`, or the commits of a loan. */
@@ -38,6 +41,12 @@ export class CoordinatorParticipant implements Participant {
   readonly #written = new WrittenEntries();
   readonly #borrower: Borrower | undefined;
   #coordinator: Coordinator<Input>;
+  /** The oldest undecided loan, and the inputs behind it. The partitions must see those in this order. */
+  readonly #waiting = new Queue<Loan | Decided<Input>>(({ input }) => input.payload.length);
+  /** The periodic handlers that have a loan in that queue. */
+  readonly #ticking = new Set<string>();
+  /** Commits have consecutive numbers of their own, because a loan that changes nothing has no commit. */
+  committed = 0;
   /** The last round that each partition has stored. A decision stays in the log until all have. */
   readonly #stable: number[];
   /** No earlier round is in the log. */
@@ -56,6 +65,7 @@ export class CoordinatorParticipant implements Participant {
       this.#borrower = new Borrower(context, coordinated, {
         ask: (kind, request) => this.#broadcast(coordinationHandler(kind, name), encodePayload(request), request.round),
         decide: (round, commits) => this.#decideLoan(round, commits),
+        resume: (round, end) => this.#broadcast(coordinationHandler("resume", name), encodePayload(end), round),
       });
     }
     this.voters = role.instances.get(instance.id)?.[component] ?? [];
@@ -83,6 +93,36 @@ export class CoordinatorParticipant implements Participant {
     return this.decided + this.#coordinator.inFlight;
   }
 
+  /** The weight of the inputs that wait, which exerts back-pressure on clients. */
+  get backlog(): number {
+    return this.#waiting.weight;
+  }
+
+  get due(): number | undefined {
+    return this.#borrower?.awaitsVotes === false ? this.#waiting.at(0)?.round : undefined;
+  }
+
+  advance(): void {
+    const oldest = this.#waiting.at(0);
+    if (oldest === undefined) return;
+    if (!("extents" in oldest)) {
+      this.#waiting.delete(oldest);
+      this.#context.run(oldest.input.handler, () => this.#prepare(oldest));
+    } else if (this.#borrower?.advance(oldest, this.#laterLoans()) === true) {
+      this.#waiting.delete(oldest);
+      this.#ticking.delete(oldest.input.handler);
+      this.#checkSettled();
+    }
+  }
+
+  *#laterLoans(): Iterable<Loan> {
+    for (let index = 1; ; index++) {
+      const next = this.#waiting.at(index);
+      if (next === undefined || !("extents" in next)) return;
+      yield next;
+    }
+  }
+
   attach(host: BorrowingHost): void {
     this.#borrower?.attach(host);
   }
@@ -93,6 +133,7 @@ export class CoordinatorParticipant implements Participant {
     this.repeats = this.#written.entries.map(([round]) => round).sort((a, b) => a - b);
     this.#oldest = this.repeats[0] ?? this.#written.last + 1;
     this.#coordinator = new Coordinator(this.voters.length, this.#written.last);
+    this.committed = this.#written.last;
   }
 
   #inputOf(round: number): Input | undefined {
@@ -123,7 +164,7 @@ export class CoordinatorParticipant implements Participant {
   }
 
   #release(handler: string): void {
-    const release: Release = { round: this.decided, recoveries: this.#context.recoveries().length };
+    const release: Release = { round: this.committed, recoveries: this.#context.recoveries().length };
     this.#broadcast(handler, encodePayload(release), undefined);
   }
 
@@ -142,10 +183,6 @@ export class CoordinatorParticipant implements Participant {
     return ask === undefined || coordinationKind(handler) !== undefined ? method : this.#input(handler, ask);
   }
 
-  end({ round }: Incoming): void {
-    if (round !== undefined) this.#borrower?.proceed(round);
-  }
-
   #escalated(ask?: ReplyAddress): Method {
     return (escalation, from) => {
       const { handler, payload, partition } = escalation as Escalation;
@@ -153,10 +190,11 @@ export class CoordinatorParticipant implements Participant {
     };
   }
 
-  /** @param waiting The partition that has escalated the message. */
-  #input(handler: string, ask?: ReplyAddress, waiting?: number): Method {
+  /** @param escalatedBy The partition that has escalated the message. */
+  #input(handler: string, ask?: ReplyAddress, escalatedBy?: number): Method {
     return (payload, from) => {
-      if (this.#onSettled !== undefined) return;
+      // A sweep of a large collection may take longer than its period. As in the original, its ticks do not pile up.
+      if (this.#onSettled !== undefined || this.#ticking.has(handler)) return;
       const sender = from === undefined ? this.#context.instance.node : NodeReference.targetOf(from).node;
       const input: Input = {
         handler,
@@ -166,35 +204,40 @@ export class CoordinatorParticipant implements Participant {
       };
       const round = this.#coordinator.begin(input);
       const isLoan = this.#context.role.handlers.get(handler)?.replicated === undefined;
-      if (isLoan) return this.#borrower?.begin(round, input, waiting);
-      // The release has told the partitions to stay frozen for a recovery handler.
-      if (this.#context.role.timers.get(handler)?.trigger.kind === "recover")
-        for (const { partition } of this.voters) this.#vote({ round, partition });
-      else this.#broadcast(coordinationHandler("prepare", this.#component), encodePayload({ round }), round);
+      if (isLoan && from === undefined) this.#ticking.add(handler);
+      if (isLoan) this.#waiting.push({ round, input, escalatedBy, extents: this.#borrower?.extentsOf(input) ?? [] });
+      else if (this.#waiting.size > 0) this.#waiting.push({ round, input });
+      else this.#prepare({ round, input });
     };
+  }
+
+  #prepare({ round, input }: Decided<Input>): void {
+    // The release has told the partitions to stay frozen for a recovery handler.
+    if (this.#context.role.timers.get(input.handler)?.trigger.kind === "recover")
+      for (const { partition } of this.voters) this.#vote({ round, partition });
+    else this.#broadcast(coordinationHandler("prepare", this.#component), encodePayload({ round }), round);
   }
 
   #vote(vote: Vote | LoanVote): void {
     if ("lent" in vote) return this.#borrower?.vote(vote);
     const decided = this.#coordinator.vote(vote.round, vote.partition);
-    if (decided !== undefined) this.#decide(decided);
+    if (decided !== undefined) this.#decide(decided.input);
   }
 
-  #decideLoan(round: number, commits: readonly Uint8Array[]): void {
+  #decideLoan(round: number, commits: readonly Uint8Array[] | undefined): void {
     for (const { partition } of this.voters) this.#coordinator.vote(round, partition);
+    if (commits === undefined) return this.#context.onDecided();
     const handler = coordinationHandler("commit", this.#component);
-    this.#decide({
-      round,
-      input: { handler, from: this.#context.instance.node, payload: encodePayload(commits).slice() },
-    });
+    this.#context.logsLoan();
+    this.#decide({ handler, from: this.#context.instance.node, payload: encodePayload(commits).slice() });
   }
 
-  #decide(decided: Decided<Input>): void {
-    const { round } = decided;
-    const { handler, from, payload } = decided.input;
+  #decide(decided: Input): void {
+    const round = ++this.committed;
+    const { handler, from, payload } = decided;
     const readsClock = this.#context.role.handlers.get(handler)?.replicated?.readsClock === true;
     const clock = readsClock ? this.#context.readClock() : undefined;
-    const input = { ...decided.input, clock };
+    const input = { ...decided, clock };
     if (this.own.length > 0) {
       this.#written.add(
         round,
@@ -208,7 +251,20 @@ export class CoordinatorParticipant implements Participant {
   #commit({ round, input: { handler, from, payload, clock, ask } }: Decided<Input>): void {
     if (clock !== undefined && this.#context.role.handlers.get(handler)?.replicated?.readsClock === true)
       this.#broadcast(coordinationHandler("clock", this.#component), encodePayload({ clock }), round);
-    this.#broadcast(handler, payload, round, from, ask);
+    if (coordinationKind(handler) === "commit") this.#commitLoan(round, decodePayload(payload) as Uint8Array[]);
+    else this.#broadcast(handler, payload, round, from, ask);
+  }
+
+  /** Sends each partition its changes. The commit has the last piece, so that one activation applies them all. */
+  #commitLoan(round: number, commits: readonly Uint8Array[]): void {
+    const { instance, forward } = this.#context;
+    for (const destination of this.voters) {
+      const pieces = splitIntoPieces(commits[destination.partition] ?? new Uint8Array());
+      for (const [index, piece] of pieces.entries()) {
+        const handler = coordinationHandler(index === pieces.length - 1 ? "commit" : "piece", this.#component);
+        forward({ destination, handler, from: instance.node, payload: encodePayload(piece), internal: true, round });
+      }
+    }
   }
 
   #broadcast(
@@ -218,11 +274,8 @@ export class CoordinatorParticipant implements Participant {
     from: DeployedNode = this.#context.instance.node,
     ask?: ReplyAddress,
   ): void {
-    const commits = coordinationKind(handler) === "commit" ? (decodePayload(payload) as Uint8Array[]) : undefined;
-    for (const destination of this.voters) {
-      const own = commits?.[destination.partition] ?? payload;
-      this.#context.forward({ destination, handler, from, payload: own, internal: true, round, ...(ask && { ask }) });
-    }
+    for (const destination of this.voters)
+      this.#context.forward({ destination, handler, from, payload, internal: true, round, ...(ask && { ask }) });
   }
 }
 

@@ -5,9 +5,9 @@
  * A frozen partition answers a further prepare immediately if its queue is empty, so that rounds overlap. Otherwise the
  * prepare joins the queue, so that a stream of replicated messages cannot starve other messages.
  *
- * A loan overlaps no other round, because it would lend entries that an earlier commit has yet to change. A partition
- * that has escalated a message admits only rounds until that of the message is over. Many messages with a new ballot
- * thus need one loan.
+ * A loan waits for the earlier rounds, because it would lend entries that their commits have yet to change. The
+ * coordinator begins no other round until it is over. A partition that has escalated a message admits only rounds
+ * until that of the message is over. Many messages with a new ballot thus need one loan.
  *
  * The queue drops nothing. Its weight exerts back-pressure on clients, and never on the messages of a round.
  */
@@ -51,10 +51,8 @@ export class PartitionGate<M> {
   /** The queued prepares, which overtake the other messages while the partition escalates. */
   readonly #rounds = new Queue<Queued<M>>();
   #released: boolean;
-  /** True while the open round is a loan. */
-  #isLending = false;
   readonly #escalates: boolean;
-  /** True from an escalation until the commit of its loan. */
+  /** True from an escalation until the end of its loan's round. */
   isEscalating = false;
 
   constructor({ kindOf, stopped, escalates = false, bytesOf }: PartitionGateOptions<M>) {
@@ -101,10 +99,9 @@ export class PartitionGate<M> {
     return { now: false };
   }
 
-  /** Records that the commit of a round was handled. */
+  /** Records that the commit of a round, or the end of a round of loans, was handled. */
   applied(): void {
     if (this.#open > 0) this.#open--;
-    this.#isLending = false;
   }
 
   /**
@@ -142,13 +139,12 @@ export class PartitionGate<M> {
   }
 
   #mayVote(kind: Arrival): boolean {
-    if (!this.#released || this.#isLending || (kind === "loan" && this.#open > 0)) return false;
+    if (!this.#released || (kind === "loan" && this.#open > 0)) return false;
     return this.isEscalating ? this.#open === 0 && this.#rounds.size === 0 : this.weight === 0;
   }
 
   #enter(kind: Arrival): void {
     if (isRound(kind)) this.#open++;
-    if (kind === "loan") this.#isLending = true;
   }
 }
 

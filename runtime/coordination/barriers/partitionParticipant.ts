@@ -10,7 +10,7 @@ import { printInstance, type DeployedInstance, type LogicalAddress } from "../..
 import type { CoordinationContext, Mark, Participant, Sending } from "../../kernel/parts/participant.ts";
 import type { Release, Vote } from "./coordinatorParticipant.ts";
 import { Lender } from "../loans/lender.ts";
-import type { Escalation, LoanCommit, LoanRequest, LoanVote } from "../loans/messages.ts";
+import type { Escalation, LoanEnd, LoanRequest, LoanVote } from "../loans/messages.ts";
 import { REPORT_DEFECT } from "../../kernel/host/ownershipError.ts";
 import { HandledLevels } from "./levels.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
@@ -43,6 +43,8 @@ export class PartitionParticipant implements Participant {
   #running: Running | undefined;
   /** The reading for the next commit. Both arrive on one ordered channel. */
   #clock: number | undefined;
+  /** The pieces that precede the commit of a loan. */
+  #pieces: Uint8Array[] = [];
 
   /** @param coordinator The index of the coordinator's component within the role. */
   constructor(context: CoordinationContext, component: DeployedComponent, coordinator: number) {
@@ -132,9 +134,11 @@ export class PartitionParticipant implements Participant {
     if (this.#replicatedHandler(message) === undefined) return;
     const { instance, crash } = this.#context;
     this.#running = undefined;
-    if (hasFailed && coordinationKind(message.handler) === "commit")
+    this.#pieces = [];
+    // A round of loans may have any number of commits, and ends with a message of its own.
+    if (coordinationKind(message.handler) !== "commit") this.gate.applied();
+    else if (hasFailed)
       crash(new Error(`${printInstance(instance)} has stopped, because it cannot store the changes of a loan.`));
-    else this.gate.applied();
   }
 
   escalate({ handler, from: sender, payload, ask }: Incoming): void {
@@ -181,30 +185,41 @@ export class PartitionParticipant implements Participant {
   }
 
   #loanMethods(lender: Lender): readonly (readonly [string, Method])[] {
-    const { gate } = this;
-    const { component } = this.#context.instance;
+    const { instance, logsLoan } = this.#context;
     const vote = this.#vote.bind(this);
+    const addPiece = (piece: unknown): readonly Uint8Array[] => {
+      this.#pieces.push(piece as Uint8Array);
+      return this.#pieces;
+    };
+    const resume = (end: unknown): void => {
+      if ((end as LoanEnd).escalators.includes(instance.partition)) this.gate.isEscalating = false;
+      this.gate.applied();
+    };
     function lend(this: object, payload: unknown): void {
       const { round, extents } = payload as LoanRequest;
-      vote(round, lender.lend(this, extents));
+      const pieces = lender.lend(this, extents);
+      for (const [index, lent] of pieces.entries()) vote(round, { lent, isLast: index === pieces.length - 1 });
     }
-    function commit(this: object, payload: unknown): void {
-      lender.apply(this, payload as LoanCommit);
-      if ((payload as LoanCommit).endsEscalation) gate.isEscalating = false;
+    function commit(this: object, lastPiece: unknown): void {
+      logsLoan();
+      lender.apply(this, addPiece(lastPiece));
     }
     return [
-      [coordinationHandler("lend", component), lend],
-      [coordinationHandler("widen", component), lend],
-      [coordinationHandler("commit", component), commit],
+      [coordinationHandler("lend", instance.component), lend],
+      [coordinationHandler("widen", instance.component), lend],
+      [coordinationHandler("piece", instance.component), (piece) => void addPiece(piece)],
+      [coordinationHandler("commit", instance.component), commit],
+      [coordinationHandler("resume", instance.component), resume],
     ];
   }
 
-  #vote(round: number, lent?: LoanVote["lent"]): void {
+  #vote(round: number, copies?: Pick<LoanVote, "lent" | "isLast">): void {
     const { instance, forward, awaitLog } = this.#context;
     const [destination, handler] = [this.#coordinator, coordinationHandler("vote", instance.component)];
-    // A round that is repeated after a crash must find the entries that it found the first time.
+    // A round that is repeated after a crash must find the entries that it found the first time. A loan that only reads
+    // is not logged, so nothing else keeps it from revealing an entry that a crash could undo.
     awaitLog();
-    const vote: Vote | LoanVote = { round, partition: instance.partition, ...(lent !== undefined && { lent }) };
+    const vote: Vote | LoanVote = { round, partition: instance.partition, ...copies };
     forward({ destination, handler, from: instance.node, payload: encodePayload(vote), internal: true, round });
   }
 

@@ -19,6 +19,7 @@ function openChannels(options: ChannelsOptions, participant: Participant | undef
   return new HostChannels({
     ...options,
     gate: participant instanceof PartitionParticipant ? participant.gate : undefined,
+    waiting: participant instanceof CoordinatorParticipant ? () => participant.backlog : undefined,
     onAcknowledged: (forward) => participant?.acknowledged?.(forward),
   });
 }

@@ -23,6 +23,8 @@ export const BACKLOG_LIMIT = 256 * 1024 * 1024;
 interface HostChannelsOptions extends ChannelsOptions {
   /** Queues messages during a barrier. Present on partitions that have a coordinator. */
   readonly gate?: PartitionGate<Incoming> | undefined;
+  /** Returns the weight of the inputs that wait at a coordinator. */
+  readonly waiting?: (() => number) | undefined;
   /** Called when a forward has been applied downstream. */
   readonly onAcknowledged?: ((forward: Outgoing) => void) | undefined;
 }
@@ -66,7 +68,8 @@ export class HostChannels implements Channels {
   }
 
   get backlog(): number {
-    return this.#sender.bytes + this.#parking.bytes + (this.#options.gate?.weight ?? 0);
+    const { gate, waiting } = this.#options;
+    return this.#sender.bytes + this.#parking.bytes + (gate?.weight ?? 0) + (waiting?.() ?? 0);
   }
 
   get isFull(): boolean {

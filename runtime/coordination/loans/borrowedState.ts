@@ -6,8 +6,8 @@ import { FieldSlot } from "../../kernel/state/changes.ts";
 import type { Place } from "../../kernel/state/membrane.ts";
 import { StateTracker } from "../../kernel/state/membraneTracker.ts";
 import { isMutable, walkReferences } from "../../kernel/state/walkReferences.ts";
-import { depthOf, type Extent, type Lent } from "./messages.ts";
-import { Copy, Withheld, type Graph, type Names } from "./objectGraph.ts";
+import { depthOf, type Extent, type Lent, type LoanChanges } from "./messages.ts";
+import { Copy, Withheld, type Names } from "./objectGraph.ts";
 import { divide, unite } from "./partitionedField.ts";
 import { isCollection, isObject } from "../../kernel/wire/codec/plainData.ts";
 
@@ -70,11 +70,11 @@ export class BorrowedState {
   }
 
   /**
-   * Returns the changes for each partition.
+   * Returns the changes for each partition, or undefined if the handler has changed nothing.
    *
    * @throws TypeError when the partitions could not hold the new state.
    */
-  packChanges(): readonly (readonly Graph[])[] {
+  packChanges(): readonly LoanChanges[] | undefined {
     this.#tracker.commit();
     const divided = new Set<object>();
     for (const borrowed of this.#fields.values()) {
@@ -91,9 +91,9 @@ export class BorrowedState {
       created.push(object);
     };
     const replicas = this.#replicas.packChanges(onNew);
-    const changes = this.#partitions.map((copy) => [copy.packChanges(onNew), replicas]);
+    const changes = this.#partitions.map((copy) => ({ own: copy.packChanges(onNew), replicas }));
     this.#storage?.requireStorable(created);
-    return changes;
+    return replicas === undefined && changes.every(({ own }) => own === undefined) ? undefined : changes;
   }
 
   #unite(field: string): unknown {

@@ -1,14 +1,19 @@
 /**
- * The coordinator's side of loans. A loan is one round of the barrier: each partition freezes and votes with copies, the
- * handler runs here, and its changes are the decision. The input would not do, because after a crash some partitions
- * have moved on. A handler that reaches beyond its copies is abandoned, and the frozen partitions vote again with more.
+ * The coordinator's side of loans. In a round of the barrier, each partition freezes and votes with copies. The handlers
+ * of the waiting loans then run here in turn, and the changes of each are a decision. The input would not do, because
+ * after a crash some partitions have moved on. A handler that reaches beyond the copies is abandoned, and the frozen
+ * partitions vote again with more.
  *
- * τ is the instant at which the handler runs to its end, when every partition is frozen.
+ * τ is the instant at which a handler runs to its end, when every partition is frozen.
  *
- * - Conflict order: any other activation ran before its partition voted, or runs after the commit. A partition takes
- *   part in no other round in between (partitionGate.ts).
- * - Causal and external order: the message arrived before τ, and no output leaves until the decision is stable.
- * - Channel order: a partition that is frozen, or has escalated a message, keeps its queue in order.
+ * - Conflict order: any other activation ran before its partition voted, or runs after the round. A partition takes
+ *   part in no other round in between, and the copies receive the changes of each loan before the next one runs.
+ * - Causal and external order: the message arrived before τ, and its output leaves afterwards.
+ * - Channel order: loans run in the order of their arrival. A partition that is frozen, or has escalated a message,
+ *   keeps its queue in order.
+ *
+ * A loan that changes nothing is not logged. Its output reveals only the votes, which have waited for the partitions'
+ * logs, and the earlier decisions of its round, for which all later output of the coordinator waits.
  */
 import type { BorrowingHost, CoordinationContext, LoanInput } from "../../kernel/parts/participant.ts";
 import { locateField } from "../../kernel/routing/fieldPaths.ts";
@@ -19,31 +24,24 @@ import { printLogical } from "../../kernel/wire/address.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { BorrowedState, type Lending, type Need } from "./borrowedState.ts";
-import { depthOf, namesOf, requireWithinLimit } from "./messages.ts";
-import type { Extent, Lent, LoanCommit, LoanRequest, LoanVote } from "./messages.ts";
-import type { Graph } from "./objectGraph.ts";
-import { isObject } from "../../kernel/wire/codec/plainData.ts";
+import { LoanRound, type Loan } from "./loanRound.ts";
+import { depthOf, namesOf, type Extent, type LoanEnd, type LoanRequest, type LoanVote } from "./messages.ts";
+import { countBytes } from "./pieces.ts";
 
 /** Asking for one more entry takes about as long as copying this many. */
 const ENTRIES_PER_TRIP = 64;
 const MIN_TRIPS = 3;
 const MAX_TRIPS = 256;
 
-/** The coordinator's actions. Both are called in an activation. */
+/** A partition could not refuse the changes, so they must fit its record of a loan with room to spare. */
+const MAX_LOGGED_BYTES = 2 ** 30;
+
+/** The coordinator's actions. All are called in an activation. */
 interface Rounds {
   ask(kind: "lend" | "widen", request: LoanRequest): void;
-  /** @param commits The encoded {@link LoanCommit} of each partition. */
-  decide(round: number, commits: readonly Uint8Array[]): void;
-}
-
-interface Loan {
-  readonly round: number;
-  readonly input: LoanInput;
-  /** The partition that has escalated the message. */
-  readonly waiting: number | undefined;
-  extents: readonly Extent[];
-  votes: LoanVote[];
-  trips: number;
+  /** @param commits The encoded `LoanChanges` of each partition, unless nothing has changed. */
+  decide(round: number, commits: readonly Uint8Array[] | undefined): void;
+  resume(round: number, end: LoanEnd): void;
 }
 
 export class Borrower {
@@ -51,7 +49,7 @@ export class Borrower {
   readonly #component: DeployedComponent;
   readonly #rounds: Rounds;
   readonly #lending: Lending;
-  readonly #loans = new Map<number, Loan>();
+  #round: LoanRound | undefined;
   #host: BorrowingHost | undefined;
   #state: BorrowedState | undefined;
   /** The fields outside the running loan that its handler only logs or counts in. */
@@ -84,81 +82,115 @@ export class Borrower {
     }
   }
 
-  begin(round: number, input: LoanInput, waiting?: number): void {
+  /** True while {@link advance} can do nothing. */
+  get awaitsVotes(): boolean {
+    return this.#round?.awaitsVotes === true;
+  }
+
+  /** Lists the state with which the loan of an input begins. */
+  extentsOf(input: LoanInput): readonly Extent[] {
     const { route, loans } = this.#component;
-    const extents = Object.entries(loans.get(input.handler) ?? {}).map(([field, extent]): Extent => {
-      const isWhole = extent === "whole" || depthOf(route, field) === 0;
-      return { field, keys: isWhole ? [] : listKeys(extent, input), others: isWhole ? "all" : "nothing" };
+    return Object.entries(loans.get(input.handler) ?? {}).map(([field, extent]): Extent => {
+      const isPartitioned = depthOf(route, field) > 0;
+      if (extent === "whole" || !isPartitioned) return { field, isPartitioned, keys: [], others: "all" };
+      return { field, isPartitioned, keys: listKeys(extent, input), others: "nothing" };
     });
-    this.#loans.set(round, { round, input, waiting, extents, votes: [], trips: 0 });
-    this.#rounds.ask("lend", { round, extents });
   }
 
   vote(vote: LoanVote): void {
-    this.#loans.get(vote.round)?.votes.push(vote);
+    if (vote.round === this.#round?.number) this.#round.addVote(vote);
   }
 
-  /** Runs the handler of a round that has all of its votes. It must be called between activations. */
-  proceed(round: number): void {
-    const loan = this.#loans.get(round);
-    if (loan?.votes.length !== this.#component.partitions) return;
+  /**
+   * Takes the next step of the oldest loan: asks for copies, or runs its handler. It must be called between activations.
+   *
+   * @param waiting The later loans, which may share a new round.
+   * @returns true if the loan is over.
+   */
+  advance(loan: Loan, waiting: Iterable<Loan>): boolean {
+    if (this.#round === undefined) {
+      this.#round = new LoanRound(loan, waiting, this.#component.partitions);
+      this.#ask("lend", this.#round, loan);
+      return false;
+    }
+    const round = this.#round;
+    if (round.failure !== undefined && round.isShared) {
+      round.keepOnlyNext();
+      this.#ask("widen", round, loan);
+      return false;
+    }
+    const need = this.#run(round, loan);
+    if (need !== undefined) {
+      this.#widen(round, need);
+      this.#ask("widen", round, loan);
+      return false;
+    }
+    // After a fault, the activation has decided nothing.
+    if (round.loans[0] === loan)
+      this.#context.run(loan.input.handler, () => this.#finish(round, loan, undefined, round.continues(false)));
+    this.#context.awaitDecision();
+    return true;
+  }
+
+  #ask(kind: "lend" | "widen", round: LoanRound, { input }: Loan): void {
+    round.expectVotes();
+    this.#context.run(input.handler, () => this.#rounds.ask(kind, { round: round.number, extents: round.extents }));
+  }
+
+  /** Runs the handler, and returns what it lacked if it was abandoned. */
+  #run(round: LoanRound, loan: Loan): Need | undefined {
     const { input } = loan;
-    const votes = loan.votes.splice(0).sort((a, b) => a.partition - b.partition);
-    const unchecked = this.#component.route.unchecked?.[input.handler] ?? [];
-    this.#unchecked = unchecked.filter((field) => loan.extents.every((extent) => extent.field !== field));
-    let lent: readonly Lent[] = [];
+    const isBorrowed = (field: string): boolean => loan.extents.some((extent) => extent.field === field);
+    const extents = round.extents.filter(({ field }) => isBorrowed(field));
+    this.#unchecked = (this.#component.route.unchecked?.[input.handler] ?? []).filter((field) => !isBorrowed(field));
     this.#host?.run(input, {
       prepare: () =>
         this.#explaining(input, () => {
-          lent = decodeVotes(votes);
-          this.#state = new BorrowedState(this.#lending, loan.extents, lent, this.#host?.storage);
+          this.#state = new BorrowedState(this.#lending, extents, round.copies(), this.#host?.storage);
         }),
       isAbandoned: () => this.#state?.need !== undefined,
-      conclude: (isSuspended) => this.#explaining(input, () => this.#conclude(loan, isSuspended)),
+      conclude: (isSuspended) => this.#explaining(input, () => this.#conclude(round, loan, isSuspended)),
     });
     const need = this.#state?.need;
     this.#state = undefined;
-    if (!this.#loans.has(round)) return;
-    this.#context.run(input.handler, () => {
-      if (need === undefined) this.#decide(loan, this.#encodeCommits(loan, []));
-      else this.#widen(loan, need, sizeOf(lent, need.field));
-    });
+    return need;
   }
 
-  #conclude(loan: Loan, isSuspended: boolean): void {
+  #conclude(round: LoanRound, loan: Loan, isSuspended: boolean): void {
     const state = this.#state;
     if (state === undefined) return;
     if (state.fault !== undefined) throw state.fault;
     if (isSuspended) throw new TypeError("it waits for a promise, a reply or a timer");
-    const commits = this.#encodeCommits(loan, state.packChanges());
-    requireWithinLimit(commits);
-    this.#decide(loan, commits);
+    const changes = state.packChanges();
+    const commits = changes?.map((ofPartition) => encodePayload(ofPartition));
+    if (this.#component.durable.length > 0 && countBytes(commits ?? []) > MAX_LOGGED_BYTES)
+      throw new RangeError(`its changes exceed the ${String(MAX_LOGGED_BYTES)} bytes that one decision can log`);
+    const continues = round.continues(changes !== undefined);
+    if (continues && changes !== undefined) round.apply(changes, this.#lending.names);
+    this.#finish(round, loan, commits, continues);
   }
 
-  #encodeCommits({ waiting }: Loan, changes: readonly (readonly Graph[])[]): readonly Uint8Array[] {
-    return Array.from({ length: this.#component.partitions }, (_, partition) =>
-      encodePayload({ changes: changes[partition] ?? [], endsEscalation: partition === waiting } satisfies LoanCommit),
-    );
-  }
-
-  #decide({ round }: Loan, commits: readonly Uint8Array[]): void {
-    this.#loans.delete(round);
-    this.#rounds.decide(round, commits);
+  #finish(round: LoanRound, loan: Loan, commits: readonly Uint8Array[] | undefined, continues: boolean): void {
+    round.shift();
+    this.#rounds.decide(loan.round, commits);
+    if (continues) return;
+    this.#round = undefined;
+    this.#rounds.resume(round.number, { escalators: round.escalators });
   }
 
   /** Asks for single entries until those trips have cost as much as the whole field would. */
-  #widen(loan: Loan, need: Need, size: number): void {
+  #widen(round: LoanRound, need: Need): void {
     const isNested = depthOf(this.#component.route, need.field) > 1;
     const widen = (extent: Extent): Extent => {
       if ("others" in need) return { ...extent, others: isNested ? "all" : need.others };
       // Each trip repeats the list of keys, if there is one.
-      const affordable = extent.others === "keys" ? 0 : Math.min(size / ENTRIES_PER_TRIP, MAX_TRIPS);
-      if (loan.trips < MIN_TRIPS + affordable) return { ...extent, keys: [...extent.keys, need.key] };
+      const affordable =
+        extent.others === "keys" ? 0 : Math.min(round.sizeOf(need.field) / ENTRIES_PER_TRIP, MAX_TRIPS);
+      if (round.trips < MIN_TRIPS + affordable) return { ...extent, keys: [...extent.keys, need.key] };
       return { ...extent, others: "all" };
     };
-    loan.extents = loan.extents.map((extent) => (extent.field === need.field ? widen(extent) : extent));
-    loan.trips++;
-    this.#rounds.ask("widen", { round: loan.round, extents: loan.extents });
+    round.extents = round.extents.map((extent) => (extent.field === need.field ? widen(extent) : extent));
+    round.trips++;
   }
 
   #explaining({ handler }: LoanInput, step: () => void): void {
@@ -178,17 +210,4 @@ function listKeys(extent: LoanExtent, { payload, from }: LoanInput): readonly un
   } catch {
     return []; // The handler may test the message before it computes a key.
   }
-}
-
-function decodeVotes(votes: readonly LoanVote[]): readonly Lent[] {
-  const parts = votes.map(({ lent }) => {
-    if (isObject(lent)) return lent;
-    throw new TypeError(lent);
-  });
-  requireWithinLimit(parts);
-  return parts.map((part) => decodePayload(part) as Lent);
-}
-
-function sizeOf(lent: readonly Lent[], field: string): number {
-  return lent.reduce((sum, { sizes }) => sum + (sizes[field] ?? 0), 0);
 }

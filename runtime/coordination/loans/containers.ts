@@ -4,7 +4,7 @@ import { isMap, isSet, isCollection } from "../../kernel/wire/codec/plainData.ts
 import { removeEntry } from "../../kernel/system/ownership.ts";
 import { indexOf } from "../../kernel/state/trackedRecord.ts";
 
-export type Pair = readonly [key: unknown, value: unknown];
+type Pair = readonly [key: unknown, value: unknown];
 /** Sets an entry or, without a value, deletes it. */
 export type Edit = Pair | readonly [key: unknown];
 
@@ -15,6 +15,14 @@ export function keysOf(container: object): readonly unknown[] {
 
 export function pairsOf(container: object): readonly Pair[] {
   return keysOf(container).map((key) => [key, valueAt(container, key)]);
+}
+
+/** Lists the keys and the values in turn. A large loan has millions, so this allocates no pairs. */
+export function itemsOf(container: object): unknown[] {
+  const items: unknown[] = [];
+  if (isMap(container) && !isView(container)) container.forEach((value, key) => items.push(key, value));
+  else for (const key of keysOf(container)) items.push(key, valueAt(container, key));
+  return items;
 }
 
 export function hasKey(container: object, key: unknown): boolean {
@@ -44,11 +52,12 @@ export function emptyLike(container: object): object {
   return Object.getPrototypeOf(container) === null ? (Object.create(null) as object) : {};
 }
 
-/** Lists the edits that turn `before` into the content of a container, including its order. */
-export function editsBetween(before: readonly Pair[], container: object): readonly Edit[] {
-  const after = pairsOf(container);
-  const isSame = ([key, value]: Pair, i: number): boolean => key === before[i]?.[0] && Object.is(value, before[i]?.[1]);
-  if (after.length === before.length && after.every(isSame)) return [];
+/** Lists the edits that turn the earlier {@link itemsOf} a container into its content, including its order. */
+export function editsSince(earlier: readonly unknown[], container: object): readonly Edit[] {
+  const items = itemsOf(container);
+  if (items.length === earlier.length && items.every((item, i) => Object.is(item, earlier[i]))) return [];
+  const before = inPairs(earlier);
+  const after = inPairs(items);
   const isCutOff = (key: unknown): boolean => Array.isArray(container) && Number(key) >= container.length;
   const edits = before.flatMap(([key]): Edit[] => (hasKey(container, key) || isCutOff(key) ? [] : [[key]]));
   const positions = new Map(before.map(([key], position) => [key, position]));
@@ -63,6 +72,10 @@ export function editsBetween(before: readonly Pair[], container: object): readon
     if (!stays || !Object.is(value, before[position]?.[1])) edits.push([key, value]);
   }
   return edits;
+}
+
+function inPairs(items: readonly unknown[]): readonly Pair[] {
+  return Array.from({ length: items.length / 2 }, (_, i) => [items[2 * i], items[2 * i + 1]]);
 }
 
 function hasFixedPosition(container: object, key: unknown): boolean {

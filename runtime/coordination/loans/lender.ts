@@ -5,12 +5,14 @@ import type { ComponentRoute } from "../../kernel/routing/routingTable.ts";
 import { rawOf } from "../../kernel/state/membraneViews.ts";
 import type { DeployedComponent } from "../../kernel/system/deployment.ts";
 import { describeError } from "../../kernel/system/errors.ts";
+import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { emptyLike, hasKey, keysOf, put, valueAt } from "./containers.ts";
-import { depthOf, namesOf, requireWithinLimit } from "./messages.ts";
-import type { Extent, Lent, LoanCommit, LoanVote } from "./messages.ts";
+import { namesOf } from "./messages.ts";
+import type { Extent, Lent, LoanChanges, LoanVote } from "./messages.ts";
 import { applyChanges, pack, Withheld, type Names } from "./objectGraph.ts";
 import { requireDivisible } from "./partitionedField.ts";
+import { joinPieces, splitIntoPieces } from "./pieces.ts";
 import { isCollection, isObject } from "../../kernel/wire/codec/plainData.ts";
 
 export class Lender {
@@ -24,18 +26,19 @@ export class Lender {
     this.#isFirst = context.instance.partition === 0;
   }
 
-  lend(instance: object, extents: readonly Extent[]): LoanVote["lent"] {
+  /** Returns the pieces of the copies, or else the reason why there are none. */
+  lend(instance: object, extents: readonly Extent[]): readonly LoanVote["lent"][] {
     try {
-      const lent = encodePayload(this.#copy(fieldsOf(instance), extents));
-      requireWithinLimit([lent]);
-      return lent;
+      return splitIntoPieces(encodePayload(this.#copy(fieldsOf(instance), extents)));
     } catch (error) {
-      return describeError(error).message;
+      return [describeError(error).message];
     }
   }
 
-  apply(instance: object, { changes }: LoanCommit): void {
-    for (const graph of changes) applyChanges(fieldsOf(instance), graph, this.#names);
+  /** @param pieces An encoded {@link LoanChanges}. */
+  apply(instance: object, pieces: readonly Uint8Array[]): void {
+    const { own, replicas } = decodePayload(joinPieces(pieces)) as LoanChanges;
+    for (const graph of [own, replicas]) if (graph !== undefined) applyChanges(fieldsOf(instance), graph, this.#names);
   }
 
   #copy(instance: object, extents: readonly Extent[]): Lent {
@@ -43,7 +46,7 @@ export class Lender {
     const [own, replicas, sizes] = [{}, {}, {}];
     for (const extent of extents) {
       const { field } = extent;
-      if (depthOf(this.#route, field) > 0) {
+      if (extent.isPartitioned) {
         const container = requireDivisible(field, valueAt(instance, field));
         const raw = rawOf(container) ?? container;
         put(own, field, select(container, extent));

@@ -5,12 +5,11 @@ import type { ComponentRoute } from "../../kernel/routing/routingTable.ts";
 import type { DeployedComponent } from "../../kernel/system/deployment.ts";
 import { kindOfClass, type Graph, type Names } from "./objectGraph.ts";
 
-/** The limit for the copies of all partitions together, and again for the changes. Either fits one forward. */
-const MAX_LOAN_BYTES = 16 * 1024 * 1024;
-
-/** The part of a partitioned field that is lent. */
+/** The part of a field that is lent. */
 export interface Extent {
   readonly field: string;
+  /** Any other field is lent whole. */
+  readonly isPartitioned: boolean;
   /** The entries that are lent with their values. */
   readonly keys: readonly unknown[];
   /** How much is lent of the other entries. `keys` includes primitive values. */
@@ -25,8 +24,9 @@ export interface LoanRequest {
 export interface LoanVote {
   readonly round: number;
   readonly partition: number;
-  /** An encoded {@link Lent}, or the reason why there is none. */
+  /** A piece of an encoded {@link Lent}, or the reason why there is none. */
   readonly lent: Uint8Array | string;
+  readonly isLast: boolean;
 }
 
 export interface Lent {
@@ -37,10 +37,16 @@ export interface Lent {
   readonly sizes: Readonly<Record<string, number>>;
 }
 
-export interface LoanCommit {
-  readonly changes: readonly Graph[];
-  /** True for the partition that has escalated the message. */
-  readonly endsEscalation: boolean;
+/** What one partition must store of a loan. A part without changes is absent. */
+export interface LoanChanges {
+  readonly own?: Graph | undefined;
+  readonly replicas?: Graph | undefined;
+}
+
+/** Ends a round of loans. */
+export interface LoanEnd {
+  /** The partitions whose escalated messages have run. */
+  readonly escalators: readonly number[];
 }
 
 /** The forward that carries it has the sender and the reply address of the message. */
@@ -48,11 +54,6 @@ export interface Escalation {
   readonly handler: string;
   readonly payload: Uint8Array;
   readonly partition: number;
-}
-
-export function requireWithinLimit(parts: readonly Uint8Array[]): void {
-  if (parts.reduce((sum, { length }) => sum + length, 0) > MAX_LOAN_BYTES)
-    throw new RangeError(`it exceeds the limit of ${String(MAX_LOAN_BYTES)} bytes`);
 }
 
 /** Returns the number of keys that lead to an entry of a partitioned field, or 0 for any other field. */

@@ -11,7 +11,7 @@ import { copyPayload } from "../../kernel/wire/codec/messageShapes.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { classNameOf, classOf, kindOf, isObject } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../../kernel/wire/codec/typedArrays.ts";
-import { applyEdit, editsBetween, pairsOf, put, valueAt, type Edit, type Pair } from "./containers.ts";
+import { applyEdit, editsSince, itemsOf, keysOf, put, valueAt, type Edit } from "./containers.ts";
 import { isNumeral } from "../../kernel/state/trackedRecord.ts";
 
 /** The objects of a value, beginning with the value itself. In `items`, `[i]` stands for the object at index i. */
@@ -66,8 +66,11 @@ export function pack(root: object, names: Names, locate?: (object: object) => re
     if (path !== undefined) return ["at", path.map(itemOf)];
     if (isLeaf(raw)) return ["leaf", [raw]];
     const kind = kindOfContainer(raw, names);
-    const items: unknown[] = [];
-    for (const [key, value] of pairsOf(object)) items.push(itemOf(requireKey(key)), itemOf(value));
+    const items = itemsOf(object);
+    for (let i = 0; i < items.length; i += 2) {
+      items[i] = itemOf(requireKey(items[i]));
+      items[i + 1] = itemOf(items[i + 1]);
+    }
     return Object.isFrozen(raw) ? [kind, items, true] : [kind, items];
   };
   itemOf(root);
@@ -144,19 +147,15 @@ export class Copy {
   /** Has a property for each field. */
   readonly root: Record<string, unknown>;
   readonly #names: Names;
-  readonly #before = new Map<object, readonly Pair[] | Uint8Array>();
-  readonly #holders = new Map<object, readonly [holder: object, key: unknown]>();
+  readonly #before = new Map<object, readonly unknown[] | Uint8Array>();
+  /** Only a loan with changes needs these. */
+  #holders: ReadonlyMap<object, Holder> | undefined;
 
   constructor(graph: Graph, names: Names) {
     const objects = unpack(graph, names).filter((object) => !(object instanceof NodeReference));
     this.root = objects[0] as Record<string, unknown>;
     this.#names = names;
-    for (const object of objects) {
-      const pairs = isLeaf(object) ? undefined : pairsOf(object);
-      this.#before.set(object, pairs ?? encodePayload(object));
-      for (const [key, value] of pairs ?? [])
-        if (isObject(value) && !this.#holders.has(value)) this.#holders.set(value, [object, key]);
-    }
+    for (const object of objects) this.#before.set(object, isLeaf(object) ? encodePayload(object) : itemsOf(object));
   }
 
   /** Tests whether the partition has lent an object. */
@@ -164,22 +163,23 @@ export class Copy {
     return this.#before.has(object);
   }
 
-  /** Packs the changes for {@link applyChanges}. `onNew` receives each object that the partition has to create. */
-  packChanges(onNew: (object: object) => void): Graph {
+  /** Packs the changes, if any, for {@link applyChanges}. `onNew` receives each object that the partition has to create. */
+  packChanges(onNew: (object: object) => void): Graph | undefined {
     const changes: Change[] = [];
     for (const [object, before] of this.#before) {
       if (before instanceof Uint8Array) {
         if (Buffer.compare(before, encodePayload(object)) !== 0) changes.push([object, copyPayload(object)]);
       } else {
-        for (const edit of editsBetween(before, object)) {
+        for (const edit of editsSince(before, object)) {
           requireWritable(object, requireKey(edit[0]));
           changes.push([object, ...edit]);
         }
       }
     }
+    if (changes.length === 0) return undefined;
     return pack(changes, this.#names, (object) => {
       if (this.has(object)) return this.#pathTo(object);
-      if (Array.isArray(object)) for (const [key] of pairsOf(object)) requireWritable(object, key);
+      if (Array.isArray(object)) for (const key of keysOf(object)) requireWritable(object, key);
       onNew(object);
       return undefined;
     });
@@ -187,10 +187,26 @@ export class Copy {
 
   #pathTo(object: object): readonly unknown[] {
     const path: unknown[] = [];
-    for (let at = this.#holders.get(object); at !== undefined; at = this.#holders.get(at[0])) path.push(at[1]);
+    const holders = (this.#holders ??= this.#findHolders());
+    for (let at = holders.get(object); at !== undefined; at = holders.get(at[0])) path.push(at[1]);
     return path.reverse();
   }
+
+  /** Finds the first container that held each object when it was lent. */
+  #findHolders(): ReadonlyMap<object, Holder> {
+    const holders = new Map<object, Holder>();
+    for (const [holder, items] of this.#before) {
+      if (items instanceof Uint8Array) continue;
+      for (let i = 0; i < items.length; i += 2) {
+        const value = items[i + 1];
+        if (isObject(value) && !holders.has(value)) holders.set(value, [holder, items[i]]);
+      }
+    }
+    return holders;
+  }
 }
+
+type Holder = readonly [container: object, key: unknown];
 
 /** The edit of a leaf is its new content. */
 type Change = readonly [target: object, ...edit: Edit];
@@ -202,4 +218,12 @@ export function applyChanges(instance: object, graph: Graph, names: Names): void
     else if (ArrayBuffer.isView(target)) bytesOf(target).set(bytesOf(edit[0] as ArrayBufferView));
     else applyEdit(target, edit);
   }
+}
+
+/** Returns the graph that a partition would lend after it has applied the changes. */
+export function withChanges(graph: Graph, changes: Graph | undefined, names: Names): Graph {
+  if (changes === undefined) return graph;
+  const [root = {}] = unpack(graph, names);
+  applyChanges(root, changes, names);
+  return pack(root, names);
 }

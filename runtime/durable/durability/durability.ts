@@ -17,6 +17,11 @@ import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 const PACE = 2;
 /** A container that a continuation keeps comparing counts as a record of this size. */
 const HELD_BYTES = 2048;
+/**
+ * After `this.old = this.young`, the original logs a reference, whereas a loan may log all entries. Its record holds no
+ * text that the partitions cannot decode, so only the 2 GiB that Node reads from one file limit it.
+ */
+const LOAN_RECORD_BYTES = 2 ** 31 - 2 ** 26;
 
 export class Durability implements ActivationLog {
   readonly state: DurableState;
@@ -37,6 +42,7 @@ export class Durability implements ActivationLog {
   /** The record of the running activation. */
   #record: Uint8Array | undefined;
   #wrote = false;
+  #logsLoan = false;
   #keepsEarlier = false;
   /** The last record that the latest activation depends on, whether it succeeded or failed. */
   #dependsOn = 0;
@@ -84,6 +90,11 @@ export class Durability implements ActivationLog {
     this.#journals.begin();
     this.dependencies.begin();
     this.#wrote = false;
+    this.#logsLoan = false;
+  }
+
+  logsLoan(): void {
+    this.#logsLoan = true;
   }
 
   timerFired(): void {
@@ -112,7 +123,8 @@ export class Durability implements ActivationLog {
   }
 
   prepare(): void {
-    this.#record = this.state.encodeChanges(this.#journals.end());
+    const limit = this.#logsLoan ? LOAN_RECORD_BYTES : this.#limits.recordBytes;
+    this.#record = this.state.encodeChanges(this.#journals.end(), limit);
     if (this.state.wrote) this.#wrote = true;
   }
 

@@ -136,8 +136,8 @@ export class DurableState implements DurableFields {
    *
    * @throws TypeError when a durable field would hold a value that cannot be stored.
    */
-  encodeChanges(journals: readonly JournalEntry[]): Uint8Array | undefined {
-    return this.#encode(this.#activity ?? NOTHING, journals);
+  encodeChanges(journals: readonly JournalEntry[], limit?: number): Uint8Array | undefined {
+    return this.#encode(this.#activity ?? NOTHING, journals, limit);
   }
 
   /** Encodes the changes to the runtime's own entries, if any. These are logged even when the activation fails. */
@@ -145,7 +145,11 @@ export class DurableState implements DurableFields {
     return this.#encode(NOTHING, []);
   }
 
-  #encode(activity: StateActivity, journals: readonly JournalEntry[]): Uint8Array | undefined {
+  #encode(
+    activity: StateActivity,
+    journals: readonly JournalEntry[],
+    limit = this.#limits.recordBytes,
+  ): Uint8Array | undefined {
     const { changes, overlaid, bytes } = activity;
     const others = journals.length + this.#own.length + overlaid.length + bytes.size;
     if (others === 0 && !this.#hasDurable(changes)) return undefined;
@@ -154,7 +158,7 @@ export class DurableState implements DurableFields {
     try {
       record = writer.changes(activity, this.#own, journals);
       if (record === undefined) return undefined;
-      if (record.length > this.#limits.recordBytes) throw tooLarge(record.length, this.#limits.recordBytes);
+      if (record.length > limit) throw tooLarge(record.length, limit);
       if (this.#toFreeze !== undefined) {
         for (const container of writer.numbered) requireFreezable(container);
         this.#toFreeze = writer.numbered;

@@ -137,7 +137,13 @@ export class ComponentHost {
       this.#applied(channels, incoming);
     }
     channels.wake(incoming);
+    this.#advanceRounds();
     return result === ABANDONED ? undefined : result;
+  }
+
+  #advanceRounds(): void {
+    const { coordination } = this;
+    while (coordination?.due !== undefined && this.#assembly.options.callerAdvances !== true) coordination.advance?.();
   }
 
   /** A message that only passes through the front, to stay in order, has no method there. */
@@ -202,6 +208,7 @@ export class ComponentHost {
   fire(handler: string): void {
     this.#run(handler);
     if (!this.timers.some((timer) => timer.handler === handler)) this.#fence();
+    this.#advanceRounds();
   }
 
   /**

@@ -429,6 +429,8 @@ export class HostAssembly {
       run: (name, method) =>
         this.activations.run({ name, message: name, decode: decodePayload, scope: undefined }, method),
       awaitLog: () => this.durability?.dependencies.touchAll(),
+      awaitDecision: () => this.durability?.fence(),
+      logsLoan: () => this.durability?.logsLoan(),
       recoveries: () => ((this.recovers ?? this.recovered) ? handlersFor(this.routes, "recover") : []),
       dropTimers: () => {
         this.continuations?.abandon();

@@ -82,6 +82,12 @@ export interface ComponentHostOptions {
    * @defaultValue false
    */
   readonly tracksAll?: boolean | undefined;
+  /**
+   * Leaves it to the caller to `advance` a coordinator's due rounds, so that it can tell their activations apart.
+   *
+   * @defaultValue false
+   */
+  readonly callerAdvances?: boolean | undefined;
   /** Opens the instance's storage. It is called once, during construction, if the instance has durable state. */
   readonly storage?: (() => Storage) | undefined;
   /** Fires one-shot timers. Required if a handler sets one. */

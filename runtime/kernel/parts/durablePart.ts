@@ -77,6 +77,8 @@ export interface ActivationLog {
   whenStable(call: () => void): void;
   /** Makes all later activations wait for the records that the latest one depends on, whatever they read. */
   fence(): void;
+  /** Raises the limit on the record of the running activation. See `SizeLimits`. */
+  logsLoan(): void;
 }
 
 /** The durable fields of an instance, as its membrane sees them. */

@@ -26,6 +26,10 @@ export interface CoordinationContext {
   readonly run: (handler: string, method: Method) => void;
   /** Holds the messages of the running activation until all earlier writes of the instance are stable. */
   readonly awaitLog: () => void;
+  /** Holds all later messages until the record of the latest activation is stable. */
+  readonly awaitDecision: () => void;
+  /** Says that the record of the running activation holds the changes of a loan, which may exceed the usual limit. */
+  readonly logsLoan: () => void;
   /** Lists the recovery handlers that the instance runs in this incarnation. */
   readonly recoveries: () => readonly string[];
   /** Runs the reactions of the running activation, and discards the timers and the deadlines that it has set. */
@@ -105,11 +109,17 @@ export interface HostCoordination {
   readonly repeats?: readonly number[];
   /** Retransmits one of {@link repeats} in a separate activation. */
   repeat?(round: number): void;
-  /**
-   * The number of rounds that all incarnations of a coordinator have decided. An activation that increments it has
-   * decided the round of that number, and has logged the decision if the component is durable.
-   */
+  /** The number of rounds that a coordinator has decided, beginning with the commits of earlier incarnations. */
   readonly decided?: number;
+  /**
+   * The number of commits of all incarnations of a coordinator. An activation that increments it has sent the commit of
+   * that number, and has logged it if the component is durable.
+   */
+  readonly committed?: number;
+  /** The round, counted as in {@link begun}, that had to wait and can now take a step. */
+  readonly due?: number | undefined;
+  /** Takes that step, which belongs to the protocol's activation of that round. */
+  advance?(): void;
   /** The number of rounds that a coordinator has begun, including the decided ones. */
   readonly begun?: number;
   /** Returns what a partition tells a sender with each fence. It must be called between activations. */

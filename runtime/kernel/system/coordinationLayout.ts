@@ -121,8 +121,9 @@ export function coordinationHandlers(
     );
     // Every partition applies the commit of a loan, as it does a replicated message.
     const commit = { ...to("commit", index), replicated: replicationOf(routes, { component: name, replicated: {} }) };
+    const ofLoans = [to("lend", index), to("widen", index), to("piece", index), commit, to("resume", index)];
     return [
-      ...(loans.size > 0 ? [to("lend", index), to("widen", index), commit, to("escalate", coordinator)] : []),
+      ...(loans.size > 0 ? [...ofLoans, to("escalate", coordinator)] : []),
       to("prepare", index),
       to("vote", coordinator),
       to("release", index),

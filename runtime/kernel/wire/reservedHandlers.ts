@@ -14,10 +14,13 @@ import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
  *   begin to handle messages.
  * - `lend`: the prepare of a loan. The vote then has copies of the state.
  * - `widen`: the coordinator asks a frozen partition to vote again, with more of the state.
- * - `commit`: the changes that a loan has made.
+ * - `piece`: a part of the changes that a loan has made.
+ * - `commit`: their last part, with which the partition applies them.
+ * - `resume`: a round of loans is over.
  * - `escalate`: a partition passes on a message that needs a loan.
  */
-export type CoordinationKind = "prepare" | "vote" | "clock" | "release" | "lend" | "widen" | "commit" | "escalate";
+export type CoordinationKind =
+  "prepare" | "vote" | "clock" | "release" | "lend" | "widen" | "piece" | "commit" | "resume" | "escalate";
 
 /** A sender's question whether its earlier messages were handled, and the answer. Both queue like ordinary messages. */
 export const FENCE = "(fence)";

@@ -150,7 +150,7 @@ describe("does not offer", () => {
   @On() probe(m: { seq: number }): void { for (const store of this.stores) store.saved({ op: "probe", seq: m.seq }); }
   @On() save(`,
     );
-    expect(titles(fixture)).toEqual(["Leave `main` unpartitioned"]);
+    expect(titles(fixture)).toEqual(["Let `write` borrow, which pauses all partitions", "Leave `main` unpartitioned"]);
   });
 
   it("a new column for a map that is also read as a whole", () => {
@@ -159,7 +159,7 @@ describe("does not offer", () => {
       "if (client !== undefined)",
       "if (client !== undefined && this.pending.size > 0)",
     );
-    expect(titles(fixture)).toEqual(["Leave `main` unpartitioned"]);
+    expect(titles(fixture)).toEqual(["Let `write` borrow, which pauses all partitions", "Leave `main` unpartitioned"]);
   });
 
   it("`hold: true` if it does not remove the error", () => {

@@ -9,6 +9,12 @@ const LISTING: Sketch = { operations: [...OPERATIONS, "list"] };
 const ANY_ORDER: Sketch = { ...LISTING, component: { order: "any" } };
 const WRITERS: Sketch = { operations: ["charge", "charge", "transfer"], ids: "ab" };
 const ON_DISK: Sketch = { ...WRITERS, isDurable: true };
+const READING: Sketch = { operations: ["charge", "compare"], ids: "ab", isDurable: true };
+const SHARING: Sketch = {
+  operations: ["charge", "charge", "compare", "compare", "transfer"],
+  ids: "ab",
+  isDurable: true,
+};
 
 describe.each([false, true])("accepts loans, escalation and shares (faults: %s)", (faults) => {
   it.each<[string, Sketch]>([
@@ -17,6 +23,7 @@ describe.each([false, true])("accepts loans, escalation and shares (faults: %s)"
     ["in any order", ANY_ORDER],
     ["in any order, on disk", { ...ANY_ORDER, isDurable: true }],
     ["the workload of the mutants", ON_DISK],
+    ["readers that share rounds with writers", SHARING],
   ])("%s", (_name, sketch) => {
     const { verdict, violations, coverage } = verifySystem({
       ...bank(sketch),
@@ -61,7 +68,7 @@ describe("catches", () => {
       undefined,
       STALE,
     ],
-    ["rounds that overlap", { operations: ["transfer"], ids: "ab" }, mutants.overlapsLoans("transfer"), STALE],
+    ["stale copies in a shared round", { operations: ["transfer"], ids: "ab" }, mutants.keepsStaleCopies, STALE],
     ["a writer that does not freeze", WRITERS, mutants.servesWhileLending("transfer", "charge"), STALE],
     [
       "a reader that does not freeze",
@@ -70,6 +77,7 @@ describe("catches", () => {
       STALE,
     ],
     ["a vote before its sync", ON_DISK, mutants.leavesBeforeSync("vote"), EARLY],
+    ["a reader that reveals an unsynced write", READING, mutants.leavesBeforeSync("vote"), EARLY],
     ["a reply before its sync", ON_DISK, mutants.leavesBeforeSync("reply"), EARLY],
     [
       "a commit before its sync",
@@ -86,8 +94,8 @@ describe("catches", () => {
 
   // The next vote waits for a commit that has changed a field, so this needs transfers between missing accounts.
   it("an acknowledgement before its sync", () => {
-    const program = bank({ operations: ["charge", "transfer"], isDurable: true });
+    const program = bank({ operations: ["transfer"], isDurable: true });
     const interceptor = mutants.acknowledgesBeforeSync;
-    expectSymptom({ ...program, ...SIZE, interceptor, faults: true }, DISAGREEING);
+    expectSymptom({ ...program, ...SIZE, clients: 1, operations: 20, interceptor, faults: true }, DISAGREEING);
   });
 });

@@ -95,6 +95,8 @@ export interface Fragment {
   readonly durability: Durability;
   /** Present if the fragment has ended an attempt of its handler without effect, or has decided a round. */
   readonly outcome?: "abandoned" | "decided" | undefined;
+  /** The number of the round that the fragment has decided. It orders the loans that run in one step. */
+  readonly round?: number | undefined;
   /** The order in which the fragment of a round found its partition's keys, if the original may permute them. */
   readonly orders?: KeyOrders | undefined;
 }

@@ -38,7 +38,15 @@ import {
   type Step,
 } from "../../simulator/index.ts";
 import { KnownValues } from "../knownValues.ts";
-import { isAboveRoutingKey, isCoordinator, isLoan, isPerEntry, ownFragments, isRound } from "../replication.ts";
+import {
+  isAboveRoutingKey,
+  isCoordinator,
+  isLoan,
+  isPerEntry,
+  isUnloggedLoan,
+  ownFragments,
+  isRound,
+} from "../replication.ts";
 
 /** The durable writes of one activation in the original. */
 interface DurableWrites {
@@ -78,6 +86,11 @@ export class DurableHistory {
 
   /** Records a replayed activation. Returns a violation as a clause that continues the activation's description. */
   add(activation: Activation, replayed: Step): string | undefined {
+    if (isUnloggedLoan(this.#rewritten, activation) && replayed.wroteRecord) {
+      // The original has logged writes that cancel out, as in `delete(k)` and `set(k, v)`, so nothing waits for them. If
+      // they do not cancel, the states differ.
+      return this.add(activation, { ...replayed, accesses: [], wroteRecord: false });
+    }
     const step = this.#withoutLocalContainers(activation, replayed);
     const durable = this.#durableFields(activation);
     const changed = step.wroteRecord ? changesOf(step.accesses).filter(({ cell }) => durable.has(cell.field)) : [];
@@ -134,8 +147,9 @@ export class DurableHistory {
   }
 
   #fateOf(activation: Activation): Fate {
-    // A loan whose decision was lost is not replayed. The partitions store only the net change of any other.
-    if (isLoan(this.#rewritten, activation)) return "survived";
+    // A loan whose decision was lost is not replayed. The partitions store only the net change of any other, and
+    // the original's record makes no difference if there is none.
+    if (isLoan(this.#rewritten, activation)) return isUnloggedLoan(this.#rewritten, activation) ? "open" : "survived";
     const ran = ownFragments(this.#rewritten, [...activation.fragments, ...activation.undone]);
     const fragments = ran.filter(({ durability }) => durability.wroteRecord);
     const surviving = fragments.filter(({ durability }) => !durability.lost);

@@ -100,7 +100,7 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     [/this\.(?=votes|promised)/g, "this.disk."],
     top("class Disk { promised = 0; votes = new Map<number, Vote>(); }"),
   ],
-  ["votes in a record", ACCEPTOR, "escalates", ...VOTES_IN_A_RECORD],
+  ["votes in a record", ACCEPTOR, "escalates", ...VOTES_IN_A_RECORD, ["borrows: [", '$&"prepare", "trim", ']],
   [
     "a maximum by reduce",
     ACCEPTOR,
@@ -233,6 +233,7 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     GOSSIP,
     "borrows",
     [/this.old = [^]*?Map\(\);/, "this.old = new Map(this.young); this.young.clear();"],
+    ["borrows: [", '$&"rotate", '],
   ],
   [
     "a durable index with a default",

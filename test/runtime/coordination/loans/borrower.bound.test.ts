@@ -125,14 +125,26 @@ it("escalates an async handler that leaves its key", async () => {
   expect([await at(B, (store) => store.row(B)), await at(A, (store) => store.row(A))]).toEqual([{ n: 1 }, { n: 2 }]);
 });
 
-it("copies only the values that a handler uses, and fails above the limit", async () => {
+it("lends and returns more than fits a message", async () => {
   const { at, put, borrow } = await open();
-  for (const key of [A, B]) await put(key, { bytes: new Uint8Array(9 * 2 ** 20) });
-  expect(await borrow(({ rows }) => [...rows.set("small", {}).keys()].sort())).toEqual([A, B, "small"].sort());
-  await expect(at(A, (store) => [store.ballot++, [...store.rows.values()].length])).rejects.toThrow(
-    "The loan of keyed at Store/store has failed and changed nothing, because it exceeds the limit of 16777216 bytes.",
-  );
-  expect(await at(A, ({ ballot }) => ballot)).toBe(0);
+  const BYTES = 9 * 2 ** 20;
+  for (const key of [A, B]) await put(key, { bytes: new Uint8Array(BYTES) });
+  await borrow(({ rows }) => rows.forEach((row) => (row["bytes"] as Uint8Array).fill(7)));
+  for (const key of [A, B]) expect(await at(key, (store) => (store.row(key)["bytes"] as Uint8Array).at(-1))).toBe(7);
+});
+
+it("copies only the values that a handler uses", async () => {
+  const { put, borrow } = await open();
+  await put(A, { uncopyable: () => 1 });
+  expect(await borrow(({ rows }) => [...rows.set("small", {}).keys()].sort())).toEqual([A, "small"].sort());
+});
+
+it("fails only the loan that needs an entry which cannot be copied", async () => {
+  const { put, borrow } = await open();
+  await put(A, { uncopyable: () => 1 });
+  await put(B, { n: 1 });
+  const outcomes = await Promise.allSettled([B, A, B].map((key) => borrow((store) => store.row(key)["n"])));
+  expect(outcomes).toMatchObject([{ value: 1 }, { status: "rejected" }, { value: 1 }]);
 });
 
 it("does not let a handler catch the lack of an entry", async () => {

@@ -52,7 +52,8 @@ it("gives the state the values, orders and aliases that the same writes give it 
         membrane.begin();
         const copy = new Copy(copyPayload(pack({ state: instance.state }, NAMES)) as Graph, NAMES);
         for (const [write, n] of loan) for (const state of [direct, copy.root["state"] as State]) write(state, n);
-        applyChanges(instance, copyPayload(copy.packChanges(() => undefined)) as Graph, NAMES);
+        const changes = copy.packChanges(() => undefined);
+        if (changes !== undefined) applyChanges(instance, copyPayload(changes) as Graph, NAMES);
         membrane.conclude();
         membrane.commit();
       }
@@ -66,10 +67,6 @@ it("lends a list to which a client's index has added a property", () => {
   const instance = { acks: Object.assign(["a"], { [-1]: "b" }) };
   const copy = new Copy(pack(instance, NAMES), NAMES);
   (copy.root["acks"] as string[]).push("c");
-  applyChanges(
-    instance,
-    copy.packChanges(() => undefined),
-    NAMES,
-  );
+  applyChanges(instance, copy.packChanges(() => undefined) ?? [], NAMES);
   expect(Object.entries(instance.acks)).toEqual(Object.entries({ 0: "a", 1: "c", [-1]: "b" }));
 });

@@ -4,7 +4,7 @@ import { componentsOf, fixtureFolder, openFolder, plannerFor, plannerOfFixture, 
 const ledger = openFolder(fixtureFolder("ledger"));
 
 async function planLedger(load: Parameters<typeof loadOf>[0], microseconds = 500) {
-  const { prediction, file } = await plannerFor(ledger, loadOf({ scans: 0.002, ...load }), { pay: microseconds })({
+  const { prediction, file } = await plannerFor(ledger, loadOf({ scans: 0.001, ...load }), { pay: microseconds })({
     machines: 5,
   });
   const pauses = new Map(prediction.best.components[0]?.pauses.map((pause) => [pause.handler, pause]));

@@ -1,5 +1,5 @@
 /** Combines all kinds of edges into the activation order of a run. */
-import type { DeployedInstance } from "../../../../runtime/index.ts";
+import { coordinationKind, type DeployedInstance } from "../../../../runtime/index.ts";
 import type { Activation, SimulatedRun } from "../../../simulator/index.ts";
 import { ActivationGraph } from "./activationGraph.ts";
 import { addConflictOrder } from "./conflictOrder.ts";
@@ -93,6 +93,7 @@ export function actionsInOrder(
   });
   const successors = graph.successors.map((next) => new Map<number, unknown>(next));
   if (influences !== undefined) putReadersAfterWriters(successors, run, graph, influences);
+  putSharedLoansTogether(successors, run, graph);
   putInterruptedLast(successors, run, graph);
   const order = topologicalOrder(successors, (number) => times[number] ?? 0);
   const vertices = order
@@ -119,6 +120,33 @@ function putReadersAfterWriters(
   for (const reader of activations) {
     const writers = reader.fragments.flatMap((fragment) => [...(influences.get(fragment) ?? [])]);
     putAfter(successors, graph, reader, writers);
+  }
+}
+
+/**
+ * The first loan of a round has the reads of all, so a later one lacks their conflict edges. This puts it after the loan
+ * before it, and before the successors of that loan which took effect later.
+ */
+function putSharedLoansTogether(
+  successors: readonly Map<number, unknown>[],
+  run: SimulatedRun,
+  graph: ActivationGraph,
+): void {
+  const timeOf = (activation: Activation): number => timeOfActivation(activation, run, "first fragment");
+  const loans = run.activations.filter((activation) => isLoan(run.deployment, activation));
+  const latest = new Map<DeployedInstance | undefined, Activation>();
+  const roundOf = (loan: Activation): number => decisionOf(loan)?.round ?? 0;
+  for (const loan of loans.sort((a, b) => timeOf(a) - timeOf(b) || roundOf(a) - roundOf(b))) {
+    const coordinator = decisionOf(loan)?.instance;
+    const previous = latest.get(coordinator);
+    latest.set(coordinator, loan);
+    if (previous === undefined || loan.fragments.some(({ handler }) => coordinationKind(handler) === "lend")) continue;
+    for (const number of [...(successors[graph.numberOf(previous)]?.keys() ?? [])]) {
+      const vertex = graph.vertices[number];
+      if (vertex?.kind === "activation" && timeOf(vertex.activation) > timeOf(loan))
+        putAfter(successors, graph, vertex.activation, [loan]);
+    }
+    putAfter(successors, graph, loan, [previous]);
   }
 }
 

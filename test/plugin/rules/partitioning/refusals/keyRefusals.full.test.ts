@@ -153,8 +153,8 @@ describe("a request that uses a whole collection", () => {
   });
 
   it("is told to borrow the entries if it aggregates them", () => {
-    const [refusal] = apply("@Ask() any(): boolean { return [...this.store.values()].includes(1); }");
-    expect(refusal?.help).toContain('borrows: ["any"]');
+    const [refusal] = apply("@Ask() most(): number { return Math.max(0, ...this.store.values()); }");
+    expect(refusal?.help).toContain('borrows: ["most"]');
   });
 
   it("is not told to run everywhere if it also uses one key", () => {

@@ -15,6 +15,7 @@ import { checkNames } from "./checkNames.ts";
 import { checkSummaries, type GeneratedClass } from "./checkSummaries.ts";
 import { rangeOf } from "./text/ranges.ts";
 import { outputClasses } from "./outputClasses.ts";
+import { Sources } from "./source/sources.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 
 export interface EmittedError {
@@ -65,7 +66,7 @@ export function checkEmitted(
     });
   const errors = check((file) => typeErrorsIn(file, program));
   if (errors.length > 0) return errors;
-  const classes = generatedClasses(translation);
+  const classes = generatedClasses(translation, new Sources(open));
   const misbound = check((file, path, map) => {
     const forwards = classes.find(({ output }) => output.path === path)?.component.forwards;
     const found = map === undefined ? [] : checkNames(file, map, forwards ?? [], program, open.root);
@@ -94,8 +95,8 @@ function typeErrorsIn(file: ts.SourceFile, program: ts.Program): readonly Proble
   });
 }
 
-function generatedClasses({ protocol, rewrite, folder }: Translation): readonly GeneratedClass[] {
-  return outputClasses(protocol, rewrite, folder).flatMap((output) => {
+function generatedClasses({ protocol, rewrite, folder }: Translation, sources: Sources): readonly GeneratedClass[] {
+  return outputClasses(protocol, rewrite, folder, sources).flatMap((output) => {
     const role = findRole(protocol, output.role);
     const rewritten = withoutFronts(rewrite).roles.find((one) => one.role === output.role);
     const component = rewritten?.components.find(({ name }) => name === output.component);

@@ -51,8 +51,8 @@ export function emitComponents(
   const folder = options.folder.replace(/\/+$/, "");
   const ending = importEnding(protocol, options.ending ?? ".ts");
   const { viaPackage = (name) => name } = options;
-  const classes = outputClasses(protocol, rewrite, folder);
   const sources = new Sources(open);
+  const classes = outputClasses(protocol, rewrite, folder, sources);
   const analysis = analyseProject(open);
   const context = { folder, ending, viaPackage, sources, loading: analysis.loading };
   const graph = new ModuleGraph(

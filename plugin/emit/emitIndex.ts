@@ -1,5 +1,6 @@
 import { ts } from "ts-morph";
 import { SCHEDULERS } from "../../decorators/ambient.ts";
+import { freshName } from "../analysis/slicing/freshNames.ts";
 import { memoise } from "../model/term.ts";
 import type { Rewrite } from "../model/component.ts";
 import { classRoles, findRole, type Protocol } from "../model/protocol.ts";
@@ -18,6 +19,9 @@ import type { Sources } from "./source/sources.ts";
 import { printStrings } from "./text/objects.ts";
 import { specifierOf } from "./text/specifiers.ts";
 
+/** The names that the file itself declares or uses, besides those of the tables. */
+const OWN_NAMES = ["rewritten", "RewrittenSystem", "Error"];
+
 /**
  * Emits `index.ts`, which exports the component classes together with the generated tables.
  *
@@ -35,17 +39,19 @@ export function emitIndex(
     { specifier: "riven/runtime", name: "RewrittenSystem", local: "RewrittenSystem", typeOnly: true },
     ...tables.map((name) => importFrom(`${folder}/${name}${outputExtension(protocol)}`, name, context)),
   ];
+  const rename = avoidNames([...OWN_NAMES, ...tables]);
   // Without a plan, nothing is proven, and a role need not be exported.
   const roles = (rewrite.roles.length === 0 ? [] : protocol.roles)
     .filter(({ external }) => !external)
-    .map((role) => originalRole(role, context));
+    .map((role) => rename(originalRole(role, context)));
   const lines = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
     if (role === undefined || role.external) return [];
     const entries = rewritten.components.map(({ name }) => {
       const output = classes.find((candidate) => candidate.role === role.name && candidate.component === name);
-      const imported =
-        output === undefined ? originalRole(role, context) : importFrom(output.path, output.name, context);
+      const imported = rename(
+        output === undefined ? originalRole(role, context) : importFrom(output.path, output.name, context),
+      );
       imports.push(imported);
       return name === imported.local && printTableKey(name) === name
         ? name
@@ -75,6 +81,19 @@ export function emitIndex(
   return {
     path: `${folder}/index${outputExtension(protocol)}`,
     text: `${header}${first.join("")}${printImports([...roles, ...imports])}\n${body}\n\n${tables.includes("schema") ? "export { schema };\n" : ""}export default rewritten;\n`,
+  };
+}
+
+/** Returns a function that gives each import a local name that is not reserved, and that no other import has. */
+function avoidNames(reserved: readonly string[]): (imported: ImportedName) => ImportedName {
+  const taken = new Set(reserved);
+  const locals = new Map<string, string>();
+  return (imported) => {
+    const key = JSON.stringify([imported.specifier, imported.name]);
+    const local = locals.get(key) ?? freshName([imported.local, `${imported.local}Class`], taken);
+    locals.set(key, local);
+    taken.add(local);
+    return { ...imported, local };
   };
 }
 

@@ -1,5 +1,7 @@
 /** Decides which classes are generated and how they are named. */
+import { ts } from "ts-morph";
 import { freshName } from "../analysis/slicing/freshNames.ts";
+import { isReference } from "../frontend/syntax/references.ts";
 import { isRewritten, type Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { EmissionError } from "./emissionError.ts";
@@ -7,6 +9,7 @@ import type { ViaPackage } from "./packageImports.ts";
 import type { Sources } from "./source/sources.ts";
 import type { ImportedName } from "./text/imports.ts";
 import { componentClass, componentFile } from "./text/names.ts";
+import { findNodes, rangeOf } from "./text/ranges.ts";
 import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
 
 /** The place of the generated files, and the way in which they import the author's code. */
@@ -33,9 +36,24 @@ export interface OutputClass {
 }
 
 /** Lists the classes of all rewritten roles, in the order of the rewrite. */
-export function outputClasses(protocol: Protocol, rewrite: Rewrite, folder: string): readonly OutputClass[] {
-  // A generated class must not shadow a name that its statements use.
-  const taken = new Set(protocol.modules.flatMap(({ declarations }) => declarations.map(({ name }) => name)));
+export function outputClasses(
+  protocol: Protocol,
+  rewrite: Rewrite,
+  folder: string,
+  { modules, checker }: Sources,
+): readonly OutputClass[] {
+  // A generated class must not shadow a name that its statements use, as the component `error` of the role `Range` would.
+  const written = new Set(
+    findNodes([...modules].map(rangeOf), ts.isIdentifier)
+      .filter(isReference)
+      .map(({ text }) => text),
+  );
+  const isGlobal = (name: string): boolean =>
+    checker.resolveName(name, undefined, ts.SymbolFlags.Value | ts.SymbolFlags.Type, false) !== undefined;
+  const taken = new Set([
+    ...protocol.modules.flatMap(({ declarations }) => declarations.map(({ name }) => name)),
+    ...[...written].filter(isGlobal),
+  ]);
   return rewrite.roles
     .filter((rewritten) => findRole(protocol, rewritten.role)?.external === false)
     .flatMap(({ role, components }) =>

@@ -15,6 +15,7 @@ import { HELPERS } from "./binding/helpers.ts";
 import { keepClassName, withCheapNames } from "./binding/keepNames.ts";
 import { lowerAsync } from "./binding/lowerAsync.ts";
 import { recordConstants } from "./binding/recordConstants.ts";
+import { writtenNames } from "./binding/renamedVariables.ts";
 import { parseModule } from "./binding/syntax.ts";
 import { exposeState } from "./binding/exposeState.ts";
 import { traceToProtocol } from "./sourceMaps.ts";
@@ -94,8 +95,10 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   const paths = parseModule(edits.source) ?? [];
   const [program] = paths;
   if (program === undefined) return undefined;
-  const constants = recordConstants(program, paths, edits);
-  const state = exposeState(paths, edits);
+  const url = MAP_COMMENT.exec(source)?.[1];
+  const writtenName = writtenNames(edits.source, () => readMap(file, url));
+  const constants = recordConstants(program, paths, edits, writtenName);
+  const state = exposeState(paths, edits, writtenName);
   const passes = [
     constants.edit,
     state.edit,
@@ -114,7 +117,7 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   if (edits.count === separators && !constants.hasObjects) return undefined;
   for (const path of paths) keepClassName(path, edits);
   const epilogue = constants.finish() + state.finish();
-  const map = mapOf(edits, file, MAP_COMMENT.exec(source)?.[1]);
+  const map = mapOf(edits, file, url);
   return {
     code: `${edits.apply()}\n${HELPERS} ${epilogue}\n`,
     // A bundler passes the text without its map, and joins the maps itself.
@@ -152,11 +155,18 @@ function removeTypes(text: string, file: string, { buildSync, tsconfig }: BindOp
   }
 }
 
+/** @throws Error when the map is a file that cannot be read. */
+function readMap(file: string, url: string | undefined): string | undefined {
+  if (url === undefined) return undefined;
+  if (url.startsWith("data:")) return Buffer.from(url.slice(url.indexOf(",") + 1), "base64").toString();
+  return readFileSync(resolve(dirname(file), decodeURI(url)), "utf8");
+}
+
 /** Continues the source map at `url`, if there is one. */
 function mapOf(edits: Edits, file: string, url: string | undefined): string {
   try {
-    if (url?.startsWith("data:")) return edits.shift(Buffer.from(url.slice(url.indexOf(",") + 1), "base64").toString());
-    if (url !== undefined) return edits.shift(readFileSync(resolve(dirname(file), decodeURI(url)), "utf8"), url);
+    const map = readMap(file, url);
+    if (map !== undefined) return edits.shift(map, url?.startsWith("data:") ? undefined : url);
   } catch {
     // Node also runs a module whose source map is missing or damaged.
   }

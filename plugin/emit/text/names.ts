@@ -32,8 +32,11 @@ export function componentClass(role: string, component: string): string {
 
 /** Returns the file name of a component without an extension, such as `leader.collector`. */
 export function componentFile(role: string, component: string): string {
-  // TypeScript would take `leader.d.ts` for a declaration file.
-  return `${kebabCase(role)}.${kebabCase(component)}`.replace(/\.d$/, "-d");
+  // TypeScript would take `leader.d.ts` for a declaration file, Jest `leader.test.ts` for a test, and Windows
+  // `aux.main.ts` for a device.
+  return `${kebabCase(role)}.${kebabCase(component)}`
+    .replace(/\.(d|test|spec)$/, "-$1")
+    .replace(/^(aux|con|nul|prn|com\d|lpt\d)\./, "$1-role.");
 }
 
 const IDENTIFIER = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u;

@@ -10,6 +10,7 @@ import type { Class, Node } from "@babel/types";
 import { ENTRIES, HIDDEN, WRAPS_ENTRIES } from "../../../decorators/ambient.ts";
 import type { Edits } from "./edits.ts";
 import { runsOnce } from "./lowerAsync.ts";
+import type { WrittenName } from "./renamedVariables.ts";
 import { closest, endOf, inferredName, keyName, resolverOf, startOf, type Path } from "./syntax.ts";
 
 /**
@@ -72,7 +73,7 @@ export interface StatePass {
   readonly finish: () => string;
 }
 
-export function exposeState(paths: readonly Path[], edits: Edits): StatePass {
+export function exposeState(paths: readonly Path[], edits: Edits, writtenName: WrittenName): StatePass {
   const maps = findPrivateMaps(paths);
   const hasPrivates = (path: Path<Class>): boolean =>
     privateMembersOf(path.node).length > 0 || [...maps.values()].includes(path);
@@ -86,7 +87,8 @@ export function exposeState(paths: readonly Path[], edits: Edits): StatePass {
 
   function lowerClass(path: Path<Class>): void {
     // esbuild prefixes the name of a class that refers to itself.
-    const name = JSON.stringify((path.node.id?.name ?? inferredName(path) ?? "").replace(/^_/, ""));
+    const { id } = path.node;
+    const name = JSON.stringify((id ? writtenName(id) : (inferredName(path) ?? "")).replace(/^_/, ""));
     const start = startOf(path.node.body) + 1;
     edits.insert(start, ` static { ${recordOf(path)} = $riven().privateKey(this, ${name}); }`);
     if (privateMembersOf(path.node).some((member) => !member.static))

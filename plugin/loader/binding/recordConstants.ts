@@ -6,6 +6,7 @@
  */
 import type { Node } from "@babel/types";
 import type { Edits } from "./edits.ts";
+import type { WrittenName } from "./renamedVariables.ts";
 import { closest, endOf, isFunction, isVariable, isWritten, resolverOf, startOf, type Path } from "./syntax.ts";
 import { HIDDEN } from "../../../decorators/ambient.ts";
 
@@ -75,7 +76,12 @@ export interface ConstantsPass {
   readonly finish: () => string;
 }
 
-export function recordConstants(program: Path, paths: readonly Path[], edits: Edits): ConstantsPass {
+export function recordConstants(
+  program: Path,
+  paths: readonly Path[],
+  edits: Edits,
+  writtenName: WrittenName,
+): ConstantsPass {
   const resolve = resolverOf(paths);
   const top = wrapperOf(program, paths) ?? program;
   const atTop = (name: string): Path | undefined => resolve(name, { ...top, parent: top, key: "body" });
@@ -85,8 +91,12 @@ export function recordConstants(program: Path, paths: readonly Path[], edits: Ed
   const declared = paths.filter((path) => atTop(variableAt(path) ?? "") === path && !isImported(path, required));
   // In CommonJS, TypeScript compiles `export const LIMITS = {}` to `exports.LIMITS = {}`, without a variable.
   const usesExports = paths.some((path) => variableAt(path) === "exports" && resolve("exports", path) === undefined);
-  const names = [...declared.flatMap((path) => variableAt(path) ?? []), ...(usesExports ? ["exports"] : [])];
-  const readers = [...names, DEFAULT_EXPORT].map((name) => `[${JSON.stringify(name)}, () => ${name}]`);
+  const printReader = (name: string, variable = name): string => `[${JSON.stringify(name)}, () => ${variable}]`;
+  const readers = [
+    ...declared.flatMap(({ node }) => (node.type === "Identifier" ? printReader(writtenName(node), node.name) : [])),
+    ...(usesExports ? [printReader("exports")] : []),
+    printReader(DEFAULT_EXPORT),
+  ];
   return {
     edit(path) {
       const { node } = path;

@@ -8,6 +8,7 @@ import {
   declaredMembership,
   type DeployedInstance,
   type Deployment,
+  digest,
   deployAwayFromServers,
   type Membership,
   nodeOfProcess,
@@ -46,14 +47,22 @@ export interface PlanOptions {
 const PORT = 7400;
 const KUBERNETES_DEFAULTS = { cpu: "1", storage: "1Gi", requireSpread: false };
 
-/** Converts a name to a DNS label. */
+const LONGEST_LABEL = 63;
+
+/** Converts a name to a DNS label. A letter outside ASCII becomes its code, so that `仓库` differs from `商店`. */
 export function labelOf(...words: readonly string[]): string {
   const label = words
     .join("-")
+    .replace(/(?![a-z])\p{L}/giu, (letter) => `u${(letter.codePointAt(0) ?? 0).toString(16)}`)
     .replace(/(?<=[a-z0-9])(?=[A-Z])/g, "-")
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, "-");
-  return label.replace(/^-|-$/g, "").replace(/^(?![a-z])/, "n");
+  const whole = label.replace(/^-|-$/g, "").replace(/^(?![a-z])/, "n");
+  return whole.length <= LONGEST_LABEL ? whole : withDigest(whole, whole);
+}
+
+function withDigest(label: string, of: string): string {
+  return `${label.slice(0, 32)}-${digest(of).slice(0, 6)}`;
 }
 
 /** Names a node, with its role unless the id begins with that already. */
@@ -100,6 +109,13 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
   const deployment = deployAwayFromServers(program, membership);
   const servers = serverInstances(deployment);
   const loadOf = predictedLoads(deployment, options.prediction);
+  // The nodes `FooBar/1` and `Foo_Bar/1` have one label. A process keeps its name, after which its volume is named.
+  const owners = new Map(before?.processes.map((process) => [process.name, nodeOfProcess(process)]));
+  const claim = (label: string, node: string): string => {
+    const claimed = (owners.get(label) ?? node) === node ? label : withDigest(label, `${label} ${node}`);
+    owners.set(claimed, node);
+    return claimed;
+  };
   const groups = [...new Set(servers.map(({ node }) => node))].flatMap((node) => {
     const instances = servers.filter((instance) => instance.node === node);
     const old = before?.processes.filter((one) => nodeOfProcess(one) === printLogical(node)) ?? [];
@@ -118,7 +134,7 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
     return packed.map((hosted, index) => {
       const { component, partition } = hosted[0] as DeployedInstance;
       const suffix = count === 1 ? [] : count < instances.length ? [String(index)] : [component, String(partition)];
-      return { process: labelOf(nodeLabel(node.role, node.id), ...suffix), hosted };
+      return { process: claim(labelOf(nodeLabel(node.role, node.id), ...suffix), printLogical(node)), hosted };
     });
   });
   const processes = groups.map(({ process, hosted }, index) => {

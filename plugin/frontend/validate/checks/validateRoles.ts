@@ -22,14 +22,25 @@ function checkName({ role: { node, name } }: RoleCode, first: Map<string, ClassD
     report("RVN133", "the class of a role must have a name", keywordOf(node));
     return;
   }
-  const earlier = first.get(name);
-  if (earlier === undefined) {
-    first.set(name, node);
-    return;
+  if (name in Object.prototype) {
+    report("RVN133", `a role cannot be named \`${name}\`, which is a member of every object`, nameOf(node), {
+      help: "rename the class.",
+    });
   }
-  report("RVN133", `two roles are named \`${name}\``, nameOf(node), {
-    related: [{ message: `the first \`${name}\``, at: nameOf(earlier) }],
-  });
+  const folded = name.normalize().toLowerCase();
+  const earlier = first.get(folded);
+  if (earlier === undefined) {
+    first.set(folded, node);
+  } else if (earlier.getName() === name) {
+    report("RVN133", `two roles are named \`${name}\``, nameOf(node), {
+      related: [{ message: `the first \`${name}\``, at: nameOf(earlier) }],
+    });
+  } else {
+    report("RVN133", `the roles \`${String(earlier.getName())}\` and \`${name}\` differ only in case`, nameOf(node), {
+      related: [{ message: "the other role", at: nameOf(earlier) }],
+      scenario: ["a role names files, data directories and hosts, where case may be ignored."],
+    });
+  }
 }
 
 function checkExport({ role: { node, name } }: RoleCode, { report, open }: Check): void {

@@ -1,3 +1,4 @@
+import { checkClusterFile } from "../../../../runtime/index.ts";
 import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
 import system from "../../../../samples/counter-service/counter/run.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
@@ -50,6 +51,19 @@ it("keeps the settings for Kubernetes, and a namespace in an address", () => {
     processes: first.processes.map((process) => ({ ...process, address: process.address.replace(":", ".shop.svc:") })),
     kubernetes: { image: "counter", cpu: "2", storage: "5Gi", requireSpread: true },
   };
-  expect(planCluster(program, { before })).toEqual(before);
+  expect(planCluster(program, { before: file })).toEqual(file);
   expect(planCluster(program, { before, image: "next" }).kubernetes).toEqual({ ...before.kubernetes, image: "next" });
+});
+
+it.each([1e9, 257, 0, 2.5])("refuses %d partitions, as an option and in the cluster file", (partitions) => {
+  const message = `partitions must be a whole number from 1 to 256, not ${String(partitions)}.`;
+  expect(() => planCluster(program, { partitions })).toThrow(message);
+  expect(() => checkClusterFile({ ...planned, partitions }, "file")).toThrow(message);
+});
+
+it("names the processes of any nodes, and keeps those names", () => {
+  const nodes = ["a_b", "a.b", "aB", "仓库", "商店", "x".repeat(80), "x".repeat(81)];
+  const file = planCluster(program, { before: { ...planned, roles: { Counters: { nodes } } } });
+  expect(new Set(file.processes.map(({ name }) => name)).size).toBe(2 * nodes.length);
+  expect(planCluster(program, { before })).toEqual(before);
 });

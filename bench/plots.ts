@@ -1,5 +1,5 @@
 /** Draws the plots of the README and of the pages in bench/results. */
-import { appendFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, View } from "vega";
 import { compile, type TopLevelSpec } from "vega-lite";
@@ -11,9 +11,8 @@ const COMMON = { width: 480, height: 280, background: "white" } as const;
 
 /** Renders the page of the result in `directory`, and adds the plot of its components. */
 export async function renderWithPlot(directory: string): Promise<void> {
-  renderResult(directory);
+  renderResult(directory, "\n![cpu](cpu.svg)\n");
   writeFileSync(join(directory, "cpu.svg"), await renderSvg(cpuPlot(readResult(directory))));
-  appendFileSync(join(directory, "README.md"), "\n![cpu](cpu.svg)\n");
 }
 
 /** Draws the stored speedups beside those of the paper. */

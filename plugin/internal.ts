@@ -13,7 +13,17 @@ export {
 } from "./describe/describeRoles.ts";
 export { type Difference, compareEmitted } from "./emit/output/compareEmitted.ts";
 export { replaceFiles } from "./emit/output/replaceFiles.ts";
-export { ForeignFileError, type WriteReport, writeEmitted } from "./emit/output/writeEmitted.ts";
+export {
+  ForeignFileError,
+  isForeign,
+  isUnedited,
+  type OwnFile,
+  requireOwn,
+  withChecksum,
+  withoutChecksum,
+  writeOwnFiles,
+} from "./emit/output/ownFiles.ts";
+export { type WriteReport, writeEmitted } from "./emit/output/writeEmitted.ts";
 export { type EmittedFile, isGenerated, mentionsMark } from "./emit/text/emittedFile.ts";
 export { componentClass, componentFile } from "./emit/text/names.ts";
 export { type ImportEnding, defaultEnding, endingOf, specifierOf } from "./emit/text/specifiers.ts";

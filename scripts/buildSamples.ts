@@ -1,7 +1,7 @@
 /** `npm run generate -- samples`: rebuilds the committed output and the picture of each sample, without verification. */
-import { copyFileSync, existsSync, readdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { compile, PLAN_FILE, relativePath, writeEmitted } from "../plugin/internal.ts";
+import { compareEmitted, compile, PLAN_FILE, relativePath, writeEmitted } from "../plugin/internal.ts";
 import { builtPage } from "../tools/viz/builtPage.ts";
 import { computeLayout } from "../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../tools/viz/picture/describePicture.ts";
@@ -17,6 +17,9 @@ for (const folder of folders) {
   const result = compile(folder, { explore: existsSync(pictureFile) });
   if (result.files.length === 0) throw new Error(`${folder} does not build. Run riven check ${folder}.`);
   const output = relativePath(result.root, join(result.folder, "rewritten"));
+  // A merge may have left files that no build has written.
+  for (const { kind, path } of compareEmitted(result.root, output, result.files))
+    if (kind === "foreign") rmSync(join(result.root, path));
   console.log(`${folder}: ${String(writeEmitted(result.root, output, result.files).written.length)} files written`);
   if (!existsSync(pictureFile)) continue;
   const picture = describePicture(result, { name, folder, file: (path) => path });

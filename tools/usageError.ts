@@ -16,7 +16,8 @@ export async function withUsageErrors<T>(work: () => T | Promise<T>): Promise<T>
   try {
     return await work();
   } catch (error) {
-    if (error instanceof Error && error.constructor === Error) throw new UsageError(error.message);
+    if (error instanceof Error && (error.constructor === Error || error.name === "ForeignFileError"))
+      throw new UsageError(error.message);
     throw error;
   }
 }

@@ -1,6 +1,6 @@
 /** Writes `riven.plan.ts` for a plan that the optimizer found. */
-import { createHash } from "node:crypto";
 import { wrap } from "../diagnostics/renderText.ts";
+import { checksumOf } from "../emit/output/ownFiles.ts";
 import { specifierOf, type ImportEnding } from "../emit/text/specifiers.ts";
 import { printImportOf, type Role } from "../model/protocol.ts";
 import { UNORDERED } from "../model/requestedPlan.ts";
@@ -66,9 +66,5 @@ export function isUneditedPlan(text: string): boolean {
 
 /** Ignores the author's declaration about order, which a new plan keeps. */
 function checksum(body: string): string {
-  const bare = (text: string): string => text.replace(/[\s,;"']/g, "");
-  return createHash("sha256")
-    .update(bare(body).replace(bare(UNORDERED), ""))
-    .digest("hex")
-    .slice(0, 8);
+  return checksumOf(body, UNORDERED);
 }

@@ -42,7 +42,7 @@ export class BuiltProtocols {
 
   /**
    * @param folder Absolute path of the protocol's folder.
-   * @throws Error if the output would replace a file that Riven did not generate.
+   * @throws ForeignFileError if the output would replace a file that Riven did not write, or that was edited.
    */
   build(folder: string): BuiltProtocol {
     const inputs = readInputFiles(folder);

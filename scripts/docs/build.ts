@@ -3,7 +3,7 @@
  * builds or serves the site. DOCS_BASE names the path at which it will be served.
  */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { main } from "../../tools/cli/main.ts";
@@ -24,6 +24,7 @@ const PROTOCOLS: { readonly [sample: string]: string } = { "counter-service": "c
 async function drawSample(name: string): Promise<void> {
   const folder = join(root, "docs/.vitepress/public/viz");
   mkdirSync(folder, { recursive: true });
+  rmSync(join(folder, `${name}.html`), { force: true });
   const exitCode = await main(["viz", `samples/${PROTOCOLS[name] ?? name}`, "--out", join(folder, `${name}.html`)], {
     out: () => undefined,
     err: (text) => process.stderr.write(text),

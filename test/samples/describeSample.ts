@@ -1,6 +1,7 @@
 /** Checks that a sample's committed output is current and refines the original, with and without faults. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { withoutChecksum } from "../../plugin/emit/output/ownFiles.ts";
 import { Engine } from "../../plugin/editor/engine/engine.ts";
 import { compile, type CompileResult } from "../../plugin/pipeline.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
@@ -52,7 +53,7 @@ function expectCommitted({ files, root }: CompileResult): void {
   expect(files.length).toBeGreaterThan(0);
   for (const { path, text } of files) {
     const file = join(root, path);
-    expect([path, existsSync(file) ? readFileSync(file, "utf8") : "is missing"]).toEqual([path, text]);
+    expect([path, existsSync(file) ? withoutChecksum(readFileSync(file, "utf8")) : "is missing"]).toEqual([path, text]);
   }
 }
 
@@ -74,5 +75,5 @@ async function expectPicture(name: string, file: string): Promise<void> {
   page ??= builtPage();
   const isAsDrawn = readFileSync(file, "utf8") === page.renderStill(picture, await computeLayout(picture), "after");
   // A diff of the pictures would fill the screen.
-  expect(isAsDrawn || `riven viz ${folderOfSample(name)} --format svg --out ${file}`).toBe(true);
+  expect(isAsDrawn || "npm run generate -- samples").toBe(true);
 }

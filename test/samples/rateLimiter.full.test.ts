@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { withoutChecksum } from "../../plugin/emit/output/ownFiles.ts";
 import { compile } from "../../plugin/internal.ts";
 import { itNightly } from "../support/tier.ts";
 
@@ -12,7 +13,8 @@ describe("samples/rate-limiter", () => {
     const { diagnostics, files, root } = compile(folder, { explore: false });
     expect(diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
     expect(files.length).toBeGreaterThan(0);
-    for (const { path, text } of files) expect([path, readFileSync(join(root, path), "utf8")]).toEqual([path, text]);
+    for (const { path, text } of files)
+      expect([path, withoutChecksum(readFileSync(join(root, path), "utf8"))]).toEqual([path, text]);
   });
 
   itNightly("refines the original", () => {

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { relative, resolve, sep, dirname } from "node:path";
-import { replaceFiles } from "../../plugin/internal.ts";
+import { ForeignFileError, type OwnFile, replaceFiles, requireOwn, writeOwnFiles } from "../../plugin/internal.ts";
 import { errorText } from "../errorText.ts";
 import { UsageError } from "../usageError.ts";
 
@@ -23,19 +23,31 @@ export function displayPath(path: string, cwd: string): string {
   return relative(cwd, path).split(sep).join("/") || ".";
 }
 
-/** @throws UsageError if `file` is a folder, or its parent folder does not exist. */
+/** @throws UsageError if `file` is a folder or the user's, or its parent folder does not exist. */
 export function checkTarget(file: string, cwd: string): void {
   const path = resolve(cwd, file);
   if (statSync(dirname(path), { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new UsageError(`There is no folder ${displayPath(dirname(path), cwd)} to write ${file} to.`);
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) throw new UsageError(`${file} is a folder.`);
+  explainWriteErrors(cwd, () => requireOwn([path]));
 }
 
-/** Writes all files or none. Their paths are absolute, or else relative to `root`. */
+/** Writes generated files, all or none. Their paths are absolute. */
+export function writeOutput(files: readonly OwnFile[], cwd: string): void {
+  explainWriteErrors(cwd, () => writeOwnFiles("", files));
+}
+
+/** Writes all files or none, whoever owns them. Their paths are absolute, or else relative to `root`. */
 export function writeFiles(files: readonly { readonly path: string; readonly text: string }[], root = ""): void {
+  explainWriteErrors(root, () => replaceFiles(root, files));
+}
+
+/** @throws UsageError if `write`, which changes everything or nothing, fails. */
+export function explainWriteErrors<T>(cwd: string, write: () => T): T {
   try {
-    replaceFiles(root, files);
+    return write();
   } catch (error) {
-    throw new UsageError(`Nothing was changed: ${errorText(error)}`);
+    if (!(error instanceof ForeignFileError)) throw new UsageError(`Nothing was changed: ${errorText(error)}`);
+    throw new UsageError(new ForeignFileError(error.paths.map((path) => displayPath(path, cwd))).message);
   }
 }

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isGenerated, type EmittedFile } from "../text/emittedFile.ts";
+import { isForeign, withoutChecksum } from "./ownFiles.ts";
 
 /** A file on disk that differs from the emitted output. */
 export interface Difference {
@@ -9,7 +10,7 @@ export interface Difference {
    * - `missing`: the file does not exist
    * - `changed`: the file is generated, but its text differs
    * - `stale`: an earlier build generated the file, and this one does not
-   * - `foreign`: a file that Riven did not generate occupies the path
+   * - `foreign`: it would be `changed` or `stale`, but Riven did not write it, or it was edited
    */
   readonly kind: "missing" | "changed" | "stale" | "foreign";
 }
@@ -25,10 +26,14 @@ export function compareEmitted(root: string, folder: string, files: readonly Emi
     const present = readIfExists(join(root, path));
     if (present === undefined) return [{ path, kind: "missing" }];
     // Git may convert line endings on checkout (core.autocrlf).
-    if (present.replaceAll("\r\n", "\n") === text) return [];
-    return [{ path, kind: isGenerated(present) ? "changed" : "foreign" }];
+    if (withoutChecksum(present).replaceAll("\r\n", "\n") === text) return [];
+    return [{ path, kind: isForeign(join(root, path)) ? "foreign" : "changed" }];
   });
-  return [...emitted, ...staleFiles(root, folder, files).map((path): Difference => ({ path, kind: "stale" }))];
+  const stale = staleFiles(root, folder, files).map((path): Difference => ({
+    path,
+    kind: isForeign(join(root, path)) ? "foreign" : "stale",
+  }));
+  return [...emitted, ...stale];
 }
 
 function staleFiles(root: string, folder: string, files: readonly EmittedFile[]): readonly string[] {

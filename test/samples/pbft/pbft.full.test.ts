@@ -1,6 +1,7 @@
 /** Tests PBFT's view change against a faulty primary, as written and rewritten. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { withoutChecksum } from "../../../plugin/emit/output/ownFiles.ts";
 import { compile, isUneditedPlan } from "../../../plugin/internal.ts";
 import { decodePayload, deploy, type DeployedInstance, type Outgoing } from "../../../runtime/index.ts";
 import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
@@ -158,7 +159,8 @@ it("has the plan that the optimizer wrote, which partitions the prepare and comm
 itNightly("matches its committed output", () => {
   const { diagnostics, files, root } = compile("samples/pbft");
   expect(diagnostics).toEqual([]);
-  for (const { path, text } of files) expect([path, readFileSync(join(root, path), "utf8")]).toEqual([path, text]);
+  for (const { path, text } of files)
+    expect([path, withoutChecksum(readFileSync(join(root, path), "utf8"))]).toEqual([path, text]);
 });
 
 itNightly("refines the original under faults", () => {

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { withChecksum } from "../../../plugin/internal.ts";
 import { temporaryDirectory } from "../../../runtime/index.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 
@@ -22,13 +23,14 @@ test("measures the capacity of a protocol over TLS", () => {
 });
 
 describe("a protocol without a plan, whose handler rejects every generated request", () => {
+  const earlier = withChecksum('{ "format": 3 }', "json");
   const folder = writeTemporaryProject({
     "protocol.ts": `import { Ask, Role } from "riven";
       @Role({ external: true }) export abstract class Web {}
       @Role() export class Accounts {
         @Ask() open(m: { email: string }): number { if (!m.email.endsWith("@a.example")) throw new Error("bad email"); return 1; }
       }`,
-    "results/result.json": "earlier",
+    "results/result.json": earlier,
   });
   const riven = (...argv: readonly string[]) => spawnSync(process.execPath, [...RIVEN, ...argv], { encoding: "utf8" });
   const bench = (out: string) => riven("bench", folder, "--seconds", "0.02", "--out", join(folder, out));
@@ -40,7 +42,12 @@ describe("a protocol without a plan, whose handler rejects every generated reque
     const { status, stdout, stderr } = bench("results");
     expect(stderr).toMatch(/only the original is measured[^]*clients are generated/);
     expect(stdout).toMatch(/The capacity was not measured.* \d+ failures for every 100 commands.*bad email/);
-    expect([status, readFileSync(join(folder, "results/result.json"), "utf8")]).toEqual([1, "earlier"]);
+    expect([status, readFileSync(join(folder, "results/result.json"), "utf8")]).toEqual([1, earlier]);
+  });
+
+  test("is not measured if its page would replace the user's README.md", () => {
+    writeFileSync(join(folder, "README.md"), "mine");
+    expect(bench(".")).toMatchObject({ status: 2, stderr: expect.stringMatching(/did not write .*README/) as string });
   });
 
   test("is not measured if --out is a file", () => {

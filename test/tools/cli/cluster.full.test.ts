@@ -140,14 +140,27 @@ it("deploys to Kubernetes, and keeps the identity, the certificates and the edit
   const edited = { ...file, kubernetes: { ...file.kubernetes, cpu: "250m" } };
   writeFiles(cwd, { "shop/riven.cluster.json": edited, "shop/deploy/Containerfile": "FROM mine\n" });
   const key = read("shop/certs/operator/tls.key");
-  expect((await deploy()).out).toMatch(/: no change\n[^]*Kept all certificates/);
+  expect((await deploy()).out).toMatch(/: no change\n[^]*Kept your .*Containerfile[^]*Kept all certificates/);
   expect(JSON.parse(read("shop/riven.cluster.json"))).toEqual(edited);
   expect([read("shop/certs/operator/tls.key"), read("shop/deploy/Containerfile")]).toEqual([key, "FROM mine\n"]);
   expect(read("shop/deploy/nodes/counters.yaml")).toContain('cpu: "250m"');
 
+  const manifest = read("shop/deploy/nodes/counters.yaml");
+  writeFiles(cwd, { "shop/deploy/nodes/counters.yaml": manifest.replace("250m", "500m") });
+  expect((await deploy()).err).toContain("shop/deploy/nodes/counters.yaml, or someone has edited it");
+  expect(read("shop/deploy/nodes/counters.yaml")).toContain("500m");
+  writeFiles(cwd, { "shop/deploy/nodes/counters.yaml": manifest });
+
   rmSync(join(cwd, "shop/certs"), { recursive: true });
   expect((await deploy()).out).toContain("Issued no certificates");
   expect(existsSync(join(cwd, "shop/certs"))).toBe(false);
+});
+
+it("does not start a temporary cluster in a folder with the user's files", async () => {
+  writeFiles(cwd, { ".riven-local/notes.txt": "mine" });
+  expect((await run("up", sample)).err).toContain("did not write .riven-local");
+  expect(read(".riven-local/notes.txt")).toBe("mine");
+  rmSync(join(cwd, ".riven-local"), { recursive: true });
 });
 
 it("writes nothing if a file of the user is in the way", async () => {

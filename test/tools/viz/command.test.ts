@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { repository, riven } from "../cli/riven.ts";
@@ -38,4 +38,16 @@ test("rejects an output path in a missing folder", async () => {
   const { exitCode, err } = await riven(["viz", sample, "--out", "nowhere/page.html"], { cwd });
   expect(exitCode).toBe(2);
   expect(err).toContain("There is no folder nowhere to write nowhere/page.html to.");
+});
+
+test.each([
+  ["viz", "--out", "index.html"],
+  ["verify", "--save", "package.json"],
+  ["verify", "--save-test", "mine.test.ts"],
+  ["verify", "--svg", "logo.svg"],
+])("%s %s keeps the user's %s", async (command, option, file) => {
+  writeFileSync(join(cwd, file), "mine");
+  const { exitCode, err } = await riven([command, sample, option, file], { cwd });
+  expect([exitCode, err]).toEqual([2, expect.stringContaining(`did not write ${file}`)]);
+  expect(readFileSync(join(cwd, file), "utf8")).toBe("mine");
 });

@@ -1,16 +1,16 @@
-import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { outputIndex } from "../../../plugin/internal.ts";
+import { outputIndex, requireOwn } from "../../../plugin/internal.ts";
 import { compare } from "../../performance/bench/compare.ts";
 import { renderSummary } from "../../performance/bench/renderSummary.ts";
-import { readResult, renderResult, writeResult } from "../../performance/bench/resultFiles.ts";
+import { readResult, renderResult, resultFiles, writeResult } from "../../performance/bench/resultFiles.ts";
 import type { Comparison } from "../../performance/bench/result.ts";
 import { isIncomplete } from "../../performance/bench/summary.ts";
 import { baseAndRewritten } from "../../performance/bench/contenders.ts";
 import { withExternalOption } from "../clusterOptions.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
-import { existingFolder } from "../folder.ts";
+import { existingFolder, explainWriteErrors } from "../folder.ts";
 import { benchFile, loadSystem } from "../loadModules.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
@@ -92,18 +92,19 @@ async function measure(folder: string, options: BenchOptions, context: Context):
     }),
   );
   if (isIncomplete(comparison)) return report(comparison, partial, context);
-  writeResult(directory, comparison);
-  rmSync(partial, { recursive: true });
+  explainWriteErrors(io.cwd, () => writeResult(directory, comparison));
+  removeResult(partial, io.cwd);
+  if (readdirSync(partial).length === 0) rmdirSync(partial);
   return report(comparison, directory, context);
 }
 
 /** Creates the folder for the results so far, so that a run that ends early does not replace a complete result. */
 function createPartial(directory: string, cwd: string): string {
   const partial = join(directory, "riven-partial");
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true)
+    explainWriteErrors(cwd, () => requireOwn(resultFiles(directory)));
   try {
-    rmSync(partial, { recursive: true, force: true });
     mkdirSync(partial, { recursive: true });
-    return partial;
   } catch (error) {
     const { code = "" } = error as NodeJS.ErrnoException;
     throw new UsageError(
@@ -111,6 +112,13 @@ function createPartial(directory: string, cwd: string): string {
       "Name a writable folder with --out.",
     );
   }
+  removeResult(partial, cwd);
+  return partial;
+}
+
+function removeResult(directory: string, cwd: string): void {
+  explainWriteErrors(cwd, () => requireOwn(resultFiles(directory)));
+  for (const file of resultFiles(directory)) rmSync(file, { force: true });
 }
 
 async function renderSavedResult(out: string, context: Context): Promise<Outcome> {
@@ -124,7 +132,7 @@ async function renderSavedResult(out: string, context: Context): Promise<Outcome
 }
 
 function report(comparison: Comparison, directory: string, { io }: Context): Outcome {
-  const written = renderResult(directory).map((file) => relative(io.cwd, file));
+  const written = explainWriteErrors(io.cwd, () => renderResult(directory)).map((file) => relative(io.cwd, file));
   return {
     text: `${renderSummary(comparison)}\n\nwrote ${written.join(", ")}`,
     result: { ...comparison, written },

@@ -7,18 +7,14 @@ import {
   type CompileResult,
   describePlan,
   type Difference,
-  type EmittedFile,
-  ForeignFileError,
   OUTPUT_FOLDER,
   relativePath,
   writeEmitted,
-  type WriteReport,
 } from "../../../plugin/internal.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import type { RivenCommand } from "../command.ts";
 import { compilerProgress, type Context } from "../context.ts";
-import { existingFolder, displayPath } from "../folder.ts";
-import { UsageError } from "../../usageError.ts";
+import { existingFolder, displayPath, explainWriteErrors } from "../folder.ts";
 import type { Outcome } from "../outcome.ts";
 import { describeVerification } from "../verify/describeVerification.ts";
 
@@ -94,28 +90,11 @@ function writeOrCompare(
     const outOfDate = differences.map((one) => one.path);
     return { ...about, text, result: { written: [], removed: [], outOfDate }, failed: outOfDate.length > 0 };
   }
-  const report = writeOrExplain(root, folderBelowRoot, files, place);
+  const report = explainWriteErrors(io.cwd, () => writeEmitted(root, folderBelowRoot, files));
   const [written, removed] = [report.written.map(place), report.removed.map(place)];
   const lines = [...written.map((file) => `wrote   ${file}`), ...removed.map((file) => `removed ${file}`)];
   const text = lines.length === 0 ? upToDate(files.length) : lines.join("\n");
   return { ...about, text, result: { written, removed, outOfDate: [] } };
-}
-
-function writeOrExplain(
-  root: string,
-  folder: string,
-  files: readonly EmittedFile[],
-  place: (file: string) => string,
-): WriteReport {
-  try {
-    return writeEmitted(root, folder, files);
-  } catch (error) {
-    if (!(error instanceof ForeignFileError)) throw error;
-    throw new UsageError(
-      `${place(error.path)} was not written by Riven, and the output would replace it. Nothing was written.`,
-      "Move the file elsewhere, or delete it.",
-    );
-  }
 }
 
 function upToDate(files: number): string {

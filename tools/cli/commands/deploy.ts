@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { count, renderTable } from "../../../plugin/diagnostics/index.ts";
-import { readPrediction } from "../../../plugin/internal.ts";
+import { isForeign, readPrediction, requireOwn, withChecksum } from "../../../plugin/internal.ts";
 import { CLUSTER_FILE, type ClusterFile, readClusterFile } from "../../../runtime/index.ts";
 import { CERTIFICATE_DAYS } from "../../cluster/deploy/certificates.ts";
 import {
@@ -11,7 +11,6 @@ import {
   isPlacedAlike,
   type Upgrade,
 } from "../../cluster/deploy/diff.ts";
-import { isForeign, isGenerated, refuseForeign } from "../../cluster/deploy/generatedFiles.ts";
 import { listReplaced, planReplaced, printRelease, readRelease, VERSION } from "../../cluster/deploy/history.ts";
 import { issueCertificates, updateCertificates } from "../../cluster/deploy/issueCertificates.ts";
 import { CONTAINERFILE, type Files, generateFiles, imageOf, printCluster } from "../../cluster/deploy/kubernetes.ts";
@@ -29,7 +28,7 @@ import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import type { BundleSources } from "../../cluster/deploy/bundle.ts";
 import { loadMigration } from "../conversionOptions.ts";
-import { displayPath, writeFiles } from "../folder.ts";
+import { displayPath, explainWriteErrors, writeFiles } from "../folder.ts";
 import { wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 
@@ -107,17 +106,18 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
   }
 
   const paths = Object.keys(generated).map((name) => join(out, name));
-  refuseForeign(
-    paths.filter((target) => isForeign(target, isGenerated)),
-    "name another directory with --out",
-  );
+  explainWriteErrors(io.cwd, () => requireOwn(paths));
   const superseded = planReplaced(out, before, file);
   const replaced = [...listReplaced(out, file), ...superseded];
+  const checked = Object.entries(generated).map(
+    ([name, content]) => [name, withChecksum(content, name === BUNDLE ? "script" : "shell")] as const,
+  );
+  const keepsContainerfile =
+    image !== undefined && isForeign(join(out, "Containerfile"), (own) => own === CONTAINERFILE);
   const files: Files = {
-    ...generated,
+    ...Object.fromEntries(checked),
     [VERSION]: printRelease(release),
-    // The user may have added to it.
-    ...(image !== undefined && !existsSync(join(out, "Containerfile")) && { Containerfile: CONTAINERFILE }),
+    ...(image !== undefined && !keepsContainerfile && { Containerfile: CONTAINERFILE }),
   };
   const certified = await certify(file, certificates, before === undefined, options);
   writeFiles([
@@ -127,7 +127,10 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
   ]);
   const size = `${(Buffer.byteLength(text) / 1000).toFixed(0)} kB`;
   const written = `Wrote ${options.cluster}, and ${options.out}/${BUNDLE} with ${size}, build ${build}.`;
-  const kept = before === undefined ? [] : [KEPT];
+  const kept = [
+    ...(before === undefined ? [] : [KEPT]),
+    ...(keepsContainerfile ? [`Kept your ${options.out}/Containerfile.`] : []),
+  ];
   const summary = [written, ...kept, certified].join("\n");
   const isMoved = before !== undefined && !isPlacedAlike(before, file);
   const nextSteps = renderNextSteps({

@@ -1,10 +1,11 @@
-import { readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { Option } from "commander";
 import { sourceFiles } from "../../../plugin/diagnostics/index.ts";
 import {
   compile,
   compileProject,
   type CompileResult,
+  isForeign,
   isUneditedPlan,
   openProject,
   type Prediction,
@@ -94,11 +95,11 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     return { diagnostics: opened.diagnostics, root: compile(path).root, text: "", result: null };
   const open = opened.project;
   const planPath = open.plan?.getFilePath();
-  const requireReplaceable = (): void => {
-    if (options.write === undefined || options.force === true || planPath === undefined) return;
-    if (isUneditedPlan(readFileSync(planPath, "utf8"))) return;
+  const requireReplaceable = (target: string | undefined = planPath): void => {
+    if (options.write === undefined || options.force === true || target === undefined) return;
+    if (!isForeign(target, isUneditedPlan)) return;
     throw new UsageError(
-      `${displayPath(planPath, io.cwd)} was written or edited by hand.`,
+      `${displayPath(target, io.cwd)} was written or edited by hand.`,
       "Run the command without --write to compare it with the best plan, or add --force to replace it.",
     );
   };
@@ -147,7 +148,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const written = options.write === true && file !== undefined ? displayPath(file.path, io.cwd) : null;
   const isChanged = removed !== null || (written !== null && file?.text !== open.plan?.getFullText());
   const isDurable = protocol.roles.some(({ fields }) => fields.some(({ durable }) => durable));
-  requireReplaceable(); // the author may have edited the plan meanwhile
+  requireReplaceable(file?.path); // the author may have edited or created the plan meanwhile
   if (written !== null && file !== undefined) replaceFiles("", [file]);
   if (obsolete !== undefined) rmSync(obsolete);
   const current = written !== null ? prediction.best : removed !== null ? null : prediction.existing;

@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { renderTable } from "../../../plugin/diagnostics/index.ts";
+import { ForeignFileError, isForeign, writeOwnFiles } from "../../../plugin/internal.ts";
 import { type ClusterFile, identityOf, OPERATOR, type Program, queryCluster } from "../../../runtime/index.ts";
 import { planCluster } from "../../cluster/deploy/planCluster.ts";
 import { LOCAL_FILE, LocalCluster } from "../../cluster/local/localCluster.ts";
@@ -58,13 +59,17 @@ async function up(folder: string, options: UpCommandOptions, { io }: Context): P
   }
 }
 
-/** Empties the directory, which a killed command may have left. @throws Error when its cluster still runs. */
+/** Empties the directory, which a killed command may have left. @throws Error when its cluster still runs, or it is the user's. */
 async function claim(directory: string): Promise<void> {
+  const marker = join(directory, ".gitignore");
+  const isOwn = existsSync(marker) && !isForeign(marker);
+  if (!isOwn && existsSync(directory) && readdirSync(directory).length > 0) throw new ForeignFileError([DIRECTORY]);
   const operator = { cluster: join(directory, LOCAL_FILE), tls: join(directory, OPERATOR) };
   if (existsSync(operator.cluster) && (await queryCluster(operator)).some(({ state }) => state !== "unreachable"))
     throw new Error(`The cluster in ${DIRECTORY} is still running. Stop it with Ctrl-C first.`);
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { mode: 0o700 });
+  writeOwnFiles("", [{ path: marker, text: "*\n", syntax: "shell" }]);
 }
 
 async function serveClients(

@@ -4,7 +4,7 @@ import { countDiagnostics, sourceFiles } from "../../../plugin/diagnostics/index
 import { compile, findPredictedPlan, readPrediction } from "../../../plugin/internal.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
-import { displayPath, checkTarget, writeFiles } from "../folder.ts";
+import { displayPath, checkTarget, writeOutput } from "../folder.ts";
 import { wholeNumber } from "../numbers.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
@@ -91,7 +91,8 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
   // The JSON output needs no layout, so it works without Graphviz.
   const text = file === undefined && options.json === true ? "" : await draw(picture, options);
   if (file === undefined) return { text: text.trimEnd(), result: { picture, written: null } };
-  writeFiles([{ path: resolve(io.cwd, file), text }]);
+  const syntax = options.format === "mermaid" ? "mermaid" : "markup";
+  writeOutput([{ path: resolve(io.cwd, file), text, syntax }], io.cwd);
   const opened = options.open !== true || (await openFile(resolve(io.cwd, file)));
   const lines = [
     `wrote ${displayPath(resolve(io.cwd, file), io.cwd)}`,

@@ -7,7 +7,7 @@ import { renderDiagramAsSvg } from "../../verify/counterexample/render/renderSvg
 import { printCounterexampleFile } from "../../verify/counterexample/counterexampleFile.ts";
 import { printJestTest } from "../../verify/counterexample/jestTest.ts";
 import type { Counterexample, Diagram, WorkloadName, ShrinkEffort } from "../../verify/index.ts";
-import { displayPath, checkTarget, writeFiles } from "../folder.ts";
+import { displayPath, checkTarget, writeOutput } from "../folder.ts";
 import type { Io } from "../io.ts";
 import { systemFile } from "../loadModules.ts";
 import { UsageError } from "../../usageError.ts";
@@ -24,6 +24,8 @@ export interface WrittenFile {
   /** Relative to the working directory. */
   readonly file: string;
 }
+
+const SYNTAX = { counterexample: "json", test: "script", diagram: "markup" } as const;
 
 /** Rejects invalid output paths before the verification starts. */
 export function checkOutputs({ save, saveTest, svg }: OutputOptions, cwd: string): void {
@@ -76,7 +78,10 @@ export function writeOutputs(
   }
   if (svg !== undefined && diagram !== undefined)
     files.push({ kind: "diagram", file: svg, text: renderDiagramAsSvg(diagram) });
-  writeFiles(files.map(({ file, text }) => ({ path: resolve(cwd, file), text })));
+  writeOutput(
+    files.map(({ kind, file, text }) => ({ path: resolve(cwd, file), text, syntax: SYNTAX[kind] })),
+    cwd,
+  );
   return files.map(({ kind, file }) => ({ kind, file: displayPath(resolve(cwd, file), cwd) }));
 }
 

@@ -1,7 +1,8 @@
 /** `riven deploy` keeps the last version, and the cluster files that it replaced, in its output directory. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterFile, digest, readClusterFile } from "../../../runtime/index.ts";
+import { isUnedited, withChecksum } from "../../../plugin/internal.ts";
+import { type ClusterFile, readClusterFile } from "../../../runtime/index.ts";
 import { isPlacedAlike, type Release } from "./diff.ts";
 
 /** Describes the bundle and its cluster file, for the comparison with the next version. */
@@ -10,19 +11,15 @@ const REPLACED = /^replaced-(\d+)\.cluster\.json$/;
 
 /** The checksum reveals an edit or a merge, after which the file would describe no version. */
 export function printRelease(release: Release): string {
-  return `${JSON.stringify({ checksum: digest(JSON.stringify(release)), release })}\n`;
+  return withChecksum(`${JSON.stringify({ release })}\n`, "json");
 }
 
 /** @throws Error when the file exists, and is not as {@link printRelease} wrote it. */
 export function readRelease(out: string): Release | undefined {
   const path = join(out, VERSION);
   if (!existsSync(path)) return undefined;
-  try {
-    const { checksum, release } = JSON.parse(readFileSync(path, "utf8")) as { checksum?: string; release?: Release };
-    if (release !== undefined && checksum === digest(JSON.stringify(release))) return release;
-  } catch {
-    // A file that is not JSON gets the same message.
-  }
+  const text = readFileSync(path, "utf8");
+  if (isUnedited(text)) return (JSON.parse(text) as { readonly release: Release }).release;
   throw new Error(
     `${path} is damaged, or riven deploy did not write it. Nothing was changed. ` +
       "Restore that of the running version, move the file away, or name another directory with --out.",

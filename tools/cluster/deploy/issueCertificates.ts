@@ -1,10 +1,10 @@
 /** Maintains a directory with a certificate authority and one set of TLS files for each identity. */
 import { X509Certificate } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join, sep } from "node:path";
+import { ForeignFileError, isForeign } from "../../../plugin/internal.ts";
 import { type ClusterFile, identityOf, OPERATOR, SUFFIX_MARK, TLS_FILES } from "../../../runtime/index.ts";
 import { AUTHORITY_SUBJECT, createAuthority, SUBJECT, writeCertificate, type Authority } from "./certificates.ts";
-import { isForeign, refuseForeign } from "./generatedFiles.ts";
 
 export interface IssueOptions {
   readonly directory: string;
@@ -14,8 +14,6 @@ export interface IssueOptions {
   /** Replaces existing certificates too. The authority stays the same. */
   readonly renew?: boolean | undefined;
 }
-
-const ELSEWHERE = "keep the cluster file in another directory with --cluster";
 
 /**
  * Like {@link issueCertificates}, for a cluster that may be running, and would not trust a second authority.
@@ -59,21 +57,42 @@ export async function issueCertificates(file: ClusterFile, options: IssueOptions
     }),
   ];
   const identities = [...new Set([...nodes.map(identityOf), OPERATOR])];
+  requireDistinctDirectories(directory, identities);
   const missing = identities.filter((identity) => renew || !existsSync(join(directory, identity, "tls.key")));
   if (missing.length === 0) return [];
-  refuseForeign(
-    [...listForeignAuthority(directory), ...missing.flatMap((identity) => listForeignFiles(join(directory, identity)))],
-    ELSEWHERE,
-  );
+  const foreign = [
+    ...listForeignAuthority(directory),
+    ...missing.flatMap((identity) => listForeignFiles(directory, identity)),
+  ];
+  if (foreign.length > 0) throw new ForeignFileError(foreign);
   const authority = await openAuthority(file.name, directory, [...identities, ...Object.keys(file.clients)]);
   for (const identity of missing) await writeCertificate(authority, [identity], join(directory, identity), days);
   return missing;
 }
 
+/** Where file names ignore case, `Client/Ann` would otherwise get the certificate of `Client/ann`. */
+function requireDistinctDirectories(directory: string, identities: readonly string[]): void {
+  const issued = existsSync(directory) ? readdirSync(directory, { recursive: true, encoding: "utf8" }) : [];
+  const byLowerCase = new Map(
+    issued.map((path) => path.replaceAll(sep, "/")).map((path) => [path.toLowerCase(), path]),
+  );
+  for (const identity of identities) {
+    const other = byLowerCase.get(identity.toLowerCase()) ?? identity;
+    if (other !== identity)
+      throw new Error(
+        `The certificates of ${other} and ${identity} would share a directory where case is ignored. Rename one.`,
+      );
+    byLowerCase.set(identity.toLowerCase(), identity);
+  }
+}
+
+function listCertificates(pem: string): readonly string[] {
+  return pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+}
+
 function listSubjects(pem: string): readonly string[] {
-  const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   try {
-    return blocks.map((block) => new X509Certificate(block).subject);
+    return listCertificates(pem).map((block) => new X509Certificate(block).subject);
   } catch {
     return [];
   }
@@ -94,11 +113,17 @@ function listForeignAuthority(directory: string): readonly string[] {
   return listForeignPair(join(directory, "ca.crt"), join(directory, "ca.key"), hasOwnAuthority);
 }
 
-function listForeignFiles(directory: string): readonly string[] {
+function listForeignFiles(parent: string, identity: string): readonly string[] {
+  const directory = join(parent, identity);
+  const common = join(parent, "ca.crt");
+  const kept = existsSync(common) ? readFileSync(common, "utf8") : "";
+  // The file is replaced with the common one, which must not lose an authority that the user has added only here.
+  const isReplaceable = (pem: string): boolean =>
+    hasOwnAuthority(pem) && listCertificates(pem).every((block) => hasOwnAuthority(block) || kept.includes(block));
   const trusted = join(directory, TLS_FILES.ca);
   const isIssued = (pem: string): boolean => listSubjects(pem).includes(SUBJECT);
   return [
-    ...(isForeign(trusted, hasOwnAuthority) ? [trusted] : []),
+    ...(isForeign(trusted, isReplaceable) ? [trusted] : []),
     ...listForeignPair(join(directory, TLS_FILES.cert), join(directory, TLS_FILES.key), isIssued),
   ];
 }
@@ -116,7 +141,7 @@ async function openAuthority(cluster: string, directory: string, holders: readon
   }
   const ignored = join(directory, ".gitignore");
   // Any other rule might let the keys be committed.
-  if (isForeign(ignored, (text) => text.trim() === "*")) refuseForeign([ignored], ELSEWHERE);
+  if (isForeign(ignored, (text) => text.trim() === "*")) throw new ForeignFileError([ignored]);
   const authority = await createAuthority(cluster);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   if (!existsSync(ignored)) writeFileSync(ignored, "*\n");

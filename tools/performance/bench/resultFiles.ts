@@ -1,6 +1,7 @@
 /** Reads and writes `result.json`, and renders the page beside it. */
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { withoutChecksum, writeOwnFiles } from "../../../plugin/internal.ts";
 import { renderMarkdown } from "./renderSummary.ts";
 import type { Comparison } from "./result.ts";
 
@@ -9,12 +10,14 @@ const PAGE = "README.md";
 /** Further significant digits would be noise. */
 const DIGITS = 5;
 
+/** Lists the paths of the result and the page. */
+export function resultFiles(directory: string): readonly string[] {
+  return [RESULT, PAGE].map((file) => join(directory, file));
+}
+
 /** Replaces the file atomically, so that an interrupt leaves a complete result. */
 export function writeResult(directory: string, comparison: Comparison): void {
-  mkdirSync(directory, { recursive: true });
-  const unfinished = join(directory, `${RESULT}.new`);
-  writeFileSync(unfinished, `${JSON.stringify(comparison, shorten, 2)}\n`);
-  renameSync(unfinished, join(directory, RESULT));
+  writeOwnFiles(directory, [{ path: RESULT, text: `${JSON.stringify(comparison, shorten, 2)}\n`, syntax: "json" }]);
 }
 
 function shorten(_: string, value: unknown): unknown {
@@ -23,13 +26,15 @@ function shorten(_: string, value: unknown): unknown {
 
 /** @throws Error if the file is missing or has an unknown format. */
 export function readResult(directory: string): Comparison {
-  const read = JSON.parse(readFileSync(join(directory, RESULT), "utf8")) as { readonly format: unknown };
+  const read = JSON.parse(withoutChecksum(readFileSync(join(directory, RESULT), "utf8"))) as {
+    readonly format: unknown;
+  };
   if (read.format !== 3) throw new Error(`${join(directory, RESULT)} has an unknown format.`);
   return read as Comparison;
 }
 
 /** Renders the page of the result in `directory`, and returns the paths of the result and the page. */
-export function renderResult(directory: string): readonly string[] {
+export function renderResult(directory: string, appendix = ""): readonly string[] {
   const comparison = readResult(directory);
   const { machine, name } = comparison;
   const page = [
@@ -41,6 +46,6 @@ export function renderResult(directory: string): readonly string[] {
       `commit ${machine.commit}. Rendered from [${RESULT}](${RESULT}) by \`riven bench --render\`. Measured with \`${machine.command}\`.`,
     "",
   ].join("\n");
-  writeFileSync(join(directory, PAGE), page);
-  return [RESULT, PAGE].map((file) => join(directory, file));
+  writeOwnFiles(directory, [{ path: PAGE, text: page + appendix, syntax: "markup" }]);
+  return resultFiles(directory);
 }

@@ -1,7 +1,8 @@
 /** `riven deploy` replaces only its own files, keeps those that a migration needs, and names the next step. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { rootCertificates } from "node:tls";
 import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
 import system from "../../../../samples/counter-service/counter/run.ts";
 import {
@@ -10,10 +11,8 @@ import {
   findMigrateCommand,
   type Release,
 } from "../../../../tools/cluster/deploy/diff.ts";
-import { isForeign, isGenerated } from "../../../../tools/cluster/deploy/generatedFiles.ts";
 import { listReplaced, planReplaced, printRelease, readRelease } from "../../../../tools/cluster/deploy/history.ts";
 import { issueCertificates, updateCertificates } from "../../../../tools/cluster/deploy/issueCertificates.ts";
-import { generateFiles } from "../../../../tools/cluster/deploy/kubernetes.ts";
 import { renderNextSteps } from "../../../../tools/cluster/deploy/nextSteps.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";
@@ -57,10 +56,17 @@ it.each([[[]], [["Client/web"]]])("starts no second authority in a directory wit
   expect(list()).toEqual(before);
 });
 
-it("tells each file for Kubernetes from one of the user", () => {
-  const files = generateFiles(planCluster(program, { image: "counter" }), "build", "../certs");
-  writeFiles(directory, { ...files, "service.yaml": "kind: Service\n" });
-  expect(Object.keys(files).filter((name) => isForeign(join(directory, name), isGenerated))).toEqual(["service.yaml"]);
+it("keeps an authority that the user has added for one identity", async () => {
+  await issueCertificates(file, { directory });
+  appendFileSync(join(directory, "operator/ca.crt"), rootCertificates[0] ?? "");
+  await expect(issueCertificates(file, { directory, renew: true })).rejects.toThrow("operator/ca.crt");
+});
+
+it("refuses clients that differ only in case, also in separate runs", async () => {
+  const issue = (...clients: readonly string[]): Promise<unknown> => issueCertificates(file, { directory, clients });
+  await expect(issue("Client/ann", "Client/Ann")).rejects.toThrow("Client/ann and Client/Ann would share");
+  await issue("Client/ann");
+  await expect(issue("Client/Ann")).rejects.toThrow("Client/ann and Client/Ann would share");
 });
 
 it.each(["<<<<<<< HEAD\n", '{"version":"1.2.3"}', "null", printRelease(release).replace('"stored"', '"other"')])(

@@ -1,0 +1,23 @@
+import { isUnedited, type Syntax, withChecksum, withoutChecksum } from "../../../../plugin/emit/output/ownFiles.ts";
+
+it.each<readonly [Syntax, string]>([
+  ["script", "#!/usr/bin/env node\nrun(1);\n//# sourceMappingURL=a.map\n"],
+  ["shell", "cpu: 1\n"],
+  ["markup", "<svg>1</svg>\n"],
+  ["mermaid", "flowchart LR\n  c1\n"],
+  ["json", '{\n  "a": 1\n}\n'],
+  ["json", '{"a":1}'],
+])("notices any edit of %s, but not other line endings", (syntax, text) => {
+  const written = withChecksum(text, syntax);
+  expect(withoutChecksum(written)).toBe(text);
+  expect([written, written.replaceAll("\n", "\r\n")].map(isUnedited)).toEqual([true, true]);
+  const edits = [text, `${written}more`, `first\n${written}`, written.replace(/\b1\b|c1/, "2")];
+  expect(edits.filter(isUnedited)).toEqual([]);
+});
+
+it("keeps JSON valid, and the comment of a source map last", () => {
+  expect(JSON.parse(withChecksum('{"a":1}', "json"))).toMatchObject({ a: 1 });
+  expect(withChecksum("a;\n//# sourceMappingURL=a.map\n", "script")).toMatch(
+    /^a;\n.*\n\/\/# sourceMappingURL=a\.map\n$/,
+  );
+});

@@ -2,8 +2,8 @@ const { paths } = require("./tsconfig.json").compilerOptions;
 
 /** These packages are ES modules only, which Jest's `require` cannot load as they are. */
 const ES_MODULES = [
-  ...["@hpcc-js", "@noble", "@peculiar", "asn1js", "chokidar", "magic-string", "pvtsutils", "pvutils"],
-  ...["readdirp", "sugar-high", "unplugin"],
+  ...["@hpcc-js", "@noble", "@peculiar", "asn1js", "magic-string", "pvtsutils", "pvutils"],
+  ...["sugar-high", "unplugin"],
 ];
 
 /**

@@ -60,7 +60,8 @@ export function stillHold(observations: readonly Observation[]): boolean {
   return observations.every(({ path, aspect, found }) => inspect(path, aspect) === found);
 }
 
-function inspect(path: string, aspect: Observation["aspect"]): string {
+/** Returns what an observation of a path would find now. */
+export function inspect(path: string, aspect: Observation["aspect"]): string {
   try {
     const stats = original.statSync(path, { throwIfNoEntry: false });
     if (stats === undefined) return "missing";

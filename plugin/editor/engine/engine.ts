@@ -2,7 +2,7 @@
  * The incremental engine for long-running integrations. It caches the analysis of each protocol, and invalidates only
  * the protocols that an edit can affect. Its results always equal those of `riven check` on the same sources.
  */
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { ts } from "ts-morph";
 import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import {
@@ -69,9 +69,7 @@ export class Engine {
   /** Records changes on disk, and returns the folders of the protocols whose analysis was invalidated. */
   changedOnDisk(files: readonly DiskChange[]): readonly string[] {
     const mine = files.filter(({ file }) => !this.#unsaved.has(file));
-    const isStructural = mine.some(
-      ({ file, kind }) => kind !== "written" || /^(tsconfig.*|package)\.json$/.test(basename(file)),
-    );
+    const isStructural = mine.some(({ file, kind }) => kind !== "written" || file.endsWith(".json"));
     if (isStructural) return this.#forgetAll();
     return [...new Set(mine.flatMap(({ file }) => this.#changed(file)))];
   }

@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { dirname, join, resolve } from "node:path";
 import { ts } from "ts-morph";
 import { compilerOptionsIn, locateProtocol } from "./openProject.ts";
+import { folderWith } from "../config/nearestConfig.ts";
 import { findModule, PLAN_FILE } from "../config/protocolFolder.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 
@@ -20,11 +21,21 @@ export function readInputFiles(folder: string): InputFiles {
   if ("diagnostics" in located) return new Map();
   const { root, configFile, options, files, ambient } = located;
   const plan = findModule(folder, PLAN_FILE) ?? join(folder, PLAN_FILE);
-  const configs = [join(root, "tsconfig.json"), ...(configFile === undefined ? [] : [configFile])];
+  const configs = [
+    join(root, "tsconfig.json"),
+    join(folderWith("package.json", folder) ?? root, "package.json"),
+    ...(configFile === undefined ? [] : [configFile, ...extendedBy(configFile)]),
+  ];
   return new Map([
     ...configs.map((file) => [file, ts.sys.readFile(file)] as const),
     ...followImports([plan, ...files, ...ambient], options),
   ]);
+}
+
+function extendedBy(configFile: string): readonly string[] {
+  const source = ts.readJsonConfigFile(configFile, (file) => ts.sys.readFile(file));
+  ts.parseJsonSourceFileConfigFileContent(source, { ...ts.sys, readDirectory: () => [] }, dirname(configFile));
+  return source.extendedSourceFiles ?? [];
 }
 
 /** Collects an application module and its transitive imports. */
@@ -56,7 +67,12 @@ function importsOf(file: string, text: string, options: ts.CompilerOptions): rea
   const imports = importedFiles.flatMap(({ fileName: name }) => {
     const found = ts.resolveModuleName(name, file, options, ts.sys).resolvedModule;
     if (found !== undefined) return isProjectImport(name, found.resolvedFileName) ? [found.resolvedFileName] : [];
-    return name.startsWith(".") ? [resolve(dirname(file), name)] : [];
+    if (!name.startsWith(".")) return [];
+    // The import of `./dep.js` or `./dep` resolves once `dep.ts` appears.
+    const path = resolve(dirname(file), name);
+    return /\.(?:[cm]?[jt]s|json)$/.test(path)
+      ? [path.replace(/\.([cm]?)js$/, ".$1ts")]
+      : [`${path}.ts`, join(path, "index.ts")];
   });
   return [...references, ...imports];
 }

@@ -2,6 +2,7 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type Files, writeFiles } from "../../support/writeFiles.ts";
 import { repository, riven } from "./riven.ts";
 
 let root: string;
@@ -18,7 +19,11 @@ let stop = (): void => undefined;
 afterEach(() => {
   stop(); // in case a failed test left the command running
   rmSync(root, { recursive: true });
+  expect(awaited?.()).toBeUndefined();
 });
+
+/** Explains a timeout. */
+let awaited: (() => string) | undefined;
 
 /** Buffers a command's output, so that a test can wait for it. */
 class Printed {
@@ -32,7 +37,9 @@ class Printed {
 
   /** Waits for `expected`, then consumes and returns the output up to and including it. */
   async until(expected: string): Promise<string> {
+    awaited = () => `${expected} is not in: ${this.#text}`;
     while (!this.#text.includes(expected)) await new Promise<void>((resolve) => (this.#wake = resolve));
+    awaited = undefined;
     const end = this.#text.indexOf(expected) + expected.length;
     const text = this.#text.slice(0, end);
     this.#text = this.#text.slice(end);
@@ -88,6 +95,54 @@ test("rebuilds after the protocol, its plan or an import changes, and continues 
   expect(await ended).toMatchObject({ exitCode: 0 });
   expect(printed.rest).toBe("");
   expect(existsSync(join(folder, "rewritten", "index.ts"))).toBe(true);
+});
+
+test("rebuilds when a file appears, returns, shadows another, or configures the compiler", async () => {
+  const printed = new Printed();
+  const interrupted = new Promise<void>((resolve) => (stop = resolve));
+  const protocol = readFileSync(join(folder, "protocol.ts"), "utf8");
+  const plan = readFileSync(join(folder, "riven.plan.ts"), "utf8");
+  const dependency = { "shared/deep/dep/index.ts": "export type Count = number;" };
+  rmSync(join(folder, "riven.plan.ts"));
+  rmSync(join(folder, "run.ts"));
+  writeFiles(root, {
+    "base.json": { extends: join(repository, "tsconfig.json") },
+    "tsconfig.json": {
+      extends: "./base.json",
+      compilerOptions: { types: [], module: "esnext", moduleResolution: "bundler" },
+    },
+    "echo/protocol.ts": `import type { Count } from "../shared/deep/dep";\n${protocol.replace("string, number>", "string, Count>")}`,
+  });
+  const ended = riven(["build", "echo", "--watch", "--no-verify"], {
+    cwd: root,
+    out: printed.take,
+    err: printed.take,
+    interrupted: () => interrupted,
+  });
+  const after = (files: Files, expected: string): Promise<string> => {
+    writeFiles(root, files);
+    return printed.until(expected);
+  };
+  await printed.until("Cannot find module");
+  await after(dependency, "wrote   echo/rewritten/index.ts");
+  await after({ "echo/riven.plan.ts": plan }, "wrote   echo/rewritten/server.main.ts");
+  rmSync(join(root, "shared"), { recursive: true });
+  await printed.until("Cannot find module");
+  await after(dependency, "all up to date");
+  await after({ "shared/deep/dep.ts": "export type Count = string;" }, "Operator '+' cannot be applied");
+  const counts = { "number.ts": "export type Count = number;", "string.ts": "export type Count = string;" };
+  const mapping = (file: string): Files => ({ "package.json": { imports: { "#count": file } } });
+  const indirect = { "shared/deep/dep.ts": 'export type { Count } from "#count";' };
+  await after({ ...counts, ...indirect, ...mapping("./number.ts") }, "all up to date");
+  await after(mapping("./string.ts"), "Operator '+' cannot be applied");
+  await after({ "base.json": "{ broken" }, "error RVN40");
+  rmSync(join(root, "shared/deep/dep.ts"));
+  await after({ "base.json": { extends: join(repository, "tsconfig.json") } }, "all up to date");
+  await after({ "echo/rewritten/routing.ts": "mine" }, "did not write echo/rewritten/routing.ts");
+  rmSync(join(folder, "rewritten"), { recursive: true });
+  await printed.until("wrote   echo/rewritten/routing.ts");
+  stop();
+  expect(await ended).toMatchObject({ exitCode: 0 });
 });
 
 test("rejects --watch with --check or --json", async () => {

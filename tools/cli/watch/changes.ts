@@ -1,76 +1,78 @@
-/** Reports changes to a protocol's input files in batches, so that "save all" or a checkout causes one build. */
-import { relative, sep } from "node:path";
-import { watch, type FSWatcher } from "chokidar";
-import {
-  changesBetween,
-  type DiskChange,
-  type InputFiles,
-  isProtocolFolder,
-  readInputFiles,
-} from "../../../plugin/internal.ts";
-import { errorText } from "../../errorText.ts";
-import { UsageError } from "../../usageError.ts";
-
-/** A batch ends after this many milliseconds without an event. */
-const DEBOUNCE_MILLISECONDS = 60;
-
 /**
- * Uses watcher events only as a trigger, and detects changes by comparing file contents. It therefore ignores generated
- * output and touched files, and notices changes made before a file was watched.
+ * Reports changes to all that the builds have learned from the disk. That includes each path at which the compiler found
+ * nothing, often in a folder that does not exist, so it polls: the operating system can only watch what exists.
  */
-export class ProtocolChanges {
-  readonly #folder: string;
-  readonly #watcher: FSWatcher;
-  #known: InputFiles;
-  #timer: NodeJS.Timeout | undefined;
-  #isQuietAgain = false;
-  #failure: string | undefined;
-  #wake = (): void => undefined;
+import { statSync } from "node:fs";
+import { setTimeout as elapse } from "node:timers/promises";
+import { inspect, type Observation } from "../../build/observeDisk.ts";
 
-  /** @param folder Absolute path of the protocol's folder. Changes after construction are reported. */
-  constructor(folder: string) {
-    this.#folder = folder;
-    this.#known = readInputFiles(folder);
-    const isForeign = (path: string): boolean =>
-      path.startsWith(folder + sep) && !isProtocolFolder(relative(folder, path).split(sep));
-    this.#watcher = watch([folder, ...this.#known.keys()], { ignored: isForeign });
-    this.#watcher.on("all", () => {
-      clearTimeout(this.#timer);
-      this.#timer = setTimeout(() => {
-        this.#isQuietAgain = true;
-        this.#wake();
-      }, DEBOUNCE_MILLISECONDS);
-    });
-    this.#watcher.on("error", (error) => {
-      this.#failure = errorText(error);
-      this.#isQuietAgain = true;
-      this.#wake();
-    });
+const POLL_MILLISECONDS = 150;
+/** A file may change again within the resolution of its timestamps, which is two seconds on some file systems. */
+const RECENT_MILLISECONDS = 2000;
+
+interface Watched {
+  observation: Observation;
+  /** While the path has this stamp, its content need not be read again. */
+  stamp: string | undefined;
+}
+
+export interface Change {
+  readonly before: Observation;
+  readonly found: string;
+}
+
+export class DiskChanges {
+  readonly #watched = new Map<string, Watched>();
+
+  /** Watches further paths. A known one keeps its state, so that a change during a build is not missed. */
+  add(observations: readonly Observation[]): void {
+    this.replace(observations.filter((observation) => !this.#watched.has(keyOf(observation))));
+  }
+
+  /** Watches paths that this process has changed itself. */
+  replace(observations: readonly Observation[]): void {
+    for (const observation of observations) this.#watched.set(keyOf(observation), { observation, stamp: undefined });
   }
 
   /**
-   * Waits for at least one change, and returns all changes since the previous call.
+   * Waits for changes, and then until the disk is quiet, so that "save all" or a checkout causes one build.
    *
-   * @throws UsageError if the operating system refuses to watch the files, for example because of a watch limit.
+   * @returns no changes once `signal` is aborted.
    */
-  async next(): Promise<readonly DiskChange[]> {
+  async next(signal: AbortSignal): Promise<readonly Change[]> {
+    const changes: Change[] = [];
     for (;;) {
-      const before = this.#known;
-      this.#known = readInputFiles(this.#folder);
-      const changes = changesBetween(before, this.#known);
-      // The watcher emits an event for each newly added file, so a change before this point is not missed.
-      this.#watcher.add([...this.#known.keys()].filter((file) => !before.has(file)));
-      if (changes.length > 0) return changes;
-      while (!this.#isQuietAgain) await new Promise<void>((resolve) => (this.#wake = resolve));
-      this.#isQuietAgain = false;
-      if (this.#failure !== undefined) {
-        throw new UsageError(`The files cannot be watched: ${this.#failure}`);
-      }
+      await elapse(POLL_MILLISECONDS);
+      if (signal.aborted) return [];
+      const latest = [...this.#watched.values()].flatMap(poll);
+      if (latest.length === 0 && changes.length > 0) return changes;
+      for (const change of latest) changes.push(change);
     }
   }
+}
 
-  close(): Promise<void> {
-    clearTimeout(this.#timer);
-    return this.#watcher.close();
+function keyOf({ aspect, path }: Observation): string {
+  return `${aspect} ${path}`;
+}
+
+function poll(watched: Watched): readonly Change[] {
+  const before = watched.observation;
+  const stamp = stampOf(before.path);
+  if (stamp !== undefined && stamp === watched.stamp) return [];
+  const found = inspect(before.path, before.aspect);
+  watched.stamp = stamp;
+  watched.observation = { ...before, found };
+  return found === before.found ? [] : [{ before, found }];
+}
+
+/** Returns undefined if the metadata cannot vouch for the content. */
+function stampOf(path: string): string | undefined {
+  try {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats === undefined) return "missing";
+    const { ino, size, ctimeMs } = stats;
+    return Date.now() - ctimeMs < RECENT_MILLISECONDS ? undefined : [ino, size, ctimeMs].join();
+  } catch {
+    return undefined;
   }
 }

@@ -1,10 +1,19 @@
+import { join, sep } from "node:path";
 import { Engine } from "../../../plugin/editor/index.ts";
-import type { CompileResult } from "../../../plugin/internal.ts";
+import {
+  compareEmitted,
+  type CompileResult,
+  findModule,
+  OUTPUT_FOLDER,
+  readImportedFiles,
+  relativePath,
+} from "../../../plugin/internal.ts";
+import { observeDisk } from "../../build/observeDisk.ts";
 import type { Context } from "../context.ts";
 import { displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
-import { ProtocolChanges } from "./changes.ts";
+import { type Change, DiskChanges } from "./changes.ts";
 
 /**
  * Builds a protocol, and rebuilds it whenever an input changes, until interrupted. Errors in the protocol do not end
@@ -18,31 +27,60 @@ export async function watchAndBuild(
   write: (compiled: CompileResult) => Outcome,
   { io, show, progress }: Context,
 ): Promise<Outcome> {
-  const interrupted = io.interrupted().then(() => undefined);
-  const changes = new ProtocolChanges(folder);
+  const interruption = new AbortController();
+  void io.interrupted().then(() => interruption.abort());
+  const changes = new DiskChanges();
   const engine = new Engine();
+  const output = join(folder, OUTPUT_FOLDER);
+  const compile = (): CompileResult => {
+    const { value, observations } = observeDisk(() => {
+      try {
+        // The verifier runs this module.
+        const system = findModule(folder, "run.ts");
+        if (system !== undefined) readImportedFiles(system);
+        return { compiled: engine.check(folder) };
+      } catch (error) {
+        return { error };
+      }
+    });
+    changes.add(observations.filter(({ path }) => !(path + sep).startsWith(output + sep)));
+    if (value.compiled === undefined) throw value.error;
+    return value.compiled;
+  };
+  const writeAndWatch = (compiled: CompileResult): Outcome => {
+    const { root, files } = compiled;
+    try {
+      return write(compiled);
+    } finally {
+      // A checkout may replace the output, and the user may remove a file that was in its way.
+      changes.replace(observeDisk(() => compareEmitted(root, relativePath(root, output), files)).observations);
+    }
+  };
   const build = (): Outcome => {
     progress(`building ${displayPath(folder, io.cwd)} ...`);
     try {
-      return write(engine.check(folder));
+      return writeAndWatch(compile());
     } catch (error) {
       engine.reset();
       return { text: `error: ${describe(error)}`, result: null };
     }
   };
-  try {
+  show(build());
+  io.err(`Watching ${displayPath(folder, io.cwd)} and its imports; press Ctrl-C to stop.\n`);
+  for (;;) {
+    const batch = await changes.next(interruption.signal);
+    if (batch.length === 0) return { text: "", result: null };
+    if (batch.every(isEditOfSource))
+      engine.changedOnDisk(batch.map(({ before }) => ({ file: before.path, kind: "written" })));
+    else engine.reset();
     show(build());
-    io.err(`Watching ${displayPath(folder, io.cwd)} and its imports; press Ctrl-C to stop.\n`);
-    for (;;) {
-      const burst = await Promise.race([changes.next(), interrupted]);
-      if (burst === undefined) break;
-      engine.changedOnDisk(burst);
-      show(build());
-    }
-  } finally {
-    await changes.close();
   }
-  return { text: "", result: null };
+}
+
+/** Any other change may alter the options, or the files to which imports resolve. */
+function isEditOfSource({ before, found }: Change): boolean {
+  const isSource = /\.[cm]?tsx?$/.test(before.path) && !before.path.includes(`${sep}node_modules${sep}`);
+  return isSource && before.aspect === "content" && ![before.found, found].includes("missing");
 }
 
 /** Formats an error, with a stack trace unless it is a usage error. */

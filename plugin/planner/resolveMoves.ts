@@ -141,7 +141,8 @@ function effectsOn({ body }: Handler, field: string): readonly number[] {
     .map(({ id }) => id);
 }
 
-const SEND = /^([\w$]+(?:[:#][\w$-]+)?)\s*->\s*([\w$]+(?:\s*\|\s*[\w$]+)*)\.([\w$]+)\s*(?:#(\d+))?$/;
+const SEND =
+  /^([\p{IDC}$]+(?:[:#][\p{IDC}$\-]+)?)\s*->\s*([\p{IDC}$]+(?:\s*\|\s*[\p{IDC}$]+)*)\.([\p{IDC}$]+)\s*(?:#(\d+))?$/u;
 
 function resolveSend(
   role: Role,

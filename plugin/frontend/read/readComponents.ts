@@ -22,7 +22,8 @@ const COMPONENT_NAME = /^[a-z][A-Za-z0-9]*$/;
  * `voted`, a variant such as `receive:vote`, a timer such as `constructor#1`, or `propose -> Participant.vote`, with
  * `#2` for the second such send.
  */
-const MOVE = /^\s*#?[\w$]+(:[\w$-]+|#\w+|(\.[\w$]+)+)?\s*(->\s*[\w$]+(\s*\|\s*[\w$]+)*\.[\w$]+\s*(#[1-9]\d*)?\s*)?$/;
+const MOVE =
+  /^\s*#?[\p{IDC}$]+(:[\p{IDC}$\-]+|#\w+|(\.[\p{IDC}$]+)+)?\s*(->\s*[\p{IDC}$]+(\s*\|\s*[\p{IDC}$]+)*\.[\p{IDC}$]+\s*(#[1-9]\d*)?\s*)?$/u;
 
 /** Reads the components of a `plan` call. Invalid entries are reported and omitted. */
 export function readComponents(

@@ -1,12 +1,12 @@
 /** The names that once broke a build. hostileNames.nightly.test.ts tries many more, in every place. */
 import { checkFixture } from "../../support/fixtures.ts";
-import { serverFixture } from "../../support/serverFixture.ts";
+import { codesOf, serverFixture } from "../../support/serverFixture.ts";
 import { build, protocolWith } from "./hostileNames.ts";
 
 it("builds and verifies roles and declarations that are named like globals", async () => {
   const files = protocolWith([
     { role: "Error", helper: "Symbol", constant: "Object", component: "test" },
-    { role: "routing", helper: "Promise2", constant: "Promise" },
+    { role: "routing", helper: "Promise2", constant: "Promise", handler: "zähle" },
   ]);
   expect(await build(files)).toEqual([expect.stringMatching(/^(partly )?verified$/)]);
 });
@@ -23,4 +23,11 @@ it.each([
   expect(checkFixture({ files }).errors).toMatchObject([
     { code: "RVN133", message: expect.stringContaining(message) as unknown },
   ]);
+});
+
+it.each([
+  ["RVN109", "private __proto__ = 0; @On() go(m: { k: string }): void { this.__proto__++; }"],
+  ["RVN112", "@On() __proto__(m: { k: string }): void {}"],
+])("refuses a member named __proto__ with %s", (code, members) => {
+  expect(codesOf(members, "{ main: {} }")).toContain(code);
 });

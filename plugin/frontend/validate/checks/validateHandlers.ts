@@ -100,7 +100,7 @@ function checkPayloadAndSender(method: MethodDeclaration, check: Check): void {
 }
 
 /** Every `Ref` has an `id`. The other names have a meaning on every JavaScript object. */
-const TAKEN_NAMES = new Set(["id", "constructor", "toString", "valueOf", "toJSON", "then"]);
+const TAKEN_NAMES = new Set(["id", "constructor", "toString", "valueOf", "toJSON", "then", "__proto__"]);
 
 function checkHandlerName(method: MethodDeclaration, role: string, { report }: Check): void {
   const node = method.getNameNode();

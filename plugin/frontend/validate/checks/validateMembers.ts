@@ -14,6 +14,10 @@ export const validateMembers: Validator = (check) => {
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     for (const node of code.classes) {
       checkHashNames(node, check);
+      for (const field of declaredFields(node).filter((declared) => declared.getName() === "__proto__"))
+        check.report("RVN109", "a field of a role cannot be named `__proto__`", field.getNameNode(), {
+          help: "rename the field.",
+        });
       for (const field of declaredFields(node).filter(isPublicAndMutable)) reportPublicField(field, node, code, check);
     }
   }

@@ -19,7 +19,9 @@ let stop = (): void => undefined;
 afterEach(() => {
   stop(); // in case a failed test left the command running
   rmSync(root, { recursive: true });
-  expect(awaited?.()).toBeUndefined();
+  const unmet = awaited?.();
+  awaited = undefined;
+  expect(unmet).toBeUndefined();
 });
 
 /** Explains a timeout. */
@@ -109,6 +111,7 @@ test("rebuilds when a file appears, returns, shadows another, or configures the 
     "base.json": { extends: join(repository, "tsconfig.json") },
     "tsconfig.json": {
       extends: "./base.json",
+      include: ["echo"],
       compilerOptions: { types: [], module: "esnext", moduleResolution: "bundler" },
     },
     "echo/protocol.ts": `import type { Count } from "../shared/deep/dep";\n${protocol.replace("string, number>", "string, Count>")}`,

@@ -51,7 +51,7 @@ it("keeps the settings for Kubernetes, and a namespace in an address", () => {
     processes: first.processes.map((process) => ({ ...process, address: process.address.replace(":", ".shop.svc:") })),
     kubernetes: { image: "counter", cpu: "2", storage: "5Gi", requireSpread: true },
   };
-  expect(planCluster(program, { before: file })).toEqual(file);
+  expect(planCluster(program, { before })).toEqual(before);
   expect(planCluster(program, { before, image: "next" }).kubernetes).toEqual({ ...before.kubernetes, image: "next" });
 });
 
@@ -65,5 +65,5 @@ it("names the processes of any nodes, and keeps those names", () => {
   const nodes = ["a_b", "a.b", "aB", "仓库", "商店", "x".repeat(80), "x".repeat(81)];
   const file = planCluster(program, { before: { ...planned, roles: { Counters: { nodes } } } });
   expect(new Set(file.processes.map(({ name }) => name)).size).toBe(2 * nodes.length);
-  expect(planCluster(program, { before })).toEqual(before);
+  expect(planCluster(program, { before: file })).toEqual(file);
 });

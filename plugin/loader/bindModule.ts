@@ -148,7 +148,8 @@ function removeTypes(text: string, file: string, { buildSync, tsconfig }: BindOp
       legalComments: "inline",
       logLevel: "silent",
     });
-    return withCheapNames(outputFiles[0]?.text ?? "");
+    // esbuild leaves `export class Object {}` its name, although that hides the global from its own helpers.
+    return withCheapNames(outputFiles[0]?.text ?? "").replaceAll(/^var __\w+ = (?=Object\.)/gm, "$&globalThis.");
   } catch (error) {
     if ((error as Partial<esbuild.BuildFailure>).errors === undefined) throw error;
     return "";

@@ -6,7 +6,7 @@ import { build, protocolWith } from "./hostileNames.ts";
 it("builds and verifies roles and declarations that are named like globals", async () => {
   const files = protocolWith([
     { role: "Error", helper: "Symbol", constant: "Object", component: "test" },
-    { role: "routing", helper: "Promise2", constant: "Promise", handler: "zähle" },
+    { role: "Object", key: "routing", helper: "Promise2", constant: "Promise", handler: "zähle" },
   ]);
   expect(await build(files)).toEqual([expect.stringMatching(/^(partly )?verified$/)]);
 });

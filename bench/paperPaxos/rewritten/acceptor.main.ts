@@ -30,4 +30,5 @@ export class AcceptorMain {
     from.p2b({ ...m, promised: this.promised });
   }
 }
+// riven checksum 4e1bc0db
 //# sourceMappingURL=acceptor.main.ts.map

@@ -44,4 +44,5 @@ export class ProposerCollector {
     for (const replica of this.replicas) replica.commit(chosen);
   }
 }
+// riven checksum cd9f2aff
 //# sourceMappingURL=proposer.collector.ts.map

@@ -87,3 +87,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 408c6b2a

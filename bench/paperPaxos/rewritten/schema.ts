@@ -200,3 +200,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
+// riven checksum 7b4a7bdd

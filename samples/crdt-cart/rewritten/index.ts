@@ -32,3 +32,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
+// riven checksum 5c01f9b5

@@ -33,4 +33,5 @@ export class ReplicaHerald {
     }
   }
 }
+// riven checksum e38cc9a4
 //# sourceMappingURL=replica.herald.ts.map

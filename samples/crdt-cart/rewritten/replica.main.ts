@@ -129,4 +129,5 @@ export class ReplicaMain {
     for (const [cart] of this.additions) this.timers.gossip.set(GOSSIP_DUE, cart);
   }
 }
+// riven checksum 4cb790bf
 //# sourceMappingURL=replica.main.ts.map

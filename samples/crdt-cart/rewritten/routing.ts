@@ -94,3 +94,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 449011b9

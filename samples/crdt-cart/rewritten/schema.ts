@@ -257,3 +257,4 @@ export const schema: ProtocolSchema = {
     "Till.closedAt": ["frozen"]
   }
 };
+// riven checksum efd6819d

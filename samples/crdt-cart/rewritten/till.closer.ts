@@ -31,4 +31,5 @@ export class TillCloser {
     for (const replica of this.replicas) replica.close({ cart });
   }
 }
+// riven checksum 1fb8793a
 //# sourceMappingURL=till.closer.ts.map

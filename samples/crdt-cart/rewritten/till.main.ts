@@ -91,4 +91,5 @@ export class TillMain {
     }
   }
 }
+// riven checksum 81124a14
 //# sourceMappingURL=till.main.ts.map

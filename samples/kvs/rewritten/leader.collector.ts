@@ -52,4 +52,5 @@ export class LeaderCollector {
     }
   }
 }
+// riven checksum 8e5aac50
 //# sourceMappingURL=leader.collector.ts.map

@@ -37,4 +37,5 @@ export class LeaderDetector {
     }
   }
 }
+// riven checksum 7aa463d5
 //# sourceMappingURL=leader.detector.ts.map

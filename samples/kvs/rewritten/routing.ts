@@ -55,3 +55,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 31b73271

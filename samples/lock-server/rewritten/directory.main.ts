@@ -28,4 +28,5 @@ export class DirectoryMain {
     from.found({ id: m.id, lock: m.lock, token, holder });
   }
 }
+// riven checksum ec9c10e2
 //# sourceMappingURL=directory.main.ts.map

@@ -41,4 +41,5 @@ export class LockServerAnnouncer {
     this.announce(lock, token, holder);
   }
 }
+// riven checksum edaf53a1
 //# sourceMappingURL=lock-server.announcer.ts.map

@@ -123,4 +123,5 @@ export class LockServerMain {
     else from.over({ lock, request });
   }
 }
+// riven checksum c8a216fe
 //# sourceMappingURL=lock-server.main.ts.map

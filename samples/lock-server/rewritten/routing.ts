@@ -86,3 +86,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum bc3c21e3

@@ -269,3 +269,4 @@ export const schema: ProtocolSchema = {
     "Directory.find": ["frozen"]
   }
 };
+// riven checksum 6aa911dc

@@ -36,4 +36,5 @@ export class StoreMain {
     from.written({ lock: m.lock, token: m.token });
   }
 }
+// riven checksum 9f4b6973
 //# sourceMappingURL=store.main.ts.map

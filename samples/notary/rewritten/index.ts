@@ -29,3 +29,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
+// riven checksum cdffc840

@@ -36,4 +36,5 @@ export class NotaryMain {
     return this.witnessKeys.every((key, i) => verify(key, deedText(parcel, text), signatures[i]));
   }
 }
+// riven checksum ff894740
 //# sourceMappingURL=notary.main.ts.map

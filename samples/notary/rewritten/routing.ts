@@ -20,3 +20,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 0c1bd4c9

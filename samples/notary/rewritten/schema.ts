@@ -67,3 +67,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Notary.record": ["frozen"]}
 };
+// riven checksum 53c43ac3

@@ -35,4 +35,5 @@ export class AcceptorMain {
     return true;
   }
 }
+// riven checksum eaa1d4e4
 //# sourceMappingURL=acceptor.main.ts.map

@@ -60,4 +60,5 @@ export class ProposerMain {
     return true;
   }
 }
+// riven checksum e7b8da2a
 //# sourceMappingURL=proposer.main.ts.map

@@ -90,3 +90,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 70a5d40b

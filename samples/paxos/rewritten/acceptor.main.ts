@@ -50,4 +50,5 @@ export class AcceptorMain {
     }
   }
 }
+// riven checksum 65546fca
 //# sourceMappingURL=acceptor.main.ts.map

@@ -51,4 +51,5 @@ export class ProposerBroadcaster {
     for (const acceptor of this.acceptors) acceptor.p2a(proposal);
   }
 }
+// riven checksum 194c1925
 //# sourceMappingURL=proposer.broadcaster.ts.map

@@ -59,4 +59,5 @@ export class ProposerCollector {
     this.votes.delete(proposal);
   }
 }
+// riven checksum ea7ebf4d
 //# sourceMappingURL=proposer.collector.ts.map

@@ -277,4 +277,5 @@ export class ProposerMain {
     if (m.promised > this.highest) this.highest = m.promised;
   }
 }
+// riven checksum 2accea9c
 //# sourceMappingURL=proposer.main.ts.map

@@ -752,3 +752,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
+// riven checksum 3961796b

@@ -189,4 +189,5 @@ export class ReplicaCollector {
     return this.replicas.ids[view % this.replicas.size] ?? "";
   }
 }
+// riven checksum fb0eafb5
 //# sourceMappingURL=replica.collector.ts.map

@@ -224,4 +224,5 @@ export class ReplicaMain {
     return this.replicas.ids[view % this.replicas.size] ?? "";
   }
 }
+// riven checksum b2c32cc7
 //# sourceMappingURL=replica.main.ts.map

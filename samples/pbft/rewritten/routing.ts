@@ -91,3 +91,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum b777f3c2

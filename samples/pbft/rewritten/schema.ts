@@ -509,3 +509,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
+// riven checksum e9dfc2d7

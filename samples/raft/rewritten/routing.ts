@@ -55,3 +55,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 34e6dca0

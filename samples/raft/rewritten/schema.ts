@@ -205,3 +205,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
+// riven checksum 709e3312

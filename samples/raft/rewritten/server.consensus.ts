@@ -203,4 +203,5 @@ export class ServerConsensus {
     }
   }
 }
+// riven checksum 19c01bd5
 //# sourceMappingURL=server.consensus.ts.map

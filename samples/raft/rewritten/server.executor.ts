@@ -37,4 +37,5 @@ export class ServerExecutor {
     if (state) this.clients.at(command.client).done({ id: command.id, previous });
   }
 }
+// riven checksum 4e833488
 //# sourceMappingURL=server.executor.ts.map

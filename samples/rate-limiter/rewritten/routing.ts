@@ -30,3 +30,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum f0d48e25

@@ -80,3 +80,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"RateLimiter.consume": ["frozen"], "RateLimiter.reset": ["frozen"]}
 };
+// riven checksum 71963117

@@ -62,4 +62,5 @@ export class AgencyMain {
     return this.trips.get(m.trip)?.status ?? "unknown";
   }
 }
+// riven checksum e3f1c895
 //# sourceMappingURL=agency.main.ts.map

@@ -41,4 +41,5 @@ abstract class FlightsMainInventory {
 
 export class FlightsMain extends FlightsMainInventory {
 }
+// riven checksum 7026e7b2
 //# sourceMappingURL=flights.main.ts.map

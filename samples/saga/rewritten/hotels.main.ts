@@ -41,4 +41,5 @@ abstract class HotelsMainInventory {
 
 export class HotelsMain extends HotelsMainInventory {
 }
+// riven checksum 19e76f52
 //# sourceMappingURL=hotels.main.ts.map

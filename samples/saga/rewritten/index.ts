@@ -33,3 +33,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
+// riven checksum 54b3dd60

@@ -60,3 +60,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 4b6512a3

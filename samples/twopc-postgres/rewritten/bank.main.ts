@@ -31,4 +31,5 @@ export class BankMain {
     }
   }
 }
+// riven checksum bfb0fd10
 //# sourceMappingURL=bank.main.ts.map

@@ -45,4 +45,5 @@ export class CoordinatorMain {
     return this.transfers.get(id) === "committed";
   }
 }
+// riven checksum 857543ee
 //# sourceMappingURL=coordinator.main.ts.map

@@ -40,3 +40,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 7d80821a

@@ -171,3 +171,4 @@ export const schema: ProtocolSchema = {
     "Bank.finish": ["frozen"]
   }
 };
+// riven checksum 90afaf79

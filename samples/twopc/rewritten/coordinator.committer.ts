@@ -93,4 +93,5 @@ export class CoordinatorCommitter {
     this.clients.at(client).decided({ id, committed: false });
   }
 }
+// riven checksum bb0545d7
 //# sourceMappingURL=coordinator.committer.ts.map

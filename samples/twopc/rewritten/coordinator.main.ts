@@ -15,4 +15,5 @@ export class CoordinatorMain {
     this.requester.sendPrepare({ m });
   }
 }
+// riven checksum 8bee9dbc
 //# sourceMappingURL=coordinator.main.ts.map

@@ -24,4 +24,5 @@ export class CoordinatorRequester {
     }
   }
 }
+// riven checksum bec8e174
 //# sourceMappingURL=coordinator.requester.ts.map

@@ -40,3 +40,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
+// riven checksum 1e2b1d4d

@@ -25,4 +25,5 @@ export class ParticipantVoter {
     from.voted({ id: m.id, client: m.client, yes });
   }
 }
+// riven checksum 25c734e9
 //# sourceMappingURL=participant.voter.ts.map

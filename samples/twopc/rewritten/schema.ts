@@ -147,3 +147,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
+// riven checksum f215c72c

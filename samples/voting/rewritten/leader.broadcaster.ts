@@ -24,4 +24,5 @@ export class LeaderBroadcaster {
     }
   }
 }
+// riven checksum 43c8cfad
 //# sourceMappingURL=leader.broadcaster.ts.map

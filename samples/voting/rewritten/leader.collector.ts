@@ -30,4 +30,5 @@ export class LeaderCollector {
     }
   }
 }
+// riven checksum 3b02a36f
 //# sourceMappingURL=leader.collector.ts.map

@@ -15,4 +15,5 @@ export class LeaderMain {
     this.broadcaster.sendVote({ m });
   }
 }
+// riven checksum ba8f57ca
 //# sourceMappingURL=leader.main.ts.map

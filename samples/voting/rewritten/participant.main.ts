@@ -14,4 +14,5 @@ export class ParticipantMain {
     from.voted({ id: m.id, client: m.client });
   }
 }
+// riven checksum 68b0e1b3
 //# sourceMappingURL=participant.main.ts.map

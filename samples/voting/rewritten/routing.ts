@@ -33,3 +33,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum b6cfa401

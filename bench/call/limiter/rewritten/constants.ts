@@ -17,3 +17,4 @@ export const constants: RewrittenSystem["constants"] = [
   { name: "Refill", file: "bench/call/limiter/rewritten/expiring-limiter.main.ts", beside: ExpiringLimiterMain, isAsWritten: true },
   { name: "Bucket", file: "bench/call/limiter/rewritten/expiring-limiter.main.ts", beside: ExpiringLimiterMain, isAsWritten: true },
 ];
+// riven checksum c6cc09a7

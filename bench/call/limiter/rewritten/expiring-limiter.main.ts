@@ -59,4 +59,5 @@ export class ExpiringLimiterMain {
     return bucket.take(cost, now);
   }
 }
+// riven checksum c66482ba
 //# sourceMappingURL=expiring-limiter.main.ts.map

@@ -50,4 +50,5 @@ export class LimiterMain {
     return bucket.take(cost, now);
   }
 }
+// riven checksum 46957e11
 //# sourceMappingURL=limiter.main.ts.map

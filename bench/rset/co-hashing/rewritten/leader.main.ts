@@ -35,4 +35,5 @@ export class LeaderMain {
     this.clients.at(m.client).inserted({ id: m.id, sealed: seal(this.cipher, `answer ${m.id}`, m.id) });
   }
 }
+// riven checksum 085dde7e
 //# sourceMappingURL=leader.main.ts.map

@@ -31,3 +31,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 4d121aac

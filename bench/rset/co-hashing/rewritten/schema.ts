@@ -113,3 +113,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
+// riven checksum e07d8d99

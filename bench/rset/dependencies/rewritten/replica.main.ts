@@ -35,4 +35,5 @@ export class ReplicaMain {
     from.found({ id: m.id, element: m.element, present });
   }
 }
+// riven checksum 6fdd414b
 //# sourceMappingURL=replica.main.ts.map

@@ -39,3 +39,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 8a4b31d2

@@ -22,4 +22,5 @@ export class LeaderMain {
     this.answerer.sendInserted({ m: { id: m.id }, ballot, element });
   }
 }
+// riven checksum 55c613ee
 //# sourceMappingURL=leader.main.ts.map

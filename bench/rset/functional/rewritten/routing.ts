@@ -22,3 +22,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum c876010b

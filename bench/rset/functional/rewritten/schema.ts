@@ -61,3 +61,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Leader.insert": ["frozen"]}
 };
+// riven checksum 9f2a91c0

@@ -32,4 +32,5 @@ export class LeaderMain {
     this.collector.updateStored({ m: { id: m.id } });
   }
 }
+// riven checksum b929874c
 //# sourceMappingURL=leader.main.ts.map

@@ -130,3 +130,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Leader": [["ballot"]]}
   }
 };
+// riven checksum bd44c938

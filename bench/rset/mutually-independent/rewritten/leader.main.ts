@@ -19,4 +19,5 @@ export class LeaderMain {
     for (const replica of this.replicas) replica.store({ id: m.id, element, client: from.id });
   }
 }
+// riven checksum 0f6dbbe4
 //# sourceMappingURL=leader.main.ts.map

@@ -32,3 +32,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum cc99e6f1

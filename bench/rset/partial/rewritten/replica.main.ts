@@ -38,4 +38,5 @@ export class ReplicaMain {
     from.found({ id: m.id, element: m.element, present, replica: this.self.id, sealed });
   }
 }
+// riven checksum 0cca7b09
 //# sourceMappingURL=replica.main.ts.map

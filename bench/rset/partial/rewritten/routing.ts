@@ -43,3 +43,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 8098452c

@@ -134,3 +134,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
+// riven checksum 6b82e892

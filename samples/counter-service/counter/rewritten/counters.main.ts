@@ -19,4 +19,5 @@ export class CountersMain {
     return count;
   }
 }
+// riven checksum c68ce671
 //# sourceMappingURL=counters.main.ts.map

@@ -28,3 +28,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
+// riven checksum 3c938f28

@@ -26,3 +26,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum bdc1392e

@@ -27,3 +27,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Counters.increment": ["frozen"]}
 };
+// riven checksum d8011ae6

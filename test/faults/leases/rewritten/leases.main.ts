@@ -28,4 +28,5 @@ abstract class LeasesMainLeaseTable {
 
 export class LeasesMain extends LeasesMainLeaseTable {
 }
+// riven checksum a5f0359f
 //# sourceMappingURL=leases.main.ts.map

@@ -61,3 +61,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum 2c655d2d

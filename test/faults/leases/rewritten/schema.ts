@@ -72,3 +72,4 @@ export const schema: ProtocolSchema = {
     "Stopwatch.lap": ["frozen"]
   }
 };
+// riven checksum fd61cd8d

@@ -29,4 +29,5 @@ abstract class SeatsMainLeaseTable {
 /** Its partitions restart alone. */
 export class SeatsMain extends SeatsMainLeaseTable {
 }
+// riven checksum cec69c9f
 //# sourceMappingURL=seats.main.ts.map

@@ -30,4 +30,5 @@ export class StopwatchMain {
     return now - since;
   }
 }
+// riven checksum 9ce59062
 //# sourceMappingURL=stopwatch.main.ts.map

@@ -65,3 +65,4 @@ export const routing: RoutingTable = {
     },
   },
 };
+// riven checksum bd621308

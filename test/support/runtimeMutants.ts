@@ -426,16 +426,6 @@ export function leavesBeforeSync(kind: "vote" | "commit" | "reply"): Mutant {
   });
 }
 
-/** Acknowledges the commit of a loan before its record is stable. */
-export const acknowledgesBeforeSync = patchHosts((host) => {
-  const deliver = host.deliver.bind(host);
-  host.deliver = (message) => {
-    const result = deliver(message);
-    if (coordinationKind(message.handler) === "commit") host.channels?.applied(message, host.counters.activations);
-    return result;
-  };
-});
-
 /** A restarted coordinator repeats no decision. */
 export const forgetsDecisions = patchHosts(({ coordination }) => {
   if (coordination !== undefined) override(coordination, { repeats: [] });

@@ -91,11 +91,4 @@ describe("catches", () => {
   ])("%s", (_name, sketch, interceptor, symptom) => {
     expectSymptom({ ...bank(sketch), ...SIZE, interceptor, operations: 10, faults: sketch.isDurable }, symptom);
   });
-
-  // The next vote waits for a commit that has changed a field, so this needs transfers between missing accounts.
-  it("an acknowledgement before its sync", () => {
-    const program = bank({ operations: ["transfer"], isDurable: true });
-    const interceptor = mutants.acknowledgesBeforeSync;
-    expectSymptom({ ...program, ...SIZE, clients: 1, operations: 20, interceptor, faults: true }, DISAGREEING);
-  });
 });

@@ -127,6 +127,12 @@ class Node {
     return this.#hosts.find(({ instance }) => instance.component === "coordinator");
   }
 
+  /** Takes the acknowledgements that the partitions owe, and returns their sequence numbers. */
+  takeAcknowledged(): readonly number[] {
+    const partitions = this.#hosts.filter((host) => host !== this.coordinator);
+    return partitions.flatMap(({ channels }) => channels?.takeAcknowledgements() ?? []).map(({ sequence }) => sequence);
+  }
+
   ask(handler: string, payload?: { readonly key: string; readonly text?: string }): void {
     const [component, partition] = handler === "put" ? ["main", partitionOf(payload?.key, 2)] : ["coordinator", 0];
     const destination = deployment.instances.find((at) => at.component === component && at.partition === partition);
@@ -243,6 +249,18 @@ describe("a loan that changes nothing", () => {
     node.settle();
     expect(node.replies).toEqual(["0 bb", "1 bb", "1 bbb"]);
   });
+});
+
+it("acknowledges a commit only after its sync, even on a partition without changes", () => {
+  const node = new Node({ [B]: "b" });
+  node.ask("append", BOTH);
+  node.deliver();
+  const [lend = NaN] = node.takeAcknowledged();
+  node.sync();
+  node.deliver();
+  expect(node.takeAcknowledged().filter((sequence) => sequence > lend)).toEqual([]);
+  node.sync();
+  expect(node.takeAcknowledged()).toEqual([lend + 2, lend + 2]);
 });
 
 describe("waiting loans", () => {

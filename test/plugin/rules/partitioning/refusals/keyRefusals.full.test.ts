@@ -152,9 +152,9 @@ describe("a request that uses a whole collection", () => {
     expect(apply(`@Ask() all(): void { ${code} }`)).toEqual([]);
   });
 
-  it("is told to borrow the entries if it aggregates them", () => {
+  it("is refused if it aggregates the entries without a loan", () => {
     const [refusal] = apply("@Ask() most(): number { return Math.max(0, ...this.store.values()); }");
-    expect(refusal?.help).toContain('borrows: ["most"]');
+    expect(refusal?.code).toBe("RVN332");
   });
 
   it("is not told to run everywhere if it also uses one key", () => {

@@ -300,8 +300,8 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     decorators: world.decorators,
     helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
     classes: heldClasses(instance, initialObjects),
-    closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
-    closuresWithDurableState: closuresWithDurableState(instance, durable),
+    closuresWithState: closuresWithState(instance, role.span),
+    closuresWithDurableState: closuresWithDurableState(instance, durable, role.span),
     timersWithDurableState: timersWithDurableState(
       instance,
       [...initialObjects].filter(([field]) => durable.includes(field)),

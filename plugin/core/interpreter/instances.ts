@@ -162,14 +162,20 @@ export function comparedConstants(
 
 /**
  * Finds the closures that reach mutable state without passing `this` or an instance, where the membrane cannot follow.
+ *
+ * @param mustReach Selects the closures that also reach such an object that way.
  */
-export function closuresWithState(instance: Instance, objects: Iterable<HeapObject>, role: Span): readonly Span[] {
+export function closuresWithState(
+  instance: Instance,
+  role: Span,
+  mustReach: (object: HeapObject) => boolean = () => true,
+): readonly Span[] {
   const held = reachable(instance.root === undefined ? [] : [instance.root]);
   // The runtime anchors instances only if it sees a function, and it sees no method.
   const methods = reachable(instance.root === undefined ? [] : localPrototypes(instance.root));
   const isAnchored = (object: HeapObject): boolean =>
     held.has(object) && typeof object.prototype === "object" && !object.flags.has("frozen");
-  return [...objects].flatMap((object) => {
+  return [...(instance.initial ?? [])].flatMap((object) => {
     if (object.callee?.kind !== "closure" || !(held.has(object) || methods.has(object))) return [];
     const captured = capturedBy(object).flatMap(({ value }) => (value?.kind === "data" ? value.objects : []));
     const isHidden = (one: HeapObject): boolean =>
@@ -178,17 +184,21 @@ export function closuresWithState(instance: Instance, objects: Iterable<HeapObje
     const isState = (one: HeapObject): boolean =>
       one.origin === "constructor" && one.escape === undefined && isWritten(one);
     const { span } = object.callee.closure.code();
-    return hidden.some(isState) ? [span.file === LIBRARY_FILE ? role : span] : [];
+    return hidden.some(isState) && hidden.some(mustReach) ? [span.file === LIBRARY_FILE ? role : span] : [];
   });
 }
 
-/** Finds the functions that handlers store, and through which a write to a durable field could bypass the log. */
-export function closuresWithDurableState(instance: Instance, durable: readonly string[]): readonly Span[] {
+/** Finds the stored functions through which a write to a durable field could bypass the log. */
+export function closuresWithDurableState(instance: Instance, durable: readonly string[], role: Span): readonly Span[] {
   const held = durable.flatMap((field) => heldBy(instance, field));
   // Unanalysed code may return any object that it has received or returned before.
   const returned = held.some(({ escape }) => escape !== undefined)
     ? [...(instance.captured?.keys() ?? [])].filter(({ flags }) => flags.has("assigned"))
     : [];
   const changing = [...held.filter((object) => isWritten(object)), ...returned];
-  return [...new Set(changing.flatMap((object) => instance.captured?.get(object) ?? []))];
+  const ofHandlers = changing.flatMap((object) => instance.captured?.get(object) ?? []);
+  // After `const recent = []; this.keep = (row) => recent.push(row)`, a function of the constructor keeps entries too.
+  const stored = new Set(held.filter((object) => object.origin !== "constructor" && !mayBeConstant(object)));
+  const ofConstructor = stored.size === 0 ? [] : closuresWithState(instance, role, (object) => stored.has(object));
+  return [...new Set([...ofHandlers, ...ofConstructor])];
 }

@@ -162,7 +162,7 @@ export interface Client<C> {
   on<A extends HandlerOf<C>>(kind: A, listener: (payload: PayloadOf<C, A>, from: LogicalAddress) => void): () => void;
   /**
    * Calls `listener` when messages to or from a node may be lost. One of its processes has `restarted` without its
-   * volatile state, had `disconnected` this client for being slow or absent, or has `dropped` messages of this client
+   * volatile state, had `disconnected` this client for being slow or absent, or one end has `dropped` messages
    * that it could not handle. Returns a function that removes the listener.
    *
    * @example
@@ -197,7 +197,7 @@ export interface CarrierHooks {
   /** Must be called when a message can no longer be withdrawn. */
   readonly onAdmitted: (message: Outgoing) => void;
   readonly onReset: (reset: Reset) => void;
-  /** Must be called when a node has received messages, and has not handled them. */
+  /** Must be called when messages to or from a node have arrived, and were not handled. */
   readonly onDropped: (node: LogicalAddress) => void;
 }
 

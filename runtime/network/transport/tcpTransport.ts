@@ -66,7 +66,7 @@ export interface TcpTransportOptions
   /** Called when a link's connection, credit or progress may have changed. */
   readonly onChange?: (() => void) | undefined;
   readonly onReset?: ((reset: Reset) => void) | undefined;
-  /** Called when a node has received messages of this process, and has not handled them. */
+  /** Called when messages between this process and a node have arrived, and were not handled. */
   readonly onDropped?: ((node: LogicalAddress) => void) | undefined;
 }
 
@@ -239,8 +239,8 @@ export class TcpTransport implements Transport {
   }
 
   reject({ role, id }: LogicalAddress, rejection: string): void {
-    // A server would close the connection of a client that sends a rejection.
-    if (this.#owner.isClient) return;
+    // A server takes no rejection, so a client that drops a message tells its own application.
+    if (this.#owner.isClient) return this.#options.onDropped?.({ role, id });
     const instance = this.#options.deployment.roles.get(role)?.instances.get(id)?.[0]?.[0];
     const link = this.#clients.get(role)?.get(id) ?? (instance && this.#linkTo(instance));
     link?.reject(rejection);

@@ -64,6 +64,8 @@ describe("a link", () => {
     await until(() => onDropped.mock.calls.length === 2);
     expect(onDropped).toHaveBeenCalledWith({ role: "Bank", id: "bank" });
     expect([auditors.log, customers.log]).toEqual([["dropped message deposit"], ["dropped message deposit"]]);
+    customers.transport.reject({ role: "Bank", id: "bank" }, "dropped fragments");
+    expect(onDropped).toHaveBeenCalledTimes(3);
   });
 
   it("returns the messages of a relay that exceed its queue", async () => {

@@ -275,8 +275,8 @@ describe("a process logs a reason and closes only the offending connection on", 
   it.each<readonly [string, Buffer | undefined, readonly Uint8Array[], RegExp]>([
     ["garbage", undefined, [Buffer.from("GET / HTTP/1.1\r\n\r\n")], /a frame of \d+ bytes, and the limit is 4096/],
     ["a frame that is not a handshake", undefined, [frame(1, 2, 3)], /not a Riven handshake/],
-    ["another wire format", undefined, [jsonFrame({ riven: 99 })], /the wire format has versions 99 and 10/],
-    ["another cluster", undefined, [jsonFrame({ riven: 10, cluster: "other" })], /different ids/],
+    ["another wire format", undefined, [jsonFrame({ riven: 99 })], /the wire format has versions 99 and 11/],
+    ["another cluster", undefined, [jsonFrame({ riven: 11, cluster: "other" })], /different ids/],
     ["a malformed hello", undefined, [handshake(deployment, "Customer", { clients: [1] })], /not a Riven handshake/],
     [
       "an unknown client",

@@ -34,7 +34,7 @@ interface SeparatedSend {
 
 interface Risk {
   readonly label: string;
-  readonly remedy: string;
+  readonly help: string;
 }
 
 export function refuseSeparatedRejections(protocol: Protocol, rewrite: Rewrite): readonly Diagnostic[] {
@@ -45,11 +45,11 @@ export function refuseSeparatedRejections(protocol: Protocol, rewrite: Rewrite):
   const { columns } = findComparedValues(protocol, reliance);
   const findRisk = ({ handler, send }: SeparatedSend): Risk | undefined => {
     if (send.unproven === true)
-      return { label: "this payload may lack its declared type", remedy: "build it without a cast or `any`" };
+      return { label: "this payload may lack its declared type", help: "build it without a cast or `any`" };
     if (mayMissServer(protocol, send))
-      return { label: "this id may name no server", remedy: "select the receiver from the role's `peers`" };
+      return { label: "this id may name no server", help: "select the receiver from the role's `peers`" };
     if (!mayComputeNaN(protocol, handler, send, columns)) return undefined;
-    return { label: "this may send NaN, which a proof compares", remedy: "let the receiver compute the number" };
+    return { label: "this may send NaN, which a proof compares", help: "let the receiver compute the number" };
   };
   return separated.flatMap((candidate) => {
     const risk = findRisk(candidate);
@@ -94,12 +94,12 @@ function mayMissServer(protocol: Protocol, { destination, roles }: SendEffect): 
   return suppliers.some(({ kind }) => kind === "payload" || kind === "read");
 }
 
-function refuse({ handler, send, component }: SeparatedSend, { label, remedy }: Risk): Diagnostic {
+function refuse({ handler, send, component }: SeparatedSend, { label, help }: Risk): Diagnostic {
   return createDiagnostic("RVN206", `\`${handler.name}\` could succeed although its message is not sent`, send.span, {
     label,
     scenario: [
       `the original rejects a request whose message cannot arrive, but \`${component.name}\` would find that out apart from the reply.`,
     ],
-    help: `${remedy}, or send the message from an \`@On\` handler.`,
+    help: `${help}, or send the message from an \`@On\` handler.`,
   });
 }

@@ -1,6 +1,7 @@
 /** Runs a whole system inside the calling process. */
 import type { RoleClass } from "../../decorators/binding.ts";
 import { declaredMembership, deployMembership, serverInstances, type Program } from "../kernel/system/membership.ts";
+import type { OpenLog } from "../kernel/parts/durablePart.ts";
 import { NodeRuntime } from "../kernel/host/nodeRuntime.ts";
 import { roleOf } from "../kernel/routing/roleHandlers.ts";
 import { defaultIds, type Ports } from "../kernel/system/system.ts";
@@ -79,12 +80,14 @@ export async function start(options: StartOptions): Promise<EmbeddedSystem> {
   const clients = new Map<string, { readonly receive: (message: Outgoing) => void; close(): Promise<void> }>();
   let toServers: (delivery: Delivery) => void;
   let servers: NodeRuntime;
+  const logs: OpenLog[] = [];
   try {
     servers = new NodeRuntime({
       parts,
       deployment,
       instances: serverInstances(deployment),
       data: data?.path,
+      onLogOpened: (opened) => logs.push(opened),
       log,
       transport: (receive, events) => {
         toServers = receive;
@@ -99,6 +102,8 @@ export async function start(options: StartOptions): Promise<EmbeddedSystem> {
     });
     data?.recordLogs();
   } catch (error) {
+    // An instance may refuse the state that it has restored. No log may write once the directory is unlocked.
+    await Promise.allSettled(logs.map((opened) => opened.close()));
     data?.release();
     throw error;
   }

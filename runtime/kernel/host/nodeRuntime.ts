@@ -53,6 +53,8 @@ export interface NodeRuntimeOptions {
   readonly onStorageFailure?: ((error: Error) => void) | undefined;
   /** Receives the duration of each sync of a log, in milliseconds. */
   readonly onSync?: ((milliseconds: number) => void) | undefined;
+  /** Receives each log when it is opened. If the constructor then throws, the caller must close it, or exit. */
+  readonly onLogOpened?: ((log: OpenLog) => void) | undefined;
   /**
    * Present when a recorded run is repeated. Timers then fire only through {@link NodeRuntime.tick} and
    * {@link NodeRuntime.expire}.
@@ -384,6 +386,7 @@ export class NodeRuntime implements Backlog {
     const onFailure = onStorageFailure ?? throwLater;
     const log = durable.openLog(data, instance, { onFailure, onSync });
     this.logs.push(log);
+    this.#options.onLogOpened?.(log);
     return log;
   }
 

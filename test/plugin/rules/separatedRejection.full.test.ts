@@ -24,7 +24,7 @@ it.each([
   ["this.board", "score: m.sum + 1, mean: m.sum / m.count", []],
   ["this.board", "score: 0, mean: m.id as unknown as number", ["this payload may lack its declared type"]],
   ["this.boards.at(m.id)", "score: 0, mean: 0", ["this id may name no server"]],
-])("judges a moved send of a request to %s with %s", (receiver, columns, labels) => {
+])("checks a moved send of a request to %s with %s", (receiver, columns, labels) => {
   const { files } = serverFixture(membersOf(receiver, columns), MOVED, BOARD);
   const plans = `import { plan } from "riven"; import { Board, Server } from "./protocol.ts";
     export default [plan(Server, ${MOVED}), plan(Board, { main: { by: "id", into: 2 } })];`;

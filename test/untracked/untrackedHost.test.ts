@@ -203,5 +203,9 @@ it("logs a write to an index that is no element, through a view and through a lo
   deliver("add");
   fireTimers();
   const lists = [...(stored("lists") as Map<string, number[]>).values()];
-  expect([problems, ...lists.map((list) => ({ ...list }))]).toEqual([[], { 0: 1, [-1]: 2 }, { 0: 3, [-1]: 4 }]);
+  expect([problems, ...lists.map((list) => Object.fromEntries(Object.entries(list)))]).toEqual([
+    [],
+    { 0: 1, [-1]: 2 },
+    { 0: 3, [-1]: 4 },
+  ]);
 });

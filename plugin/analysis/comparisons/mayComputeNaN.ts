@@ -39,7 +39,9 @@ function mayYieldNaN(handler: Handler, term: Term): boolean {
   if (term.kind !== "pure") return term.kind === "opaque" && term.input === undefined;
   const addsConstant = (term.name === "+" || term.name === "-") && term.args.some(isFiniteLiteral);
   if (addsConstant || PRESERVING.has(term.name)) return false;
-  return (primitiveOfTerm(handler, term) ?? "number") === "number";
+  // `new Date(text)` has no primitive type.
+  const type = primitiveOfTerm(handler, term);
+  return type === "number" || type === "unknown";
 }
 
 function isFiniteLiteral(term: Term): boolean {

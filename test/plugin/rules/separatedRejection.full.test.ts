@@ -21,6 +21,7 @@ function membersOf(receiver: string, columns: string): string {
 
 it.each([
   ["this.board", "score: m.sum / m.count, mean: 0", ["this may send NaN, which a proof compares"]],
+  ["this.board", "score: m.sum + m.count, mean: 0", ["this may send NaN, which a proof compares"]],
   ["this.board", "score: m.sum + 1, mean: m.sum / m.count", []],
   ["this.board", "score: 0, mean: m.id as unknown as number", ["this payload may lack its declared type"]],
   ["this.boards.at(m.id)", "score: 0, mean: 0", ["this id may name no server"]],

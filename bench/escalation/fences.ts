@@ -15,8 +15,8 @@ const GUARDS = [
 ];
 const UNORDERED = 'export const network = "unordered";';
 const IN_FLIGHT = 64;
-const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 15);
-const SECONDS = { warmUp: 4, resume: 0.1, window: 0.5 };
+const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 11);
+const SECONDS = { warmUp: 3, resume: 0.1, window: 0.5 };
 
 interface Build {
   readonly system: SystemDefinition;
@@ -89,9 +89,11 @@ async function measure(builds: readonly Build[]): Promise<readonly (readonly num
 
 const rows = [];
 for (const { guard, folder } of GUARDS) {
+  console.error(`measuring the guard ${guard}`);
   const ordered = await build(folder, "");
   const builds = [await build(folder, UNORDERED), ordered, withoutLevel(ordered)];
   const [unfenced = [], predicted = [], fenced = []] = await measure(builds);
+  console.error([unfenced, predicted, fenced].map((rates) => rates.map(Math.round).join(" ")).join("\n"));
   const percentOfUnfenced = (rates: readonly number[]): number =>
     Math.round(100 * median(rates.map((rate, round) => rate / (unfenced[round] ?? NaN))));
   rows.push({

@@ -13,7 +13,7 @@
  * Precondition. The handler's guards are exact, and each of its stray accesses is a write. Each such write has a test
  * of the payload as its innermost condition, or needs one numeric column to exceed one field. Every write to that
  * field, in any handler, adds a constant that is not negative, takes a maximum with a numeric column, or assigns such a
- * column after finding it no smaller. The runtime excludes NaN from those columns: `if (b <= this.p) return; this.p = b`
+ * column if it is no smaller. The runtime excludes NaN from those columns: `if (b <= this.p) return; this.p = b`
  * would store it, and then any smaller number.
  *
  * Argument. Only a stray access escalates, and a guard is necessary for its write. Consider the first stray write of an

@@ -88,7 +88,7 @@ const { diagnostics, rewrite } = compileProject(
 );
 
 function predictionOf(index: number) {
-  const [main] = rewrite?.roles.find(({ role }) => role === names[index])?.components ?? [];
+  const [main] = rewrite.roles.find(({ role }) => role === names[index])?.components ?? [];
   return main?.partitioning?.replication?.borrowing?.handlers["accept"]?.prediction;
 }
 

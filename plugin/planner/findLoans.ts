@@ -30,7 +30,7 @@ const cacheOf = memoise((_: Protocol) => new WeakMap<RequestedComponent, LoanTri
 
 function search(protocol: Protocol, plan: RequestedPlan, component: RequestedComponent): LoanTrial {
   const role = findRole(protocol, plan.role);
-  // Where another key is legal, a loan would only hide the mistake.
+  // Where another key is legal, a loan would only hide the wrong key.
   if (role === undefined || findLegalKeys(protocol, plan, component).withoutKey) return { loans: [] };
   const borrows = role.handlers.map(({ name }) => ({ text: name, span: component.nameSpan }));
   const components = plan.components.map((other) => (other === component ? { ...component, borrows } : other));

@@ -37,7 +37,7 @@ export function writeOutput(files: readonly OwnFile[], cwd: string): void {
   explainWriteErrors(cwd, () => writeOwnFiles("", files));
 }
 
-/** Writes all files or none, whoever owns them. Their paths are absolute, or else relative to `root`. */
+/** Writes all files or none, even those that Riven did not write. Their paths are absolute, or else relative to `root`. */
 export function writeFiles(files: readonly { readonly path: string; readonly text: string }[], root = ""): void {
   explainWriteErrors(root, () => replaceFiles(root, files));
 }

@@ -22,7 +22,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "bench/rset/monotonic/riven.plan.ts": "0ce6ec06084c286b",
+      "bench/rset/monotonic/riven.plan.ts": "4883362353cbc2f0",
       "bench/rset/monotonic/protocol.ts": "d9a993b7f9787873",
       "bench/rset/cipher.ts": "6cd46f18cdc78f74",
     },
@@ -31,4 +31,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum e6dc3751
+// riven checksum 6163948c

@@ -312,7 +312,7 @@ describe("waiting loans", () => {
 describe("a large loan", () => {
   const TEXT = "x".repeat(1.5 * PIECE_BYTES);
 
-  it("travels in pieces, in both directions and when it is repeated after a crash", () => {
+  it("is sent in pieces, in both directions and when it is repeated after a crash", () => {
     const node = new Node({ [A]: TEXT, [B]: TEXT });
     node.ask("append", BOTH);
     node.deliver();

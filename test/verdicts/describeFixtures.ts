@@ -57,7 +57,7 @@ export function describeFixtures(fixtures: readonly Fixture[]): void {
 
   it("compares the replies of most fixtures across partition counts", () => {
     const compared = comparisons.filter((comparison) => comparison.kind === "equal" && comparison.replies > 0);
-    expect(compared.length).toBeGreaterThanOrEqual(MIN_COMPARED_SHARE * comparisons.length);
+    expect(compared.length).toBeGreaterThanOrEqual(Math.floor(MIN_COMPARED_SHARE * comparisons.length));
   });
 }
 

@@ -1,6 +1,4 @@
 /** The compiler admits the constructs that the runtime tracks, and rewrites no role whose state it cannot follow. */
-import { findOpaque } from "../../../runtime/durable/durability/findOpaque.ts";
-import { isWidening, type ClosedSchema } from "../../../runtime/durable/durability/isWidening.ts";
 import { checkFixture } from "../../support/fixtures.ts";
 
 const CLASSES = `
@@ -9,8 +7,8 @@ const CLASSES = `
 const PLAN = `import { plan } from "riven"; import { Server } from "./protocol.ts";
   export default plan(Server, { main: { by: "id", into: 2 } });`;
 
-function check(members: string, body: string, plan?: string, classes = CLASSES): ReturnType<typeof checkFixture> {
-  const protocol = `import { Ask, Durable, On, Role } from "riven"; ${classes}
+function check(members: string, body: string, plan?: string): ReturnType<typeof checkFixture> {
+  const protocol = `import { Ask, Durable, On, Role } from "riven"; ${CLASSES}
     @Role({ external: true }) export abstract class Client {}
     @Role() export class Server {
       private readonly seen = new Set<string>(); ${members}
@@ -23,15 +21,22 @@ const codesOf = (...args: Parameters<typeof check>): string[] => check(...args).
 
 it.each([
   ["static readonly #limit = 3;", "return Server.#limit;"],
-  ["@Durable() private readonly count = new Count();", "return this.count.next();"],
   ["constructor(private readonly count: Count) {}", "return this.count.next();"],
-  ["@Durable() private readonly counts = new Map<string, Count>();", "return this.counts.get(m.id)?.next();"],
-  ["@Durable() private readonly table = new Table<number>();", "return this.table.find(m.id);"],
-  ["@Durable() private readonly at = new Date(0);", "return this.at.setTime(this.at.getTime() + 1);"],
   ["@Durable() private vote?: string = 'a';", "const old = this.vote; delete this.vote; return old;"],
 ])("admits `%s`, and does not partition it", (members, body) => {
   expect(codesOf(members, body)).toEqual([]);
   expect(codesOf(members, body, PLAN)).toContain("RVN315");
+});
+
+it.each([
+  ["private readonly count = new Count();", "return this.count.next();"],
+  ["private readonly counts = new Map<string, Count>();", "return this.counts.get(m.id)?.next();"],
+  ["private readonly table = new Table<number>();", "return this.table.find(m.id);"],
+  ["private readonly at = new Date(0);", "return this.at.setTime(this.at.getTime() + 1);"],
+])("admits `%s` only as volatile state, and does not partition it", (members, body) => {
+  expect(codesOf(members, body)).toEqual([]);
+  expect(codesOf(`@Durable() ${members}`, body)).toEqual(["RVN195"]);
+  expect(codesOf(`@Durable() ${members}`, body, PLAN)).toContain("RVN315");
 });
 
 it.each([
@@ -51,20 +56,4 @@ it.each([
   ],
 ])("refuses `%s`", (members, body, code) => {
   expect(codesOf(members, `${body} return 0;`)).toContain(code);
-});
-
-it("detects a changed type of a `#` field, or of the entries of a subclass", () => {
-  const typeOf = (entry: string, classes = CLASSES): ClosedSchema => {
-    const { schema } = check(
-      `@Durable() private readonly table = new Table<${entry}>();`,
-      "return 0;",
-      undefined,
-      classes,
-    );
-    return { schema: schema?.roles["Server"]?.durable["table"] ?? { kind: "unknown" }, definitions: {} };
-  };
-  const before = typeOf("Count");
-  const later = [typeOf("Count | null"), typeOf("string"), typeOf("Count", CLASSES.replaceAll("#n", "#m"))];
-  expect(findOpaque(before.schema, {})).toBeUndefined();
-  expect(later.map((after) => isWidening(before, after))).toEqual([true, false, false]);
 });

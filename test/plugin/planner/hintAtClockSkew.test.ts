@@ -25,7 +25,7 @@ it.each([
       }`,
     "riven.plan.ts": `import { plan } from "riven";
       import { Server } from "./protocol.ts";
-      export default plan(Server, { main: { by: "k", into: 2 } });`,
+      export default plan(Server, { main: { by: "k", into: 2${members === COMPARE ? ', borrows: ["f"]' : ""} } });`,
   });
   const found = compileProject(project).diagnostics.filter(({ severity }) => severity !== "warning");
   expect(found.map(({ code }) => code)).toEqual(isGiven ? ["RVN390"] : []);

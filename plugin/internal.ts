@@ -23,15 +23,15 @@ export {
   withoutChecksum,
   writeOwnFiles,
 } from "./emit/output/ownFiles.ts";
-export { type WriteReport, writeEmitted } from "./emit/output/writeEmitted.ts";
+export { writeEmitted } from "./emit/output/writeEmitted.ts";
 export { type EmittedFile, isGenerated, mentionsMark } from "./emit/text/emittedFile.ts";
 export { componentClass, componentFile } from "./emit/text/names.ts";
 export { type ImportEnding, defaultEnding, endingOf, specifierOf } from "./emit/text/specifiers.ts";
 export { installedTypeScript, needsMtsInCommonJs } from "./frontend/config/compilerOptions.ts";
 export { folderWith, nearestConfig } from "./frontend/config/nearestConfig.ts";
-export { PLAN_FILE, findModule, isNamed, isProtocolFolder } from "./frontend/config/protocolFolder.ts";
+export { PLAN_FILE, findModule, isNamed } from "./frontend/config/protocolFolder.ts";
 export { type NamedImport, findImport, hasDecorator } from "./frontend/project/scanModule.ts";
-export { type DiskChange, changesBetween } from "./frontend/project/diskChanges.ts";
+export { changesBetween } from "./frontend/project/diskChanges.ts";
 export { type InputFiles, hashFiles, readImportedFiles, readInputFiles } from "./frontend/project/inputFiles.ts";
 export { compilerOptionsIn, openProject } from "./frontend/project/openProject.ts";
 export { deriveSchema, schemaOfFolder } from "./frontend/schema/deriveSchema.ts";

@@ -74,7 +74,10 @@ describe("unknown code", () => {
 
   it("is an uninterpreted function inside `pure`", () => {
     const top = `${OUTSIDE} const digest = pure((id: string): string => outside(id));`;
-    expect(analysed(SEEN + handler("this.seen.add(digest(m.id));"), top)).toEqual(["add seen[digest(m.id)]"]);
+    expect(analysed(SEEN + handler("this.seen.add(digest(m.id));"), top)).toEqual([
+      "add seen[digest(m.id)]",
+      "may throw: the `pure` function runs code that Riven cannot analyse",
+    ]);
   });
 
   it("is not assumed where `pure` wraps code that the analysis can follow", () => {

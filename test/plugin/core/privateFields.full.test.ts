@@ -45,7 +45,7 @@ it("lends and merges them", () =>
   expectVerified(
     `${COUNTS} @Ask() add(m: { id: string }): number { this.#total += 1; return this.#bump(m.id); }
     @Ask() both(m: { a: string; b: string }): number { return this.#bump(m.a) + this.#bump(m.b) + this.#total; }`,
-    `{ main: { by: "id", into: 2 } }`,
+    `{ main: { by: "id", into: 2, borrows: ["both"] } }`,
     "@Role() export class Other { #counts = 0; @Ask() next(): number { return ++this.#counts; } }",
   ));
 

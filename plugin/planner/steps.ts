@@ -11,6 +11,7 @@ import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, overlap, type Span } from "../model/span.ts";
 import { decidePlan, toRequestedPlan, type Decision } from "./trial.ts";
 import { predictedFunctions } from "../model/predictor.ts";
+import { refuseReordering } from "../rules/messageOrder.ts";
 
 /** The number of partitions that a step requests. The choice does not affect its safety. */
 export const STEP_PARTITIONS = 3;
@@ -51,6 +52,8 @@ export interface SearchOptions {
   readonly allowsWarnings?: boolean;
   /** Tries a refused move again, with `hold` or with the code that its refusals point at. */
   readonly repairs?: boolean;
+  /** Refuses a step that reorders messages, unless the plan permits that. The optimizer checks whole plans instead. */
+  readonly keepsOrder?: boolean;
   /** Selects the steps to try, also among the repaired ones. */
   readonly isWanted?: (step: Step) => boolean;
 }
@@ -87,8 +90,11 @@ export class StepTrials {
     const id = identify(step);
     if (this.#tried.has(id) || !isOpen(step, plan) || !isWanted(step)) return undefined;
     this.#tried.add(id);
-    const { components, refusals: all } = decidePlan(protocol, extend(role, plan, step));
+    const extended = extend(role, plan, step);
+    const { components, refusals: all } = decidePlan(protocol, extended);
     const refusals = all.filter(({ severity }) => severity === "error" || !allowsWarnings);
+    if (refusals.length === 0 && options.keepsOrder === true)
+      refusals.push(...refuseReordering(protocol, [extended], { roles: [{ role: role.name, components }] }));
     const component = refusals.length === 0 ? components.find(({ name }) => name === step.component) : undefined;
     return { step, component, components, refusals };
   }

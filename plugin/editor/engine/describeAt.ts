@@ -6,7 +6,7 @@ import type { Field, Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileResult } from "../../pipeline.ts";
 import type { Step } from "../../planner/steps.ts";
-import { tryNextSteps } from "./nextSteps.ts";
+import { planOf, tryNextSteps } from "./nextSteps.ts";
 import { refusalsOfPlan } from "./planMarks.ts";
 
 export interface Hover {
@@ -51,12 +51,12 @@ export function describeAt(result: CompileResult, file: string, offset: number):
 }
 
 /** Gives the verdict on partitioning a role, or on moving one of its handlers or fields. */
-function describeNext({ protocol }: CompileResult, role: Role, subject: string): string {
+function describeNext({ protocol, plans }: CompileResult, role: Role, subject: string): string {
   const isWanted = (step: Step): boolean =>
     step.subject === subject && ("moves" in step ? step.moves.includes(subject) : step.kind === "partition");
   const action = subject === "" ? "be partitioned" : "move to a separate component";
   let refusals: readonly Diagnostic[] | undefined;
-  for (const tried of tryNextSteps(protocol, role, undefined, isWanted)) {
+  for (const tried of tryNextSteps(protocol, role, planOf(plans, role), isWanted)) {
     const [proof] = tried.component?.proofs ?? [];
     const others = "moves" in tried.step ? tried.step.moves.filter((move) => move !== subject) : [];
     const along = others.length === 0 ? "" : ` together with ${others.join(", ")}`;

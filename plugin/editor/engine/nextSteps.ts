@@ -17,6 +17,13 @@ import {
 } from "../../planner/steps.ts";
 import { decidePlan, divisionOf, toRequestedPlan } from "../../planner/trial.ts";
 
+/** Returns the plan of a role. An empty one has the declaration about order too, which holds for the whole file. */
+export function planOf(plans: readonly RequestedPlan[], role: Role): RequestedPlan {
+  const declared = plans.find((plan) => plan.role === role.name);
+  const isUnordered = plans.some((plan) => plan.isUnordered === true);
+  return declared ?? { ...toRequestedPlan(role, []), ...(isUnordered && { isUnordered }) };
+}
+
 /**
  * Tries one step at a time, so that an editor can answer other requests in between. It yields nothing if the plan is
  * refused. A step has no `component` if it changes nothing, or has the same effect as an earlier one.
@@ -24,14 +31,19 @@ import { decidePlan, divisionOf, toRequestedPlan } from "../../planner/trial.ts"
 export function* tryNextSteps(
   protocol: Protocol,
   role: Role,
-  given: RequestedPlan | undefined,
+  plan: RequestedPlan,
   isWanted: (step: Step) => boolean,
 ): Generator<TriedStep> {
-  const plan = given ?? toRequestedPlan(role, []);
   const before = decidePlan(protocol, plan);
   if (before.refusals.some(isError)) return;
   const divisions = new Set([divisionOf(before)]);
-  const trials = new StepTrials(protocol, role, { plan, isWanted, allowsWarnings: true, repairs: true });
+  const trials = new StepTrials(protocol, role, {
+    plan,
+    isWanted,
+    allowsWarnings: true,
+    repairs: true,
+    keepsOrder: true,
+  });
   for (const step of stepsOf(role, plan, before.components)) {
     for (const tried of trials.of([step])) {
       const isRepeated = "moves" in step && divisions.has(divisionOf(tried));

@@ -15,7 +15,7 @@ import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
 import { compileProject, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
 import { isOpen, STEP_PARTITIONS, type Step } from "../../planner/steps.ts";
-import { tryNextSteps } from "./nextSteps.ts";
+import { planOf, tryNextSteps } from "./nextSteps.ts";
 import { printOptions } from "../../describe/printPlan.ts";
 
 /** Each refactoring costs a compilation. */
@@ -34,7 +34,7 @@ export function planSteps(
     (one) => !one.external && [one, ...one.handlers, ...one.fields].some(({ nameSpan }) => isHere(nameSpan)),
   );
   if (role === undefined) return [];
-  const plan = result.plans.find((one) => one.role === role.name);
+  const plan = planOf(result.plans, role);
   const fixes: Fix[] = [];
   for (const { step, component } of tryNextSteps(result.protocol, role, plan, (one) =>
     isHere(subjectOf(role, one)?.nameSpan),

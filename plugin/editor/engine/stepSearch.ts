@@ -5,7 +5,7 @@
 import type { Role } from "../../model/protocol.ts";
 import type { CompileResult } from "../../pipeline.ts";
 import { isOpen, type Step } from "../../planner/steps.ts";
-import { tryNextSteps } from "./nextSteps.ts";
+import { planOf, tryNextSteps } from "./nextSteps.ts";
 
 export interface LegalStep {
   readonly step: Step;
@@ -36,7 +36,7 @@ export class StepSearch {
   }
 
   *#search({ folder, protocol, plans }: CompileResult, role: Role): Generator<undefined> {
-    const plan = plans.find((one) => one.role === role.name);
+    const plan = planOf(plans, role);
     const legal: LegalStep[] = [];
     // Additions to existing components are too many for lenses. The refactorings list them.
     for (const { step, component } of tryNextSteps(protocol, role, plan, ({ kind }) => kind !== "add")) {

@@ -77,6 +77,7 @@ test("check --fix applies the fix and reports it", async () => {
 
 test("check --fix recompiles after each fix, because one fix may remove two diagnostics", async () => {
   const cwd = copyOf("mutual-dependence");
+  writeFileSync(join(cwd, "riven.plan.ts"), read(cwd, "riven.plan.ts") + UNORDERED);
   const ended = json(await riven(["check", "--fix", "--json"], { cwd })) as {
     readonly diagnostics: readonly { readonly severity: string }[];
     readonly result: { readonly fixed: readonly { readonly code: string }[]; readonly written: readonly string[] };
@@ -88,7 +89,7 @@ test("check --fix recompiles after each fix, because one fix may remove two diag
 
 test("check --fix keeps a byte order mark, and does not add assumptions", async () => {
   const cwd = copyOf("the-last-voter-is-told");
-  writeFileSync(join(cwd, "riven.plan.ts"), `\uFEFF${read(cwd, "riven.plan.ts")}`);
+  writeFileSync(join(cwd, "riven.plan.ts"), `\uFEFF${read(cwd, "riven.plan.ts")}${UNORDERED}`);
   const { exitCode, out } = await riven(["check", "--fix"], { cwd });
   expect({ exitCode, out }).toMatchObject({ exitCode: 0, out: expect.stringContaining("fixed   RVN224") as string });
   expect(read(cwd, "riven.plan.ts")).toMatch(/^\uFEFFimport[^]*hold: true/);

@@ -1,5 +1,6 @@
 /** The verification of a build, with generated clients alone, catches a value that only one of the two systems handles. */
-import { HostOutbox } from "../../../runtime/kernel/host/hostOutbox.ts";
+import { Lender } from "../../../runtime/coordination/loans/lender.ts";
+import { joinPieces } from "../../../runtime/coordination/loans/pieces.ts";
 import { StateTracker } from "../../../runtime/kernel/state/membraneTracker.ts";
 import { decodeMessage } from "../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import type { RewrittenSystem } from "../../../runtime/index.ts";
@@ -32,8 +33,12 @@ function excludingNaN(handler: string, column: string): (rewritten: RewrittenSys
 
 describe("a value that the processes of a node cannot exchange", () => {
   it("is caught if a commit is decoded as a client's input", async () => {
-    const asInput = (payload: Uint8Array): unknown => decodeMessage(payload, undefined, 0, true);
-    jest.spyOn(HostOutbox.prototype, "decoderOf").mockReturnValue(asInput);
+    // oxlint-disable-next-line typescript/unbound-method -- it is applied to the lender below
+    const { apply } = Lender.prototype;
+    jest.spyOn(Lender.prototype, "apply").mockImplementation(function (this: Lender, instance, pieces) {
+      decodeMessage(joinPieces(pieces), undefined, 0, true);
+      apply.call(this, instance, pieces);
+    });
     expect(await verifyAsBuild(readFixture("loan-stores-an-invalid-date"))).toMatch(/cannot store the changes/);
   });
 

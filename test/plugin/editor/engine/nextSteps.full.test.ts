@@ -32,7 +32,9 @@ it.each(SAMPLES)("steps lead from no plan to the components of %s", (sample) => 
     const isSplit = ({ kind, component }: Step): boolean =>
       kind === "partition" && goalOf(requests.find(({ name }) => name === component)?.moves)?.into !== undefined;
     const next = (isWanted: (step: Step) => boolean): Step | undefined => {
-      const tried = [...tryNextSteps(protocol, role, toRequestedPlan(role, requests), isWanted)];
+      const tried = [
+        ...tryNextSteps(protocol, role, { ...toRequestedPlan(role, requests), isUnordered: true }, isWanted),
+      ];
       const size = (step: Step): number => ("moves" in step ? step.moves.length : 0);
       return tried
         .flatMap(({ step, component }) => (component === undefined ? [] : [step]))

@@ -64,7 +64,8 @@ describe("riven lsp", () => {
   });
 
   it("shows hovers, lenses and hints, and creates a plan with a safe step", async () => {
-    workspace.write("planned/protocol.ts", TIDY_BANK);
+    // With two kinds of message to one customer, the move would reorder them.
+    workspace.write("planned/protocol.ts", TIDY_BANK.replace("    this.customers.at(m.account).done(m);\n", ""));
     await editor.settled(() => editor.type("planned/protocol.ts"));
     const textDocument = { uri: editor.uri("planned/protocol.ts") };
     const position = editor.position("planned/protocol.ts", "deposit");
@@ -84,6 +85,17 @@ describe("riven lsp", () => {
     const hints = await editor.connection.sendRequest("textDocument/inlayHint", { textDocument, range });
     expect(JSON.stringify(hints)).toContain("→ deposit");
     expect(editor.codes("planned/protocol.ts")).toEqual([]);
+  });
+
+  it("promises no step that would reorder messages", async () => {
+    workspace.write("ordered/protocol.ts", TIDY_BANK);
+    await editor.settled(() => editor.type("ordered/protocol.ts"));
+    const textDocument = { uri: editor.uri("ordered/protocol.ts") };
+    const position = editor.position("ordered/protocol.ts", "deposit");
+    const hover = await editor.connection.sendRequest("textDocument/hover", { textDocument, position });
+    expect(JSON.stringify(hover)).toMatch(/Cannot move to a separate component.*RVN380/);
+    expect(JSON.stringify(await editor.lenses("ordered/protocol.ts"))).not.toContain("move deposit to");
+    await editor.close("ordered/protocol.ts");
   });
 
   it("omits TypeScript's errors, and keeps its own while a line is incomplete", async () => {

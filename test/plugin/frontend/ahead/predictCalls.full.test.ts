@@ -4,7 +4,7 @@ import { verifySystem, type Workload } from "../../../../tools/verify/index.ts";
 import { removeScratchFolder } from "../../../support/fixtures.ts";
 import { loadGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
-import { tryNextSteps } from "../../../../plugin/editor/engine/nextSteps.ts";
+import { planOf, tryNextSteps } from "../../../../plugin/editor/engine/nextSteps.ts";
 import { inferRewrites } from "../../../../plugin/planner/inferRewrites.ts";
 
 afterAll(removeScratchFolder);
@@ -251,7 +251,10 @@ it("refuses a front for a component that has a coordinator", () => {
 
 it("offers the front in the editor and in `riven explain`", () => {
   const { protocol } = compile({ body: tell("check(m.id)") }).result;
-  const steps = [...tryNextSteps(protocol, protocol.roles[1] as Role, undefined, ({ kind }) => kind === "ahead")];
+  const role = protocol.roles[1] as Role;
+  const steps = [
+    ...tryNextSteps(protocol, role, { ...planOf([], role), isUnordered: true }, ({ kind }) => kind === "ahead"),
+  ];
   expect(steps.map(({ component }) => component?.ahead)).toEqual([{ functions: ["check"], handlers: ["vote"] }]);
   expect(inferRewrites(protocol)[0]?.ahead.map(({ name }) => name)).toEqual(["check"]);
 });

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
 import { NotSent, start, type Client } from "riven/runtime";
 import { parseAddress, requireProcess } from "../../../../runtime/network/cluster/clusterFile.ts";
-import { contractOf } from "../../../../runtime/network/cluster/contract.ts";
+import { contractOf, WIRE_VERSION } from "../../../../runtime/network/cluster/contract.ts";
 import { deployMembership } from "../../../../runtime/kernel/system/membership.ts";
 import { inspectData } from "../../../../runtime/durable/durability/inspectData.ts";
 import { readLayout } from "../../../../runtime/durable/storage/layout.ts";
@@ -184,7 +184,7 @@ describe("a partitioned, durable node", () => {
       await closed(socket);
       return answer;
     };
-    const greeting = { riven: 10, cluster: file.id };
+    const greeting = { riven: WIRE_VERSION, cluster: file.id };
     const command = { ...greeting, command: { kind: "status", process: FIRST } };
     expect([await speak(undefined, command), await speak("forged", command)]).toEqual(["", ""]);
     expect(await speak("certs/Client/web", command)).toContain("only an operator may send commands");

@@ -313,7 +313,7 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       @Ask() find(m: { tag: string }): unknown {
         return «[...(this.index.get(m.tag) ?? [])].sort()¦[...(this.index.get(m.tag) ?? [])]¦this.index.get(m.tag)?.size ?? 0¦this.index.get(m.tag)?.size¦this.index.size¦this.index.delete(m.tag)»;
       }`,
-    plan: `{ main: { by: "id", into: 2, borrows: ["find"] } }`,
+    plan: `{ main: { by: "id", into: 2, borrows: ["find", "tag", "untag"] } }`,
   },
   "durable state on either side": {
     rule: "asymmetric decoupling",

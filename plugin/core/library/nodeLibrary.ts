@@ -56,8 +56,8 @@ const BUFFERS: Entries = [
   ...rows(BUFFER, "compare", pure("number", takes(buffer, bytes, absent, absent, absent, absent))),
   ...rows(BUFFER, "includes", pure("boolean", takes(buffer, data, absent, absent))),
   ...rows(BUFFER, "indexOf lastIndexOf", pure("number", takes(buffer, data, absent, absent))),
-  ...rows(`${BUFFER}read`, NUMBER_FORMATS.join(" "), pure("number")),
-  ...rows(`${BUFFER}read`, BIGINT_FORMATS.join(" "), pure("bigint")),
+  ...rows(`${BUFFER}read`, NUMBER_FORMATS.join(" "), pure("number", undefined, { applies: takes(bytes) })),
+  ...rows(`${BUFFER}read`, BIGINT_FORMATS.join(" "), pure("bigint", undefined, { applies: takes(bytes) })),
   ...rows(`${BUFFER}write`, ["", ...NUMBER_FORMATS, ...BIGINT_FORMATS].join(" "), {
     class: "rearrange",
     result: "number",

@@ -245,16 +245,28 @@ function typedArray(name: string, type: string, made: Result, element: "number" 
   const convertible = element === "number" ? NUMERIC_TYPES : ["bigint"];
   const list = holding(["array"], convertible);
   const prototype = `${name}.prototype.`;
+  // All typed arrays share their methods, so `Int8Array.prototype.slice.call(floats)` returns floats.
+  const ofThisClass = { applies: takes(self) };
+  // `Uint8Array.prototype.slice.call(buffer)` is the usual way to copy a buffer, and returns a buffer.
+  const keepClass = ({ types }: Operand): readonly Result[] => (types.has("Buffer") ? [made, "buffer"] : [made]);
   return [
     ...rows("", name, { class: "namespace" }),
     ...rows("new ", name, pure(made, takes(anything, either(absent, smallLength, list, self)))),
     ...rows(`${name}.`, "from", pure(made, takes(anything, either(list, self), absent), { constructs: true })),
     ...rows(`${name}.`, "of", pure(made, takesAll(anything, is(...convertible)), { constructs: true })),
     ...rows(prototype, type === "bytes" ? "byteLength" : "length byteLength", getter("number")),
-    ...rows(prototype, "at", pure([element, "undefined"], takes(self, numeric))),
-    ...rows(prototype, "slice toReversed", pure(made, takes(is(type), numeric, numeric))),
-    ...rows(prototype, "toSorted", pure(made, takes(self, absent))),
-    ...rows(prototype, "with", pure(made)),
+    ...rows(prototype, "at", pure([element, "undefined"], takes(self, numeric), ofThisClass)),
+    ...rows(
+      prototype,
+      "slice",
+      pure(type === "bytes" ? [made, "buffer"] : made, takes(is(type), numeric, numeric), {
+        ...ofThisClass,
+        narrow: keepClass,
+      }),
+    ),
+    ...rows(prototype, "toReversed", pure(made, takes(is(type), numeric, numeric), ofThisClass)),
+    ...rows(prototype, "toSorted", pure(made, takes(self, absent), ofThisClass)),
+    ...rows(prototype, "with", pure(made, undefined, ofThisClass)),
     ...rows(prototype, "includes", pure("boolean", takes(self, anything, numeric))),
     ...rows(prototype, "indexOf lastIndexOf", pure("number", takes(self, anything, numeric))),
     ...rows(prototype, "join toString", pure("string", takes(self, primitive))),

@@ -34,7 +34,10 @@ function recording(Driver: Driver, tell: Tell): Driver {
     Object.defineProperty(Recording.prototype, handler, {
       configurable: true,
       writable: true,
-      value(this: object, payload: unknown, from: NodeReference): unknown {
+      value(this: object, ...args: unknown[]): unknown {
+        const [payload, from] = args;
+        // The driver's own helpers are listed too, and `this` is then a recorder already.
+        if (!(from instanceof NodeReference)) return handle.apply(this, args);
         tell({ kind: "received", node: addressOf(this, role), other: target(from), message: handler, payload });
         return handle.call(recorder(this, role, tell), payload, from);
       },
@@ -43,10 +46,19 @@ function recording(Driver: Driver, tell: Tell): Driver {
   return Recording;
 }
 
+let requests = 0;
+
 /** Wraps a client so that messages sent through its fields are reported. */
 function recorder<T extends object>(client: T, role: string, tell: Tell): T {
-  const send = (other: NodeReference, message: string, payload: unknown): void => {
-    tell({ kind: "sent", node: addressOf(client, role), other: target(other), message, payload });
+  const send: Send = (reference, message, payload, reply) => {
+    const ends = { node: addressOf(client, role), other: target(reference) };
+    if (reply === undefined) return tell({ kind: "sent", ...ends, message, payload });
+    const request = String(++requests);
+    tell({ kind: "sent", ...ends, message, payload, request });
+    reply.then(
+      (value) => tell({ kind: "received", ...ends, message: `${message}@reply`, payload: { value }, request }),
+      () => undefined, // the driver handles the rejection, which is no sign of progress
+    );
   };
   return new Proxy(client, {
     get: (object, key) => observed(Reflect.get(object, key), send),
@@ -54,7 +66,7 @@ function recorder<T extends object>(client: T, role: string, tell: Tell): T {
   });
 }
 
-type Send = (other: NodeReference, message: string, payload: unknown) => void;
+type Send = (other: NodeReference, message: string, payload: unknown, reply: PromiseLike<unknown> | undefined) => void;
 
 function observed(value: unknown, send: Send): unknown {
   if (value instanceof NodeReference) return observedReference(value, send);
@@ -74,9 +86,10 @@ function observedReference(reference: NodeReference, send: Send): NodeReference 
     get(object, key) {
       const member: unknown = Reflect.get(object, key, object);
       if (typeof member !== "function" || typeof key === "symbol") return member;
-      return (payload: unknown): void => {
-        send(reference, key, payload);
-        (member as Method).call(reference, payload);
+      return (payload: unknown): unknown => {
+        const reply = (member as Method).call(reference, payload) as PromiseLike<unknown> | undefined;
+        send(reference, key, payload, reply);
+        return reply;
       };
     },
   });

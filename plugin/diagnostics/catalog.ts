@@ -164,7 +164,7 @@ const entries = {
     help: "record the decision: delete the entry, or add its key to a set that the handler checks first.",
   },
   RVN133: {
-    name: "role-name",
+    name: "unusable-name",
     severity: "error",
     label: "this class needs a unique name",
     help: "give the class a name that no other role has.",
@@ -568,8 +568,8 @@ const entries = {
   RVN263: {
     name: "drawn-constant",
     severity: "error",
-    label: "each process gets its own value here",
-    help: "pass the value to the constructor of the role, and from there to the function.",
+    label: "each process may get its own value here",
+    help: "pass the value to the role's constructor. One that is equal everywhere can be a top-level constant of its own.",
   },
   RVN265: {
     name: "no-hand-off",

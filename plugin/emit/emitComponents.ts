@@ -5,7 +5,7 @@ import { isRewritten, withoutFronts, type Component, type Rewrite } from "../mod
 import { classRoles, findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { emitComponent } from "./component/emitComponent.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
-import { emitConstants } from "./emitConstants.ts";
+import { assertListed, emitConstants } from "./emitConstants.ts";
 import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./routing/emitRouting.ts";
 import { keyCodeOf } from "./routing/keyCode.ts";
@@ -85,8 +85,10 @@ export function emitComponents(
   const membersOf = (role: Role, component: Component): ReadonlySet<string> =>
     selections.find((one) => one.component === component)?.selected.used ??
     new Set(role.fields.map(({ name }) => name));
+  const readByPure = selections.flatMap(({ role }) => role.pureInputs ?? []).flatMap(({ compared }) => compared);
   // Without a rewritten role, no proof relies on a constant.
-  const constants = selections.length === 0 ? [] : analysis.constants();
+  const constants = selections.length === 0 ? [] : analysis.constants(readByPure);
+  assertListed(readByPure, constants, sources);
   const tables = [
     "routing",
     ...(options.schema === undefined ? [] : ["schema"]),

@@ -3,8 +3,9 @@ import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Loading } from "../core/declarations.ts";
 import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
 import type { Protocol } from "../model/protocol.ts";
-import { contains } from "../model/span.ts";
+import { contains, type Span } from "../model/span.ts";
 import type { EmittedComponent } from "./component/emitComponent.ts";
+import { EmissionError } from "./emissionError.ts";
 import { filesOf, outputExtension, type OutputContext } from "./outputClasses.ts";
 import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
@@ -53,6 +54,22 @@ export function emitConstants(
     path: `${folder}/constants${outputExtension(protocol)}`,
     text: `${header}${printImports([...imports.values()])}\nexport const constants: ${TYPE} = [\n${entries.join("")}];\n`,
   };
+}
+
+/** @throws EmissionError when generated code cannot reach a constant that the processes have to compare. */
+export function assertListed(
+  compared: readonly Span[],
+  constants: readonly UsedConstant[],
+  sources: OutputContext["sources"],
+): void {
+  const missing = compared.find(
+    (span) => !constants.some(({ statement }) => contains(sources.spanOf(statement), span)),
+  );
+  if (missing === undefined) return;
+  throw new EmissionError("the processes of a node cannot compare a constant that a pure function reads", missing, {
+    label: "generated code cannot import this",
+    help: "export the constant from its module, and from the entry of its package.",
+  });
 }
 
 function copyIn({ output, copyOf }: EmittedComponent, constant: UsedConstant): Entry | undefined {

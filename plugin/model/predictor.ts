@@ -37,8 +37,15 @@ export interface PureDeclaration extends TopLevelName {
   readonly captures: readonly TopLevelName[];
   /** A place that shows why its result may differ between processes even so. */
   readonly unstableAt?: Span;
-  /** A random draw or a reading of the clock that makes it another function in each process. */
-  readonly drawnAt?: Span;
+}
+
+/** The top-level values that a pure function reads, as far as the processes of a node may disagree on them. */
+export interface PureInputs {
+  readonly name: string;
+  /** The declarations of constants that come from unknown code, and that the processes therefore compare. */
+  readonly compared: readonly Span[];
+  /** The origin of a value that is drawn, or that the processes cannot compare. */
+  readonly differsAt?: Span;
 }
 
 export interface Predictions {

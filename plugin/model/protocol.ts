@@ -5,7 +5,7 @@ import { beginsWith } from "./lists.ts";
 import type { Reason } from "./reason.ts";
 import { contains, type Span } from "./span.ts";
 import { memoise, type Primitive, type Term } from "./term.ts";
-import type { Predictions } from "./predictor.ts";
+import type { Predictions, PureInputs } from "./predictor.ts";
 
 /** The lattices of the library. */
 export type Lattice = "GrowSet" | "MaxReg" | "GrowMap" | "Counter" | "Tally" | "Once";
@@ -241,6 +241,8 @@ export interface Role {
   readonly observesRestart?: RestartObservation;
   /** Present if a message handler reaches a pure function. */
   readonly predictions?: Predictions;
+  /** Has an element for each pure function that the role may call. */
+  readonly pureInputs?: readonly PureInputs[];
   /** The fields that may start with another value in each instance. The runtime compares the others. */
   readonly mayDiffer?: readonly string[];
 }

@@ -1,7 +1,7 @@
 /**
- * Refuses to spread a role over processes if one of its pure functions depends on a draw. With
- * `const SECRET = randomBytes(32)`, one partition would reject the tickets that another has signed. The core cannot
- * report that, because `pure` excuses whatever it cannot analyse.
+ * Refuses to spread a role over processes if one of its pure functions may be another function in each. With
+ * `const SECRET = randomBytes(32)`, one partition would reject the tickets that another has signed. See
+ * frontend/ahead/readPureInputs.ts.
  */
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
@@ -11,10 +11,10 @@ import { headline } from "../rules/wording.ts";
 
 export function refuseDrawnConstants(role: Role, plan: RequestedPlan): readonly Diagnostic[] {
   if (plan.components.every(({ moves, into }) => moves === undefined && into === undefined)) return [];
-  return (role.predictions?.functions ?? []).flatMap(({ name, drawnAt }) => {
-    if (drawnAt === undefined) return [];
-    const message = headline(`\`${name}\` would differ between processes`, "a pure function differs between processes");
-    return createDiagnostic("RVN263", message, drawnAt, {
+  return (role.pureInputs ?? []).flatMap(({ name, differsAt }) => {
+    if (differsAt === undefined) return [];
+    const message = headline(`\`${name}\` may differ between processes`, "a pure function differs between processes");
+    return createDiagnostic("RVN263", message, differsAt, {
       related: [{ message: `the plan rewrites \`${role.name}\` here`, span: plan.span }],
       scenario: [`two processes of one node would get different results from \`${name}\` for the same arguments.`],
     });

@@ -1,4 +1,4 @@
-// Written by `riven plan` (069b1fb0). You may edit this file; replacing it then takes --force.
+// Written by `riven plan` (02cce00f). You may edit this file; replacing it then takes --force.
 // Predicted speedup: 3.4 (2.6 to 4.4) on 32 machines, of a budget of 32. Bottleneck: Replica.main.
 // Workload: bench.ts, 2048 commands in flight.
 import { plan } from "riven";

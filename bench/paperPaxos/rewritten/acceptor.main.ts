@@ -30,5 +30,5 @@ export class AcceptorMain {
     from.p2b({ ...m, promised: this.promised });
   }
 }
-// riven checksum 4e1bc0db
+// riven checksum 568849d5
 //# sourceMappingURL=acceptor.main.ts.map

@@ -36,5 +36,5 @@ export class ProposerBroadcaster {
     for (const acceptor of this.acceptors) acceptor.p2a(proposal);
   }
 }
-// riven checksum 1a157ea4
+// riven checksum 85627116
 //# sourceMappingURL=proposer.broadcaster.ts.map

@@ -44,5 +44,5 @@ export class ProposerCollector {
     for (const replica of this.replicas) replica.commit(chosen);
   }
 }
-// riven checksum cd9f2aff
+// riven checksum 98eb6032
 //# sourceMappingURL=proposer.collector.ts.map

@@ -64,5 +64,5 @@ export class ProposerMain {
     if (m.promised > this.highest) this.highest = m.promised;
   }
 }
-// riven checksum 6d96d12f
+// riven checksum a5bc809e
 //# sourceMappingURL=proposer.main.ts.map

@@ -87,4 +87,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 408c6b2a
+// riven checksum ec608b9e

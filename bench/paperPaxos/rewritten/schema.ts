@@ -200,4 +200,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 7b4a7bdd
+// riven checksum f45be9f0

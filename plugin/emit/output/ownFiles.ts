@@ -28,7 +28,9 @@ const MAP_COMMENT = "//# sourceMappingURL=";
  * @param optional A statement that the user may add or remove.
  */
 export function checksumOf(text: string, optional = ""): string {
-  const bare = (code: string): string => code.replace(/[\s,;"']/g, "");
+  // Words stay apart, so that an edit of `"a b"` to `"ab"`, or of `[1, 2]` to `[12]`, counts.
+  const bare = (code: string): string =>
+    code.replace(/([\w$]+|[^\s,;"'])|[\s,;"']/g, (_, token?: string) => (token ? `${token} ` : ""));
   return createHash("sha256")
     .update(bare(text).replace(bare(optional), ""))
     .digest("hex")

@@ -70,7 +70,7 @@ export interface ProjectAnalysis extends Coverage {
   ): readonly Pick<HandlerDeclaration, "name" | "variant">[];
   /** Finds one of the author's classes that is not a role. */
   classNamed(name: string): ClassDeclaration | undefined;
-  constants(): readonly UsedConstant[];
+  constants(compared: readonly Span[]): readonly UsedConstant[];
   readonly loading: Loading;
   /** The plan has functions, which run with the modules, or a handler has variants, among which the plan selects. */
   readonly dependsOnPlan: boolean;
@@ -330,7 +330,7 @@ export function analyseClasses(
     droppedCallbacks: analysis.droppedCallbacks,
     unanalysedCalls: analysis.unanalysedCalls,
     executed: analysis.executed,
-    constants: () => topLevel.locate(analysis.constants),
+    constants: (compared) => topLevel.locate(analysis.constants, compared),
     loading: analysis.loading,
     dependsOnPlan: hasFunctions(open.plan) || hasVariants,
     identitiesOf: (node) => analysis.roles[subjects.findIndex((one) => one.node.compilerNode === node)]?.identities,

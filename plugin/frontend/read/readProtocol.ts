@@ -30,6 +30,7 @@ import { readModule } from "./readModules.ts";
 import { readDependency } from "./readDependency.ts";
 import { readPorts } from "./readPorts.ts";
 import { predictCalls, readCallGraph } from "../ahead/predictCalls.ts";
+import { readPureInputs } from "../ahead/readPureInputs.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
 export function readProtocol(open: OpenProject, options?: ProjectOptions): Protocol {
@@ -38,6 +39,7 @@ export function readProtocol(open: OpenProject, options?: ProjectOptions): Proto
   const classes = declarations.flatMap(({ node }) => lineageOf(node).classes);
   const files = new Set([...declarations.map(({ node }) => node), ...classes].map((node) => node.getSourceFile()));
   const graph = readCallGraph(open);
+  const roleClasses = declarations.map(({ node }) => node.compilerNode);
   const roles = declarations.map((declaration): Role => {
     const role = readRole(declaration, open, analyseProject(open, options));
     if (graph === undefined || role.external) return role;
@@ -45,7 +47,8 @@ export function readProtocol(open: OpenProject, options?: ProjectOptions): Proto
       .filter(({ trigger }) => trigger.kind === "message")
       .map(({ method }) => method.compilerNode);
     const predictions = predictCalls(graph, open.root, role, declaration.node.compilerNode, methods);
-    return predictions === undefined ? role : { ...role, predictions };
+    const pureInputs = readPureInputs(graph, open.root, declaration.node.compilerNode, roleClasses);
+    return { ...role, ...(predictions && { predictions }), ...(pureInputs.length > 0 && { pureInputs }) };
   });
   const declaring = new Set([...files].map(({ compilerNode }) => compilerNode));
   const helpers = [...(graph?.files ?? [])].filter((file) => !declaring.has(file));

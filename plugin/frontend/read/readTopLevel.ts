@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { ts, type ClassDeclaration } from "ts-morph";
 import type { FrozenConstant, TopLevel } from "../../core/declarations.ts";
 import type { Slot } from "../../core/ir/ir.ts";
+import type { Span } from "../../model/span.ts";
 import type { Desugared } from "../desugar/desugarProgram.ts";
 import { hasModifier, isErased } from "../desugar/nodes.ts";
 import { packagedModules, packageEntries } from "../project/loads.ts";
@@ -11,6 +12,7 @@ import { valueExports, resolveAlias } from "../syntax/declarationOf.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { boundNames, unwrapped } from "../syntax/references.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
 
 interface Variable {
   /** The top-level name, followed by those inside namespaces. */
@@ -22,7 +24,7 @@ interface Variable {
 }
 
 /** A variable that generated code can lead the runtime to. */
-interface Located extends Pick<Variable, "path" | "root" | "statement"> {
+interface Located extends Variable {
   readonly slot: Slot;
   readonly isExported: boolean;
   /** The export of the variable itself, or else any export by which the runtime recognises its module. */
@@ -34,8 +36,12 @@ interface Located extends Pick<Variable, "path" | "root" | "statement"> {
 export type UsedConstant = Located & FrozenConstant;
 
 interface ReadTopLevel extends TopLevel {
-  /** Finds the declarations of constants, in the order of their evaluation. */
-  readonly locate: (constants: readonly FrozenConstant[]) => readonly UsedConstant[];
+  /**
+   * Finds the declarations of constants, in the order of their evaluation.
+   *
+   * @param compared The declarations of further constants, of which no part may differ.
+   */
+  readonly locate: (constants: readonly FrozenConstant[], compared: readonly Span[]) => readonly UsedConstant[];
 }
 
 export function readTopLevel(
@@ -60,8 +66,12 @@ export function readTopLevel(
     inlined: located.filter(mayBeInlined).map(({ slot }) => slot),
     roles: roles.map(({ compilerNode }) => desugared.classSlot(compilerNode)),
     isOnlyCalledByRuntime: ({ span }) => isOnlyCalledByRuntime(desugared.nodeOf(span), roleClasses),
-    locate: (constants) =>
+    locate: (constants, compared) =>
       located.flatMap((variable) => {
+        if (compared.some((span) => declares(span, variable, open.root)))
+          return [
+            { ...variable, variable: variable.slot.global ?? variable.slot.name, except: [], onlyMethods: false },
+          ];
         const [constant, ...others] = constants.filter((used) => used.variable === variable.slot.global);
         if (constant === undefined) return [];
         // Each role lists the settings that it does not use.
@@ -70,6 +80,10 @@ export function readTopLevel(
         return [{ ...variable, ...constant, except: constant.except.filter(isExempt) }];
       }),
   };
+}
+
+function declares(span: Span, { symbol }: Variable, root: string): boolean {
+  return symbol.valueDeclaration !== undefined && isDeepStrictEqual(span, spanOf(symbol.valueDeclaration, root));
 }
 
 /** @param exportNames The exports of the file that generated code can import. */
@@ -89,7 +103,7 @@ function locateIn(
     const exported = isExported ? variable : anchor;
     if (exported === undefined) return [];
     const names = { exportName: exportNames.get(exported.root) ?? "", localName: exported.path[0] ?? "" };
-    return [{ path, root, statement, slot: slotOf(symbol), isExported, ...names }];
+    return [{ path, symbol, root, statement, slot: slotOf(symbol), isExported, ...names }];
   });
 }
 

@@ -9,13 +9,45 @@ import { externalName } from "../syntax/externalName.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
+import { nodesIn } from "../syntax/walk.ts";
 import type { Check, Validator } from "./check.ts";
 
 export const validateLoading: Validator = (check) => {
   const loads = listLoads(check.open);
   checkLinks(loads, check);
   checkPackages(loads, check);
+  checkReservedNames(loads, check);
 };
+
+/** The code that the loader adds to a module declares `$riven…`, and reads `globalThis` (RVN133). */
+function checkReservedNames(loads: readonly Load[], { open, roles, report }: Check): void {
+  const files = [...loads.map(({ file }) => file), ...roles.map(({ role }) => role.node.getSourceFile().compilerNode)];
+  for (const file of new Set(files)) {
+    if (file.isDeclarationFile || !/\$riven|globalThis/.test(file.text)) continue;
+    for (const name of nodesIn(file).filter(ts.isIdentifier).filter(declaresReservedName)) {
+      report("RVN133", `Riven's loader needs the name \`${name.text}\``, spanOf(name, open.root), {
+        label: "this would hide it",
+        scenario: ["the module would fail when it is loaded."],
+        help: "choose another name.",
+      });
+    }
+  }
+}
+
+function declaresReservedName(name: ts.Identifier): boolean {
+  if (name.text !== "globalThis" && !name.text.startsWith("$riven")) return false;
+  const declaration = name.parent as ts.Declaration;
+  if (!BINDINGS.has(declaration.kind) || ts.getNameOfDeclaration(declaration) !== name) return false;
+  // `declare const globalThis: { db?: Client }` only gives it a type.
+  return (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Ambient) === 0;
+}
+
+const BINDINGS: ReadonlySet<ts.SyntaxKind> = new Set([
+  ...[ts.SyntaxKind.VariableDeclaration, ts.SyntaxKind.BindingElement, ts.SyntaxKind.Parameter],
+  ...[ts.SyntaxKind.FunctionDeclaration, ts.SyntaxKind.ClassDeclaration, ts.SyntaxKind.EnumDeclaration],
+  ...[ts.SyntaxKind.FunctionExpression, ts.SyntaxKind.ClassExpression],
+  ...[ts.SyntaxKind.ImportClause, ts.SyntaxKind.ImportSpecifier, ts.SyntaxKind.NamespaceImport],
+]);
 
 /** Node identifies a module by its real path, whereas TypeScript follows a symbolic link only to a package (RVN128). */
 function checkLinks(loads: readonly Load[], { open, roles, report }: Check): void {

@@ -32,4 +32,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 5c01f9b5
+// riven checksum 64351c16

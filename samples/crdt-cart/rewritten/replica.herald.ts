@@ -33,5 +33,5 @@ export class ReplicaHerald {
     }
   }
 }
-// riven checksum e38cc9a4
+// riven checksum 6994898e
 //# sourceMappingURL=replica.herald.ts.map

@@ -129,5 +129,5 @@ export class ReplicaMain {
     for (const [cart] of this.additions) this.timers.gossip.set(GOSSIP_DUE, cart);
   }
 }
-// riven checksum 4cb790bf
+// riven checksum 4673468c
 //# sourceMappingURL=replica.main.ts.map

@@ -94,4 +94,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 449011b9
+// riven checksum 57891a3b

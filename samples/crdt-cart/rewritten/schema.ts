@@ -257,4 +257,4 @@ export const schema: ProtocolSchema = {
     "Till.closedAt": ["frozen"]
   }
 };
-// riven checksum efd6819d
+// riven checksum cb3a1d8a

@@ -31,5 +31,5 @@ export class TillCloser {
     for (const replica of this.replicas) replica.close({ cart });
   }
 }
-// riven checksum 1fb8793a
+// riven checksum 10e56143
 //# sourceMappingURL=till.closer.ts.map

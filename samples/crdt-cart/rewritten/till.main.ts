@@ -91,5 +91,5 @@ export class TillMain {
     }
   }
 }
-// riven checksum 81124a14
+// riven checksum 3a9fb8ba
 //# sourceMappingURL=till.main.ts.map

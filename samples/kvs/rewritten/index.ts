@@ -34,4 +34,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum c9bc3fa5
+// riven checksum 5746383a

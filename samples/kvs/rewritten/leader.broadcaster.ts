@@ -31,5 +31,5 @@ export class LeaderBroadcaster {
     for (const storage of this.storages) storage.store({ value: m.value, client: from.id, signature });
   }
 }
-// riven checksum fd175310
+// riven checksum 1c545be1
 //# sourceMappingURL=leader.broadcaster.ts.map

@@ -52,5 +52,5 @@ export class LeaderCollector {
     }
   }
 }
-// riven checksum 8e5aac50
+// riven checksum 545adf7a
 //# sourceMappingURL=leader.collector.ts.map

@@ -37,5 +37,5 @@ export class LeaderDetector {
     }
   }
 }
-// riven checksum 7aa463d5
+// riven checksum 91a4d0d3
 //# sourceMappingURL=leader.detector.ts.map

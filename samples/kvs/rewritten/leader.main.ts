@@ -16,5 +16,5 @@ export class LeaderMain {
     this.broadcaster.sendStore({ m: { value: m.value } });
   }
 }
-// riven checksum 26b84897
+// riven checksum 082a3383
 //# sourceMappingURL=leader.main.ts.map

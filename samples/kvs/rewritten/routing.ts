@@ -55,4 +55,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 31b73271
+// riven checksum ce7eae87

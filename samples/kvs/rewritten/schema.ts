@@ -168,4 +168,4 @@ export const schema: ProtocolSchema = {
     "comparedColumns": {"Leader.stored": [["collisions"], ["signature"]]}
   }
 };
-// riven checksum 30ad2776
+// riven checksum a66de754

@@ -39,5 +39,5 @@ export class StorageMain {
     from.found({ id: m.id, value: m.value, collisions: values?.get(m.value) });
   }
 }
-// riven checksum b1819295
+// riven checksum 371ebff3
 //# sourceMappingURL=storage.main.ts.map

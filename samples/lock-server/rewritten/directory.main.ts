@@ -28,5 +28,5 @@ export class DirectoryMain {
     from.found({ id: m.id, lock: m.lock, token, holder });
   }
 }
-// riven checksum ec9c10e2
+// riven checksum 0c786420
 //# sourceMappingURL=directory.main.ts.map

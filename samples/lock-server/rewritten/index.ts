@@ -33,4 +33,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum e8c0e468
+// riven checksum 477ff96a

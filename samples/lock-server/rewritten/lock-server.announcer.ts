@@ -41,5 +41,5 @@ export class LockServerAnnouncer {
     this.announce(lock, token, holder);
   }
 }
-// riven checksum edaf53a1
+// riven checksum a935a534
 //# sourceMappingURL=lock-server.announcer.ts.map

@@ -123,5 +123,5 @@ export class LockServerMain {
     else from.over({ lock, request });
   }
 }
-// riven checksum c8a216fe
+// riven checksum ea9cbcd3
 //# sourceMappingURL=lock-server.main.ts.map

@@ -86,4 +86,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum bc3c21e3
+// riven checksum 0918896e

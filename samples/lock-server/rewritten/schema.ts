@@ -269,4 +269,4 @@ export const schema: ProtocolSchema = {
     "Directory.find": ["frozen"]
   }
 };
-// riven checksum 6aa911dc
+// riven checksum 7561456b

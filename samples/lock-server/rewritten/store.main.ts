@@ -36,5 +36,5 @@ export class StoreMain {
     from.written({ lock: m.lock, token: m.token });
   }
 }
-// riven checksum 9f4b6973
+// riven checksum 811a619a
 //# sourceMappingURL=store.main.ts.map

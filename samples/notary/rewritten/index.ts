@@ -29,4 +29,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum cdffc840
+// riven checksum 8a3e74ba

@@ -36,5 +36,5 @@ export class NotaryMain {
     return this.witnessKeys.every((key, i) => verify(key, deedText(parcel, text), signatures[i]));
   }
 }
-// riven checksum ff894740
+// riven checksum af874c40
 //# sourceMappingURL=notary.main.ts.map

@@ -20,4 +20,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 0c1bd4c9
+// riven checksum 1cf0f413

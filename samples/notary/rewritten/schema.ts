@@ -67,4 +67,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Notary.record": ["frozen"]}
 };
-// riven checksum 53c43ac3
+// riven checksum 3b512e60

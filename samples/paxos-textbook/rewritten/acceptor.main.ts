@@ -35,5 +35,5 @@ export class AcceptorMain {
     return true;
   }
 }
-// riven checksum eaa1d4e4
+// riven checksum 6833538a
 //# sourceMappingURL=acceptor.main.ts.map

@@ -33,4 +33,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum ae5e1167
+// riven checksum 973bef69

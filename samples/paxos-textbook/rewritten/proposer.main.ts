@@ -60,5 +60,5 @@ export class ProposerMain {
     return true;
   }
 }
-// riven checksum e7b8da2a
+// riven checksum bda5b8ec
 //# sourceMappingURL=proposer.main.ts.map

@@ -34,5 +34,5 @@ export class ProposerProxy {
     return (await this.decide({ slot, ballot, value })) ? slot : null;
   }
 }
-// riven checksum 7d9c760d
+// riven checksum d4e783db
 //# sourceMappingURL=proposer.proxy.ts.map

@@ -90,4 +90,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 70a5d40b
+// riven checksum 975a7a21

@@ -122,4 +122,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Acceptor": [["accepted", {"each": "value"}, "slot"]]}
   }
 };
-// riven checksum e6abe396
+// riven checksum 2ea3b2db

@@ -50,5 +50,5 @@ export class AcceptorMain {
     }
   }
 }
-// riven checksum 65546fca
+// riven checksum 18fedb51
 //# sourceMappingURL=acceptor.main.ts.map

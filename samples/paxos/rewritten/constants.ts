@@ -12,4 +12,4 @@ export const constants: RewrittenSystem["constants"] = [
   { name: "NO_SESSION", file: "samples/paxos/protocol.ts", beside: Client },
   { name: "NO_SESSION", file: "samples/paxos/rewritten/replica.executor.ts", beside: ReplicaExecutor },
 ];
-// riven checksum a87d76f6
+// riven checksum a148e8af

@@ -38,4 +38,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 0a88f572
+// riven checksum 57404998

@@ -51,5 +51,5 @@ export class ProposerBroadcaster {
     for (const acceptor of this.acceptors) acceptor.p2a(proposal);
   }
 }
-// riven checksum 194c1925
+// riven checksum 8bf11579
 //# sourceMappingURL=proposer.broadcaster.ts.map

@@ -59,5 +59,5 @@ export class ProposerCollector {
     this.votes.delete(proposal);
   }
 }
-// riven checksum ea7ebf4d
+// riven checksum 25b5311d
 //# sourceMappingURL=proposer.collector.ts.map

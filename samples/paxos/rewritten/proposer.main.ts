@@ -277,5 +277,5 @@ export class ProposerMain {
     if (m.promised > this.highest) this.highest = m.promised;
   }
 }
-// riven checksum 2accea9c
+// riven checksum 64a3ff9f
 //# sourceMappingURL=proposer.main.ts.map

@@ -168,5 +168,5 @@ export class ReplicaExecutor {
     this.replicas.at(this.self.id).covered({ slot: m.next });
   }
 }
-// riven checksum f3f99828
+// riven checksum a9444a0e
 //# sourceMappingURL=replica.executor.ts.map

@@ -106,5 +106,5 @@ export class ReplicaMain {
     this.executor.updateExecutedOnInstall({ m: { next: m.next, store: m.store, sessions: m.sessions } });
   }
 }
-// riven checksum 1a9541d1
+// riven checksum 2bc11c25
 //# sourceMappingURL=replica.main.ts.map

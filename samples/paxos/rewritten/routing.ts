@@ -160,4 +160,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 4f16e57c
+// riven checksum a008d48b

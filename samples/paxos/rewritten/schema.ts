@@ -752,4 +752,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 3961796b
+// riven checksum 4077f70e

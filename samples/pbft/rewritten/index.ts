@@ -31,4 +31,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 278ae736
+// riven checksum 6db4cd22

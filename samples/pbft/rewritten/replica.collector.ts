@@ -189,5 +189,5 @@ export class ReplicaCollector {
     return this.replicas.ids[view % this.replicas.size] ?? "";
   }
 }
-// riven checksum fb0eafb5
+// riven checksum 3eb3936c
 //# sourceMappingURL=replica.collector.ts.map

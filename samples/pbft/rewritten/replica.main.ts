@@ -224,5 +224,5 @@ export class ReplicaMain {
     return this.replicas.ids[view % this.replicas.size] ?? "";
   }
 }
-// riven checksum b2c32cc7
+// riven checksum 1347b85a
 //# sourceMappingURL=replica.main.ts.map

@@ -91,4 +91,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum b777f3c2
+// riven checksum 15169a96

@@ -509,4 +509,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum e9dfc2d7
+// riven checksum a4193413

@@ -12,4 +12,4 @@ export const constants: RewrittenSystem["constants"] = [
   { name: "Log", file: "samples/raft/log.ts", value: Log, isAsWritten: true },
   { name: "StateMachine", file: "samples/raft/stateMachine.ts", value: StateMachine, isAsWritten: true },
 ];
-// riven checksum 8986df2f
+// riven checksum df4a095f

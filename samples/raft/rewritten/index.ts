@@ -34,4 +34,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 9226b8be
+// riven checksum c3b9dacc

@@ -55,4 +55,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 34e6dca0
+// riven checksum a9a73c04

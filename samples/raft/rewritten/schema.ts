@@ -205,4 +205,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 709e3312
+// riven checksum 34e7c7a5

@@ -203,5 +203,5 @@ export class ServerConsensus {
     }
   }
 }
-// riven checksum 19c01bd5
+// riven checksum 3131e760
 //# sourceMappingURL=server.consensus.ts.map

@@ -37,5 +37,5 @@ export class ServerExecutor {
     if (state) this.clients.at(command.client).done({ id: command.id, previous });
   }
 }
-// riven checksum 4e833488
+// riven checksum 269881ca
 //# sourceMappingURL=server.executor.ts.map

@@ -10,4 +10,4 @@ import { MemoryStore } from "../store.ts";
 export const constants: RewrittenSystem["constants"] = [
   { name: "MemoryStore", file: "store.ts", value: MemoryStore },
 ];
-// riven checksum 6df2cd12
+// riven checksum 4e779694

@@ -32,4 +32,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 3e6afcbd
+// riven checksum 09c8cfee

@@ -44,5 +44,5 @@ export class RateLimiterMain {
     return { existed: this.store.reset(key) };
   }
 }
-// riven checksum 7a46efc5
+// riven checksum 47a3cc30
 //# sourceMappingURL=rate-limiter.main.ts.map

@@ -30,4 +30,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum f0d48e25
+// riven checksum 2ca72a9b

@@ -80,4 +80,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"RateLimiter.consume": ["frozen"], "RateLimiter.reset": ["frozen"]}
 };
-// riven checksum 71963117
+// riven checksum a6d225ec

@@ -62,5 +62,5 @@ export class AgencyMain {
     return this.trips.get(m.trip)?.status ?? "unknown";
   }
 }
-// riven checksum e3f1c895
+// riven checksum d978f847
 //# sourceMappingURL=agency.main.ts.map

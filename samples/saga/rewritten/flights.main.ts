@@ -41,5 +41,5 @@ abstract class FlightsMainInventory {
 
 export class FlightsMain extends FlightsMainInventory {
 }
-// riven checksum 7026e7b2
+// riven checksum ed53fd7d
 //# sourceMappingURL=flights.main.ts.map

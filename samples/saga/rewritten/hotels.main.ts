@@ -41,5 +41,5 @@ abstract class HotelsMainInventory {
 
 export class HotelsMain extends HotelsMainInventory {
 }
-// riven checksum 19e76f52
+// riven checksum 955f6f3f
 //# sourceMappingURL=hotels.main.ts.map

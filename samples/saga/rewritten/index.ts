@@ -33,4 +33,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 54b3dd60
+// riven checksum e72c1431

@@ -60,4 +60,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 4b6512a3
+// riven checksum 11ade4bd

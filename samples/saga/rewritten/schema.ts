@@ -173,4 +173,4 @@ export const schema: ProtocolSchema = {
   },
   "plan": {"payloads": {"Agency.book": ["frozen", "closed"], "Agency.status": ["frozen"]}}
 };
-// riven checksum 2d73134f
+// riven checksum af348937

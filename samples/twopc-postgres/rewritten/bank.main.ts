@@ -31,5 +31,5 @@ export class BankMain {
     }
   }
 }
-// riven checksum bfb0fd10
+// riven checksum cdbba511
 //# sourceMappingURL=bank.main.ts.map

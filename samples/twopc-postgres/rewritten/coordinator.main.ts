@@ -45,5 +45,5 @@ export class CoordinatorMain {
     return this.transfers.get(id) === "committed";
   }
 }
-// riven checksum 857543ee
+// riven checksum b8013e0a
 //# sourceMappingURL=coordinator.main.ts.map

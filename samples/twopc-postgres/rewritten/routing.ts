@@ -40,4 +40,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 7d80821a
+// riven checksum 59437856

@@ -171,4 +171,4 @@ export const schema: ProtocolSchema = {
     "Bank.finish": ["frozen"]
   }
 };
-// riven checksum 90afaf79
+// riven checksum 8cb74e9e

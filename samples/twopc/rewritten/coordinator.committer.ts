@@ -93,5 +93,5 @@ export class CoordinatorCommitter {
     this.clients.at(client).decided({ id, committed: false });
   }
 }
-// riven checksum bb0545d7
+// riven checksum 86268ebe
 //# sourceMappingURL=coordinator.committer.ts.map

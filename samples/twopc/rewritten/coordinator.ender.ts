@@ -38,5 +38,5 @@ export class CoordinatorEnder {
     this.coordinators.at(this.self.id).ended({ id: m.id });
   }
 }
-// riven checksum d8af8999
+// riven checksum 12eef299
 //# sourceMappingURL=coordinator.ender.ts.map

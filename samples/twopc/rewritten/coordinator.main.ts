@@ -15,5 +15,5 @@ export class CoordinatorMain {
     this.requester.sendPrepare({ m });
   }
 }
-// riven checksum 8bee9dbc
+// riven checksum b924380b
 //# sourceMappingURL=coordinator.main.ts.map

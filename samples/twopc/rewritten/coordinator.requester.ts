@@ -24,5 +24,5 @@ export class CoordinatorRequester {
     }
   }
 }
-// riven checksum bec8e174
+// riven checksum c5cdfb46
 //# sourceMappingURL=coordinator.requester.ts.map

@@ -40,4 +40,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 1e2b1d4d
+// riven checksum 46f60da3

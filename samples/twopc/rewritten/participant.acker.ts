@@ -31,5 +31,5 @@ export class ParticipantAcker {
     this.clients.at(m.client).applied({ id: m.id, participant: this.self.id, committed: false });
   }
 }
-// riven checksum d11a698a
+// riven checksum 6237576d
 //# sourceMappingURL=participant.acker.ts.map

@@ -25,5 +25,5 @@ export class ParticipantVoter {
     from.voted({ id: m.id, client: m.client, yes });
   }
 }
-// riven checksum 25c734e9
+// riven checksum ca8a2615
 //# sourceMappingURL=participant.voter.ts.map

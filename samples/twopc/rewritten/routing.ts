@@ -55,4 +55,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 96142317
+// riven checksum 49acdc7c

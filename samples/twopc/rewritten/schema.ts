@@ -147,4 +147,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum f215c72c
+// riven checksum b2812dc9

@@ -32,4 +32,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 840a18e6
+// riven checksum b64b3aa3

@@ -24,5 +24,5 @@ export class LeaderBroadcaster {
     }
   }
 }
-// riven checksum 43c8cfad
+// riven checksum 0ea9b84b
 //# sourceMappingURL=leader.broadcaster.ts.map

@@ -30,5 +30,5 @@ export class LeaderCollector {
     }
   }
 }
-// riven checksum 3b02a36f
+// riven checksum 2dfd08b1
 //# sourceMappingURL=leader.collector.ts.map

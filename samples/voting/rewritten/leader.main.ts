@@ -15,5 +15,5 @@ export class LeaderMain {
     this.broadcaster.sendVote({ m });
   }
 }
-// riven checksum ba8f57ca
+// riven checksum e0cb59e2
 //# sourceMappingURL=leader.main.ts.map

@@ -14,5 +14,5 @@ export class ParticipantMain {
     from.voted({ id: m.id, client: m.client });
   }
 }
-// riven checksum 68b0e1b3
+// riven checksum f0322eb1
 //# sourceMappingURL=participant.main.ts.map

@@ -33,4 +33,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum b6cfa401
+// riven checksum 054b0f94

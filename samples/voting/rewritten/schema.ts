@@ -70,4 +70,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Participant.vote": ["frozen"]},
   "plan": {"payloads": {"Leader.propose": ["frozen", "closed"], "Leader.voted": ["frozen"]}}
 };
-// riven checksum b5c7842d
+// riven checksum 889c133c

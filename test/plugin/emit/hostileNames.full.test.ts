@@ -31,3 +31,11 @@ it.each([
 ])("refuses a member named __proto__ with %s", (code, members) => {
   expect(codesOf(members, "{ main: {} }")).toContain(code);
 });
+
+it.each([
+  ["const $riven = 1;", ["RVN133"]],
+  ["const globalThis = { region: 1 };", ["RVN133"]],
+  ["declare const globalThis: { region?: number }; const names = { $riven: 1 };", []],
+])("reserves the names of the loader: %s", (top, codes) => {
+  expect(codesOf("@On() go(m: { k: string }): void {}", "{ main: {} }", top)).toEqual(codes);
+});

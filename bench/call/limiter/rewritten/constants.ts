@@ -17,4 +17,4 @@ export const constants: RewrittenSystem["constants"] = [
   { name: "Refill", file: "bench/call/limiter/rewritten/expiring-limiter.main.ts", beside: ExpiringLimiterMain, isAsWritten: true },
   { name: "Bucket", file: "bench/call/limiter/rewritten/expiring-limiter.main.ts", beside: ExpiringLimiterMain, isAsWritten: true },
 ];
-// riven checksum c6cc09a7
+// riven checksum 05e252aa

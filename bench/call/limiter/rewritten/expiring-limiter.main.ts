@@ -59,5 +59,5 @@ export class ExpiringLimiterMain {
     return bucket.take(cost, now);
   }
 }
-// riven checksum c66482ba
+// riven checksum 3bfd882d
 //# sourceMappingURL=expiring-limiter.main.ts.map

@@ -33,4 +33,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 302c7471
+// riven checksum 4997dcb7

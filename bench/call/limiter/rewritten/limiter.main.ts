@@ -50,5 +50,5 @@ export class LimiterMain {
     return bucket.take(cost, now);
   }
 }
-// riven checksum 46957e11
+// riven checksum 5b5470e2
 //# sourceMappingURL=limiter.main.ts.map

@@ -34,4 +34,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 0e929b6c
+// riven checksum 23dfab94

@@ -63,4 +63,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Limiter.take": ["frozen"], "ExpiringLimiter.take": ["frozen"]}
 };
-// riven checksum e421af20
+// riven checksum e6f36ede

@@ -30,4 +30,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 3a9e12c0
+// riven checksum df100bec

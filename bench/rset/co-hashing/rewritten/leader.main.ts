@@ -35,5 +35,5 @@ export class LeaderMain {
     this.clients.at(m.client).inserted({ id: m.id, sealed: seal(this.cipher, `answer ${m.id}`, m.id) });
   }
 }
-// riven checksum 085dde7e
+// riven checksum 6ca2c368
 //# sourceMappingURL=leader.main.ts.map

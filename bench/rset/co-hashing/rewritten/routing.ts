@@ -31,4 +31,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 4d121aac
+// riven checksum 1c19476d

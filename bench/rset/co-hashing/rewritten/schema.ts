@@ -113,4 +113,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum e07d8d99
+// riven checksum e0fb52fb

@@ -32,4 +32,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 2f4b63ce
+// riven checksum d9eff252

@@ -35,5 +35,5 @@ export class ReplicaMain {
     from.found({ id: m.id, element: m.element, present });
   }
 }
-// riven checksum 6fdd414b
+// riven checksum 853a46b8
 //# sourceMappingURL=replica.main.ts.map

@@ -39,4 +39,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 8a4b31d2
+// riven checksum 9a9628a4

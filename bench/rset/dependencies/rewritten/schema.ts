@@ -131,4 +131,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 5f07454d
+// riven checksum c0f8da1f

@@ -30,4 +30,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 8bbd8766
+// riven checksum c23332d8

@@ -24,5 +24,5 @@ export class LeaderAnswerer {
     from.inserted({ id: m.id, ballot, sealed: seal(this.cipher, `answer ${m.id}`, `${element} ${String(ballot)}`) });
   }
 }
-// riven checksum 426386e3
+// riven checksum 7fefbbe5
 //# sourceMappingURL=leader.answerer.ts.map

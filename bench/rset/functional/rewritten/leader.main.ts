@@ -22,5 +22,5 @@ export class LeaderMain {
     this.answerer.sendInserted({ m: { id: m.id }, ballot, element });
   }
 }
-// riven checksum 55c613ee
+// riven checksum af9ffe80
 //# sourceMappingURL=leader.main.ts.map

@@ -22,4 +22,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum c876010b
+// riven checksum d0a4cd15

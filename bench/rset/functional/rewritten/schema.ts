@@ -61,4 +61,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Leader.insert": ["frozen"]}
 };
-// riven checksum 9f2a91c0
+// riven checksum 7c8140f4

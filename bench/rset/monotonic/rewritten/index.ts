@@ -31,4 +31,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 6163948c
+// riven checksum e3d98c62

@@ -42,5 +42,5 @@ export class LeaderCollector {
     this.clients.at(clientOf(m.id)).inserted({ id: m.id, sealed: seal(this.cipher, `answer ${m.id}`, m.id) });
   }
 }
-// riven checksum 736f4629
+// riven checksum 532900d9
 //# sourceMappingURL=leader.collector.ts.map

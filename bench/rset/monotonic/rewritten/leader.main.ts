@@ -32,5 +32,5 @@ export class LeaderMain {
     this.collector.updateStored({ m: { id: m.id } });
   }
 }
-// riven checksum b929874c
+// riven checksum 09c05085
 //# sourceMappingURL=leader.main.ts.map

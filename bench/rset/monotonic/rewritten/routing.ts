@@ -33,4 +33,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 438bd959
+// riven checksum 852a1f1f

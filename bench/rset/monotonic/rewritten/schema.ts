@@ -130,4 +130,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Leader": [["ballot"]]}
   }
 };
-// riven checksum bd44c938
+// riven checksum 53c49f0c

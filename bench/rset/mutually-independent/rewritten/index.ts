@@ -31,4 +31,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 4477701a
+// riven checksum 1f213ecf

@@ -28,5 +28,5 @@ export class LeaderCollector {
     this.clients.at(m.client).inserted({ id: m.id, sealed: seal(this.cipher, `answer ${m.id}`, m.id) });
   }
 }
-// riven checksum cd61133f
+// riven checksum eeeee9a1
 //# sourceMappingURL=leader.collector.ts.map

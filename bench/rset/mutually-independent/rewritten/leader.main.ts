@@ -19,5 +19,5 @@ export class LeaderMain {
     for (const replica of this.replicas) replica.store({ id: m.id, element, client: from.id });
   }
 }
-// riven checksum 0f6dbbe4
+// riven checksum 15e4c3e8
 //# sourceMappingURL=leader.main.ts.map

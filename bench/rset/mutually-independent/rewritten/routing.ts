@@ -32,4 +32,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum cc99e6f1
+// riven checksum d89cfd12

@@ -113,4 +113,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 2a1a1cad
+// riven checksum 17948b84

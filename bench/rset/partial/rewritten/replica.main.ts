@@ -38,5 +38,5 @@ export class ReplicaMain {
     from.found({ id: m.id, element: m.element, present, replica: this.self.id, sealed });
   }
 }
-// riven checksum 0cca7b09
+// riven checksum f16acebe
 //# sourceMappingURL=replica.main.ts.map

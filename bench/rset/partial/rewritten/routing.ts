@@ -43,4 +43,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 8098452c
+// riven checksum 6dcd9487

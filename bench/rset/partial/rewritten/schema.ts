@@ -134,4 +134,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 6b82e892
+// riven checksum 60b5bff5

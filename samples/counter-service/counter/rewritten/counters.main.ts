@@ -19,5 +19,5 @@ export class CountersMain {
     return count;
   }
 }
-// riven checksum c68ce671
+// riven checksum b79fe73a
 //# sourceMappingURL=counters.main.ts.map

@@ -28,4 +28,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 3c938f28
+// riven checksum 6e9f7def

@@ -26,4 +26,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum bdc1392e
+// riven checksum 507c8047

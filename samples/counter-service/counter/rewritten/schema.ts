@@ -27,4 +27,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Counters.increment": ["frozen"]}
 };
-// riven checksum d8011ae6
+// riven checksum 118becc0

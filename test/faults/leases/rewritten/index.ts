@@ -33,4 +33,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum a14cd697
+// riven checksum c99ef0ea

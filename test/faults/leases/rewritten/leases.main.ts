@@ -28,5 +28,5 @@ abstract class LeasesMainLeaseTable {
 
 export class LeasesMain extends LeasesMainLeaseTable {
 }
-// riven checksum a5f0359f
+// riven checksum f8b4d4a9
 //# sourceMappingURL=leases.main.ts.map

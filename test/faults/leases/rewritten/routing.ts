@@ -61,4 +61,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 2c655d2d
+// riven checksum 5a5b319d

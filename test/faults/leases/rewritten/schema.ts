@@ -72,4 +72,4 @@ export const schema: ProtocolSchema = {
     "Stopwatch.lap": ["frozen"]
   }
 };
-// riven checksum fd61cd8d
+// riven checksum 4952db95

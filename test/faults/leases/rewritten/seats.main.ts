@@ -29,5 +29,5 @@ abstract class SeatsMainLeaseTable {
 /** Its partitions restart alone. */
 export class SeatsMain extends SeatsMainLeaseTable {
 }
-// riven checksum cec69c9f
+// riven checksum e2462c44
 //# sourceMappingURL=seats.main.ts.map

@@ -30,5 +30,5 @@ export class StopwatchMain {
     return now - since;
   }
 }
-// riven checksum 9ce59062
+// riven checksum 293a3215
 //# sourceMappingURL=stopwatch.main.ts.map

@@ -28,4 +28,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 1e2c80ab
+// riven checksum bceaddca

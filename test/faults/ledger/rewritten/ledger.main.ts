@@ -40,5 +40,5 @@ export class LedgerMain {
     return { balances: m.accounts.map((account) => this.balances.get(account) ?? 0), deposits: this.deposits };
   }
 }
-// riven checksum 311af358
+// riven checksum c6e0a510
 //# sourceMappingURL=ledger.main.ts.map

@@ -65,4 +65,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum bd621308
+// riven checksum a0091646

@@ -64,4 +64,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Ledger.deposit": ["frozen"], "Ledger.transfer": ["frozen"], "Ledger.audit": ["frozen"]},
   "plan": {"comparedColumns": {"Ledger.deposit": [["epoch"]]}}
 };
-// riven checksum 0c546518
+// riven checksum af43d175

@@ -21,3 +21,9 @@ it("keeps JSON valid, and the comment of a source map last", () => {
     /^a;\n.*\n\/\/# sourceMappingURL=a\.map\n$/,
   );
 });
+
+it("tells an edit that joins two words from the work of a formatter", () => {
+  const written = withChecksum('run("a b", [1, 2]);\n', "script");
+  expect(isUnedited(written.replace('run("a b", [1, 2]);', "run(\n  'a b',\n  [1,2,],\n)"))).toBe(true);
+  expect([written.replace("a b", "ab"), written.replace("1, 2", "12")].filter(isUnedited)).toEqual([]);
+});

@@ -34,7 +34,7 @@ describe("voting", () => {
     const { file } = await plan({ machines: 13, oneAddress: true });
     if (file === undefined) throw new Error("There is no plan.");
     expect(file.text).toMatchInlineSnapshot(`
-     "// Written by \`riven plan\` (aea623ae). You may edit this file; replacing it then takes --force.
+     "// Written by \`riven plan\` (32524d26). You may edit this file; replacing it then takes --force.
      // Predicted speedup: 4.9 (4.1 to 6.0) on 10 machines, of a budget of 13. Bottleneck:
      // Leader.broadcaster.
      // Workload: run.ts, 2048 commands in flight, one address for clients.

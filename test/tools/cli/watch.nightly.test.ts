@@ -136,11 +136,11 @@ test("rebuilds when a file appears, returns, shadows another, or configures the 
   const counts = { "number.ts": "export type Count = number;", "string.ts": "export type Count = string;" };
   const mapping = (file: string): Files => ({ "package.json": { imports: { "#count": file } } });
   const indirect = { "shared/deep/dep.ts": 'export type { Count } from "#count";' };
-  await after({ ...counts, ...indirect, ...mapping("./number.ts") }, "all up to date");
+  await after({ ...counts, ...indirect, ...mapping("./number.ts") }, "wrote   echo/rewritten/index.ts");
   await after(mapping("./string.ts"), "Operator '+' cannot be applied");
   await after({ "base.json": "{ broken" }, "error RVN40");
   rmSync(join(root, "shared/deep/dep.ts"));
-  await after({ "base.json": { extends: join(repository, "tsconfig.json") } }, "all up to date");
+  await after({ "base.json": { extends: join(repository, "tsconfig.json") } }, "wrote   echo/rewritten/index.ts");
   await after({ "echo/rewritten/routing.ts": "mine" }, "did not write echo/rewritten/routing.ts");
   rmSync(join(folder, "rewritten"), { recursive: true });
   await printed.until("wrote   echo/rewritten/routing.ts");

@@ -193,7 +193,7 @@ export interface BorrowingHandler {
   readonly prediction?: Prediction;
 }
 
-/** What a sender can know about the escalation of its message. See analysis/borrowing/predictEscalation.ts. */
+/** The facts from which a sender can predict the escalation of its message. See analysis/borrowing/predictEscalation.ts. */
 export type Prediction =
   | {
       readonly kind: "level";

@@ -14,7 +14,7 @@ export interface UnnamedLoan extends BorrowingHandler {
   readonly handler: string;
 }
 
-/** What becomes of a refused partitioning if every handler may borrow. */
+/** The verdict on a refused partitioning if every handler may borrow. */
 export interface LoanTrial {
   /** The handlers that `borrows` lacks. Empty unless naming them removes all refusals of the step. */
   readonly loans: readonly UnnamedLoan[];

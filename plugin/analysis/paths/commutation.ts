@@ -7,7 +7,7 @@
  * @On() drop(m: Row): void { this.rows.delete(m.key); }
  * ```
  *
- * Whatever is unknown yields a condition that always holds.
+ * An unknown term yields a condition that always holds.
  */
 import { effectsIn, sendsIn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { isSameSpan } from "../../model/span.ts";

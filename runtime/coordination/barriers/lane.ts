@@ -32,7 +32,7 @@ interface Unconfirmed {
   fence: string | undefined;
 }
 
-/** What one member has said since its link was last reset. */
+/** The reports of one member since its link was last reset. */
 interface Marks {
   /** The id of the latest fence. Any other may have been answered by an earlier incarnation. */
   readonly fence: string;

@@ -16,7 +16,7 @@ export interface Loan {
   readonly input: LoanInput;
   /** The partition that has escalated the message. */
   readonly escalatedBy: number | undefined;
-  /** What the handler is expected to need. */
+  /** The entries that the handler is expected to need. */
   readonly extents: readonly Extent[];
 }
 

@@ -37,7 +37,7 @@ export interface Lent {
   readonly sizes: Readonly<Record<string, number>>;
 }
 
-/** What one partition must store of a loan. A part without changes is absent. */
+/** The changes of a loan that one partition must store. A part without changes is absent. */
 export interface LoanChanges {
   readonly own?: Graph | undefined;
   readonly replicas?: Graph | undefined;

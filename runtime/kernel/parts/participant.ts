@@ -61,7 +61,7 @@ export interface LoanSteps {
   conclude(isSuspended: boolean): void;
 }
 
-/** What the durable fields of the partitions accept. A partition cannot refuse a decision, so the coordinator checks it. */
+/** The types of the partitions' durable fields. A partition cannot refuse a decision, so the coordinator checks it. */
 export interface LenderStorage {
   /** See `RoleSchema.durablePrimitives`. */
   readonly primitives: readonly string[];

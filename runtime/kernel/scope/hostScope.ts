@@ -9,7 +9,7 @@ interface Start {
   readonly drawTest?: DrawTest | undefined;
 }
 
-/** What a continuation keeps of the activation that created it. */
+/** The context that a continuation keeps from the activation that created it. */
 export interface Inherited {
   readonly drawTest: DrawTest | undefined;
   /** Behind a front, it holds the results that came with that activation's message. */

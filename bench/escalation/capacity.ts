@@ -43,7 +43,7 @@ async function measure(recorded: readonly (readonly ReplayableProcess[])[]): Pro
   return recorded.slice(1).map((processes) => {
     // An idle coordinator is not recorded.
     const costOf = (name: string): number =>
-      costs[all.findIndex((one) => processes.includes(one) && one.component === name)] ?? 0;
+      costs[all.findIndex((instance) => processes.includes(instance) && instance.component === name)] ?? 0;
     return { original: costs[0] ?? NaN, partition: costOf("main"), coordinator: costOf("coordinator") };
   });
 }
@@ -55,8 +55,8 @@ const PROCESSES = ["partition", "coordinator"] as const;
 
 /** Returns the added cost of an event in each process, in messages of the original. */
 function priceOf(costs: Costs, eventsPerCommand: number): Omit<Costs, "original"> {
-  const [partition = NaN, coordinator = NaN] = PROCESSES.map((one) =>
-    round((costs[one] / costs.original - plain[one] / plain.original) / eventsPerCommand),
+  const [partition = NaN, coordinator = NaN] = PROCESSES.map((name) =>
+    round((costs[name] / costs.original - plain[name] / plain.original) / eventsPerCommand),
   );
   return { partition, coordinator };
 }

@@ -8,7 +8,6 @@ import { verifyOutput } from "../../../tools/build/verifyOutput.ts";
 import { describePicture } from "../../../tools/viz/picture/describePicture.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { serveEngine, type EngineSite, type OpenEngine } from "./openEngine.ts";
-import { nightlyOnly } from "../../support/tier.ts";
 
 let site: EngineSite;
 let call: OpenEngine["call"];
@@ -76,10 +75,8 @@ describe("the playground's engine agrees with Node", () => {
 
   it.each<readonly [title: string, files: ReturnType<typeof sample>]>([
     ["voting with its run.ts", sample("voting")],
-    ...nightlyOnly(
-      ["two-phase commit, which is durable", sample("twopc", "run.ts")],
-      ["Paxos with await", sample("paxos-textbook", "run.ts", "bench.ts")],
-    ),
+    ["two-phase commit, which is durable", sample("twopc", "run.ts")],
+    ["Paxos with await", sample("paxos-textbook", "run.ts", "bench.ts")],
   ])("on the output and the simulated runs of %s", async (_, files) => {
     const compiled = compile(onDisk(files));
     expect(await call("generate", files)).toEqual({

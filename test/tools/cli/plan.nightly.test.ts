@@ -3,7 +3,6 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import type { Prediction } from "../../../plugin/internal.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
-import { itNightly } from "../../support/tier.ts";
 import { repository, riven } from "./riven.ts";
 
 const blocked = readFileSync(join(repository, "test/fixtures/optimizer/size-limit/protocol.ts"), "utf8");
@@ -96,7 +95,7 @@ it("writes nothing when it is interrupted", async () => {
   expect(existsSync(join(cwd, "riven.plan.ts"))).toBe(false);
 });
 
-itNightly("gives the best plan the speedup that the curve has for its machines", async () => {
+test("gives the best plan the speedup that the curve has for its machines", async () => {
   // A handler without work gains so little that noise could decide against the plan.
   const busy = store.replace(
     /const count = .*/,

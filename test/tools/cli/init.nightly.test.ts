@@ -12,7 +12,6 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { repository, riven, type CommandResult } from "./riven.ts";
-import { itNightly } from "../../support/tier.ts";
 
 let folder: string;
 beforeEach(() => (folder = realpathSync(mkdtempSync(join(tmpdir(), "riven-init-")))));
@@ -139,7 +138,7 @@ test("lists the plugin in the project that a solution-style tsconfig.json refere
   expect(JSON.parse(read("tsconfig.app.json"))).toMatchObject({ compilerOptions: { plugins: [{ name: "riven" }] } });
 });
 
-itNightly("writes the example as .mts where tsc would reject imports in .ts, and the output follows", async () => {
+test("writes the example as .mts where tsc would reject imports in .ts, and the output follows", async () => {
   write("package.json", manifest("5.9.3").replace('"module"', '"commonjs"'));
   write("tsconfig.json", tsconfig.replace('"types": []', '"allowImportingTsExtensions": false, "types": []'));
   expect((await inFolder("init")).out).toContain("npx riven build voting");

@@ -9,14 +9,13 @@ import { blocksOf } from "../docs/markdown.ts";
 import { outputPattern, parseTutorial, TUTORIAL } from "../docs/tutorial.ts";
 import { withFreePorts } from "../runtime/network/process/localCluster.ts";
 import { until } from "../runtime/network/transport/network.ts";
-import { isNightly } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { installPackage, OFFLINE, offlineInstall } from "./installPackage.ts";
 import { nodeOf } from "./nodeOf.ts";
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-tutorial-")));
 const project = join(scratch, "tutorial");
-const node = isNightly ? nodeOf("24") : process.execPath;
+const node = nodeOf("24");
 const env = { ...OFFLINE, PATH: [dirname(node), process.env["PATH"]].join(delimiter) };
 const servers: { readonly pid: number; readonly closed: Promise<unknown> }[] = [];
 
@@ -59,7 +58,7 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 test("produces the output that the tutorial shows, starting in an empty folder", async () => {
   const installed = installPackage(scratch);
   mkdirSync(project);
-  run('npx --call "node --version"', isNightly ? "v24." : process.version);
+  run('npx --call "node --version"', "v24.");
   for (const step of parseTutorial(join(installed.project, "node_modules/riven", TUTORIAL))) {
     if (step.kind === "file") {
       writeFiles(project, { [step.path]: step.text });

@@ -28,7 +28,9 @@ export function errorClassesOf(roles: readonly object[], exported: readonly stri
  */
 export function rejectionOf(thrown: unknown, classes: ErrorClasses, isOfPort = false): object {
   const name = nearestClass(Object(thrown) as object, classes);
-  const isExported = name !== undefined && !BUILT_IN_ERRORS.some(({ prototype }) => prototype === classes.get(name));
+  // An unexported `class DbError extends AppError` may add a connection string to the data of its exported base.
+  const own = Reflect.getPrototypeOf(Object(thrown) as object);
+  const isExported = classes.get(name) === own && !BUILT_IN_ERRORS.some(({ prototype }) => prototype === own);
   const sendsData = isExported || isOfPort;
   const causes = sendsData ? causesOf(thrown, MAX_CAUSES) : [];
   return {

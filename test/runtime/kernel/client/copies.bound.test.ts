@@ -199,6 +199,7 @@ describe("a rejection", () => {
       "an error that only has the name of an exported class",
       Object.assign(new Error("no"), { name: "Missing" }, secret),
     ],
+    ["an unexported subclass of an exported one", Object.assign(new (class extends Missing {})({ id: "a" }), secret)],
     ["a thrown record", secret],
     ["a wrapped error", new Error("no", { cause: new Error("hunter2") })],
     ["the errors of Promise.any", new AggregateError([Object.assign(new Error("hunter2"), secret)], "no")],

@@ -13,8 +13,8 @@
  * two messages implies equal routing keys at every hop, and hence one path. Messages on different paths therefore have
  * no conflict: swapping them changes no state, and at most swaps further messages, for which the same holds.
  *
- * The state of a client is unknown. Two messages to it count as commuting if they name different keys in one column, and
- * no state of the role has put them in sequence. Calls of a port have no columns, and never commute.
+ * The state of a client is unknown. Two messages to it count as commuting if they name different values of a key that the
+ * plan has written, and no state of the role has put them in sequence. Calls of a port have no columns, and never commute.
  */
 import {
   addresseeOf,
@@ -53,7 +53,7 @@ import type { Component, Rewrite } from "../model/component.ts";
 import { findRole, movedEffects, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import type { Term } from "../model/term.ts";
-import { describeInput, describeOutput, refuseFork, refuseLoop } from "./messageOrderRefusals.ts";
+import { describeInput, describeOutput, hasChosenKey, refuseFork, refuseLoop } from "./messageOrderRefusals.ts";
 
 interface RoleWithPlan {
   readonly protocol: Protocol;
@@ -89,8 +89,11 @@ export function mustShareFront(protocol: Protocol, role: Role, pair: readonly [T
 
 /** Finds a role that may send both inputs, if they have an order. */
 function findOrderedSender(protocol: Protocol, [first, second]: readonly [Target, Target]): string | undefined {
-  if (!haveOrder(orderingOfTarget(protocol, first), orderingOfTarget(protocol, second))) return undefined;
-  return sendersOf(protocol, first).find((sender) => sendersOf(protocol, second).includes(sender));
+  const orderings = [orderingOfTarget(protocol, first), orderingOfTarget(protocol, second)] as const;
+  if (!haveOrder(...orderings)) return undefined;
+  const common = sendersOf(protocol, first).filter((sender) => sendersOf(protocol, second).includes(sender));
+  const isByState = orderings.includes("sequenced") && !orderings.includes("one-way");
+  return common.find((sender) => !isByState || findRole(protocol, sender)?.external !== true);
 }
 
 function checkInputs(planned: RoleWithPlan): Diagnostic | undefined {
@@ -111,11 +114,15 @@ interface ForkWithConflict {
 }
 
 function forkInFront(planned: RoleWithPlan, pair: readonly [Target, Target]): ForkWithConflict | undefined {
-  const { protocol, role, components } = planned;
+  const { protocol, role, plan, components } = planned;
   const [first, second] = [hopsInFront(components, pair[0]), hopsInFront(components, pair[1])];
   if (findFork(first, second, SAME_SENDER) === undefined) return undefined;
   for (const conflict of conflictsOfTargets(protocol, role, pair)) {
-    const fork = findFork(first, second, [...conflict.equalities, ...(conflict.columns ?? []), ...SAME_SENDER]);
+    const fork = findFork(first, second, [
+      ...conflict.equalities,
+      ...writtenColumns(plan, [...first, ...second], conflict),
+      ...SAME_SENDER,
+    ]);
     if (fork !== undefined) return { fork, conflict };
   }
   return undefined;
@@ -185,25 +192,51 @@ function checkOutputs(planned: RoleWithPlan): Diagnostic | undefined {
     });
   for (const [first, second] of pairsOf(routed)) {
     const { receiver } = first.output;
-    if (second.output.receiver !== receiver || !haveOrder(first.ordering, second.ordering)) continue;
-    const found = forkOfOutputs(planned, first, second);
-    if (found === undefined) continue;
-    const [earlier, later] = [describeOutput(role, first.output), describeOutput(role, second.output)];
-    return refuseFork(plan, { earlier, later, sender: role.name, receiver: receiver.name, ...found });
+    if (second.output.receiver !== receiver) continue;
+    for (const given of conditionsOfOrder(role, first, second)) {
+      const found = forkOfOutputs(planned, first, second, given);
+      if (found === undefined) continue;
+      const [earlier, later] = [describeOutput(role, first.output), describeOutput(role, second.output)];
+      return refuseFork(plan, { earlier, later, sender: role.name, receiver: receiver.name, ...found });
+    }
   }
   return undefined;
 }
 
-function forkOfOutputs(planned: RoleWithPlan, first: RoutedOutput, second: RoutedOutput): ForkWithConflict | undefined {
-  // Requests have no order but that of the messages which caused them, and only those of one sender have one.
-  const areRequests = first.ordering === "follows" && second.ordering === "follows";
-  const given = areRequests ? SAME_SENDER : [];
+/** Yields the conditions under which the original sends two outputs in an order that the receiver may rely on. */
+function* conditionsOfOrder(role: Role, first: RoutedOutput, second: RoutedOutput): Generator<Equalities> {
+  if (first.ordering === "one-way" || second.ordering === "one-way") {
+    yield [];
+    return;
+  }
+  // Requests pass on the order of the messages which caused them, and only those of one sender have one.
+  if (haveOrder(first.ordering, second.ordering)) yield SAME_SENDER;
+  // Two `put`s that overwrite one row must reach the replica in that order, even if two clients have asked for them.
+  if (first.output.kind === "send" && second.output.kind === "send")
+    for (const { equalities } of conflictsInState(role, first.output, second.output)) yield equalities;
+}
+
+function forkOfOutputs(
+  planned: RoleWithPlan,
+  first: RoutedOutput,
+  second: RoutedOutput,
+  given: Equalities,
+): ForkWithConflict | undefined {
   if (findFork(first.path, second.path, given) === undefined) return undefined;
   for (const conflict of conflictsOnPaths(planned, first, second)) {
-    const fork = findFork(first.path, second.path, [...conflict.equalities, ...(conflict.columns ?? []), ...given]);
+    const columns = writtenColumns(planned.plan, [...first.path, ...second.path], conflict);
+    const fork = findFork(first.path, second.path, [...conflict.equalities, ...columns, ...given]);
     if (fork !== undefined) return { fork, conflict };
   }
   return undefined;
+}
+
+/**
+ * Only the author knows whether a client keeps the messages for different keys apart. The compiler might route the lines
+ * of a chat by their ids, which always differ.
+ */
+function writtenColumns(plan: RequestedPlan, hops: readonly Hop[], { columns = [] }: Conflict): Equalities {
+  return hops.some((hop) => hasChosenKey(plan, hop)) ? [] : columns;
 }
 
 function* conflictsOnPaths(

@@ -68,7 +68,7 @@ export function refuseFork(plan: RequestedPlan, reordering: Reordering): Diagnos
     scenario: [
       `without the plan, one link takes both from \`${sender}\` to \`${receiver}\`. With it, either may arrive first, and ${describeConflict(conflict)}.`,
     ],
-    help: `${helpFor(fork, conflict)} ${OR_DECLARE}`,
+    help: `${helpFor(plan, fork, conflict)} ${OR_DECLARE}`,
   });
 }
 
@@ -99,12 +99,21 @@ function describeConflict({ observer, field }: Conflict): string {
   return `their order may matter to \`${field}\` of \`${observer.name}\``;
 }
 
-function helpFor([first, second]: Fork, { observer }: Conflict): string {
+/** Tests for a hop whose partition follows from a key that the compiler has chosen. */
+export function hasChosenKey({ components }: RequestedPlan, { component, at }: Hop): boolean {
+  const request = components.find(({ name }) => name === component.name);
+  return typeof at !== "string" && request?.into !== undefined && request.by === undefined;
+}
+
+function helpFor(plan: RequestedPlan, [first, second]: Fork, { observer }: Conflict): string {
   const front = [first, second].find((hop) => hop?.component.ahead !== undefined)?.component;
   if (front !== undefined) return `give \`${front.name}\` the key \`by: "from.id"\`, which keeps each sender's order.`;
   if (first === undefined || first.component !== second?.component) return "keep both in one component.";
-  if (observer.isPort === true) return "make the handler a request with `@Ask`, or call the port from one instance.";
+  if (observer.isPort === true)
+    return "route both by the key of the state that they use, or call the port from one instance.";
   const hasKeys = typeof first.at !== "string" && typeof second.at !== "string";
+  if (observer.external && hasChosenKey(plan, first))
+    return `give \`${first.component.name}\` a key with \`by\`. Only the messages for one key then keep their order.`;
   if (hasKeys && observer.external) return "put the routing key into both messages, in a column of the same name.";
   return "route both by one key, such as that of the receiver's state, or combine them into one message.";
 }

@@ -24,17 +24,20 @@ export type Output = { readonly handler: Handler; readonly receiver: Role } & (
  * - `follows`: a request, or its reply, that passes on the order of one-way messages. In
  *   `@On() async put(m) { await this.auth.check(m); this.values.set(m.key, m.value); }`, two `put`s take effect in the
  *   order of the replies.
+ * - `sequenced`: a request from a handler with state, at its receiver and wherever that passes it on. That state has put its activations in sequence, as in
+ *   `@Ask() async put(m) { this.rows.set(m.key, m.value); await this.replica.copy(m); }`, and the link keeps it.
  * - `none`: any other request or reply. Those that are in flight together have no order.
  */
-export type Ordering = "one-way" | "follows" | "none";
+export type Ordering = "one-way" | "follows" | "sequenced" | "none";
 
 export function haveOrder(first: Ordering, second: Ordering): boolean {
-  return first === "one-way" || second === "one-way" || (first === "follows" && second === "follows");
+  return first === "one-way" || second === "one-way" || (first !== "none" && second !== "none");
 }
 
 export function orderingOfTarget(protocol: Protocol, { handler, request }: Target): Ordering {
   if (request === undefined && isOneWay(handler)) return "one-way";
-  return orderedHandlers(protocol).has(handler) ? "follows" : "none";
+  if (orderedHandlers(protocol).has(handler)) return "follows";
+  return request === undefined && sequencedHandlers(protocol).has(handler) ? "sequenced" : "none";
 }
 
 export function orderingOfOutput(protocol: Protocol, output: Output): Ordering {
@@ -45,7 +48,8 @@ export function orderingOfOutput(protocol: Protocol, output: Output): Ordering {
   const isRequest = areAllAsked || output.receiver.isPort === true;
   if (output.kind === "send" && !isRequest) return "one-way";
   const askers = output.kind === "send" ? [output.handler] : targets.map(({ handler }) => handler);
-  return askers.some((asker) => orderedHandlers(protocol).has(asker)) ? "follows" : "none";
+  if (askers.some((asker) => orderedHandlers(protocol).has(asker))) return "follows";
+  return output.kind === "send" && sequencedHandlers(protocol).has(output.handler) ? "sequenced" : "none";
 }
 
 function isAsked({ trigger }: Handler): boolean {
@@ -68,6 +72,22 @@ const orderedHandlers = memoise((protocol: Protocol): ReadonlySet<Handler> => {
     for (const handler of asked) if (handler.body !== undefined) ordered.add(handler);
   }
   return ordered;
+});
+
+/** The handlers that are asked by a handler with state, directly or through others. */
+const sequencedHandlers = memoise((protocol: Protocol): ReadonlySet<Handler> => {
+  const askedBy = (asker: Handler): readonly Handler[] =>
+    sendsIn(asker)
+      .flatMap((send) => receiversOf(protocol, asker, send))
+      .filter(isAsked);
+  const servers = protocol.roles.filter(({ external }) => !external);
+  const withState = servers.flatMap((role) =>
+    role.handlers.filter((handler) => inferFootprint(role, handler).accesses.length > 0),
+  );
+  const sequenced = new Set(withState.flatMap(askedBy));
+  // The loop also visits the handlers that it adds.
+  for (const asker of sequenced) for (const handler of askedBy(asker)) sequenced.add(handler);
+  return sequenced;
 });
 
 export function isOpaque(protocol: Protocol, handler: Handler): boolean {

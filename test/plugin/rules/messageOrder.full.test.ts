@@ -76,6 +76,9 @@ const authorised = (trigger: string, key: string): string =>
 const handOff = (trigger: string): string =>
   `${trigger} async act(m: Row): Promise<void> { await this.mirror.swap(m); }`;
 
+const replicated =
+  "@Ask() async act(m: Row): Promise<void> { this.rows.set(m.key, m.value); await this.mirror.swap(m); }";
+
 const CHECKED = "if (check(m.value)) this.rows.delete(m.key);";
 const SWAPPED = "this.mirror.set({ key: m.value, value: m.key });";
 const PASS = act("this.gateway.pass(m);");
@@ -100,6 +103,28 @@ const REORDERING: readonly (readonly [...Case, pair: string])[] = [
     "`dump` and `act`",
   ],
   ["proxies in turn behind one-way messages", { server: handOff("@On()") }, PROXY, "`swap` and an earlier one"],
+  ["proxies in turn behind writes to the state", { server: replicated }, PROXY, "`swap` and an earlier one"],
+  [
+    "proxies by sender behind writes to the state",
+    { server: replicated },
+    PROXY.replace("into", 'by: "from.id", into'),
+    "`swap` and an earlier one",
+  ],
+  [
+    "fronts in turn before the requests of a server with state",
+    {
+      server: `@Ask() act(m: Row): void { ${CHECKED} }`,
+      gateway: "@Ask() async write(m: Row): Promise<void> { this.seen.set(m.key, m.value); await this.server.act(m); }",
+    },
+    FRONT,
+    "`act` and an earlier one",
+  ],
+  [
+    "a key that the compiler chooses for answers",
+    { server: act("this.rows.delete(m.key); from.row(m);") },
+    "main: { into: 3 }",
+    "`row` and an earlier one",
+  ],
   [
     "two components that send to one client",
     { server: act("from.row(m); from.end({});") },
@@ -210,6 +235,11 @@ it.each<Case>([
 it.each<Case>([
   ["requests through fronts in turn", { server: ask(`${CHECKED} ${SWAPPED}`) }, FRONT],
   ["requests through proxies in turn", { server: handOff("@Ask()") }, PROXY],
+  [
+    "requests through proxies by the key of their state",
+    { server: replicated },
+    PROXY.replace("into", 'by: "key", into'),
+  ],
   ["replies for which requests wait", { gateway: authorised("@Ask()", "m.value") }, BY_KEY],
   ["replies for different keys", { gateway: authorised("@On()", "m.key") }, BY_KEY],
   ["a replicated message, which fences order", { server: dump("this.rows.clear();") }, BY_KEY],

@@ -7,7 +7,7 @@ import type { Span } from "../model/span.ts";
 import { declaredType } from "./domain/declaredTypes.ts";
 import { Heap, reachable, type HeapObject } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
-import { primitive, STRING, type Type } from "./domain/types.ts";
+import { primitive, STRING, UNDEFINED, union, type Type } from "./domain/types.ts";
 import type { Binding } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline } from "./interpreter/execute.ts";
@@ -267,7 +267,11 @@ function createWorld(
         heap.flag(object, "borrowed");
         if (object.flags.has("open")) heap.flag(object, "unchecked");
       }
-      return type;
+      if (!declarations.hasUncheckedResult(site)) return type;
+      // Whoever sends the text chooses the shape of `JSON.parse(unseal(ticket)) as Voucher`.
+      const parsed = heap.anyData(`unchecked result ${String(heap.idOf(site))}`, "restored", "json");
+      for (const object of parsed.objects) heap.flag(object, "parsed");
+      return [type, parsed, primitive(UNDEFINED)].reduce(union);
     },
     fitsParameter: (run, site, position, value) => {
       const admitted = declarations.trustedParameter(site, position);

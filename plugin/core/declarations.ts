@@ -31,6 +31,8 @@ export interface Declarations {
   readonly replyOf: (role: string, message: string) => Schema | undefined;
   /** Returns the result type of the function that a call of `pure` or `injective` yields. */
   readonly trustedResult: (call: Span) => Schema;
+  /** Tests whether that type is only claimed, as by a cast of parsed JSON. */
+  readonly hasUncheckedResult: (call: Span) => boolean;
   /** Lists the members of the type of that function's parameter at a position; see `admittedBy`. */
   readonly trustedParameter: (call: Span, position: number) => readonly Schema[];
   /** Returns the variable of one of the author's classes. */

@@ -61,6 +61,9 @@ const STRINGS: Entries = [
     "toString valueOf toLowerCase toUpperCase trim trimStart trimEnd trimLeft trimRight",
     pure("string", takes(string)),
   ),
+  // Parsed JSON may be a text, and then `claims.sub` or `post.link` finds a method that writes HTML.
+  ...rows(STRING, "sub big small bold fixed", pure("string", takes(string))),
+  ...rows(STRING, "link anchor", pure("string", takes(string, string))),
   ...rows(STRING, "toLocaleLowerCase toLocaleUpperCase", pure("string", withoutOptions(string), { local: always })),
   ...rows(STRING, "charAt slice substring substr", pure("string", takes(string, numeric, numeric))),
   ...rows(STRING, "at", pure(["string", "undefined"], takes(string, numeric))),

@@ -40,6 +40,7 @@ import { durableFields, fieldDeclarations, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
 import { readTopLevel, type UsedConstant } from "./readTopLevel.ts";
+import { hasUncheckedResult } from "../types/uncheckedResult.ts";
 import { classesOf, errorClassesOf } from "./classesOf.ts";
 import { readSignatures } from "./signatures.ts";
 
@@ -270,6 +271,11 @@ export function analyseClasses(
     trustedResult: (call) => {
       const signature = signatureAt(call);
       return signature === undefined ? { kind: "unknown" } : describe(signature.getReturnType());
+    },
+    hasUncheckedResult: (call) => {
+      const node = desugared.nodeOf(call);
+      const [wrapped] = node !== undefined && ts.isCallExpression(node) ? node.arguments : [];
+      return wrapped !== undefined && hasUncheckedResult(wrapped, checker);
     },
     trustedParameter: (call, position) => {
       const declared = signatureAt(call)?.getTypeParameterAtPosition(position);

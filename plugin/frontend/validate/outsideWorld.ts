@@ -90,7 +90,20 @@ const RANDOM_CRYPTO =
 const HARMLESS_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
   ["net", ["isIP", "isIPv4", "isIPv6"]],
   ["http", ["METHODS", "STATUS_CODES"]],
-  ["zlib", ["gzip", "gunzip", "deflate", "inflate", "brotliCompress", "brotliDecompress"].map((name) => `${name}Sync`)],
+  [
+    "zlib",
+    [
+      "gzip",
+      "gunzip",
+      "unzip",
+      "deflate",
+      "inflate",
+      "deflateRaw",
+      "inflateRaw",
+      "brotliCompress",
+      "brotliDecompress",
+    ].map((name) => `${name}Sync`),
+  ],
 ]);
 
 const CLOCK_MODULES = new Set(["perf_hooks"]);

@@ -47,6 +47,7 @@ import { contains } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyWrittenPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfSplitWrites, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
+import { warnOfComputedNaN } from "./rules/computedNaN.ts";
 import { refuseReordering } from "./rules/messageOrder.ts";
 import { relianceOf } from "./rules/reliance.ts";
 import { refuseSeparatedRejections } from "./rules/separatedRejection.ts";
@@ -262,6 +263,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
           (refusal) => !followsFrom(language, refusal) && !concernsUnreadablePlan(refusal, requested),
         ),
         ...(isRefused ? [] : checkRewrite(protocol, requested.plans, applied.rewrite)),
+        ...(isRefused ? [] : warnOfComputedNaN(protocol, applied.rewrite)),
         ...(isRefused ? [] : warnOfReordering(open, protocol, requested.plans, applied.rewrite)),
       ]);
   const result: CompileResult = {

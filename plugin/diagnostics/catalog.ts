@@ -806,6 +806,12 @@ const entries = {
     label: "any of these messages may need all partitions",
     help: 'let the message alone decide whether it needs them, or a column that exceeds a number which only grows. If the whole protocol tolerates reordering, add `export const network = "unordered";` to the plan.',
   },
+  RVN382: {
+    name: "computed-nan",
+    severity: "warning",
+    label: "a number in this message may be NaN",
+    help: "send it only if `Number.isFinite` holds for that number.",
+  },
   RVN385: {
     name: "cannot-restart-alone",
     severity: "error",

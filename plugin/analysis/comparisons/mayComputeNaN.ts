@@ -1,7 +1,7 @@
 /** Decides whether a server may send NaN in a column that a proof compares, although no client can send it there. */
 import type { SendEffect } from "../../model/effect.ts";
 import { findColumn, type Handler, type Protocol } from "../../model/protocol.ts";
-import type { Term } from "../../model/term.ts";
+import { termsWithin, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { ValueTracer, type Source } from "./traceValues.ts";
@@ -19,14 +19,50 @@ export function mayComputeNaN(
   send: SendEffect,
   compared: readonly Source[],
 ): boolean {
+  return listComputed(protocol, sender, send, compared).some(({ handler, term }) => mayYieldNaN(handler, term));
+}
+
+/** The functions that yield NaN for an ordinary text or a negative number. */
+const PARTIAL = /^(?:Number|(?:Number\.)?parse(?:Int|Float)|Date\.parse|new Date|Math\.(?:sqrt|log\w*|pow|acos|asin))$/;
+
+/** Finds the usual sources of NaN, for a warning. Unlike {@link mayComputeNaN}, it ignores `a - b` of two infinities. */
+export function isLikelyToComputeNaN(
+  protocol: Protocol,
+  sender: Handler,
+  send: SendEffect,
+  compared: readonly Source[],
+): boolean {
+  return listComputed(protocol, sender, send, compared).some(({ term }) => {
+    if (term.kind !== "pure") return false;
+    if (term.name !== "/" && term.name !== "%") return PARTIAL.test(term.name) && term.args.some(mayVary);
+    return term.args.slice(1).some(mayVary);
+  });
+}
+
+/** A literal, or the number of peers, is not zero by accident. */
+function mayVary(term: Term): boolean {
+  return termsWithin(term).some(
+    (part) => VARYING.has(part.kind) && !(part.kind === "opaque" && part.input !== undefined),
+  );
+}
+
+const VARYING: ReadonlySet<Term["kind"]> = new Set(["payload", "read", "element", "opaque"]);
+
+/** Lists the operations whose results a send may put into a compared column. */
+function listComputed(
+  protocol: Protocol,
+  sender: Handler,
+  send: SendEffect,
+  compared: readonly Source[],
+): ValueTracer["computed"] {
   const { payload, roles, message } = send;
-  if (payload === undefined) return false;
+  if (payload === undefined) return [];
   const tracer = new ValueTracer(protocol);
   for (const source of compared) {
     const isOfMessage = roles.includes(source.handler.role) && messageOf(source.handler) === message;
     if (isOfMessage && mayBeNumber(source)) tracer.trace(sender, payload, source);
   }
-  return tracer.computed.some(({ handler, term }) => mayYieldNaN(handler, term));
+  return tracer.computed;
 }
 
 function mayBeNumber({ handler, path }: Source): boolean {

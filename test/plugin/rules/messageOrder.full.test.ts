@@ -113,7 +113,7 @@ const REORDERING: readonly (readonly [...Case, pair: string])[] = [
   [
     "fronts in turn before the requests of a server with state",
     {
-      server: `@Ask() act(m: Row): void { ${CHECKED} }`,
+      server: "@Ask() act(m: Row): void { if (check(m.value)) this.rows.set(m.key, m.value); }",
       gateway: "@Ask() async write(m: Row): Promise<void> { this.seen.set(m.key, m.value); await this.server.act(m); }",
     },
     FRONT,

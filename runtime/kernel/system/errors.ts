@@ -30,15 +30,20 @@ export function rejectionOf(thrown: unknown, classes: ErrorClasses, isOfPort = f
   const name = nearestClass(Object(thrown) as object, classes);
   // An unexported `class DbError extends AppError` may add a connection string to the data of its exported base.
   const own = Reflect.getPrototypeOf(Object(thrown) as object);
-  const isExported = classes.get(name) === own && !BUILT_IN_ERRORS.some(({ prototype }) => prototype === own);
+  const isOfOwnClass = classes.get(name) === own && !withPrivateData.has(thrown as object);
+  const isExported = isOfOwnClass && !BUILT_IN_ERRORS.some(({ prototype }) => prototype === own);
   const sendsData = isExported || isOfPort;
   const causes = sendsData ? causesOf(thrown, MAX_CAUSES) : [];
   return {
     error: sendsData ? dataOfError(thrown) : describeError(thrown),
     ...(name !== undefined && { class: name }),
     ...(causes.length > 0 && { causes }),
+    ...(isOfPort && !isExported && { isPrivate: true }),
   };
 }
+
+/** The copies of a port's errors that have the prototype of an exported base, but the data of another class. */
+const withPrivateData = new WeakSet<object>();
 
 /** A chain of causes may be a cycle. */
 const MAX_CAUSES = 8;
@@ -53,6 +58,7 @@ function causesOf(error: unknown, limit: number): readonly object[] {
 export function errorOfRejection(rejection: { readonly [property: string]: unknown }, classes: ErrorClasses): Error {
   const { error: data, class: name, causes } = rejection;
   const error = copyOfError(data, classes.get(name));
+  if (rejection["isPrivate"] === true) withPrivateData.add(error);
   let last = error;
   for (const cause of Array.isArray(causes) ? causes.slice(0, MAX_CAUSES).map(describeError) : []) {
     const value = copyOfError(cause, BUILT_IN_ERRORS.find((builtIn) => builtIn.name === cause.name)?.prototype);

@@ -212,6 +212,13 @@ describe("a rejection", () => {
     expect(JSON.stringify(rejectionOf(thrown, classes))).not.toContain("hunter2");
   });
 
+  it("does not pass on the data that a handler has received from a port's unexported subclass", () => {
+    const thrown = Object.assign(new (class extends Missing {})({ id: "a" }), secret);
+    const received = errorOfRejection({ ...rejectionOf(thrown, classes, true) }, classes);
+    expect(received).toMatchObject(secret);
+    expect(JSON.stringify(rejectionOf(received, classes))).not.toContain("hunter2");
+  });
+
   it("keeps the codes of any error", () => {
     expect(Object.entries(copied({ code: 4, why: "x" }))).toEqual([["code", 4]]);
   });

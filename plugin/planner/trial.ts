@@ -41,7 +41,9 @@ export function tryPlan(protocol: Protocol, role: Role, requests: readonly Compo
 export function keepingOrder(protocol: Protocol, role: Role, trial: Trial): Trial {
   if (!isLegal(trial)) return trial;
   const rewrite = { roles: [{ role: role.name, components: trial.components }] };
-  return { ...trial, refusals: refuseReordering(protocol, [toRequestedPlan(role, trial.requests)], rewrite) };
+  // No author has chosen these keys, so nobody has said that a client keeps their messages apart.
+  const requests = trial.requests.map(({ by: _, ...request }) => request);
+  return { ...trial, refusals: refuseReordering(protocol, [toRequestedPlan(role, requests)], rewrite) };
 }
 
 export function decidePlan(protocol: Protocol, plan: RequestedPlan, force = false): Decision {

@@ -24,11 +24,15 @@ export class CallGraph {
   /** The identifiers that are assigned, or whose object is changed, by their text. */
   readonly #writes = new Map<string, ts.Expression[]>();
 
-  /** @param pure The declarations that `pure` initialises. */
+  /**
+   * @param pure The top-level constants that `pure` initialises.
+   * @param nestedPure The other calls of `pure`, as in `const tokens = { sign: pure(…) }`.
+   */
   constructor(
     readonly checker: ts.TypeChecker,
     readonly files: ReadonlySet<ts.SourceFile>,
     readonly pure: ReadonlySet<ts.Node>,
+    readonly nestedPure: readonly ts.Node[],
   ) {
     for (const file of files) visitTree(file, (node) => this.#index(node));
   }

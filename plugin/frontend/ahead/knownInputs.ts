@@ -20,6 +20,11 @@ export function readsClock(graph: CallGraph, node: ts.Node): boolean {
   return name === "now" || (name === "Date" && node.arguments?.[0] === undefined);
 }
 
+/** Tests for `new Date("1900-01-01")`. */
+export function isFixedDate(graph: CallGraph, call: ts.CallExpression | ts.NewExpression): boolean {
+  return ts.isNewExpression(call) && foreignName(graph, call.expression) === "Date" && !readsClock(graph, call);
+}
+
 /** Returns the name under which a library or a package declares something, and otherwise the empty string. */
 function foreignName(graph: CallGraph, node: ts.Node): string {
   const declaration = graph.declarationOf(node);

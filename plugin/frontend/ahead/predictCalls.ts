@@ -1,5 +1,5 @@
 /** Derives the predictors of a role's message handlers; see model/predictor.ts. */
-import { ts } from "ts-morph";
+import { SyntaxKind, ts } from "ts-morph";
 import type { Predictions } from "../../model/predictor.ts";
 import type { Role } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
@@ -7,7 +7,7 @@ import { modulesReached } from "../project/modulesReached.ts";
 import type { OpenProject } from "../project/project.ts";
 import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
-import { CallGraph, isCallee, nameOf } from "./callGraph.ts";
+import { CallGraph, isCallee, isTopLevel, nameOf } from "./callGraph.ts";
 import { describePure } from "./capturedValues.ts";
 import { inlineFunction } from "./inlineFunction.ts";
 import { PartialRun, path, type Surroundings } from "./partialRun.ts";
@@ -17,13 +17,21 @@ const MAX_HELPER_DEPTH = 3;
 /** Returns undefined if the project declares no pure function. */
 export function readCallGraph(open: OpenProject): CallGraph | undefined {
   const files = [...modulesReached(open, isProjectImport).keys()];
-  const pure = files
-    .flatMap(({ fileName }) => open.fileAt(fileName)?.getVariableDeclarations() ?? [])
-    .filter((declaration) => ["pure", "injective"].includes(rivenCall(declaration.getInitializer()) ?? ""))
-    .map(({ compilerNode }) => compilerNode)
-    .filter(({ parent }) => (parent.flags & ts.NodeFlags.Const) !== 0);
-  if (pure.length === 0) return undefined;
-  return new CallGraph(open.checker, new Set(files), new Set(pure));
+  const calls = files
+    .filter(({ text }) => /pure|injective/.test(text))
+    .flatMap(({ fileName }) => open.fileAt(fileName)?.getDescendantsOfKind(SyntaxKind.CallExpression) ?? [])
+    .filter((call) => ["pure", "injective"].includes(rivenCall(call) ?? ""))
+    .map(({ compilerNode }) => compilerNode);
+  if (calls.length === 0) return undefined;
+  const isDeclared = ({ parent }: ts.Node): boolean =>
+    ts.isVariableDeclaration(parent) && isTopLevel(parent) && (parent.parent.flags & ts.NodeFlags.Const) !== 0;
+  const pure = new Set(calls.filter(isDeclared).map(({ parent }) => parent));
+  return new CallGraph(
+    open.checker,
+    new Set(files),
+    pure,
+    calls.filter((call) => !isDeclared(call)),
+  );
 }
 
 /** @param methods The message handlers. The result is undefined if none of them reaches a pure function. */

@@ -14,8 +14,14 @@ import { nodesIn } from "../syntax/walk.ts";
 import { isCallee, nameOf, type CallGraph } from "./callGraph.ts";
 import { isDraw, readsClock } from "./knownInputs.ts";
 import { topLevelName } from "./topLevelNames.ts";
-import { declarationsUsedBy, findForeignWrite, isPlainConstant, reachedFrom } from "./topLevelValues.ts";
-import { findUnknownLoading, withInitializer } from "./unknownLoading.ts";
+import {
+  declarationsUsedBy,
+  findForeignWrite,
+  isPlainConstant,
+  reachedFrom,
+  withInitializer,
+} from "./topLevelValues.ts";
+import { findUnknownLoading } from "./unknownLoading.ts";
 
 /** @param roles The classes of all roles. A role names its peers, but does not run their code. */
 export function readPureInputs(
@@ -26,10 +32,27 @@ export function readPureInputs(
 ): readonly PureInputs[] {
   const bases = role.heritageClauses?.flatMap((clause) => declarationsUsedBy(graph, clause)) ?? [];
   const peers = roles.filter((other) => other !== role && !bases.includes(other));
-  const named = [...usedTransitively(graph, role, peers)].filter((node) => graph.pure.has(node));
+  const used = usedTransitively(graph, role, peers);
+  const named = [...used].filter((node) => graph.pure.has(node));
   // The role does not name the class of a helper that its constructor receives, except as a type.
   const functions = new Set([...named, ...graph.pureCallsIn(role)]);
-  return [...functions].map((declaration) => describeInputs(graph, declaration, root));
+  const nested = graph.nestedPure.filter((call) => ts.findAncestor(call, (node) => used.has(node)) !== undefined);
+  return [
+    ...[...functions].map((declaration) => describeInputs(graph, declaration, root)),
+    ...nested.map((call) => describeNested(graph, call, [role, ...bases], root)),
+  ];
+}
+
+/**
+ * In `function signer(secret: string) { return pure(…); }`, the function captures whatever some caller has passed. The
+ * arguments of a role are compared, so its own constructor may do that.
+ */
+function describeNested(graph: CallGraph, call: ts.Node, own: readonly ts.Node[], root: string): PureInputs {
+  const name = nameOf(call) || "pure(…)";
+  const creator = ts.findAncestor(call, isCallee);
+  if (creator !== undefined && !own.includes(creator.parent))
+    return { name, compared: [], differsAt: spanOf(call, root) };
+  return { ...describeInputs(graph, call, root), name };
 }
 
 function describeInputs(graph: CallGraph, declaration: ts.Node, root: string): PureInputs {
@@ -66,7 +89,8 @@ function findKnownDraw(graph: CallGraph, declaration: ts.Node): ts.Node | undefi
   const declarations = [...usedTransitively(graph, declaration)].map(withInitializer);
   // A class is reached as a whole, and its other methods may draw ids. The core sees the draws of a call.
   const runsOnlyInCalls = (node: ts.Node): boolean =>
-    ts.isMethodDeclaration(node) || (isCallee(node) && graph.pure.has(node.parent.parent));
+    ts.isMethodDeclaration(node) ||
+    (isCallee(node) && (graph.pure.has(node.parent.parent) || node.parent === declaration));
   const code = declarations.flatMap((node) => nodesIn(node, (part) => !runsOnlyInCalls(part)));
   return code.find((node) => isDraw(graph, node) || (readsClock(graph, node) && !ts.findAncestor(node, isCallee)));
 }

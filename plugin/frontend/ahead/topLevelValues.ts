@@ -15,7 +15,7 @@ export function reachedFrom(graph: CallGraph, roots: readonly ts.Node[]): readon
 }
 
 export function declarationsUsedBy(graph: CallGraph, code: ts.Node): readonly ts.Node[] {
-  return nodesIn(code).flatMap((node) => {
+  return nodesIn(withInitializer(code)).flatMap((node) => {
     const isName = ts.isPropertyAccessExpression(node) || (ts.isIdentifier(node) && isReference(node));
     const used = isName && !ts.isPartOfTypeNode(node) ? graph.declarationOf(node) : undefined;
     if (used === undefined || !graph.isOwn(used)) return [];
@@ -23,6 +23,11 @@ export function declarationsUsedBy(graph: CallGraph, code: ts.Node): readonly ts
     if (ts.isSourceFile(used)) return ts.isPropertyAccessExpression(node.parent) ? [] : [used];
     return isTopLevel(used) ? [used] : [];
   });
+}
+
+/** The variable of `const { privateKey } = generateKeyPairSync("ed25519")` does not contain its initializer. */
+export function withInitializer(node: ts.Node): ts.Node {
+  return ts.isBindingElement(node) ? ts.walkUpBindingElementsAndPatterns(node) : node;
 }
 
 export function isVariable(node: ts.Node): node is ts.VariableDeclaration | ts.BindingElement {

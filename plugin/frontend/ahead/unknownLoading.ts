@@ -10,8 +10,8 @@ import { contains, hasModifier } from "../desugar/nodes.ts";
 import { isAssigned, isReference, unwrapped } from "../syntax/references.ts";
 import { functionOf, isCallee, type CallGraph, type Invocation } from "./callGraph.ts";
 import { isCallable, isHarmlessLibrary } from "./harmless.ts";
-import { isProcess } from "./knownInputs.ts";
-import { declarationsUsedBy, isPlainData, isVariable } from "./topLevelValues.ts";
+import { isFixedDate, isProcess } from "./knownInputs.ts";
+import { declarationsUsedBy, isPlainData, isVariable, withInitializer } from "./topLevelValues.ts";
 
 /** With `objects`, unknown code may create an object with methods, such as a schema, but still no data. */
 export type Trust = "none" | "objects";
@@ -35,15 +35,11 @@ function listLoadingCode(graph: CallGraph, declarations: readonly ts.Node[]): re
     .filter((statement) => declarationsUsedBy(graph, statement).some((used) => objects.includes(used)));
   return [
     ...variables.map(withInitializer),
+    ...declarations.filter(ts.isCallExpression),
     ...declarations.filter((node) => ts.isEnumDeclaration(node) || ts.isExportAssignment(node)),
     ...classes.flatMap(({ members }) => members.flatMap(staticCodeOf)),
     ...statements,
   ];
-}
-
-/** The variable of `const { privateKey } = generateKeyPairSync("ed25519")` does not contain its initializer. */
-export function withInitializer(node: ts.Node): ts.Node {
-  return ts.isBindingElement(node) ? ts.walkUpBindingElementsAndPatterns(node) : node;
 }
 
 function staticCodeOf(member: ts.ClassElement): readonly ts.Node[] {
@@ -79,7 +75,7 @@ class LoadingSearch {
 
   #find(node: ts.Node): ts.Node | undefined {
     if (isCallee(node) || ts.isTypeNode(node)) return undefined;
-    if (ts.isCallExpression(node) && this.#graph.pure.has(node.parent)) {
+    if (ts.isCallExpression(node) && (this.#graph.pure.has(node.parent) || this.#graph.nestedPure.includes(node))) {
       // The argument of `pure` may name a function of a package, for which the author has thereby vouched.
       const [wrapped] = node.arguments;
       return wrapped && contains(wrapped, ts.isCallOrNewExpression) ? this.#find(wrapped) : undefined;
@@ -140,6 +136,7 @@ class LoadingSearch {
   }
 
   #mayYieldData(call: Invocation): boolean {
+    if (isFixedDate(this.#graph, call)) return false;
     const { checker } = this.#graph;
     const type = checker.getTypeAtLocation(call);
     const result = (checker.getAwaitedType(type) ?? type).getNonNullableType();

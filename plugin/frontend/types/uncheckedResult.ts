@@ -6,51 +6,16 @@
  *       try { return JSON.parse(unseal(ticket)); } catch { return undefined; }
  *     });
  *
- * The types of packages are trusted. The project's own code is trusted as far as TypeScript has checked it, which
- * excludes an `any` in a typed place, an assertion, a type argument that only names a result, and an index that may
- * miss.
+ * The types of packages are trusted. A result is checked in two cases:
+ * - Each returned expression evidently has its type, as the result of a validator or a template does.
+ * - The project's code that the function reaches has no untyped data, and claims no type. How such data flows is not
+ *   examined, because TypeScript lets an `any` into any place.
  */
 import { ts } from "ts-morph";
+import { isMutated } from "../ahead/callGraph.ts";
 import { resolveAlias } from "../syntax/declarationOf.ts";
 import { isAssigned, isReference, referencedSymbol, unwrapped } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
-
-/** @param wrapped The argument of `pure`. */
-export function hasUncheckedResult(wrapped: ts.Expression, checker: ts.TypeChecker): boolean {
-  const returned = returnedBy(unwrapped(wrapped));
-  if (returned?.every((value) => hasEvidentType(value, checker)) === true) return false;
-  return codeReachedFrom(wrapped, checker).some((node) => isUnchecked(node, checker));
-}
-
-/** Returns undefined unless the expression is a function. */
-function returnedBy(callee: ts.Expression): readonly ts.Expression[] | undefined {
-  if (!ts.isArrowFunction(callee) && !ts.isFunctionExpression(callee)) return undefined;
-  if (!ts.isBlock(callee.body)) return [callee.body];
-  const statements = nodesIn(callee.body, (node) => !ts.isFunctionLike(node)).filter(ts.isReturnStatement);
-  return statements.flatMap(({ expression }) => expression ?? []);
-}
-
-/** Tests for a value that has its type whatever its operands are, such as `Voucher.parse(json).user`. */
-function hasEvidentType(value: ts.Expression, checker: ts.TypeChecker): boolean {
-  const isEvident = (part: ts.Expression): boolean => hasEvidentType(part, checker);
-  if (isAny(checker.getTypeAtLocation(value))) return false;
-  if (ts.isParenthesizedExpression(value) || ts.isPropertyAccessExpression(value))
-    return !isUnchecked(value, checker) && isEvident(value.expression);
-  if (ts.isConditionalExpression(value)) return isEvident(value.whenTrue) && isEvident(value.whenFalse);
-  if (ts.isBinaryExpression(value))
-    return COMPARISONS.has(value.operatorToken.kind) || (isEvident(value.left) && isEvident(value.right));
-  if (ts.isCallOrNewExpression(value)) {
-    const isGeneric = checker.getResolvedSignature(value)?.declaration?.typeParameters !== undefined;
-    return !isGeneric && isEvident(value.expression) && isOfLibrary(declarationOf(value.expression, checker));
-  }
-  if (!ts.isIdentifier(value)) return ts.isLiteralExpression(value) || EVIDENT_KINDS.has(value.kind);
-  const declaration = declarationOf(value, checker);
-  if (declaration === undefined || isOfLibrary(declaration)) return true;
-  // A constant of an object type may have been given unchecked parts, so it counts only as the receiver of a call.
-  const isReceiver = ts.isPropertyAccessExpression(value.parent) && ts.isCallExpression(value.parent.parent);
-  const isTopLevel = ts.isVariableDeclaration(declaration) && ts.isSourceFile(declaration.parent.parent.parent);
-  return isReceiver && isTopLevel;
-}
 
 const Kind = ts.SyntaxKind;
 const COMPARISONS: ReadonlySet<ts.SyntaxKind> = new Set([
@@ -62,31 +27,128 @@ const EVIDENT_KINDS: ReadonlySet<ts.SyntaxKind> = new Set([
   ...[Kind.TemplateExpression, Kind.PrefixUnaryExpression, Kind.TypeOfExpression],
 ]);
 
-/** Lists the nodes of some code, and of the project's declarations that it names, directly or through others. */
-function codeReachedFrom(root: ts.Node, checker: ts.TypeChecker): readonly ts.Node[] {
+/** @param wrapped The argument of `pure`. */
+export function hasUncheckedResult(wrapped: ts.Expression, checker: ts.TypeChecker): boolean {
+  const isEvident = returnedBy(unwrapped(wrapped))?.every((value) => hasEvidentType(value, checker)) === true;
+  return !isEvident && reachesUnchecked(wrapped, checker);
+}
+
+/** Returns undefined unless the expression is a function. */
+function returnedBy(callee: ts.Expression): readonly ts.Expression[] | undefined {
+  if (!ts.isArrowFunction(callee) && !ts.isFunctionExpression(callee)) return undefined;
+  if (!ts.isBlock(callee.body)) return [callee.body];
+  const statements = nodesIn(callee.body, (node) => !ts.isFunctionLike(node)).filter(ts.isReturnStatement);
+  return statements.flatMap(({ expression }) => expression ?? []);
+}
+
+/** Tests for a value that has its type whatever the arguments are, such as `Voucher.parse(json).user`. */
+function hasEvidentType(value: ts.Expression, checker: ts.TypeChecker): boolean {
+  const isEvident = (part: ts.Expression): boolean => hasEvidentType(part, checker);
+  if (holdsUntyped(checker.getTypeAtLocation(value), checker)) return false;
+  if (isNarrowedToPrimitive(value, checker)) return true;
+  if (ts.isParenthesizedExpression(value) || ts.isPropertyAccessExpression(value))
+    return !mayBeMissing(value, checker) && isEvident(value.expression);
+  if (ts.isConditionalExpression(value)) return isEvident(value.whenTrue) && isEvident(value.whenFalse);
+  if (ts.isBinaryExpression(value))
+    return COMPARISONS.has(value.operatorToken.kind) || (isEvident(value.left) && isEvident(value.right));
+  if (ts.isObjectLiteralExpression(value)) return value.properties.every((member) => isEvidentMember(member, checker));
+  if (ts.isCallOrNewExpression(value)) {
+    const isGeneric = checker.getResolvedSignature(value)?.declaration?.typeParameters !== undefined;
+    return !isGeneric && isOfLibrary(declarationOf(value.expression, checker)) && isEvident(value.expression);
+  }
+  if (ts.isIdentifier(value)) return isEvidentName(value, checker);
+  return ts.isLiteralExpression(value) || EVIDENT_KINDS.has(value.kind);
+}
+
+function isEvidentMember(member: ts.ObjectLiteralElementLike, checker: ts.TypeChecker): boolean {
+  if (ts.isShorthandPropertyAssignment(member)) return hasEvidentType(member.name, checker);
+  return ts.isPropertyAssignment(member) && hasEvidentType(member.initializer, checker);
+}
+
+function isEvidentName(name: ts.Identifier, checker: ts.TypeChecker): boolean {
+  const declaration = declarationOf(name, checker);
+  if (declaration === undefined || isOfLibrary(declaration)) return true;
+  const variable = ts.isBindingElement(declaration) ? ts.walkUpBindingElementsAndPatterns(declaration) : declaration;
+  if (!ts.isVariableDeclaration(variable) || variable.initializer === undefined) return false;
+  if ((ts.getCombinedNodeFlags(variable) & ts.NodeFlags.Const) === 0) return false;
+  const owner = ts.findAncestor(variable, ts.isFunctionLike);
+  // A schema may hold the project's code, as in `z.string().transform((text) => JSON.parse(text) as Voucher)`.
+  if (owner === undefined) return !reachesUnchecked(variable, checker);
+  const uses = nodesIn(owner).filter((node) => ts.isIdentifier(node) && declarationOf(node, checker) === declaration);
+  const isWhole = !nodesIn(variable.name).some((node) => mayBeMissing(node, checker) || hasDefault(node));
+  return isWhole && !uses.some(isMutated) && hasEvidentType(variable.initializer, checker);
+}
+
+function hasDefault(node: ts.Node): boolean {
+  return ts.isBindingElement(node) && node.initializer !== undefined;
+}
+
+/** Tests for `sub` in `typeof sub === "string" ? sub : ""`, if it is declared as `any` or `unknown`. */
+function isNarrowedToPrimitive(value: ts.Expression, checker: ts.TypeChecker): boolean {
+  const symbol = ts.isIdentifier(value) ? referencedSymbol(value, checker) : checker.getSymbolAtLocation(value);
+  if (symbol === undefined || !isTop(checker.getTypeOfSymbol(symbol))) return false;
+  const primitives = ts.TypeFlags.StringLike | ts.TypeFlags.NumberLike | ts.TypeFlags.BooleanLike;
+  return (checker.getTypeAtLocation(value).flags & primitives) !== 0;
+}
+
+/** Searches some code, and the project's declarations that it names, directly or through others. */
+function reachesUnchecked(root: ts.Node, checker: ts.TypeChecker): boolean {
   const reached = new Set([root]);
   for (const code of reached) {
     for (const node of nodesIn(code)) {
+      if (isUntypedData(node, checker) || isClaim(node, checker)) return true;
       const isName = ts.isPropertyAccessExpression(node) || (ts.isIdentifier(node) && isReference(node));
       const declaration = isName ? declarationOf(node, checker) : undefined;
       if (declaration !== undefined && !isOfLibrary(declaration) && !ts.isSourceFile(declaration))
         reached.add(declaration);
     }
   }
-  return [...reached].flatMap((code) => nodesIn(code));
+  return false;
 }
 
-function isUnchecked(node: ts.Node, checker: ts.TypeChecker): boolean {
-  if (ts.isNonNullExpression(node)) return true;
-  if (ts.isAssertionExpression(node)) {
-    const [given, claimed] = [checker.getTypeAtLocation(node.expression), checker.getTypeAtLocation(node)];
-    return !isTop(claimed) && (isAny(given) || !checker.isTypeAssignableTo(given, claimed));
+function isUntypedData(node: ts.Node, checker: ts.TypeChecker): boolean {
+  const isValue = ts.isCallOrNewExpression(node) || ts.isPropertyAccessExpression(node) || ts.isIdentifier(node);
+  if (!isValue || (ts.isIdentifier(node) && !isReference(node))) return false;
+  return holdsUntyped(checker.getTypeAtLocation(node), checker);
+}
+
+/** Tests for `any`, also in the elements or the properties of data. `unknown` reaches a typed place only by a claim. */
+function holdsUntyped(root: ts.Type, checker: ts.TypeChecker): boolean {
+  const types = new Set([root]);
+  for (const type of types) {
+    if (isAny(type)) return true;
+    for (const part of dataPartsOf(type, checker)) types.add(part);
+    // A generic type may expand forever.
+    if (types.size > MAX_TYPES) return true;
   }
-  if (ts.isCallExpression(node) && infersResultFromClaim(node, checker)) return true;
-  if (mayBeMissing(node, checker)) return true;
-  if (!ts.isExpression(node) || !isAny(checker.getTypeAtLocation(node))) return false;
-  const expected = checker.getContextualType(node);
-  return expected !== undefined && !isTop(expected);
+  return false;
+}
+
+const MAX_TYPES = 500;
+
+function dataPartsOf(type: ts.Type, checker: ts.TypeChecker): readonly ts.Type[] {
+  if (type.isUnionOrIntersection()) return type.types;
+  if ((type.flags & ts.TypeFlags.Object) === 0) return [];
+  if (checker.isArrayLikeType(type) || /^(?:Readonly)?(?:Map|Set)$/.test(type.getSymbol()?.name ?? ""))
+    return checker.getTypeArguments(type as ts.TypeReference);
+  if (hasCode(type, checker)) return [];
+  const properties = type.getProperties().map((property) => checker.getTypeOfSymbol(property));
+  return [...properties, ...checker.getIndexInfosOfType(type).map((index) => index.type)];
+}
+
+/** Tests for a function, or an object with methods, such as a schema. */
+function hasCode(type: ts.Type, checker: ts.TypeChecker): boolean {
+  const isCallable = (part: ts.Type): boolean =>
+    part.getCallSignatures().length + part.getConstructSignatures().length > 0;
+  return isCallable(type) || type.getProperties().some((property) => isCallable(checker.getTypeOfSymbol(property)));
+}
+
+function isClaim(node: ts.Node, checker: ts.TypeChecker): boolean {
+  if (ts.isNonNullExpression(node)) return true;
+  if (ts.isFunctionLike(node)) return node.type !== undefined && ts.isTypePredicateNode(node.type);
+  if (ts.isCallExpression(node)) return infersResultFromClaim(node, checker);
+  if (!ts.isAssertionExpression(node)) return mayBeMissing(node, checker);
+  return !checker.isTypeAssignableTo(checker.getTypeAtLocation(node.expression), checker.getTypeAtLocation(node));
 }
 
 /** Tests for `decode<Claims>(token)`, where no argument has anything to do with the type parameter. */
@@ -96,7 +158,14 @@ function infersResultFromClaim(call: ts.CallExpression, checker: ts.TypeChecker)
   const mentions = (node: ts.Node, name: string): boolean =>
     (ts.isIdentifier(node) && node.text === name) || ts.forEachChild(node, (child) => mentions(child, name)) === true;
   const { typeParameters = [], parameters } = declaration;
-  return [...typeParameters].some(({ name }) => !parameters.some((parameter) => mentions(parameter, name.text)));
+  const isFree = [...typeParameters].some(
+    ({ name }) => !parameters.some((parameter) => mentions(parameter, name.text)),
+  );
+  // `z.coerce.number()` has such a parameter too, but gives a schema.
+  const result = checker.getTypeAtLocation(call).getNonNullableType();
+  const isSchema =
+    (result.flags & ts.TypeFlags.Object) !== 0 && !checker.isArrayLikeType(result) && hasCode(result, checker);
+  return isFree && !isSchema;
 }
 
 /** Tests for `parts[1]`, `const [, user] = parts` and `headers.user`, if their types omit `undefined`. */
@@ -109,9 +178,9 @@ function mayBeMissing(node: ts.Node, checker: ts.TypeChecker): boolean {
   if (ts.isPropertyAccessExpression(node) && owner.getProperty(node.name.text) !== undefined) return false;
   // A missing receiver makes the function throw, and then it has no result.
   const isReceiver = ts.isPropertyAccessExpression(node.parent) && node.parent.questionDotToken === undefined;
-  const hasDefault = ts.isBinaryExpression(node.parent) && node.parent.left === node;
+  const hasFallback = ts.isBinaryExpression(node.parent) && node.parent.left === node;
   const admitsUndefined = checker.isTypeAssignableTo(checker.getUndefinedType(), checker.getTypeAtLocation(node));
-  return !isReceiver && !hasDefault && !admitsUndefined;
+  return !isReceiver && !hasFallback && !admitsUndefined;
 }
 
 function declarationOf(node: ts.Node, checker: ts.TypeChecker): ts.Declaration | undefined {

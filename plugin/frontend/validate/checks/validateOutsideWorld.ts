@@ -22,7 +22,11 @@ export const validateOutsideWorld: Validator = (check) => {
     const settings = code === "RVN102" && Node.isNode(place) ? constantAround(place) : undefined;
     if (settings !== undefined) {
       if (!reportedSettings.has(settings))
-        check.report(code, message, span, { ...details, related: usesOf(settings, check) });
+        check.report(code, message, span, {
+          ...details,
+          ...(isSetting && { help: PASS_SETTING }),
+          related: usesOf(settings, check),
+        });
       reportedSettings.add(settings);
       return;
     }
@@ -53,6 +57,8 @@ function usesOf(constant: VariableDeclaration, { find }: Check): readonly { mess
 }
 
 const MOST_USES = 5;
+const PASS_SETTING =
+  "pass the setting to the `pure` function as an argument, because other nodes may call that function too.";
 
 function checkNode(node: Node, check: Check): void {
   if (isWholeName(node)) checkName(node, check);

@@ -93,3 +93,17 @@ it("starts and verifies with compared bytes", () =>
      const KEYS = { current: SALT.slice(), salt: SALT };
      const sign = pure((user: string): string => createHmac("sha256", KEYS.current).update(SALT).update(user).digest("hex"));`,
   ));
+
+describe("a call of `pure` that initialises no top-level constant", () => {
+  const encode = "pure((user: string): string => new Coder(secret).encode(user))";
+
+  it("has its constants compared", () => {
+    const checked = compile(`const secret = nanoid(); const tokens = { sign: ${encode} }; const { sign } = tokens;`);
+    expect([refusals(checked), comparedConstants(checked).includes("secret")]).toEqual([[], true]);
+  });
+
+  it("is refused in a factory", () => {
+    const checked = compile(`function create(secret: string) { return ${encode}; } const sign = create(nanoid());`);
+    expect(checked.errors.map(({ code }) => code)).toContain("RVN263");
+  });
+});

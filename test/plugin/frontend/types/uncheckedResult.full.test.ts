@@ -7,11 +7,13 @@ const PACKAGE = `declare module "seals" {
   export function verify(text: string): string | { [claim: string]: any };
   export function decode<T>(text: string): T;
   export function headers(text: string): Record<string, string>;
-  export interface Shape<T> { parse(value: unknown): T }
+  export interface Shape<T> { parse(value: unknown): T; transform<U>(convert: (value: T) => U): Shape<U> }
   export function shape<T>(example: T): Shape<T>;
 }`;
 const TOP = `import { decode, headers, shape, unseal, verify } from "seals";
   const Claims = shape({ user: "" });
+  const Parsed = shape("").transform((text) => JSON.parse(text) as { user: string });
+  function isClaims(value: unknown): value is { user: string } { return typeof value === "object" && value !== null; }
   function read(text: string): { user: string } { return JSON.parse(unseal(text)); }`;
 
 function codesWith(top: string, members: string, components: string): readonly string[] {
@@ -37,6 +39,10 @@ describe("as a routing key", () => {
     "(verify(token) as { user: string }).user",
     "decode<{ user: string }>(token).user",
     "read(token).user",
+    "Parsed.parse(token).user",
+    '{ const users: string[] = [unseal(token)].map((text) => JSON.parse(text)); return users.at(0) ?? ""; }',
+    '{ const claims: unknown = decode(token); return isClaims(claims) ? claims.user : ""; }',
+    "{ const claims = Claims.parse({}); claims.user = JSON.parse(unseal(token)); return claims.user; }",
     'unseal(token).split(":")[1]!',
     "{ const claims: { user: string } = JSON.parse(unseal(token)); return claims.user; }",
     "{ const users: string[] = []; users.push(JSON.parse(unseal(token))); return users.pop() ?? ''; }",
@@ -46,6 +52,8 @@ describe("as a routing key", () => {
 
   it.each([
     "unseal(token).trim()",
+    '{ const claims = Claims.parse(JSON.parse(unseal(token.split(".")[1]!))); return claims.user; }',
+    '{ const claims = JSON.parse(unseal(token)) as { user?: unknown }; return typeof claims.user === "string" ? claims.user : ""; }',
     "String(JSON.parse(unseal(token)).user)",
     "`${(verify(token) as { user: string }).user}`",
     "Claims.parse(JSON.parse(unseal(token))).user",

@@ -5,13 +5,13 @@
  *     @On() close(m: { samples: number[] }): void { this.server.closed({ mean: sum(m.samples) / m.samples.length }); }
  */
 import { findComparedValues } from "../analysis/comparisons/comparedValues.ts";
-import { isLikelyToComputeNaN } from "../analysis/comparisons/mayComputeNaN.ts";
+import { listLikelyNaN } from "../analysis/comparisons/mayComputeNaN.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Rewrite } from "../model/component.ts";
 import type { SendEffect } from "../model/effect.ts";
 import { sendsIn, type Protocol } from "../model/protocol.ts";
-import { termsWithin } from "../model/term.ts";
+import { sameTerm, termsWithin, type PureTerm, type Term } from "../model/term.ts";
 import { relianceOf } from "./reliance.ts";
 
 const TESTS_FOR_NAN = /^(?:Number\.)?is(?:NaN|Finite|Integer|SafeInteger)$/;
@@ -21,10 +21,18 @@ export function warnOfComputedNaN(protocol: Protocol, rewrite: Rewrite): readonl
   if (reliance === undefined) return [];
   const { columns } = findComparedValues(protocol, reliance);
   const handlers = protocol.roles.filter(({ external }) => !external).flatMap((role) => role.handlers);
-  const sends = handlers.flatMap((handler) =>
-    sendsIn(handler).filter((send) => !isTested(send) && isLikelyToComputeNaN(protocol, handler, send, columns)),
+  // A number may pass through many messages, but one test where it is computed serves them all.
+  const firstSends = new Map<PureTerm, SendEffect>();
+  for (const handler of handlers) {
+    for (const send of sendsIn(handler)) {
+      const sources = listLikelyNaN(protocol, handler, send, columns).filter((source) => !isHandled(send, source));
+      for (const source of sources)
+        if (!firstSends.has(source) || isPartOf(source, send.payload)) firstSends.set(source, send);
+    }
+  }
+  const bySpan = new Map(
+    [...firstSends.values()].map((send) => [`${send.span.file} ${String(send.span.start)}`, send]),
   );
-  const bySpan = new Map(sends.map((send) => [`${send.span.file} ${String(send.span.start)}`, send]));
   return [...bySpan.values()].map(({ message, span }) =>
     createDiagnostic("RVN382", `under this plan, \`${message}\` is lost if it holds NaN`, span, {
       scenario: ["a proof compares that column, so the sender's activation would fail. The original delivers it."],
@@ -32,7 +40,28 @@ export function warnOfComputedNaN(protocol: Protocol, rewrite: Rewrite): readonl
   );
 }
 
-function isTested({ guard = [] }: SendEffect): boolean {
-  const terms = guard.flatMap(({ term }) => termsWithin(term));
-  return terms.some((term) => term.kind === "pure" && TESTS_FOR_NAN.test(term.name));
+/** Tests whether the author has thought of it: by `Number.isFinite(mean)`, by `count === 0`, or by `Number(text) || 0`. */
+function isHandled({ guard = [], payload }: SendEffect, source: PureTerm): boolean {
+  const sent = payload === undefined ? [] : termsWithin(payload).filter((term) => term.kind === "pure");
+  if (sent.some(({ name, args }) => name === "||" && isPartOf(source, args[0]))) return true;
+
+  const choices = sent.flatMap(({ name, args }) => (name === "?:" ? args.slice(0, 1) : []));
+  const conditions = [...guard.map(({ term }) => term), ...choices];
+  const [, divisor] = source.name === "/" || source.name === "%" ? source.args : [];
+  if (divisor !== undefined && conditions.some((condition) => isPartOf(divisor, condition))) return true;
+
+  // Another handler may have computed the number, and then this one tests the field that holds it.
+  const isOfSource = (tested: Term): boolean =>
+    isPartOf(source, tested) || (tested.kind === "read" && isPartOf(tested, payload));
+  const tests = conditions.flatMap((condition) => termsWithin(condition));
+  return tests.some((test) => test.kind === "pure" && TESTS_FOR_NAN.test(test.name) && test.args.some(isOfSource));
+}
+
+/** Takes two reads of one field for the same value. */
+function isPartOf(part: Term, whole: Term | undefined): boolean {
+  const isSameRead = (term: Term): boolean =>
+    term.kind === "read" && part.kind === "read" && term.cell.field === part.cell.field;
+  return (
+    whole !== undefined && termsWithin(whole).some((term) => term === part || sameTerm(term, part) || isSameRead(term))
+  );
 }

@@ -281,6 +281,7 @@ export class Replica {
     const signature = sign(this.secret, this.self.id, voteText("pre-prepare", this.view, this.next, digestOf(request)));
     const proposal = { view: this.view, slot: this.next, request, signature };
     this.next += 1;
+    // riven-disable-next-line RVN382 -- the first free slot is a maximum of received slots
     for (const replica of this.replicas) replica.prePrepare(proposal);
   }
 

@@ -1,7 +1,7 @@
 /** Decides whether a server may send NaN in a column that a proof compares, although no client can send it there. */
 import type { SendEffect } from "../../model/effect.ts";
 import { findColumn, type Handler, type Protocol } from "../../model/protocol.ts";
-import { termsWithin, type Term } from "../../model/term.ts";
+import { termsWithin, type PureTerm, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { ValueTracer, type Source } from "./traceValues.ts";
@@ -22,21 +22,36 @@ export function mayComputeNaN(
   return listComputed(protocol, sender, send, compared).some(({ handler, term }) => mayYieldNaN(handler, term));
 }
 
-/** The functions that yield NaN for an ordinary text or a negative number. */
-const PARTIAL = /^(?:Number|(?:Number\.)?parse(?:Int|Float)|Date\.parse|new Date|Math\.(?:sqrt|log\w*|pow|acos|asin))$/;
+/** The operations that yield NaN for an ordinary text or a negative number. */
+const PARTIAL =
+  /^(?:Number|(?:Number\.)?parse(?:Int|Float)|Date\.parse|new Date|\.getTime\(\)|Math\.(?:sqrt|log\w*|acos|asin))$/;
 
-/** Finds the usual sources of NaN, for a warning. Unlike {@link mayComputeNaN}, it ignores `a - b` of two infinities. */
-export function isLikelyToComputeNaN(
+/** Lists the usual sources of NaN, for a warning. Unlike {@link mayComputeNaN}, it ignores `a - b` of two infinities. */
+export function listLikelyNaN(
   protocol: Protocol,
   sender: Handler,
   send: SendEffect,
   compared: readonly Source[],
-): boolean {
-  return listComputed(protocol, sender, send, compared).some(({ term }) => {
-    if (term.kind !== "pure") return false;
-    if (term.name !== "/" && term.name !== "%") return PARTIAL.test(term.name) && term.args.some(mayVary);
-    return term.args.slice(1).some(mayVary);
-  });
+): readonly PureTerm[] {
+  const computed = listComputed(protocol, sender, send, compared);
+  return computed.flatMap(({ handler, term }) => (term.kind === "pure" && isLikelyNaN(handler, term) ? term : []));
+}
+
+function isLikelyNaN(handler: Handler, term: PureTerm): boolean {
+  const { name, args } = term;
+  if (name === "/" || name === "%") return args.slice(1).some(mayVary);
+  // The term of a module's function, such as `mean(m.samples)`, hides its operations.
+  const isHidden = term.gives === "number" && term.means === undefined;
+  if (PARTIAL.test(name) || isHidden) return args.some(mayVary);
+  if (!["+", "-", "*"].includes(name) || primitiveOfTerm(handler, term) === "string") return false;
+  // `+m.text`, and `samples[samples.length - 1] - samples[0]` for an empty list.
+  const isConverted = args.length === 1 && args.some((arg) => primitiveOfTerm(handler, arg) === "string");
+  return isConverted || args.some(isElementOfMessage);
+}
+
+function isElementOfMessage(term: Term): boolean {
+  if (term.kind === "payload") return /^\d+$/.test(term.path.at(-1) ?? "");
+  return term.kind === "pure" && (term.name === "[]" || term.name === ".at") && term.args[0]?.kind === "payload";
 }
 
 /** A literal, or the number of peers, is not zero by accident. */

@@ -21,8 +21,8 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/pbft/riven.plan.ts": "5bc12d40b5367a82",
-      "samples/pbft/protocol.ts": "7dd50ffe7c514a4d",
+      "samples/pbft/riven.plan.ts": "95bbc42c89110174",
+      "samples/pbft/protocol.ts": "202d49b67e634c83",
       "samples/pbft/messages.ts": "1ef260ec4f381748",
       "samples/pbft/signatures.ts": "268155571d333581",
     },
@@ -31,4 +31,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 6db4cd22
+// riven checksum 527f83fc

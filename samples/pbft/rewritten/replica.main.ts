@@ -178,6 +178,7 @@ export class ReplicaMain {
     const signature = sign(this.secret, this.self.id, voteText("pre-prepare", this.view, this.next, digestOf(request)));
     const proposal = { view: this.view, slot: this.next, request, signature };
     this.next += 1;
+    // riven-disable-next-line RVN382 -- the first free slot is a maximum of received slots
     for (const replica of this.replicas) replica.prePrepare(proposal);
   }
 
@@ -224,5 +225,5 @@ export class ReplicaMain {
     return this.replicas.ids[view % this.replicas.size] ?? "";
   }
 }
-// riven checksum 1347b85a
+// riven checksum 4058714f
 //# sourceMappingURL=replica.main.ts.map

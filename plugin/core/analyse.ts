@@ -268,7 +268,7 @@ function createWorld(
         if (object.flags.has("open")) heap.flag(object, "unchecked");
       }
       if (!declarations.hasUncheckedResult(site)) return type;
-      // Whoever sends the text chooses the shape of `JSON.parse(unseal(ticket)) as Voucher`.
+      // The sender of the text chooses the shape of `JSON.parse(unseal(ticket)) as Voucher`.
       const parsed = heap.anyData(`unchecked result ${String(heap.idOf(site))}`, "restored", "json");
       for (const object of parsed.objects) heap.flag(object, "parsed");
       return [type, parsed, primitive(UNDEFINED)].reduce(union);

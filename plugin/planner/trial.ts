@@ -41,7 +41,7 @@ export function tryPlan(protocol: Protocol, role: Role, requests: readonly Compo
 export function keepingOrder(protocol: Protocol, role: Role, trial: Trial): Trial {
   if (!isLegal(trial)) return trial;
   const rewrite = { roles: [{ role: role.name, components: trial.components }] };
-  // No author has chosen these keys, so nobody has said that a client keeps their messages apart.
+  // Only a key that the author has written says that a client keeps its messages apart.
   const requests = trial.requests.map(({ by: _, ...request }) => request);
   return { ...trial, refusals: refuseReordering(protocol, [toRequestedPlan(role, requests)], rewrite) };
 }

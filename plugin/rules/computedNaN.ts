@@ -41,7 +41,7 @@ export function warnOfComputedNaN(protocol: Protocol, rewrite: Rewrite): readonl
 }
 
 /** Tests whether the author has thought of it: by `Number.isFinite(mean)`, by `count === 0`, or by `Number(text) || 0`. */
-function isHandled({ guard = [], payload }: SendEffect, source: PureTerm): boolean {
+function isHandled({ guard, payload }: SendEffect, source: PureTerm): boolean {
   const sent = payload === undefined ? [] : termsWithin(payload).filter((term) => term.kind === "pure");
   if (sent.some(({ name, args }) => name === "||" && isPartOf(source, args[0]))) return true;
 

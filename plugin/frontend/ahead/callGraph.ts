@@ -3,19 +3,15 @@
  * has an answer for opaque code, at the price of sometimes being wrong.
  */
 import { ts } from "ts-morph";
-import { MUTATORS } from "../../../decorators/constants.ts";
 import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
-import { isAccess } from "../desugar/nodes.ts";
 import { resolveAlias } from "../syntax/declarationOf.ts";
-import { callOf, isAssigned, referencedSymbol, unwrapped } from "../syntax/references.ts";
+import { isMutated } from "../syntax/isMutated.ts";
+import { isAssigned, referencedSymbol, unwrapped } from "../syntax/references.ts";
 import { visitTree } from "../syntax/walk.ts";
 
 export type Callee = ts.FunctionLikeDeclaration & { readonly body: ts.ConciseBody };
 export type Invocation = ts.CallExpression | ts.NewExpression;
-
-/** The methods that change a collection or a hash. */
-export const CHANGING: ReadonlySet<string> = new Set([...[...MUTATORS.values()].flat(), "update"]);
 
 export class CallGraph {
   /** The functions by their names, and those that are passed or stored as values. */
@@ -146,12 +142,4 @@ export function nameOf(declaration: ts.Node): string {
   const named = ts.isExpression(declaration) ? declaration.parent : declaration;
   const name = ts.getNameOfDeclaration(named as ts.Declaration);
   return name && ts.isMemberName(name) ? name.text : "";
-}
-
-/** Tests for `list` in `list.push(x)`, `list[i] = x` and `delete list.a.b`. */
-export function isMutated(node: ts.Node): boolean {
-  const { parent } = node;
-  if (!isAccess(parent) || parent.expression !== node) return false;
-  if (ts.isPropertyAccessExpression(parent) && callOf(parent)) return CHANGING.has(parent.name.text);
-  return isAssigned(parent) || ts.isDeleteExpression(parent.parent) || isMutated(parent);
 }

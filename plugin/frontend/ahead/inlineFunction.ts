@@ -1,7 +1,8 @@
 /** Executes statements partially. A test of the message becomes a guard, and a test of the state takes both branches. */
 import { ts } from "ts-morph";
 import { literalKey } from "../desugar/nodes.ts";
-import { isMutated, nameOf, type Callee } from "./callGraph.ts";
+import { isMutated } from "../syntax/isMutated.ts";
+import { nameOf, type Callee } from "./callGraph.ts";
 import { assume, evaluate, readProperty } from "./evaluateExpression.ts";
 import { countedLoop } from "./harmless.ts";
 import { join, parenthesized, path, propertyOf, separated, type PartialRun, type Value } from "./partialRun.ts";

@@ -1,5 +1,5 @@
 /**
- * Recognises the usual ways to draw a value and to read the clock, so that a mistake shows when the protocol is
+ * Recognises the usual ways to draw a value and to read the clock, so that a bug shows when the protocol is
  * compiled. No proof relies on these lists being complete.
  */
 import { ts } from "ts-morph";

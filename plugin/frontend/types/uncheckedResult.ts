@@ -12,8 +12,8 @@
  *   examined, because TypeScript lets an `any` into any place.
  */
 import { ts } from "ts-morph";
-import { isMutated } from "../ahead/callGraph.ts";
 import { resolveAlias } from "../syntax/declarationOf.ts";
+import { isMutated } from "../syntax/isMutated.ts";
 import { isAssigned, isReference, referencedSymbol, unwrapped } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
 
@@ -74,6 +74,8 @@ function isEvidentName(name: ts.Identifier, checker: ts.TypeChecker): boolean {
   const owner = ts.findAncestor(variable, ts.isFunctionLike);
   // A schema may hold the project's code, as in `z.string().transform((text) => JSON.parse(text) as Voucher)`.
   if (owner === undefined) return !reachesUnchecked(variable, checker);
+  // The editor also analyses `const text: string = text`.
+  if (name.pos < variable.end) return false;
   const uses = nodesIn(owner).filter((node) => ts.isIdentifier(node) && declarationOf(node, checker) === declaration);
   const isWhole = !nodesIn(variable.name).some((node) => mayBeMissing(node, checker) || hasDefault(node));
   return isWhole && !uses.some(isMutated) && hasEvidentType(variable.initializer, checker);

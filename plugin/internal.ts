@@ -70,7 +70,7 @@ export type { OpenProject } from "./frontend/project/project.ts";
 export { type Fragment, describeFragments } from "./planner/describeFragments.ts";
 export { enumeratePlans, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
-export { type ComponentRequest, type Trial, keepingOrder, tryPlan } from "./planner/trial.ts";
+export { type ComponentRequest, type Trial, keepingOrder, ordersOnlyByKey, tryPlan } from "./planner/trial.ts";
 export {
   type PlanFile,
   compileWithFix,

@@ -41,9 +41,16 @@ export function tryPlan(protocol: Protocol, role: Role, requests: readonly Compo
 export function keepingOrder(protocol: Protocol, role: Role, trial: Trial): Trial {
   if (!isLegal(trial)) return trial;
   const rewrite = { roles: [{ role: role.name, components: trial.components }] };
-  // Only a key that the author has written says that a client keeps its messages apart.
+  return { ...trial, refusals: refuseReordering(protocol, [toRequestedPlan(role, trial.requests)], rewrite) };
+}
+
+/**
+ * Tests whether a trial that keeps the order of messages does so for a client only within each key. An author says by
+ * writing `by` that this is enough, so a tool that writes it must tell the author.
+ */
+export function ordersOnlyByKey(protocol: Protocol, role: Role, trial: Trial): boolean {
   const requests = trial.requests.map(({ by: _, ...request }) => request);
-  return { ...trial, refusals: refuseReordering(protocol, [toRequestedPlan(role, requests)], rewrite) };
+  return !isLegal(keepingOrder(protocol, role, { ...trial, requests }));
 }
 
 export function decidePlan(protocol: Protocol, plan: RequestedPlan, force = false): Decision {

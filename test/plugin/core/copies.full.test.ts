@@ -8,7 +8,7 @@ const TWICE = `function twice(list: { n: number }[]): boolean {
   return copy[0]?.n === 3;
 }`;
 const DISTINCT = `const distinct = pure((...all: object[][]): number => {
-  try { return (Reflect.construct(Set, [all.flat()]) as Set<object>).size; } catch { return 0; } });`;
+  try { return Number((Reflect.construct(Set, [all.flat()]) as Set<object>).size); } catch { return 0; } });`;
 const KIND = `class Point { constructor(readonly x: number) {} }
   const kind = pure((o: object): boolean => {
     try { return Reflect.getPrototypeOf(Reflect.getPrototypeOf(o) ?? {}) !== null; } catch { return false; } });`;

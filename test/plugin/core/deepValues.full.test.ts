@@ -11,8 +11,13 @@ interface Row { id: string; doc: unknown }
 type Tree = Tree[];
 const parseTree = pure((text: string): Tree => JSON.parse(text) as Tree);
 const reviveTree = pure((text: string): Tree => JSON.parse(text, (_, value: unknown) => value) as Tree);
-const reviveList = pure((text: string): number[] => JSON.parse(text, () => []) as number[]);
-const reviveRecord = pure((text: string): { n: number } => JSON.parse('{"n":1,"more":' + text + "}", (_, value: unknown) => value) as { n: number });
+const reviveList = pure((text: string): number[] => [...new Proxy([text.length], {})]);
+const reviveRecord = pure((text: string): { n: number } => {
+  let more: unknown = [];
+  for (let i = 0; i < text.length; i += 2) more = [more];
+  const record = { ...new Proxy({ n: 1, more }, {}) };
+  return record;
+});
 @Role({ external: true }) export abstract class Client {
   abstract snapshot(m: { rows: Row[] }): void;
   abstract status(m: { epoch: number }): void;

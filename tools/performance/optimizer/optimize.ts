@@ -11,6 +11,7 @@ import {
   compileWithPlan,
   declaresUnordered,
   type OpenProject,
+  ordersOnlyByKey,
   planFile,
   type PlanFile,
   type Prediction,
@@ -136,6 +137,7 @@ export async function optimize(request: Request): Promise<Optimized> {
     caveats.push(
       "The few keys of the generated clients cannot load this many partitions evenly. Describe the real keys.",
     );
+  if (winner === found) caveats.push(...caveatsOfOrder(found, profiled));
   const suggestions = suggest({ roles, best: found, speedup: speedupOf(found), budget, conditions, fix });
   const prediction: Prediction = {
     nodes,
@@ -176,6 +178,16 @@ function violationOf(existing: Allocation, budget: number, roles: readonly Profi
   const routed = roles.some(({ oneAddress }) => oneAddress) ? routedCalls(existing, roles) : [];
   if (routed.length === 0) return undefined;
   return `The existing plan violates --one-address, because clients must route their calls to ${routed.join(", ")}.`;
+}
+
+function caveatsOfOrder({ choices }: Allocation, roles: readonly ProfiledRole[]): readonly string[] {
+  return roles.flatMap(({ protocol, role, isUnordered }, i) => {
+    const { option, partitions = [] } = choices[i] ?? {};
+    const isPartitioned = partitions.some((number) => number > 1);
+    if (isUnordered || option === undefined || !isPartitioned || !ordersOnlyByKey(protocol, role, option.trial))
+      return [];
+    return `Check that clients need the messages through ${role.name} in order only within each key.`;
+  });
 }
 
 /** Lists the handlers that clients call, and that a plan moves or partitions. */

@@ -78,7 +78,7 @@ describe("a lens", () => {
   }
 
   it("takes its step, and then gives way to the next", () => {
-    let plan = PLAN.replace(/^ {2}plan\(Leader.*\n/m, "");
+    let plan = `${PLAN.replace(/^ {2}plan\(Leader.*\n/m, "")}${UNORDERED}\n`;
     for (const text of ["move propose to", "split propose into", "move voted -> Client.decided to"]) {
       type(VOTING, plan);
       const { action } = lenses().find((one) => one.text.startsWith(text)) ?? {};

@@ -59,11 +59,17 @@ describe("voting", () => {
 
   it("marks figures beyond the systems to which the prices were fitted", async () => {
     const caveatsFor = async (machines: number) => (await plan({ machines, existing: undefined })).prediction.caveats;
-    expect([await caveatsFor(8), await caveatsFor(30)]).toEqual([[], [expect.stringContaining("extrapolated")]]);
+    expect(await caveatsFor(8)).not.toContainEqual(expect.stringContaining("extrapolated"));
+    expect(await caveatsFor(30)).toContainEqual(expect.stringContaining("extrapolated"));
+  });
+
+  it("says that the keys which it has chosen limit the order of a client's messages", async () => {
+    const { caveats } = (await plan({ machines: 8, existing: undefined })).prediction;
+    expect(caveats).toEqual(["Check that clients need the messages through Leader in order only within each key."]);
   });
 
   it("warns if clients must route for the new plan, but not for the existing one", async () => {
-    expect((await plan({ machines: 8 })).prediction.caveats).toEqual([expect.stringContaining("--one-address")]);
+    expect((await plan({ machines: 8 })).prediction.caveats).toContainEqual(expect.stringContaining("--one-address"));
   });
 
   it("predicts less with few commands in flight, because batches are smaller", async () => {

@@ -143,6 +143,8 @@ async function scrape(): Promise<void> {
 }
 
 export async function testPaxos(): Promise<void> {
+  // Otherwise a missing program would show only after ten minutes, as a query without an answer.
+  await shell("prometheus --version && promtool --version");
   await deploy();
   const clients = startClients();
   createInterface(clients.stdout as Readable).on("line", (line) => Object.assign(load, JSON.parse(line) as object));

@@ -20,7 +20,15 @@ export const STEP_PARTITIONS = 3;
 export const TRIAL_NAME = "newComponent";
 
 /** A change to one component of a plan. `subject` is the handler or field that it concerns, or "" for the role. */
-export type Step = Move | Ahead | { readonly kind: "partition"; readonly subject: string; readonly component: string };
+export type Step = Move | Ahead | Partition;
+
+interface Partition {
+  readonly kind: "partition";
+  readonly subject: string;
+  readonly component: string;
+  /** A column. If it is absent, the compiler chooses the key. */
+  readonly by?: string;
+}
 
 export interface Move {
   /** `move` creates the component, and `add` extends its `moves`. */
@@ -76,6 +84,8 @@ export class StepTrials {
       if (tried === undefined) continue;
       yield tried;
       const { refusals } = tried;
+      const by = this.options.repairs === true ? keyToWrite(tried, this.options.plan) : undefined;
+      if (by !== undefined) queue.push({ ...step, by });
       if (this.options.repairs !== true || step.kind !== "move" || refusals.length === 0) continue;
       const held = refusals.every(mayNeedHold) ? this.#attempt({ ...step, hold: true }) : undefined;
       if (held !== undefined) yield held;
@@ -112,9 +122,18 @@ export function aheadSteps({ predictions }: Role, component = TRIAL_NAME): reado
 
 /** The name of a new component does not affect the verdict. */
 function identify(step: Step): string {
-  if (step.kind === "partition") return step.component;
+  if (step.kind === "partition") return JSON.stringify({ partition: step.component, by: step.by });
   if (step.kind === "ahead") return JSON.stringify(step.ahead);
   return JSON.stringify([step.kind === "add" && step.component, step.moves.toSorted(), step.hold]);
+}
+
+/** Returns the column that the compiler has chosen, if messages to a client may be reordered only by a key in the plan. */
+function keyToWrite({ step, components, refusals }: TriedStep, plan: RequestedPlan | undefined): string | undefined {
+  if (step.kind !== "partition" || step.by !== undefined || refusals[0]?.code !== "RVN380") return undefined;
+  if (plan?.components.some(({ name, by }) => name === step.component && by !== undefined) === true) return undefined;
+  const { keys = {} } = components.find(({ name }) => name === step.component)?.partitioning ?? {};
+  const [segment] = Object.values(keys).flat();
+  return segment?.kind === "column" ? segment.path.join(".") : undefined;
 }
 
 /** Tests whether a refusal may be about a stale read, which holding the outputs prevents. */
@@ -143,7 +162,12 @@ function extend(role: Role, plan: RequestedPlan, step: Step): RequestedPlan {
     const own = plan.components.find((component) => component.name === name);
     if (own === undefined) return [...plan.components, added];
     const moves = own.moves && [...own.moves, ...(added.moves ?? [])];
-    return plan.components.with(plan.components.indexOf(own), { ...own, into: added.into ?? own.into, moves });
+    return plan.components.with(plan.components.indexOf(own), {
+      ...own,
+      by: added.by ?? own.by,
+      into: added.into ?? own.into,
+      moves,
+    });
   });
   return { ...plan, components };
 }

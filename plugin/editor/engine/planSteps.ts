@@ -68,8 +68,10 @@ export function proveStep(
 
 /** Returns a phrase in the imperative, such as `split collector into 3 partitions`. */
 export function describeStep(role: Role, step: Step): string {
-  if (step.kind === "partition")
-    return `split ${step.component === "main" ? role.name : step.component} into ${String(STEP_PARTITIONS)} partitions`;
+  if (step.kind === "partition") {
+    const subject = step.component === "main" ? role.name : step.component;
+    return `split ${subject} into ${String(STEP_PARTITIONS)} partitions${step.by === undefined ? "" : ` by ${step.by}`}`;
+  }
   if (step.kind === "ahead") return `compute ${step.ahead.join(", ")} in front of ${role.name}`;
   const place = step.kind === "add" ? step.component : "a separate component";
   return `move ${step.moves.join(", ")} to ${place}${step.hold === true ? ", with hold" : ""}`;

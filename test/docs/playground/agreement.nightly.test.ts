@@ -120,7 +120,9 @@ describe("the playground's engine agrees with Node", () => {
   it("on the legality of the rewrites that it offers", async () => {
     const files = { "protocol.ts": right.files["protocol.ts"] ?? "" };
     const rewrites = await call("rewrites", files);
-    expect(rewrites.map(({ title }) => title)).toContain("split BoxOffice into 3 partitions");
+    expect(rewrites.map(({ title }) => title)).toContainEqual(
+      expect.stringMatching(/^split BoxOffice into 3 partitions by \w+$/),
+    );
     for (const rewrite of rewrites) {
       const { plans, diagnostics } = compile(onDisk(withFix(files, rewrite)));
       expect([plans.length, diagnostics.filter(({ severity }) => severity === "error")]).toEqual([1, []]);

@@ -78,7 +78,7 @@ describe("a lens", () => {
   }
 
   it("takes its step, and then gives way to the next", () => {
-    let plan = `${PLAN.replace(/^ {2}plan\(Leader.*\n/m, "")}${UNORDERED}\n`;
+    let plan = PLAN.replace(/^ {2}plan\(Leader.*\n/m, "");
     for (const text of ["move propose to", "split propose into", "move voted -> Client.decided to"]) {
       type(VOTING, plan);
       const { action } = lenses().find((one) => one.text.startsWith(text)) ?? {};
@@ -87,7 +87,7 @@ describe("a lens", () => {
       type(VOTING, plan);
       expect(assistant.lenses(file).filter((one) => one.text.startsWith(text))).toEqual([]);
     }
-    expect(plan).toContain('propose: { moves: ["propose"], into: 3 },');
+    expect(plan).toContain('propose: { moves: ["propose"], by: "id", into: 3 },');
     expect(plan).toContain('decidedSender: { moves: ["voted -> Client.decided"] },');
   });
 

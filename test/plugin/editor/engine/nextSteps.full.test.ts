@@ -22,7 +22,7 @@ it.each(SAMPLES)("steps lead from no plan to the components of %s", (sample) => 
       target.components.find((one) =>
         moves === undefined
           ? one.moves === undefined
-          : moves.every((move) => one.moves?.some(({ text }) => text === move)),
+          : moves.every((move) => one.moves?.some(({ text }) => text === move || move.startsWith(`${text}.`))),
       );
     const isMove = (step: Step): boolean => {
       const goal = "moves" in step ? goalOf(step.moves) : undefined;
@@ -44,7 +44,8 @@ it.each(SAMPLES)("steps lead from no plan to the components of %s", (sample) => 
       const name = step.component;
       const old = requests.find((one) => one.name === name);
       const change = "moves" in step ? { moves: [...(old?.moves ?? []), ...step.moves] } : { into: 3 };
-      requests = [...requests.filter((one) => one !== old), { name, ...old, ...change }];
+      const changed = { name, ...old, ...change };
+      requests = old === undefined ? [...requests, changed] : requests.with(requests.indexOf(old), changed);
     }
     return requests;
   }

@@ -61,7 +61,6 @@ function isHandled({ guard, payload }: SendEffect, source: PureTerm): boolean {
 function isPartOf(part: Term, whole: Term | undefined): boolean {
   const isSameRead = (term: Term): boolean =>
     term.kind === "read" && part.kind === "read" && term.cell.field === part.cell.field;
-  return (
-    whole !== undefined && termsWithin(whole).some((term) => term === part || sameTerm(term, part) || isSameRead(term))
-  );
+  if (whole === undefined) return false;
+  return termsWithin(whole).some((term) => term === part || sameTerm(term, part) || isSameRead(term));
 }

@@ -51,7 +51,9 @@ function isLikelyNaN(handler: Handler, term: PureTerm): boolean {
 
 function isElementOfMessage(term: Term): boolean {
   if (term.kind === "payload") return /^\d+$/.test(term.path.at(-1) ?? "");
-  return term.kind === "pure" && (term.name === "[]" || term.name === ".at") && term.args[0]?.kind === "payload";
+  if (term.kind !== "pure") return false;
+  const readsElement = term.name === "[]" || term.name === ".at";
+  return readsElement && term.args[0]?.kind === "payload";
 }
 
 /** A literal, or the number of peers, is not zero by accident. */

@@ -31,7 +31,9 @@ export type Output = { readonly handler: Handler; readonly receiver: Role } & (
 export type Ordering = "one-way" | "follows" | "sequenced" | "none";
 
 export function haveOrder(first: Ordering, second: Ordering): boolean {
-  return first === "one-way" || second === "one-way" || (first !== "none" && second !== "none");
+  const hasOneWay = first === "one-way" || second === "one-way";
+  const areOrderedRequests = first !== "none" && second !== "none";
+  return hasOneWay || areOrderedRequests;
 }
 
 export function orderingOfTarget(protocol: Protocol, { handler, request }: Target): Ordering {

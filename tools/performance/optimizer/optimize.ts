@@ -184,8 +184,8 @@ function caveatsOfOrder({ choices }: Allocation, roles: readonly ProfiledRole[])
   return roles.flatMap(({ protocol, role, isUnordered }, i) => {
     const { option, partitions = [] } = choices[i] ?? {};
     const isPartitioned = partitions.some((number) => number > 1);
-    if (isUnordered || option === undefined || !isPartitioned || !ordersOnlyByKey(protocol, role, option.trial))
-      return [];
+    if (isUnordered || option === undefined || !isPartitioned) return [];
+    if (!ordersOnlyByKey(protocol, role, option.trial)) return [];
     return `Check that clients need the messages through ${role.name} in order only within each key.`;
   });
 }

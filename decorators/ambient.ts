@@ -17,6 +17,8 @@ export interface Ambient {
   callPure?: CallPure | undefined;
   /** True once a loader has bound a module. */
   isLoaded?: true;
+  /** The names of the packages of which a loader has bound a module. */
+  packages?: Set<string>;
   /** Absent until a loader has bound a module. */
   modules?: LoadedModules;
   /** The classes whose `#` members a loader has lowered, with the name of the property that holds their fields. */

@@ -93,6 +93,8 @@ export interface RoleSchema {
   readonly intervals?: number;
   /** The role uses promises or timers, possibly in a helper, and so cannot start without a loader. */
   readonly needsLoader?: true;
+  /** The other packages in which the role's code uses promises or timers. A loader must have bound each of them. */
+  readonly boundPackages?: readonly string[];
   /** The classes that no argument may hold, because their constructors start timers, which a copy would lack. */
   readonly uncopyable?: readonly string[];
   /**

@@ -9,6 +9,7 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type * as esbuild from "esbuild";
+import { SCHEDULERS } from "../../decorators/ambient.ts";
 import { bindReferences } from "./binding/bindReferences.ts";
 import { Edits, identityMap } from "./binding/edits.ts";
 import { HELPERS } from "./binding/helpers.ts";
@@ -18,6 +19,7 @@ import { recordConstants } from "./binding/recordConstants.ts";
 import { writtenNames } from "./binding/renamedVariables.ts";
 import { parseModule } from "./binding/syntax.ts";
 import { exposeState } from "./binding/exposeState.ts";
+import { packageOf } from "./packageOf.ts";
 import { traceToProtocol } from "./sourceMaps.ts";
 
 export { withCheapNames };
@@ -116,13 +118,21 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   }
   if (edits.count === separators && !constants.hasObjects) return undefined;
   for (const path of paths) keepClassName(path, edits);
-  const epilogue = constants.finish() + state.finish();
+  const epilogue = constants.finish() + state.finish() + recordPackage(file, edits.source);
   const map = mapOf(edits, file, url);
   return {
     code: `${edits.apply()}\n${HELPERS} ${epilogue}\n`,
     // A bundler passes the text without its map, and joins the maps itself.
     map: MAP_COMMENT.test(text) ? traceToProtocol(map, file) : map,
   };
+}
+
+const MAY_SCHEDULE = new RegExp(["async", "timers", ...SCHEDULERS].join("|"));
+
+/** Returns the statement by which the runtime knows that a helper's timers are bound; see `RoleSchema.boundPackages`. */
+function recordPackage(file: string, source: string): string {
+  const name = MAY_SCHEDULE.test(source) ? packageOf(file) : undefined;
+  return name === undefined ? "" : `;$riven().packages.add(${JSON.stringify(name)});`;
 }
 
 /** Returns JavaScript with an inline source map, which is empty for a module with errors. */

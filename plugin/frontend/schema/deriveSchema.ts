@@ -26,6 +26,7 @@ import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
 import { isFollowed, payloadFacts } from "./payloadFacts.ts";
 import { derivePlanRules } from "./planRules.ts";
 import { permittedSenders } from "./senders.ts";
+import { timerPackages } from "./timerPackages.ts";
 import { messageOf } from "../../model/variants.ts";
 import { errorClassesOf } from "../read/classesOf.ts";
 
@@ -98,9 +99,10 @@ export function deriveSchema(
   };
 
   const describeRole = (role: Role): RoleSchema => {
-    const node = declarations.get(role.name)?.node;
-    if (node === undefined)
+    const declaration = declarations.get(role.name);
+    if (declaration === undefined)
       return { external: true, isPort: true, parameters: [], durable: {}, handlers: describeHandlers(role) };
+    const { node } = declaration;
     const instance = checker.getTypeAtLocation(node.compilerNode);
     const typeOf = (name: string): ts.Type => memberType(node.compilerNode, name, checker) ?? checker.getUnknownType();
     const [constructor] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
@@ -118,6 +120,7 @@ export function deriveSchema(
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
     const needsLoader =
       !role.external && role.handlers.some(({ name, body }) => isInitialTimer(name) || usesScheduler(body));
+    const boundPackages = role.external ? [] : timerPackages(open, declaration);
     const uncopyable = role.external ? [] : [...new Set(injectedTimers(open, node).map((one) => one.class))];
     return {
       external: role.external,
@@ -126,6 +129,7 @@ export function deriveSchema(
       ...(role.omitted && { omitted: role.omitted }),
       ...(role.keyProperties && { keyProperties: role.keyProperties }),
       ...(needsLoader && { needsLoader }),
+      ...(boundPackages.length > 0 && { boundPackages }),
       ...(intervals > 0 && { intervals }),
       ...(uncopyable.length > 0 && { uncopyable }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),

@@ -128,6 +128,7 @@ function $rivenInstall() {
   const ambient = (globalThis[Symbol.for("riven.ambient")] ??= { scope: globalThis });
   if (ambient.wrap) return ambient;
   ambient.isLoaded = true;
+  ambient.packages = new globalThis.Set();
   ambient.name = (target, value) => ${SET_NAME};
   ambient.capture = (callback, captures) => (ambient.scope.rivenCaptures?.set(callback, captures), callback);
   ${ASYNC} ${LOOP} ${WRAP} ${LOADED_MODULES} ${EXPOSED_STATE}

@@ -23,8 +23,8 @@ interface Usage {
 const usages = new WeakMap<RoleClass, Usage>();
 
 /**
- * Checks a class before it is constructed. Only its own text is visible here. A native promise from elsewhere fails the
- * activation that uses it, with the same help.
+ * Checks a class before it is constructed. Only its own text is visible here, so the schema names the other packages
+ * that need the loader.
  *
  * @param continues What the routing table says, if the compiler has analysed the role.
  * @param schema Also covers a role that is not rewritten, and the timers that its helpers start during construction.
@@ -42,11 +42,21 @@ export function requireLoader(
   usages.set(target, usage);
   const isNeeded = continues === true || schema?.needsLoader === true;
   const construct = usage.native ?? (isNeeded && ambient.isLoaded !== true ? "promises or timers" : undefined);
-  if (construct === undefined) return continues !== false || usage.continues;
-  throw new Error(
-    `${role} uses ${construct}, but its module was loaded without Riven's loader. Start the program with ` +
-      "node --import riven/register, or load it through the riven command, riven/transformer or riven/unplugin.",
-  );
+  if (construct !== undefined) {
+    throw new Error(
+      `${role} uses ${construct}, but its module was loaded without Riven's loader. Start the program with ` +
+        "node --import riven/register, or load it through the riven command, riven/transformer or riven/unplugin.",
+    );
+  }
+  const unbound = schema?.boundPackages?.find((name) => ambient.packages?.has(name) !== true);
+  if (unbound !== undefined) {
+    throw new Error(
+      `${role} uses promises or timers of the package ${unbound}, which was loaded without Riven's loader. Let ` +
+        "your bundler, riven/transformer or Jest process that package too. If it is installed in node_modules, " +
+        "it must list riven among its peerDependencies.",
+    );
+  }
+  return continues !== false || usage.continues;
 }
 
 function usageOf(target: RoleClass): Usage {

@@ -16,6 +16,7 @@ const entries = {
   ],
   runtime: [
     "runtime/index.ts",
+    "runtime/threads/index.ts",
     // `riven build` names handlers in its report, and needs nothing else of the runtime.
     "runtime/kernel/wire/reservedHandlers.ts",
   ],
@@ -69,7 +70,7 @@ const layers = {
   ],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
   "plugin/emit": ["text", "source", "component", "output", "routing"],
-  runtime: ["kernel", "async", "coordination", "durable", "loading", "network"],
+  runtime: ["kernel", "async", "coordination", "durable", "loading", "network", "threads"],
   "runtime/kernel": ["routing", "wire", "constants", "state", "schema", "system", "scope", "parts", "host", "client"],
   "runtime/coordination": ["ahead", "loans", "barriers", "channels"],
   "runtime/durable": ["storage", "durability"],

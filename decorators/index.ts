@@ -21,6 +21,7 @@ export {
   type DurableOptions,
   type RoleOptions,
 } from "./markers.ts";
+export { Service, type ServiceOptions } from "./service.ts";
 export type { OnOptions } from "./metadata.ts";
 export { Invariant } from "./invariant.ts";
 export type { ExternalEvent, NodeSnapshot, Snapshot } from "./snapshot.ts";

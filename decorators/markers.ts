@@ -4,6 +4,7 @@
  * Marks are stored by class and member name, so they survive decorators that wrap a member or the class.
  */
 import type { AnyClass, RoleClass } from "./binding.ts";
+import { callerFile } from "./callerFile.ts";
 import {
   ancestorsOf,
   declaringMarks,
@@ -27,7 +28,7 @@ export interface AskOptions extends OnOptions {
   /**
    * The time for which a caller waits for the reply, in milliseconds.
    *
-   * @defaultValue 5000
+   * @defaultValue 5000. A service on threads has no limit, because no message can be lost there.
    */
   readonly deadline?: number;
 }
@@ -103,11 +104,24 @@ export function Role(options: RoleOptions = {}): ClassMarker {
     throw new TypeError("Only an external role lists its asks. Put @Ask() on the handlers of this role instead.");
   }
   const asks = options.asks && new Map(options.asks.map((handler) => [handler, deadlineOf("@Role", options)]));
+  return markRole("@Role", { external, ...(asks && { asks }) }, callerFile(Role));
+}
+
+/** @param file The module that declares the class. */
+export function markRole(
+  decorator: string,
+  kind: Omit<RoleDescription, "name">,
+  file: string | undefined,
+): ClassMarker {
   return (target, context) => {
-    const name = context?.name ?? declaredName(target);
-    const description = { name, external, ...(asks && { asks }) };
-    marksToExtend("@Role", target, context).role = { description, prototype: target.prototype };
+    const description = { name: context?.name ?? declaredName(target), ...kind };
+    marksToExtend(decorator, target, context).role = { description, prototype: target.prototype, file };
   };
+}
+
+/** Returns the module that has declared a role, as `callerFile` names it. Threads load the class from there. */
+export function moduleOfRole(target: RoleClass): string | undefined {
+  return ancestorsOf(target).find(({ marks }) => marks.role !== undefined)?.marks.role?.file;
 }
 
 /**
@@ -144,7 +158,9 @@ export function On(options: OnOptions = {}): MethodMarker {
  * ```
  */
 export function Ask(options: AskOptions = {}): MethodMarker {
-  return markTrigger("@Ask", { ...messageTrigger("@Ask", options), deadline: deadlineOf("@Ask", options) });
+  const deadline = deadlineOf("@Ask", options);
+  const isDeadlineSet = options.deadline !== undefined;
+  return markTrigger("@Ask", { ...messageTrigger("@Ask", options), deadline, ...(isDeadlineSet && { isDeadlineSet }) });
 }
 
 /**

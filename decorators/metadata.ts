@@ -11,6 +11,8 @@ import type { AnyClass, RoleClass } from "./binding.ts";
 export interface RoleDescription {
   readonly name: string;
   readonly external: boolean;
+  /** The class has `@Service` in place of `@Role`. */
+  readonly isService?: true;
   /** The deadline, in milliseconds, of each handler of an external role that replies. */
   readonly asks?: ReadonlyMap<string, number>;
 }
@@ -19,7 +21,7 @@ export interface RoleDescription {
 export interface OnOptions {
   /**
    * The names of the method's parameters, if it takes anything other than one object and the sender. Callers then pass
-   * separate arguments, and the payload has one property for each.
+   * separate arguments, and the payload has one property for each. The methods of a service need no such list.
    *
    * @example
    * ```ts
@@ -43,7 +45,12 @@ export interface OnOptions {
 /** The event that activates a handler. */
 export type Trigger =
   /** `deadline`, in milliseconds, is present exactly when the handler replies (`@Ask`). */
-  | ({ readonly kind: "message"; readonly fifo: boolean; readonly deadline?: number } & OnOptions)
+  | ({
+      readonly kind: "message";
+      readonly fifo: boolean;
+      readonly deadline?: number;
+      readonly isDeadlineSet?: true;
+    } & OnOptions)
   | { readonly kind: "every"; readonly milliseconds: number }
   /** A one-shot timer, scheduled by `this.timers.<timer>.set(…)`. */
   | { readonly kind: "after"; readonly timer: string }
@@ -72,7 +79,9 @@ const MARKS = Symbol.for("riven.marks");
 /** The marks of one class declaration. Members appear in the order of decoration. */
 export interface Marks {
   /** `prototype` identifies the class that `@Role` received, which a decorator above it may replace by a subclass. */
-  role: { readonly description: RoleDescription; readonly prototype: unknown } | undefined;
+  role:
+    | { readonly description: RoleDescription; readonly prototype: unknown; readonly file: string | undefined }
+    | undefined;
   readonly triggers: Map<string, Trigger>;
   readonly fifo: Set<string>;
   readonly dependencies: Map<string, readonly Dependency[]>;

@@ -71,6 +71,8 @@ export interface HandlerSchema {
   readonly reply?: Schema;
   /** The deadline of an external role's ask, in milliseconds. A deployed process has no class from which to read it. */
   readonly deadline?: number;
+  /** For a method of a service that takes separate arguments, their names. Other roles list them in the decorator. */
+  readonly parameters?: readonly string[];
   /** The roles whose messages the handler accepts. */
   readonly senders: readonly string[];
   /** The internal roles whose payloads are validated, because the compiler could not prove their type. */
@@ -81,6 +83,8 @@ export interface RoleSchema {
   readonly external: boolean;
   /** The role is derived from a port. The properties of each payload are the method's parameters, in order. */
   readonly isPort?: true;
+  /** The role stands for the application that calls a service, and has no class. */
+  readonly isImplicit?: true;
   /** The constructor's parameters, without its rest parameter. */
   readonly parameters: readonly NamedSchema[];
   readonly rest?: NamedSchema;
@@ -345,3 +349,6 @@ export const BUILT_IN_ERRORS: readonly ErrorConstructor[] = [
   TypeError,
   URIError,
 ];
+
+/** The name of the external role that the compiler adds to services. */
+export const SERVICE_CLIENT = "Client";

@@ -4,6 +4,7 @@ export { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
 export { inferMessageFlow, sendersOf } from "./analysis/footprints/inferMessageFlow.ts";
 export { type FixResult, applyFixes } from "./applyFixes.ts";
 export { type PlannedComponent, type PlannedRole, describePlan, printKey } from "./describe/describePlan.ts";
+export { describeServices } from "./describe/describeServices.ts";
 export { type Refusal, describeRewrites, refusalsOf } from "./describe/describeRewrites.ts";
 export {
   type FieldDescription,
@@ -29,7 +30,7 @@ export { componentClass, componentFile } from "./emit/text/names.ts";
 export { type ImportEnding, defaultEnding, endingOf, specifierOf } from "./emit/text/specifiers.ts";
 export { installedTypeScript, needsMtsInCommonJs } from "./frontend/config/compilerOptions.ts";
 export { folderWith, nearestConfig } from "./frontend/config/nearestConfig.ts";
-export { PLAN_FILE, findModule, isNamed } from "./frontend/config/protocolFolder.ts";
+export { PLAN_FILE, findModule, hasService, isNamed } from "./frontend/config/protocolFolder.ts";
 export { type NamedImport, findImport, hasDecorator } from "./frontend/project/scanModule.ts";
 export { changesBetween } from "./frontend/project/diskChanges.ts";
 export { type InputFiles, hashFiles, readImportedFiles, readInputFiles } from "./frontend/project/inputFiles.ts";

@@ -149,6 +149,7 @@ export {
   defaultIds,
   externalClientsOf,
   instances,
+  passiveDriver,
   system,
   type SnapshotInvariant,
 } from "./kernel/system/system.ts";

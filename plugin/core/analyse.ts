@@ -14,7 +14,7 @@ import { inline } from "./interpreter/execute.ts";
 import { constantsUsed } from "./initialisation/constants.ts";
 import { initializeModules } from "./initialisation/initialHeap.ts";
 import { distrustLateChanges, type Loading } from "./initialisation/loading.ts";
-import { distrustModuleState, modifiedAt } from "./initialisation/moduleState.ts";
+import { distrustModuleState, isReachable, modifiedAt } from "./initialisation/moduleState.ts";
 import type { Program } from "./ir/ir.ts";
 import type { World } from "./memory/activation.ts";
 import { effort } from "./memory/precision.ts";
@@ -170,10 +170,14 @@ function moduleChanges(world: World): number {
   return escapedIn(world).length + exposed.length + world.violations.modified.size;
 }
 
-function queriesOf(world: LoadedWorld, declarations: Declarations): Pick<Analysis, "loading" | "modifiedAt" | "key"> {
+function queriesOf(
+  world: LoadedWorld,
+  declarations: Declarations,
+): Pick<Analysis, "loading" | "modifiedAt" | "isReachable" | "key"> {
   return {
     loading: world.loading,
     modifiedAt: (slot, property) => modifiedAt(world, slot, property),
+    isReachable: (slot) => isReachable(world, declarations.topLevel, slot),
     key: (code, message) => analyseKey(world, code, message, declarations.definitions()),
   };
 }

@@ -354,6 +354,13 @@ const entries = {
     label: "the runtime cannot freeze this data",
     help: "make the opaque code known with `pure`, `sink` or a port, or declare the data `readonly` throughout.",
   },
+  RVN196: {
+    name: "invalid-service",
+    severity: "error",
+    obscures: "itself",
+    label: "a service cannot do this",
+    help: "write `@Role()` in place of `@Service()`, and give the protocol a plan and a `run.ts`.",
+  },
   RVN201: {
     name: "two-writers",
     severity: "error",

@@ -10,6 +10,8 @@ import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./routing/emitRouting.ts";
 import { keyCodeOf } from "./routing/keyCode.ts";
 import { emitSchema } from "./emitSchema.ts";
+import { emitServices } from "./emitServices.ts";
+import { classesOf } from "../frontend/read/classesOf.ts";
 import { printSources } from "./printSources.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
@@ -94,12 +96,20 @@ export function emitComponents(
     ...(options.schema === undefined ? [] : ["schema"]),
     ...(constants.length === 0 ? [] : ["constants"]),
   ];
+  const digests = printSources(open, protocol, folder);
+  const hasServices = options.schema !== undefined && protocol.roles.some(({ isService }) => isService);
+  const emitForServices = (): EmittedFile => {
+    const errors = new Map([...classesOf(open)].filter(([name]) => options.schema?.errors?.includes(name)));
+    const reachable = constants.filter((constant) => constant.isExported || analysis.isReachable(constant));
+    return emitServices(protocol, { constants: reachable, errors, digests }, context);
+  };
   return [
+    ...(hasServices ? [emitForServices()] : []),
     ...fronts,
     ...components.flatMap(({ files }) => files),
     ...(constants.length === 0 ? [] : [emitConstants(protocol, constants, components, context)]),
     emitRouting(protocol, rewrite, { ...options, ...context, keyCode: keyCodeOf(open, protocol) }, membersOf),
     ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
-    emitIndex(protocol, rewrite, classes, { ...context, tables, digests: printSources(open, protocol, folder) }),
+    emitIndex(protocol, rewrite, classes, { ...context, tables, digests }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));
 }

@@ -1,5 +1,4 @@
 import { ts } from "ts-morph";
-import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Loading } from "../core/declarations.ts";
 import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
 import type { Protocol } from "../model/protocol.ts";
@@ -8,9 +7,8 @@ import type { EmittedComponent } from "./component/emitComponent.ts";
 import { EmissionError } from "./emissionError.ts";
 import { filesOf, outputExtension, type OutputContext } from "./outputClasses.ts";
 import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
-import { printImports, type ImportedName } from "./text/imports.ts";
 import { findNodes, rangeOf } from "./text/ranges.ts";
-import { specifierOf } from "./text/specifiers.ts";
+import { ValueImports } from "./valueImports.ts";
 
 const SYSTEM = { specifier: "riven/runtime", name: "RewrittenSystem", local: "RewrittenSystem", typeOnly: true };
 const TYPE = 'RewrittenSystem["constants"]';
@@ -27,33 +25,37 @@ export function emitConstants(
   components: readonly EmittedComponent[],
   context: Context,
 ): EmittedFile {
-  const { folder, ending, sources, viaPackage } = context;
-  const imports = new Map<string, ImportedName>([["", SYSTEM]]);
-  const importOf = ({ file, exportName: name, localName }: Entry): string => {
-    const specifier = specifierOf(file, folder, ending);
-    const key = `${specifier} ${name}`;
-    const taken = new Set(["constants", "default", ...[...imports.values()].map(({ local }) => local)]);
-    const imported =
-      imports.get(key) ??
-      viaPackage({ specifier, name, local: freshName([localName, `${localName}Component`], taken), typeOnly: false });
-    imports.set(key, imported);
-    return imported.local;
-  };
-  const originals = constants.map((constant) => ({
-    ...constant,
-    file: sources.pathOf(constant.statement.getSourceFile()),
-  }));
+  const { folder } = context;
+  const imports = new ValueImports([SYSTEM], ["constants"], context);
   const copies = components.flatMap((component) => constants.flatMap((constant) => copyIn(component, constant) ?? []));
-  const entries = [...originals, ...copies].map(
-    (constant) => `  { ${propertiesOf(constant, importOf(constant), context).join(", ")} },\n`,
+  const entries = [...withFiles(constants, context), ...copies].map(
+    (entry) => `  ${printEntry(entry, imports, context)},\n`,
   );
   const header = printHeader(filesOf(protocol), [
     ["The constants and classes on which the rewrite relies. A process freezes them before it runs a role."],
   ]);
   return {
     path: `${folder}/constants${outputExtension(protocol)}`,
-    text: `${header}${printImports([...imports.values()])}\nexport const constants: ${TYPE} = [\n${entries.join("")}];\n`,
+    text: `${header}${imports.print()}\nexport const constants: ${TYPE} = [\n${entries.join("")}];\n`,
   };
+}
+
+/** Prints the entries for the constants of the author's modules, without the copies that components have. */
+export function printOriginals(
+  constants: readonly UsedConstant[],
+  imports: ValueImports,
+  context: Context,
+): readonly string[] {
+  return withFiles(constants, context).map((entry) => printEntry(entry, imports, context));
+}
+
+function withFiles(constants: readonly UsedConstant[], { sources }: Context): readonly Entry[] {
+  return constants.map((constant) => ({ ...constant, file: sources.pathOf(constant.statement.getSourceFile()) }));
+}
+
+function printEntry(entry: Entry, imports: ValueImports, context: Context): string {
+  const imported = imports.add(entry.file, entry.exportName, entry.localName);
+  return `{ ${propertiesOf(entry, imported, context).join(", ")} }`;
 }
 
 /** @throws EmissionError when generated code cannot reach a constant that the processes have to compare. */

@@ -121,7 +121,7 @@ function hasCycle(sources: Sources, roleFiles: readonly string[]): boolean {
 }
 
 /** Lists the reasons to load an optional part of the runtime that the routing table does not show. */
-function listUses({ roles }: Protocol, { modules }: Sources): readonly string[] {
+export function listUses({ roles }: Protocol, { modules }: Sources): readonly string[] {
   const hasJournal = roles.some(
     ({ fields, opaque }) => opaque.length > 0 || fields.some(({ is }) => is.kind === "journal"),
   );

@@ -201,6 +201,10 @@ export interface Role {
   readonly external: boolean;
   /** The role is external, and is derived from the type of a port. It has no class, and sends only replies. */
   readonly isPort?: true;
+  /** The class has `@Service`, whose options are its plan. */
+  readonly isService?: true;
+  /** The role is external, and stands for the application that calls the services. It has no class. */
+  readonly isImplicit?: true;
   readonly exported: boolean;
   /** The name under which its module exports the class, such as `default`. @defaultValue its own */
   readonly exportedAs?: string;
@@ -286,9 +290,14 @@ export interface Protocol {
   readonly helperTexts?: readonly string[];
 }
 
-/** Lists the roles that have a class, which are all but the ports. */
-export function classRoles({ roles }: Protocol): readonly Role[] {
+/** Lists the roles whose nodes may start an exchange, which are all but the ports. */
+export function activeRoles({ roles }: Protocol): readonly Role[] {
   return roles.filter(({ isPort }) => isPort !== true);
+}
+
+/** Lists the roles that have a class. */
+export function classRoles(protocol: Protocol): readonly Role[] {
+  return activeRoles(protocol).filter(({ isImplicit }) => isImplicit !== true);
 }
 
 export function findRole(protocol: Protocol, name: string): Role | undefined {

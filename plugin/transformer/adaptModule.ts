@@ -17,9 +17,20 @@ export interface RivenOptions {
   readonly rewrite?: boolean;
 }
 
+/** Options of `riven/unplugin`. */
+export interface BundlerOptions extends RivenOptions {
+  /**
+   * The packages that worker threads load from `node_modules`, such as those with native code. The plugin bundles all
+   * others with the threads' program.
+   */
+  readonly external?: readonly string[];
+}
+
 export interface AdaptOptions extends RivenOptions {
   /** True if Node will resolve the imports among compiled files. Bundlers and Jest resolve them among the sources. */
   readonly importsJavaScript?: boolean;
+  /** True for a bundler, and for Vitest. The runtime cannot load a module that they have compiled. */
+  readonly isBundled?: boolean;
 }
 
 export interface AdaptedModule {

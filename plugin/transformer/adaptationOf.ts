@@ -1,19 +1,23 @@
 /**
- * Attaches the rewrite in the modules that define systems: a protocol's `run.ts`, and modules that import its roles.
+ * Attaches the rewrite in the modules that define systems or start threads: a protocol's `run.ts`, and modules that
+ * import its roles.
  *
  * The module that declares the roles cannot import the rewrite, because the components import that module and would be
  * evaluated before it. Also, a rewrite is valid only for the protocol's full set of roles, which only a system can be
  * checked against.
  */
+import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import MagicString from "magic-string";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { findProtocol } from "../editor/index.ts";
 import {
   findImport,
   findModule,
+  hasService,
   isGenerated,
+  isNamed,
   type NamedImport,
   outputIndex,
   PLAN_FILE,
@@ -42,6 +46,8 @@ export interface Adaptation {
   readonly folders: readonly string[];
   /** Absolute paths of the protocols that run as written. The module gets only their schemas. */
   readonly asWritten: readonly string[];
+  /** True if the module may start worker threads for the protocols in `folders`. */
+  readonly startsThreads?: boolean;
   readonly adapt: (built: readonly BuiltProtocol[]) => AdaptedModule;
 }
 
@@ -57,24 +63,37 @@ export function adaptationOf(text: string, file: string, options: AdaptOptions):
       adapt: ([built]) => adaptSystem(text, file, { ...options, rewrite: built?.isWritten ?? false }),
     };
   }
-  const imported = TYPESCRIPT.test(file) ? findImport(text, file, "system", "riven/runtime") : undefined;
-  const files = imported === undefined ? [] : [...readImportedFiles(file).keys()];
+  const importOf = (name: string): NamedImport | undefined =>
+    TYPESCRIPT.test(file) ? findImport(text, file, name, "riven/runtime") : undefined;
+  const system = importOf("system");
+  const service = importOf("service");
+  const start = /\bthreads\b/.test(text) ? importOf("start") : undefined;
+  const imported = system ?? service ?? start;
+  if (imported === undefined) return undefined;
+  const files = [...readImportedFiles(file).keys()];
   const reached = [...new Set(files.flatMap((one) => findProtocol(one, new Map()) ?? []))];
-  if (imported === undefined || reached.length === 0) return undefined;
-  const folders = reached.filter((folder) => rewrite && hasPlan(folder));
+  if (reached.length === 0) return undefined;
+  // A service has no form as written.
+  const folders = reached.filter((folder) => (rewrite && hasPlan(folder)) || hasService(folder));
   // If the module also imports another protocol, its own roles are usually test doubles rather than a protocol.
   const own = reached.length > 1 ? findProtocol(file, new Map()) : undefined;
   const asWritten = reached.filter((folder) => !folders.includes(folder) && (folder !== own || hasPlan(folder)));
-  const adapt = (built: readonly BuiltProtocol[]): AdaptedModule =>
-    addRewrites(
-      text,
-      file,
-      imported,
-      built,
-      asWritten.flatMap((folder) => schemaOfFolder(folder) ?? []),
-      options,
-    );
-  return { folders, asWritten, adapt };
+  const startsThreads = service !== undefined || start !== undefined;
+  const adapt = (built: readonly BuiltProtocol[]): AdaptedModule => {
+    const code = new MagicString(text);
+    const imports = new AddedImports(file, options);
+    // Skip protocols with a role declared in this module, because importing their components would form a cycle.
+    const usable = built.filter(({ roles, isWritten }) => isWritten && roles.every((role) => role.file !== file));
+    if (system !== undefined) {
+      const schemas = asWritten.flatMap((folder) => schemaOfFolder(folder) ?? []);
+      addRewrites(code, system, usable, schemas, imports);
+    }
+    const attached = startsThreads && options.isBundled === true ? printAttachments(usable, imports) : "";
+    const added = imports.print() + attached;
+    if (added !== "") code.appendLeft(imported.endOfStatement, `;${added}`);
+    return withMap(code, file);
+  };
+  return { folders, asWritten: system === undefined ? [] : asWritten, startsThreads, adapt };
 }
 
 /** An application may import `rewritten/index.ts` before any system, so that module starts a build too. */
@@ -85,7 +104,8 @@ function adaptationOfGenerated(
 ): Adaptation {
   const mark = importsJavaScript ? allowAbsentSources : markCurrent;
   const folder = resolve(file, "../..");
-  const builds = rewrite && resolve(file) === resolve(outputIndex(folder)) && !/[\\/]node_modules[\\/]/.test(file);
+  const isEntry = resolve(file) === resolve(outputIndex(folder)) || isNamed(basename(file), "service.ts");
+  const builds = rewrite && isEntry && !/[\\/]node_modules[\\/]/.test(file);
   return {
     folders: builds ? [folder] : [],
     asWritten: [],
@@ -97,32 +117,64 @@ function hasPlan(folder: string): boolean {
   return findModule(folder, PLAN_FILE) !== undefined;
 }
 
+/** The imports that an adaptation adds to a module. */
+class AddedImports {
+  readonly #statements: string[] = [];
+
+  constructor(
+    private readonly file: string,
+    private readonly options: AdaptOptions,
+  ) {}
+
+  /** Imports the namespace of a module, and returns its name. */
+  add(module: string): string {
+    const name = `rivenModule${String(this.#statements.length)}`;
+    this.#statements.push(printImport(`* as ${name}`, `./${relativePath(dirname(this.file), module)}`, this.options));
+    return name;
+  }
+
+  print(): string {
+    return this.#statements.join("");
+  }
+}
+
 function addRewrites(
-  text: string,
-  file: string,
+  code: MagicString,
   imported: NamedImport,
   built: readonly BuiltProtocol[],
   schemas: readonly ProtocolSchema[],
-  options: AdaptOptions,
-): AdaptedModule {
-  const imports: string[] = [];
-  const importAll = (module: string): string => {
-    const name = `rivenModule${String(imports.length)}`;
-    imports.push(printImport(`* as ${name}`, `./${relativePath(dirname(file), module)}`, options));
-    return name;
-  };
-  // Skip protocols with a role declared in this module, because importing their components would form a cycle.
-  const usable = built.filter(({ roles, isWritten }) => isWritten && roles.every((role) => role.file !== file));
-  const protocols = usable.map(({ folder, roles }) => {
-    const classes = roles.map(({ name, file: module }) => `${name}: ${importAll(module)}.${name}`);
-    return `{ roles: { ${classes.join(", ")} }, rewritten: ${importAll(outputIndex(folder))}.default }`;
+  imports: AddedImports,
+): void {
+  const protocols = built.map(({ folder, roles }) => {
+    const classes = roles.map(({ name, file }) => `${name}: ${imports.add(file)}.${name}`);
+    return `{ roles: { ${classes.join(", ")} }, rewritten: ${imports.add(outputIndex(folder))}.default }`;
   });
-  const code = new MagicString(text);
-  if (protocols.length + schemas.length === 0) return withMap(code, file);
+  if (protocols.length + schemas.length === 0) return;
   code.update(imported.start, imported.end, "system as rivenSystem");
-  code.appendLeft(imported.endOfStatement, `;${imports.join("")}`);
   code.append(systemWithRewrite(imported.local, protocols, schemas));
-  return withMap(code, file);
+}
+
+/** Returns the name of the function that supplies the program of a protocol's workers. The bundler's plugin appends it. */
+export function programFunction({ folder, root }: BuiltProtocol): string {
+  return `rivenProgram${createHash("sha256")
+    .update(relativePath(root, folder) + basename(root))
+    .digest("hex")
+    .slice(0, 8)}`;
+}
+
+/** In a bundle, no class has a file of its own, beside which the runtime could find its build. */
+function printAttachments(built: readonly BuiltProtocol[], imports: AddedImports): string {
+  const calls = built.map((protocol) => {
+    const generated = protocol.outputs.find((path) => isNamed(basename(path), "service.ts"));
+    const program = `program: ${programFunction(protocol)}()`;
+    if (generated === undefined) {
+      const roles = protocol.roles.map(({ name, file }) => `${imports.add(file)}.${name}`);
+      return `rivenAttachBuild([${roles.join(", ")}], { ${program} });`;
+    }
+    const services = `${imports.add(generated)}.default`;
+    return `rivenAttachBuild(${services}.roles ?? [], { services: ${services}, ${program} });`;
+  });
+  return calls.length === 0 ? "" : `import { attachBuild as rivenAttachBuild } from "riven/runtime";${calls.join("")}`;
 }
 
 /**

@@ -5,9 +5,9 @@ import { buildSync, type BuildOptions, type Loader } from "esbuild";
 import type { SourceMapCompact, UnpluginContextMeta, UnpluginOptions, UnpluginMessage } from "unplugin";
 import type { Diagnostic } from "../diagnostics/index.ts";
 import { messageOf } from "../editor/index.ts";
-import { TYPESCRIPT } from "./adaptationOf.ts";
+import { programFunction, TYPESCRIPT } from "./adaptationOf.ts";
 import type { RivenOptions } from "./adaptModule.ts";
-import type { BuiltProtocols } from "./builtProtocols.ts";
+import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
 import { lowerDecorators } from "./lowerDecorators.ts";
 import { prepareSource } from "./transform.ts";
 import { transpile } from "./transpile.ts";
@@ -16,15 +16,30 @@ import { bindModule, isProjectModule } from "../loader/bindModule.ts";
 
 type Framework = UnpluginContextMeta["framework"];
 
+/** Returns the program of a protocol's worker threads, in the form that `attachBuild` takes. */
+export type PackWorker = (protocol: BuiltProtocol) => Promise<string>;
+
 export function createBundlerPlugins(
   options: RivenOptions,
   framework: Framework,
   protocols: BuiltProtocols,
+  packWorker: PackWorker,
 ): UnpluginOptions[] {
-  return [attachRewrites(options, framework, protocols), bindModules()];
+  return [attachRewrites(options, framework, protocols, packWorker), bindModules()];
 }
 
-function attachRewrites(options: RivenOptions, framework: Framework, protocols: BuiltProtocols): UnpluginOptions {
+function attachRewrites(
+  options: RivenOptions,
+  framework: Framework,
+  protocols: BuiltProtocols,
+  packWorker: PackWorker,
+): UnpluginOptions {
+  /** Vite's server and Vitest leave the sources where they are, so workers can load those. */
+  let isServed = false;
+  async function printProgram(protocol: BuiltProtocol): Promise<string> {
+    const program = isServed || !protocol.isWritten ? "undefined" : `"${await packWorker(protocol)}"`;
+    return `\nfunction ${programFunction(protocol)}() { return ${program}; }\n`;
+  }
   const omitsLocation = framework === "webpack" || framework === "rspack";
   /** The protocols whose diagnostics this build has reported. Several modules may import the same protocol. */
   const reported = new Set<string>();
@@ -43,6 +58,11 @@ function attachRewrites(options: RivenOptions, framework: Framework, protocols: 
     ...((framework === "vite" || framework === "rolldown") && {
       transform: { filter: { id: TYPESCRIPT, code: "@" }, handler: lowerDecorators },
     }),
+    vite: {
+      configResolved({ command }: { readonly command: string }) {
+        isServed = command === "serve";
+      },
+    },
     rollup: {
       transform: {
         order: "post",
@@ -58,11 +78,11 @@ function attachRewrites(options: RivenOptions, framework: Framework, protocols: 
     // an error's location.
     load: {
       filter: { id: TYPESCRIPT },
-      handler(file) {
+      async handler(file) {
         if (!existsSync(file)) return undefined; // a virtual module of another plugin
-        const prepared = prepareSource(readFileSync(file, "utf8"), file, options, protocols);
+        const prepared = prepareSource(readFileSync(file, "utf8"), file, { ...options, isBundled: true }, protocols);
         if (prepared === undefined) return undefined;
-        const { code, map, built } = prepared;
+        const { code, map, built, startsThreads } = prepared;
         for (const { folder, root, diagnostics, inputs } of built) {
           for (const input of inputs) this.addWatchFile(input);
           if (reported.has(folder)) continue;
@@ -75,7 +95,8 @@ function attachRewrites(options: RivenOptions, framework: Framework, protocols: 
           // Rollup stops at the first error. esbuild collects all errors, but only if the hook returns a module.
           for (const error of errors) this.error(messageAt(error, root, omitsLocation));
         }
-        return loaded(file, code, map);
+        const programs = startsThreads ? await Promise.all(built.map(printProgram)) : [];
+        return loaded(file, code + programs.join(""), map);
       },
     },
   };

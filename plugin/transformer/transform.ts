@@ -19,6 +19,8 @@ import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
 export interface PreparedSource extends AdaptedModule {
   /** The protocols whose diagnostics the integration must report. */
   readonly built: readonly BuiltProtocol[];
+  /** True if the module may start worker threads for them. */
+  readonly startsThreads: boolean;
 }
 
 /** Returns the TypeScript to compile in place of a module's text, or undefined if that needs no change. */
@@ -31,7 +33,7 @@ export function prepareSource(
   const adaptation = adaptationOf(text, file, options);
   if (adaptation === undefined) return undefined;
   const built = adaptation.folders.map((folder) => protocols.build(folder));
-  return { ...adaptation.adapt(built), built };
+  return { ...adaptation.adapt(built), built, startsThreads: adaptation.startsThreads === true };
 }
 
 /**

@@ -1,6 +1,11 @@
 /** The functions of `riven/runtime` whose code is imported by their first call. */
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { Client } from "../kernel/client/client.ts";
+import type { NodeClass } from "../kernel/system/system.ts";
+import type { EmbeddedSystem, StartOptions } from "../loading/embed.ts";
+import { start as startOnThisThread } from "../loading/start.ts";
+import type { ClusterOptions, ThreadOptions } from "../threads/service.ts";
+import type { RunningService } from "../threads/serviceHandle.ts";
 import { PART_MODULES } from "../loading/loadParts.ts";
 import { OnDemand } from "../loading/onDemand.ts";
 import type { ConnectOptions } from "../network/process/connect.ts";
@@ -10,7 +15,62 @@ import type { InstanceAddress } from "../kernel/wire/address.ts";
 export const DEFERRED = {
   client: new OnDemand(() => import("../network/process/connect.ts")),
   server: new OnDemand(() => import("../network/process/startNode.ts")),
+  threads: new OnDemand(() => import("../threads/startThreads.ts")),
+  service: new OnDemand(() => import("../threads/service.ts")),
 };
+
+/**
+ * Runs a class that has `@Service` on all cores, and returns an object with its `@Ask` methods. Each partition of the
+ * state has a worker thread, and each call goes to the partition of its key. Arguments and results are copied.
+ *
+ * If the program runs from its TypeScript sources, the first start after an edit builds and verifies the class, as
+ * `riven build` does. With the option `cluster`, it instead connects to a cluster that runs the class.
+ *
+ * @throws Error with the compiler's diagnostics if the class cannot be partitioned; also when the build is missing, or
+ *   the data directory is in use or does not fit.
+ * @example
+ * import { service } from "riven/runtime";
+ * import { Visits } from "./visits.js";
+ *
+ * const visits = await service(Visits);
+ * console.log(await visits.count("/home"));
+ */
+export async function service<R extends object, Arguments extends readonly unknown[]>(
+  role: new (...args: Arguments) => R,
+  ...[options = {}]: OptionsOfService<Arguments>
+): Promise<RunningService<R>> {
+  const { startService, connectToService } = await DEFERRED.service.load();
+  const target = role as unknown as NodeClass;
+  const isRemote = "cluster" in options && (options.cluster as unknown) !== undefined;
+  return isRemote
+    ? connectToService(target, options as ClusterOptions, connect)
+    : startService(target, options as ThreadOptions);
+}
+
+/** Makes `args` required if the constructor has a required parameter. */
+type OptionsOfService<Arguments extends readonly unknown[]> = [] extends Arguments
+  ? [options?: ThreadOptions<Readonly<Arguments>> | ClusterOptions]
+  : [options: (ThreadOptions<Readonly<Arguments>> & { readonly args: Readonly<Arguments> }) | ClusterOptions];
+
+/**
+ * Runs a whole system inside the calling process: on its own thread, or with `threads` on the machine's cores. Messages
+ * are encoded, validated and routed as in a cluster, but there are no sockets.
+ *
+ * @throws Error when the data directory is in use or does not fit the system, the rewrite is out of date, or a role
+ *   cannot be constructed.
+ * @example
+ * import system from "./counter/run.js";
+ * import rewritten from "./counter/rewritten/index.js";
+ *
+ * const counter = await start({ system, rewritten, threads: true });
+ * const client = counter.connect(Client);
+ * const answer = await client.call(Server, "server-1", "increment", { id: "r1", name: "visits" }, { answers: ["counted"], by: "id" });
+ * await counter.stop();
+ */
+export async function start(options: StartOptions): Promise<EmbeddedSystem> {
+  if (options.threads === undefined) return startOnThisThread(options);
+  return (await DEFERRED.threads.load()).startThreads(options);
+}
 
 /**
  * Connects to a cluster as one node of an external role. The client routes each message to its partition, and

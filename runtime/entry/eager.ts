@@ -5,9 +5,13 @@
 import "../loading/allParts.ts";
 import * as client from "../network/process/connect.ts";
 import * as server from "../network/process/startNode.ts";
+import * as service from "../threads/service.ts";
+import * as threads from "../threads/startThreads.ts";
 import { DEFERRED } from "./deferred.ts";
 
 DEFERRED.client.module = client;
 DEFERRED.server.module = server;
+DEFERRED.service.module = service;
+DEFERRED.threads.module = threads;
 
 export * from "./index.ts";

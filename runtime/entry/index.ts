@@ -13,7 +13,10 @@ export {
   type SendOptions,
 } from "../kernel/client/client.ts";
 export type { ClusterFile } from "../network/cluster/clusterFile.ts";
-export { start, type EmbeddedSystem, type StartOptions } from "../loading/start.ts";
+export type { EmbeddedSystem, StartOptions } from "../loading/embed.ts";
+export { attachBuild, type BuiltServices } from "../threads/attachBuild.ts";
+export type { ClusterOptions, ThreadOptions } from "../threads/service.ts";
+export { stop, stopped, type RunningService } from "../threads/serviceHandle.ts";
 export type { ConnectOptions } from "../network/process/connect.ts";
 export type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
 export { unexported } from "../kernel/constants/moduleConstant.ts";
@@ -39,4 +42,4 @@ export {
 } from "../kernel/system/system.ts";
 export type { AccessOptions } from "../network/transport/clusterAccess.ts";
 export type { InstanceAddress } from "../kernel/wire/address.ts";
-export { readJournal, connect, startNode } from "./deferred.ts";
+export { readJournal, connect, service, start, startNode } from "./deferred.ts";

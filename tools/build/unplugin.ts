@@ -4,11 +4,13 @@
  * @module riven/unplugin
  */
 import { createUnplugin, type UnpluginInstance } from "unplugin";
-import type { RivenOptions } from "../../plugin/transformer/adaptModule.ts";
+import { outputIndex } from "../../plugin/internal.ts";
+import type { BundlerOptions, RivenOptions } from "../../plugin/transformer/adaptModule.ts";
 import { createBundlerPlugins } from "../../plugin/transformer/bundlers.ts";
+import { packWorker } from "./bundleWorker.ts";
 import { verifiedProtocols } from "./verifiedProtocols.ts";
 
-export type { RivenOptions };
+export type { BundlerOptions, RivenOptions };
 
 /**
  * A plugin for Vite, Rollup, esbuild, webpack and the other bundlers that unplugin supports. It attaches the verified
@@ -23,8 +25,12 @@ export type { RivenOptions };
  * export default { plugins: [riven.vite()] };
  * ```
  */
-const riven: UnpluginInstance<RivenOptions | undefined, true> = createUnplugin<RivenOptions | undefined, true>(
-  (options = {}, { framework }) => createBundlerPlugins(options, framework, verifiedProtocols),
+const riven: UnpluginInstance<BundlerOptions | undefined, true> = createUnplugin<BundlerOptions | undefined, true>(
+  (options = {}, { framework }) =>
+    createBundlerPlugins(options, framework, verifiedProtocols, ({ folder, root, roles }) => {
+      const modules = { roles: [...new Set(roles.map(({ file }) => file))], rewritten: outputIndex(folder) };
+      return packWorker(modules, root, options.external ?? []);
+    }),
 );
 
 export default riven;

@@ -1,21 +1,27 @@
 import { existsSync, statSync } from "node:fs";
 import { relative, resolve, sep, dirname } from "node:path";
-import { ForeignFileError, type OwnFile, replaceFiles, requireOwn, writeOwnFiles } from "../../plugin/internal.ts";
+import {
+  ForeignFileError,
+  hasService,
+  type OwnFile,
+  replaceFiles,
+  requireOwn,
+  writeOwnFiles,
+} from "../../plugin/internal.ts";
 import { errorText } from "../errorText.ts";
 import { UsageError } from "../usageError.ts";
 
 /**
- * Resolves a folder argument to an absolute path.
+ * Resolves a folder argument to an absolute path. The module of a service stands for its folder.
  *
  * @throws UsageError unless the folder exists.
  */
 export function existingFolder(folder: string, cwd: string, help = "Name the folder that holds the protocol."): string {
   const path = resolve(cwd, folder);
   if (!existsSync(path)) throw new UsageError(`There is no folder ${folder}.`, help);
-  if (!statSync(path).isDirectory()) {
-    throw new UsageError(`${folder} is a file, not a folder.`, help);
-  }
-  return path;
+  if (statSync(path).isDirectory()) return path;
+  if (hasService(dirname(path))) return dirname(path);
+  throw new UsageError(`${folder} is a file, not a folder.`, help);
 }
 
 /** Formats a path for output: relative to `cwd`, with forward slashes. */

@@ -80,7 +80,8 @@ export async function loadSystem(folder: string, io: Io, asWritten = false, work
   // A `bench.ts` may run the roles of another folder, and keeps no data.
   if (file === systemFile(folder)) requireTypes(system, compiled, folder, io);
 
-  const isUnplanned = findModule(folder, PLAN_FILE) === undefined && !isHandWritten(folder);
+  const hasServices = compiled?.protocol.roles.some(({ isService }) => isService) === true;
+  const isUnplanned = findModule(folder, PLAN_FILE) === undefined && !hasServices && !isHandWritten(folder);
   if (asWritten || isUnplanned) return { system, rewritten: undefined };
   const staleness = findStaleness(folder, compiled, io);
   if (staleness !== undefined) throw new UsageError(staleness.message, staleness.help);

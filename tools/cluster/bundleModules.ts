@@ -29,6 +29,8 @@ export interface BundleOptions {
   readonly overlay?: { readonly [path: string]: string };
   /** Also bundles installed packages other than Riven. */
   readonly withPackages?: boolean;
+  /** Also bundles Riven, which then loads as one file. */
+  readonly withRiven?: boolean;
   /** Keeps Riven external even where it is TypeScript, as in its own repository. */
   readonly sharesRiven?: boolean;
   /**
@@ -162,7 +164,14 @@ function sources({ rewrite, overlay, standaloneRoot, tsconfig }: BundleOptions, 
  */
 const installedPackages = (
   inputs: Set<string>,
-  { withPackages = false, sharesRiven = false, standaloneRoot, external = [], tsconfig }: BundleOptions,
+  {
+    withPackages = false,
+    withRiven = false,
+    sharesRiven = false,
+    standaloneRoot,
+    external = [],
+    tsconfig,
+  }: BundleOptions,
 ): Plugin => ({
   name: "installed-packages",
   setup(builder) {
@@ -191,6 +200,7 @@ const installedPackages = (
         // Only for a path that it has resolved itself does esbuild know the package's `type`, which decides what a
         // default import means.
         if (standaloneRoot !== undefined || isProjectModule(found.path)) return undefined;
+        if (withRiven && isRivenFile(found.path)) return undefined;
         if (withPackages && !isRivenFile(found.path) && path !== "riven" && !path.startsWith("riven/"))
           return undefined;
         const manifest = manifestIn(dirname(found.path));

@@ -4,7 +4,7 @@
  */
 import type { SendEffect } from "../../model/effect.ts";
 import {
-  classRoles,
+  activeRoles,
   findHandler,
   findRole,
   isFifo,
@@ -69,7 +69,7 @@ export function inferMessageFlow(protocol: Protocol): MessageFlow {
       return targets.map((target) => ({ from, to: { role: target.role.name, handler: target.handler.name } }));
     }),
   );
-  const outside = classRoles(protocol)
+  const outside = activeRoles(protocol)
     .filter((role) => role.external)
     .flatMap((external) =>
       targets

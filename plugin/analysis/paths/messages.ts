@@ -1,6 +1,14 @@
 /** Lists the messages that pass between roles, and says which of them have an order. */
 import type { SendEffect } from "../../model/effect.ts";
-import { classRoles, findRole, isFifo, sendsIn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import {
+  activeRoles,
+  findRole,
+  isFifo,
+  sendsIn,
+  type Handler,
+  type Protocol,
+  type Role,
+} from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
 import { receiversOf } from "../../model/variants.ts";
 import { inferFootprint } from "../footprints/inferFootprints.ts";
@@ -105,7 +113,7 @@ function reachableRoles(protocol: Protocol, handler: Handler): readonly Role[] {
   const reachable = new Set([...peers, ...senders]);
   if (fields.some(({ is }) => is.kind === "self")) reachable.add(handler.role);
   const hasMessages = (role: Role): boolean => role.handlers.some(({ trigger }) => trigger.kind === "message");
-  return classRoles(protocol).filter((role) => reachable.has(role.name) && hasMessages(role));
+  return activeRoles(protocol).filter((role) => reachable.has(role.name) && hasMessages(role));
 }
 
 /** Lists the roles whose message may start a target. */
@@ -115,7 +123,7 @@ export function sendersOf(protocol: Protocol, { handler, request }: Target): rea
 
 const sendersIn = memoise((protocol: Protocol) => {
   const handlers = protocol.roles.flatMap((role) => role.handlers);
-  const clients = classRoles(protocol).flatMap(({ name, external }) => (external ? name : []));
+  const clients = activeRoles(protocol).flatMap(({ name, external }) => (external ? name : []));
   const opaque = handlers.filter((handler) => isOpaque(protocol, handler));
   return memoise((receiver: Handler): readonly string[] => {
     if (receiver.from !== undefined) return receiver.from.roles;

@@ -21,8 +21,7 @@ import { freezableObjects, hasPrivateState, objectsIn, withParts, type TopLevel 
 
 /** Lets the variables and objects escape that the application may change. */
 export function distrustModuleState(world: World, topLevel: TopLevel): void {
-  const registries = [...world.heap.all()].filter(isRegistry);
-  const exported = [...topLevel.exports.flatMap((slot) => objectsIn(world.globals.get(slot))), ...registries];
+  const exported = exportedObjects(world, topLevel);
   const functions = functionsBehind(world, exported, topLevel);
   for (const closure of functions) noteWrites(world, closure);
   for (const [subject, span] of world.violations.modified) {
@@ -31,13 +30,34 @@ export function distrustModuleState(world: World, topLevel: TopLevel): void {
     else subject.escape ??= cause;
   }
 
-  const returned = functions.flatMap((closure) => returnedBy(world, closure));
-  const received = withParts([...exported, ...returned]);
-  // A function that a role calls counts too: `if (isAdmin) raise(table)` may be dead code for the role alone.
-  const exposed = withParts(functions.flatMap((closure) => exposedBy(world, closure)));
+  const reached = reachedThrough(world, exported, functions);
   const freezable = freezableObjects(world, topLevel);
-  for (const object of [...received, ...exposed])
+  for (const object of reached)
     if (hasState(object) && !freezable.has(object)) world.heap.markEscaped(object, unfrozen(world, object));
+}
+
+/** Tests whether the application can get hold of data in a variable, as through `export const limits = () => LIMITS`. */
+export function isReachable(world: World, topLevel: TopLevel, slot: Slot): boolean {
+  const exported = exportedObjects(world, topLevel);
+  const parts = withParts(objectsIn(world.globals.get(slot)));
+  const reached = reachedThrough(world, exported, functionsBehind(world, exported, topLevel));
+  return reached.some((object) => parts.has(object) && hasState(object));
+}
+
+function exportedObjects(world: World, topLevel: TopLevel): readonly HeapObject[] {
+  const registries = [...world.heap.all()].filter(isRegistry);
+  return [...topLevel.exports.flatMap((slot) => objectsIn(world.globals.get(slot))), ...registries];
+}
+
+function reachedThrough(
+  world: World,
+  exported: readonly HeapObject[],
+  functions: readonly Closure[],
+): readonly HeapObject[] {
+  const returned = functions.flatMap((closure) => returnedBy(world, closure));
+  // A function that a role calls counts too: `if (isAdmin) raise(table)` may be dead code for the role alone.
+  const exposed = functions.flatMap((closure) => exposedBy(world, closure));
+  return [...withParts([...exported, ...returned]), ...withParts(exposed)];
 }
 
 /**

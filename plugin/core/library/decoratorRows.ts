@@ -10,7 +10,7 @@ export const INERT_DECORATOR = "$inertDecorator";
  * function.
  */
 export const DECORATORS: ReadonlySet<string> = new Set([
-  ...["Role", "On", "Ask", "Every", "After", "OnStart", "OnRecover"],
+  ...["Role", "Service", "On", "Ask", "Every", "After", "OnStart", "OnRecover"],
   ...["Durable", "Fifo", "Determines", "Invariant"],
 ]);
 

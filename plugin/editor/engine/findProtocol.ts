@@ -1,5 +1,5 @@
 /** Maps a file to the protocol folder that one would pass to `riven check`. */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { readText } from "../../diagnostics/sourceFiles.ts";
 import {
@@ -8,6 +8,9 @@ import {
   isProtocolFile,
   isProtocolFolder,
   PLAN_FILE,
+  readSourcesIn,
+  seemsToDeclareRole,
+  seemsToDeclareService,
 } from "../../frontend/config/protocolFolder.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 
@@ -15,7 +18,7 @@ import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 export type UnsavedTexts = ReadonlyMap<string, string>;
 
 /**
- * Finds the folder of the protocol that contains a file: the nearest ancestor with a plan, or else the topmost ancestor
+ * Finds the folder of the protocol that contains a file: the nearest ancestor with a plan or a service, or else the topmost ancestor
  * that directly contains a role or, above a role, a system. The search stops at the nearest tsconfig.json.
  *
  * @param file An absolute path. Generated files, tests, declarations and `run.ts` belong to no protocol.
@@ -27,35 +30,19 @@ export function findProtocol(file: string, unsaved: UnsavedTexts): string | unde
     const path = relativePath(folder, file);
     if (!(isPlan ? isProtocolFolder(path.split("/").slice(0, -1)) : isProtocolFile(path))) return topmost;
     if (findModule(folder, PLAN_FILE, (plan) => unsaved.has(plan) || existsSync(plan)) !== undefined) return folder;
-    if (hasRole(folder, unsaved) || (topmost !== undefined && hasSystem(folder))) topmost = folder;
+    const texts = textsIn(folder, unsaved);
+    if (texts.some(seemsToDeclareService)) return topmost ?? folder;
+    if (texts.some(seemsToDeclareRole) || (topmost !== undefined && hasSystem(folder))) topmost = folder;
     if (existsSync(join(folder, "tsconfig.json")) || dirname(folder) === folder) return topmost;
   }
 }
 
-/**
- * Tests whether a file directly in the folder appears to declare a role. This is a textual heuristic; the frontend
- * decides later.
- */
-function hasRole(folder: string, unsaved: UnsavedTexts): boolean {
-  const onDisk = readdirSyncOrNone(folder).map((name) => join(folder, name));
-  const open = [...unsaved.keys()].filter((file) => dirname(file) === folder);
-  return [...new Set([...open, ...onDisk])].some(
-    (file) => isProtocolFile(basename(file)) && seemsToDeclareRole(unsaved.get(file) ?? readText(file) ?? ""),
-  );
+/** Returns the texts of the sources that are directly in a folder. */
+function textsIn(folder: string, unsaved: UnsavedTexts): readonly string[] {
+  const open = [...unsaved].filter(([file]) => dirname(file) === folder && isProtocolFile(basename(file)));
+  return [...new Map([...readSourcesIn(folder), ...open]).values()];
 }
 
 function hasSystem(folder: string): boolean {
   return /["']riven\/runtime["']/.test(readText(findModule(folder, "run.ts") ?? "") ?? "");
-}
-
-function seemsToDeclareRole(text: string): boolean {
-  return /["']riven["']/.test(text) && /@[\w.]*\s*\(/.test(text);
-}
-
-function readdirSyncOrNone(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
 }

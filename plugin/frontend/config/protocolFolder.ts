@@ -1,5 +1,5 @@
 /** Decides which files belong to a protocol, on disk or in memory. */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export const PLAN_FILE = "riven.plan.ts";
@@ -51,4 +51,34 @@ const ABOUT_PROTOCOL = ["run.ts", "bench.ts", "invariants.ts", "ports.ts"];
 /** Tests whether the folder with these path segments may contain protocol sources. */
 export function isProtocolFolder(names: readonly string[]): boolean {
   return !names.some((name) => FOREIGN_FOLDERS.has(name) || name.startsWith("."));
+}
+
+/** Tests whether a module appears to declare a role or a service. This is a textual heuristic; the frontend decides later. */
+export function seemsToDeclareRole(text: string): boolean {
+  return /["']riven["']/.test(text) && /@[\w.]*\s*\(/.test(text);
+}
+
+/** Matches `import { Ask, Service as Partitioned } from "riven"`, and `@riven.Service(`. */
+const SERVICE = /\bService\b[^{}]*\}\s*from\s*["']riven["']|@\w+\.Service\s*\(/;
+
+export function seemsToDeclareService(text: string): boolean {
+  return seemsToDeclareRole(text) && SERVICE.test(text);
+}
+
+/** Reads the protocol sources that are directly in a folder, by path. It skips what cannot be read. */
+export function readSourcesIn(folder: string): ReadonlyMap<string, string> {
+  const paths = (attempt(() => readdirSync(folder)) ?? []).filter(isProtocolFile).map((name) => join(folder, name));
+  return new Map(paths.map((path) => [path, attempt(() => readFileSync(path, "utf8")) ?? ""]));
+}
+
+export function hasService(folder: string): boolean {
+  return [...readSourcesIn(folder).values()].some(seemsToDeclareService);
+}
+
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
 }

@@ -7,7 +7,16 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Span } from "../../model/span.ts";
 import { folderWith, nearestConfig } from "../config/nearestConfig.ts";
 import { optionsForAnalysis, WITHOUT_CONFIG } from "../config/compilerOptions.ts";
-import { findModule, isProtocolFile, isProtocolFolder, PLAN_FILE, variantsOf } from "../config/protocolFolder.ts";
+import {
+  findModule,
+  hasService,
+  isProtocolFile,
+  isProtocolFolder,
+  PLAN_FILE,
+  readSourcesIn,
+  seemsToDeclareRole,
+  variantsOf,
+} from "../config/protocolFolder.ts";
 import { placeIn, startOfFile } from "../syntax/source/spanOf.ts";
 import type { OpenProject } from "./project.ts";
 import { Workspace } from "./workspace.ts";
@@ -100,7 +109,10 @@ export function refuseWithoutRole(project: OpenProject, folder: string): OpenRes
   if (roleDeclarations(sources).length > 0) return { project };
   const files = sources.map((source) => source.getFilePath());
   const span = wholeFile(files[0] ?? resolve(folder), root);
-  return { diagnostics: [createDiagnostic("RVN403", noRole(folder, files), span)] };
+  const [below] = existsSync(project.folder) ? foldersWithServices(project.folder) : [];
+  const details =
+    below === undefined ? {} : { help: `name the folder of the service: \`${relativePath(root, below)}\`.` };
+  return { diagnostics: [createDiagnostic("RVN403", noRole(folder, files), span, details)] };
 }
 
 function load(folder: string, { root, files, ambient, options }: LocatedProtocol): OpenProject {
@@ -114,15 +126,17 @@ function load(folder: string, { root, files, ambient, options }: LocatedProtocol
   return new Workspace(options).open(place, ambient);
 }
 
-/** Lists the sources, skipping subfolders with their own plan or tsconfig.json, which are separate protocols. */
+/** Lists the sources, skipping subfolders with their own plan, service or tsconfig.json, which are separate protocols. */
 function protocolFiles(folder: string): readonly string[] {
+  // A service lies among the application's own modules, which need no analysis unless it imports them.
+  if (hasService(folder)) {
+    return [...readSourcesIn(folder)].flatMap(([path, text]) => (seemsToDeclareRole(text) ? [path] : [])).sort();
+  }
   const walk = (relative: string): string[] =>
     readdirSync(join(folder, relative), { withFileTypes: true }).flatMap((entry) => {
       const path = relative === "" ? entry.name : `${relative}/${entry.name}`;
       if (entry.isDirectory()) {
-        const isOther =
-          findModule(join(folder, path), PLAN_FILE) !== undefined || existsSync(join(folder, path, "tsconfig.json"));
-        const isPart = isProtocolFolder([entry.name]) && !isOther;
+        const isPart = isProtocolFolder([entry.name]) && !isSeparate(join(folder, path));
         return isPart ? walk(path) : [];
       }
       return entry.isFile() && isProtocolFile(path) ? [path] : [];
@@ -130,6 +144,18 @@ function protocolFiles(folder: string): readonly string[] {
   return walk("")
     .sort()
     .map((path) => join(folder, path));
+}
+
+function isSeparate(folder: string): boolean {
+  return findModule(folder, PLAN_FILE) !== undefined || existsSync(join(folder, "tsconfig.json")) || hasService(folder);
+}
+
+/** Finds the folders below one that have services, for the help of a command that was run in the project's root. */
+function foldersWithServices(folder: string): readonly string[] {
+  const children = readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && isProtocolFolder([entry.name]))
+    .map(({ name }) => join(folder, name));
+  return children.flatMap((child) => [...(hasService(child) ? [child] : []), ...foldersWithServices(child)]);
 }
 
 function readConfig(

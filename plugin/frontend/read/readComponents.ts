@@ -40,25 +40,30 @@ export function readComponents(
       label: "this is empty",
       help: "add a component, or remove the plan.",
     });
-  const components = properties.map((property) => readComponent(property, open, report));
+  const components = properties.map((property) => readComponent(property, STEP_PROPERTIES, open, report));
   checkNames(components, role.name, report);
   checkRests(components, role.name, report);
   checkFronts(components, report);
   return components;
 }
 
-function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject, report: Report): RequestedComponent {
+/** @param known The properties that the component may have. */
+export function readComponent(
+  { name, nameNode, value }: NamedValue,
+  known: readonly string[],
+  open: OpenProject,
+  report: Report,
+): RequestedComponent {
   const { root } = open;
   const properties = propertiesOf(value, `component \`${name}\``, report) ?? [];
-  for (const unknown of properties.filter((one) => !STEP_PROPERTIES.includes(one.name))) {
+  for (const unknown of properties.filter((one) => !known.includes(one.name))) {
     report("RVN410", `unknown component property \`${unknown.name}\``, unknown.nameNode, {
       label: "unknown property",
-      help:
-        suggestName(unknown.name, STEP_PROPERTIES) ?? `use ${names(STEP_PROPERTIES, "or")}, or remove the property.`,
+      help: suggestName(unknown.name, known) ?? `use ${names(known, "or")}, or remove the property.`,
     });
   }
   const { moves, ahead, by, hold, into, borrows, order, restart } = Object.fromEntries(
-    properties.map((property) => [property.name, property]),
+    properties.filter((property) => known.includes(property.name)).map((property) => [property.name, property]),
   );
   return {
     name,

@@ -9,6 +9,7 @@ import { UNORDERED, type RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";
 import { symbolOf } from "../syntax/declarationOf.ts";
 import { readComponents } from "./readComponents.ts";
+import { readServicePlan } from "./readServices.ts";
 import { Reporter, type Report } from "../reporter.ts";
 import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import { rivenName } from "../syntax/riven/rivenName.ts";
@@ -23,15 +24,18 @@ export interface PlansRead {
 }
 
 /**
- * Reads the plans of a protocol; there are none without a plan file. Invalid entries are reported and omitted, so the
+ * Reads the plans of a protocol; there are none without a plan file or a service. Invalid entries are reported and omitted, so the
  * plans are complete exactly when there are no diagnostics. The planner later checks that the named handlers, fields,
  * sends and columns exist.
  *
  * @param roles The roles of the same project.
  */
 export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]): PlansRead {
-  if (open.plan === undefined) return { plans: [], diagnostics: [] };
   const { report, diagnostics } = new Reporter(open.root);
+  const services = roles.filter(({ isService }) => isService);
+  // RVN196 refuses a plan's file beside a service.
+  if (services.length > 0) return { plans: services.map((role) => readServicePlan(role, open, report)), diagnostics };
+  if (open.plan === undefined) return { plans: [], diagnostics };
   const exported = open.plan.getExportAssignment((assignment) => !assignment.isExportEquals());
   if (exported === undefined) {
     const place = open.plan.getStatements()[0] ?? open.plan;

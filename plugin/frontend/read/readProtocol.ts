@@ -28,6 +28,7 @@ import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts
 import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";
 import { readDependency } from "./readDependency.ts";
+import { readServiceClient } from "./readServices.ts";
 import { readPorts } from "./readPorts.ts";
 import { predictCalls, readCallGraph } from "../ahead/predictCalls.ts";
 import { readPureInputs } from "../ahead/readPureInputs.ts";
@@ -53,7 +54,7 @@ export function readProtocol(open: OpenProject, options?: ProjectOptions): Proto
   const declaring = new Set([...files].map(({ compilerNode }) => compilerNode));
   const helpers = [...(graph?.files ?? [])].filter((file) => !declaring.has(file));
   return {
-    roles: [...roles, ...readPorts(open)],
+    roles: [...roles, ...readServiceClient(declarations, open.root), ...readPorts(open)],
     modules: [...files].map((file) => readModule(file, open.root)),
     ...(helpers.length > 0 && { helperTexts: helpers.map(({ text }) => text) }),
   };
@@ -186,6 +187,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
   return {
     name: declaration.name,
     external: declaration.external,
+    ...(declaration.isService && { isService: true }),
     exported: owner.isExported(),
     ...exportedAs(declaration),
     file: span(owner).file,

@@ -77,8 +77,10 @@ export function deriveSchema(
     const deadline = declarations.get(role.name)?.deadline;
     const permitted = senders(handler);
     const unproven = role.external ? [] : permitted.filter((sender) => maySendAnyType(protocol, sender, handler));
+    const parameters = role.isService === true ? handler.payload?.parameters : undefined;
     return {
       ...(payload && { payload }),
+      ...(parameters && { parameters }),
       ...(reply && { reply }),
       ...(reply && deadline !== undefined && { deadline }),
       senders: permitted,
@@ -100,8 +102,10 @@ export function deriveSchema(
 
   const describeRole = (role: Role): RoleSchema => {
     const declaration = declarations.get(role.name);
-    if (declaration === undefined)
-      return { external: true, isPort: true, parameters: [], durable: {}, handlers: describeHandlers(role) };
+    if (declaration === undefined) {
+      const kind = role.isImplicit === true ? ({ isImplicit: true } as const) : ({ isPort: true } as const);
+      return { external: true, ...kind, parameters: [], durable: {}, handlers: describeHandlers(role) };
+    }
     const { node } = declaration;
     const instance = checker.getTypeAtLocation(node.compilerNode);
     const typeOf = (name: string): ts.Type => memberType(node.compilerNode, name, checker) ?? checker.getUnknownType();

@@ -3,7 +3,7 @@ import { Node } from "ts-morph";
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { classRoles, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
+import { activeRoles, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { foreignDecorators } from "../read/foreignDecorators.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -29,7 +29,7 @@ interface Send {
  */
 export function permittedSenders(open: OpenProject, protocol: Protocol): (handler: Handler) => readonly string[] {
   const { sends, opaque } = findSends(open, protocol);
-  const externals = classRoles(protocol)
+  const externals = activeRoles(protocol)
     .filter(({ external }) => external)
     .map(({ name }) => name);
   return (handler) => {

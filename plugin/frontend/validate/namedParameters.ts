@@ -2,6 +2,7 @@
 import { Node, type ClassDeclaration } from "ts-morph";
 import type { Edit } from "../../diagnostics/diagnostic.ts";
 import { listedParameters, parameterNames, parametersOf } from "../types/parameterNames.ts";
+import { roleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { isRef } from "../syntax/riven/rivenTypes.ts";
 import { spanBetween } from "../syntax/source/spanOf.ts";
 import type { Check } from "./check.ts";
@@ -15,6 +16,8 @@ export function checkNamedParameters(
   entries: readonly Entry[],
   { report, open }: Pick<Check, "report" | "open">,
 ): void {
+  // The runtime finds the names of a service's parameters in its schema.
+  const mustList = (listed: unknown): boolean => listed !== undefined || roleDeclaration(role)?.isService !== true;
   const incomplete = entries.flatMap((entry) => {
     const { method, trigger } = entry;
     const listed = listedParameters(trigger);
@@ -38,7 +41,7 @@ export function checkNamedParameters(
         scenario: [ONE_PAYLOAD_NOTE],
         help: "give the override a decorator of its own.",
       });
-    } else if (trigger.computed === undefined && JSON.stringify(listed) !== JSON.stringify(names))
+    } else if (mustList(listed) && trigger.computed === undefined && JSON.stringify(listed) !== JSON.stringify(names))
       return [{ ...entry, names }];
     return [];
   });

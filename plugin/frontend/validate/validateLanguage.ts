@@ -20,6 +20,7 @@ import { validateOutsideWorld } from "./checks/validateOutsideWorld.ts";
 import { validateAssumptions } from "./checks/validateAssumptions.ts";
 import { validateBindings, validatePeers, validateReferences } from "./checks/validateReferences.ts";
 import { validatePorts } from "./checks/validatePorts.ts";
+import { validateServices } from "./checks/validateServices.ts";
 import { validateRoles } from "./checks/validateRoles.ts";
 import { validateThreshold } from "./checks/validateThreshold.ts";
 import { checkNamedParameters } from "./namedParameters.ts";
@@ -32,6 +33,7 @@ import { validateInstances } from "./checks/validateInstances.ts";
 const validators: readonly Validator[] = [
   validateTypes,
   validateRoles,
+  validateServices,
   validateLoading,
   validateDecorators,
   validateMembers,

@@ -7,6 +7,7 @@ import { describeDisagreement } from "./sharedLogs.ts";
 import { createStorageCheck } from "./storageCheck.ts";
 
 export { takeDataDirectory } from "./dataDirectory.ts";
+export { readLayout } from "../storage/layout.ts";
 export { readJournal } from "./readJournal.ts";
 
 export const durablePart: DurablePart = {

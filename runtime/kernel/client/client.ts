@@ -183,6 +183,8 @@ export interface Carrier {
   withdraw(message: Outgoing): boolean;
   /** Returns the reason why there is no connection to an instance. */
   explain?(instance: DeployedInstance): string | undefined;
+  /** Is told when the client begins to have pending calls, and when it has none left. */
+  onBusy?(isBusy: boolean): void;
   close(): Promise<void>;
 }
 
@@ -245,6 +247,8 @@ export class ApplicationClient<C> implements Client<C> {
     return true;
   });
   #closing: Promise<void> | undefined;
+  /** The error that has ended the system, if that is why the client is closed. */
+  #failure: Error | undefined;
 
   /** @param self The only instance of the client's node. */
   constructor(deployment: Deployment, self: DeployedInstance, createCarrier: CreateCarrier) {
@@ -349,6 +353,20 @@ export class ApplicationClient<C> implements Client<C> {
     return this.#closing;
   }
 
+  /** Closes the client of a system that has failed. Its pending and later calls name the cause. */
+  abort(failure: Error): Promise<void> {
+    this.#failure = failure;
+    for (const call of this.#pending.values()) {
+      const { route, destination } = call;
+      const subject = `${route.message} to ${printLogical(destination)}`;
+      const error = call.hasLeft
+        ? new OutcomeUnknown(`${subject} was sent, but no answer will arrive. ${failure.message}`, { cause: failure })
+        : notSent(route.message, destination, failure.message, failure);
+      this.#settle(call, { error });
+    }
+    return this.close();
+  }
+
   #request(
     { role, id }: { readonly role: RoleClass | string; readonly id: string },
     handler: string,
@@ -360,6 +378,7 @@ export class ApplicationClient<C> implements Client<C> {
       const { signal } = options;
       const to = { role: typeof role === "string" ? role : roleOf(role).name, id };
       if (signal?.aborted === true) throw notSent(handler, to, "it was aborted", signal.reason);
+      if (this.#failure !== undefined) throw notSent(handler, to, this.#failure.message, this.#failure);
       const payload = this.#payloadOf(to.role, handler, given);
       const routed = this.#findProblem(options) ?? this.#outbox.route(to, handler, payload);
       if (typeof routed === "string") throw notSent(handler, to, routed);
@@ -374,7 +393,8 @@ export class ApplicationClient<C> implements Client<C> {
       // oxlint-disable-next-line typescript/unbound-method -- only marks the frames to omit
       if (this.#called <= TRACED_CALLS) Error.captureStackTrace((call.site = {}), this.#request);
       this.#pending.set(callId, call);
-      this.#deadlines.set(DEADLINE, callId, deadline);
+      if (this.#pending.size === 1) this.#carrier.onBusy?.(true);
+      if (deadline !== Infinity) this.#deadlines.set(DEADLINE, callId, deadline);
       if (signal !== undefined) this.#abortOn(signal, call);
       if (places !== undefined) this.#awaitAnswer(call, places, options.resend);
       this.#transmit(call);
@@ -453,7 +473,8 @@ export class ApplicationClient<C> implements Client<C> {
 
   #settle(call: PendingCall, outcome: Outcome): void {
     if (!this.#pending.delete(call.id)) return;
-    this.#deadlines.clear(DEADLINE, call.id);
+    if (this.#pending.size === 0) this.#carrier.onBusy?.(false);
+    if (call.deadline !== Infinity) this.#deadlines.clear(DEADLINE, call.id);
     if (call.awaitsCredit && !this.#carrier.withdraw(call)) this.#carrier.runtime.fences?.withdraw(call);
     call.settle(outcome);
   }

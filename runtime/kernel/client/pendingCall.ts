@@ -1,4 +1,5 @@
 import { SpanKind, SpanStatusCode, trace, type Span } from "@opentelemetry/api";
+import { remoteFrames } from "../system/errors.ts";
 import type { Outcome } from "../system/replies.ts";
 import { traceOf } from "../host/fragmentSpans.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
@@ -73,13 +74,15 @@ export class PendingCall implements Outgoing {
     this.#span.end();
   }
 
-  /** Replaces the frames of an error, which are those of the transport, by the caller's. */
+  /** Replaces the frames of an error, which are those of the transport, by the handler's, if known, and the caller's. */
   #rejectAtCaller(error: unknown): void {
     const rethrow = (): never => {
       if (!(error instanceof Error)) throw error;
       const recorded = this.site?.stack;
       if (recorded === undefined) Error.captureStackTrace(error);
       else error.stack = recorded.replace(/.*/, () => String(error));
+      const frames = remoteFrames.get(error);
+      if (frames !== undefined) error.stack = String(error.stack).replace(/(?=\n +at )|$/, () => frames);
       throw error;
     };
     // Within a reaction, V8 follows `resolve` to the call's promise, and adds a frame for each function that awaits it.

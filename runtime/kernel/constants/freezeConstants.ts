@@ -6,6 +6,7 @@
 import { types } from "node:util";
 import { FROZEN_MEMBER, MUTATORS, type Content, type LoadedModules } from "../../../decorators/constants.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
+import { partsOf } from "./digests.ts";
 import { findConstant, hasIdentity, mayChange, requireSeparateModules, type ModuleConstant } from "./moduleConstant.ts";
 
 /** One object of a constant. */
@@ -31,6 +32,25 @@ export function freezeConstants(constants: readonly ModuleConstant[]): void {
     for (const part of parts) requireUnchanged(constant, part, modules);
     for (const part of parts) freeze(constant, part, modules);
   }
+}
+
+/**
+ * Freezes an exported constant in a thread that runs no handler and has no loader. Its comparison with the workers'
+ * copies shows whether it has changed before.
+ */
+export function freezeExported(constant: ModuleConstant, root: unknown): void {
+  const paths = new Map<unknown, readonly string[]>([[root, []]]);
+  for (const [object, path] of paths) {
+    if (!hasIdentity(object) || frozen.has(object) || mayChange(constant, path) || !isFreezable(object, path)) continue;
+    for (const [name, part] of partsOf(object)) if (!paths.has(part)) paths.set(part, [...path, name]);
+    freeze(constant, { object, path }, { refusals: new WeakMap() });
+  }
+}
+
+/** A class inside a constant has an entry of its own, and a frozen expression could not set its `lastIndex`. */
+function isFreezable(object: object, path: readonly string[]): boolean {
+  if (typeof object === "function") return path.length === 0;
+  return !ArrayBuffer.isView(object) && !types.isRegExp(object) && !types.isKeyObject(object);
 }
 
 /** The simulator constructs thousands of hosts, which then find nothing left to do. */
@@ -97,7 +117,11 @@ function findReplacedMethod(before: Content, now: Content): readonly string[] | 
   return before.prototype === now.prototype ? undefined : [];
 }
 
-function freeze(constant: ModuleConstant, { object, path }: Part, { refusals }: LoadedModules): void {
+function freeze(
+  constant: ModuleConstant,
+  { object, path }: Omit<Part, "loaded">,
+  { refusals }: Pick<LoadedModules, "refusals">,
+): void {
   const refuse = (): never => {
     throw new TypeError(`${describe(constant, path)} is frozen, because a rewritten system relies on it. ${HELP}`);
   };

@@ -1,4 +1,6 @@
 /** Turns the send statements of one instance into routed messages, and holds them until their activation ends. */
+import { framesOf } from "../system/errors.ts";
+import { printableError } from "./thrownErrors.ts";
 import type { Scheduler } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
 import { replyTo, withRequest, type Outcome, type Request } from "../system/replies.ts";
@@ -169,10 +171,16 @@ export class HostOutbox implements Outbox {
   /** Returns the reply, this partition's fragment of it, or undefined if this instance sends nothing. */
   shareOfReply(request: Request, outcome: Outcome): Outgoing | undefined {
     // Encoding may throw, so it runs even if another partition replies.
-    const reply = replyTo(request, this.#instance.node, outcome);
+    const reply = replyTo(request, this.#instance.node, this.#withFrames(outcome, request));
     const sending = this.#host.coordination?.replyingOf?.("error" in outcome);
     if (reply === undefined || sending?.leaves === false) return undefined;
     return sending?.fragment === undefined ? reply : { ...reply, fragment: sending.fragment };
+  }
+
+  #withFrames(outcome: Outcome, { asker }: Request): Outcome {
+    const { sendsStacks, roles } = this.#options.deployment;
+    if (sendsStacks !== true || "value" in outcome || roles.get(asker.role)?.external !== true) return outcome;
+    return { error: outcome.error, frames: framesOf(printableError(outcome.error)) };
   }
 
   /** Sends a message from a front to the instance that handles it, with its sender and the address of its reply. */

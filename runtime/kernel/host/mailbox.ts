@@ -1,17 +1,9 @@
 import { setImmediate } from "node:timers";
 import type { Delivery } from "../wire/transport.ts";
-import { cpuBudget, type CpuBudget } from "./cpuBudget.ts";
+import { turnsByCpuTime, type TurnLimit } from "./turnLimit.ts";
 
 /** Runs a function in the next turn of the event loop, even after a test has installed fake timers. */
 export const nextTurn: (run: () => void) => void = setImmediate;
-
-/** The CPU time after which a turn may end. It is long enough to amortize the turn's socket writes. */
-const TURN_MILLISECONDS = 5;
-/** Input is read between turns, so unbounded turns per batch would defeat back-pressure on senders. */
-const MAX_TURNS_PER_BATCH = 8;
-/** Above this queue depth no turn ends early, because reading more input would only lengthen the queue. */
-const OVERLOAD_DEPTH = 16_384;
-const MIN_MESSAGES_PER_CHECK = 8;
 
 /**
  * Queues the messages for the instances of one process, and handles them in turns of the event loop.
@@ -25,7 +17,7 @@ const MIN_MESSAGES_PER_CHECK = 8;
 export class Mailbox {
   readonly #handle: (delivery: Delivery) => void;
   readonly #endTurn: () => void;
-  readonly #budget: CpuBudget;
+  readonly #limit: TurnLimit;
   #batch: readonly Delivery[] = [];
   /** The index of the next message in the batch. */
   #handled = 0;
@@ -34,8 +26,8 @@ export class Mailbox {
   #running = false;
   #open = false;
 
-  constructor(handle: (delivery: Delivery) => void, endTurn: () => void, budget: CpuBudget = cpuBudget) {
-    this.#budget = budget;
+  constructor(handle: (delivery: Delivery) => void, endTurn: () => void, limit: TurnLimit = turnsByCpuTime()) {
+    this.#limit = limit;
     this.#handle = handle;
     this.#endTurn = endTurn;
   }
@@ -97,18 +89,14 @@ export class Mailbox {
     this.#handled = 0;
   }
 
-  /** Handles messages until the batch or the turn's budget is exhausted. */
+  /** Handles messages until the batch is exhausted or the turn is over. */
   #work(): void {
-    const slice = Math.max(MIN_MESSAGES_PER_CHECK, Math.ceil(this.#batch.length / MAX_TURNS_PER_BATCH));
-    let nextCheck = this.#handled + slice;
-    const isSpent = nextCheck < this.#batch.length ? this.#budget(TURN_MILLISECONDS) : undefined;
+    const left = this.#batch.length - this.#handled;
+    const isOver = left > 1 ? this.#limit(this.#batch.length, left) : undefined;
     for (let next = this.#batch[this.#handled]; next !== undefined; next = this.#batch[this.#handled]) {
-      if (this.#handled === nextCheck) {
-        if (this.depth <= OVERLOAD_DEPTH && isSpent?.() === true) return;
-        nextCheck += slice;
-      }
       this.#handled++;
       this.#handle(next);
+      if (this.#handled < this.#batch.length && isOver?.(this.depth) === true) return;
     }
     this.#begin([]);
   }

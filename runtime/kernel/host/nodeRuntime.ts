@@ -25,6 +25,7 @@ import { findArrivalProblem } from "./validateArrival.ts";
 import { createCounters, type HostCounters } from "./hostOptions.ts";
 import { FragmentSpans } from "./fragmentSpans.ts";
 import { Mailbox } from "./mailbox.ts";
+import type { TurnLimit } from "./turnLimit.ts";
 import { DRAIN_MILLISECONDS, isAbandoned, OpenRequests } from "./openRequests.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import { ProcessClock, setLongInterval } from "./processClock.ts";
@@ -60,6 +61,8 @@ export interface NodeRuntimeOptions {
    * {@link NodeRuntime.expire}.
    */
   readonly replayed?: { readonly inputs: InputSource } | undefined;
+  /** Present in a worker thread. It sends the calls of ports to the main thread, which has their factories. */
+  readonly thread?: { readonly turnLimit: TurnLimit } | undefined;
 }
 
 export class NodeRuntime implements Backlog {
@@ -121,6 +124,7 @@ export class NodeRuntime implements Backlog {
         this.fences?.flush();
         this.transport.flush(this);
       },
+      options.thread?.turnLimit,
     );
     this.#channels = new ProcessChannels({
       transport: () => this.transport,
@@ -129,7 +133,7 @@ export class NodeRuntime implements Backlog {
       log: options.log,
     });
     // A recording contains the replies of ports.
-    this.#ports = options.replayed === undefined ? this.#openPorts() : undefined;
+    this.#ports = (options.replayed ?? options.thread) === undefined ? this.#openPorts() : undefined;
     this.transport = options.transport((delivery) => this.#mailbox.push(delivery), this.#channels);
     // The peers of a replay only repeat their recorded messages, and would return no fence.
     this.fences = options.replayed === undefined ? this.#createFences() : undefined;
@@ -295,6 +299,12 @@ export class NodeRuntime implements Backlog {
     return this.hosts.reduce((sum, host) => sum + host.held, 0);
   }
 
+  /** A node that asks gets no stack, so the errors of a system with several nodes are always logged. */
+  get #callerSeesStack(): boolean {
+    const { sendsStacks, nodes } = this.#options.deployment;
+    return sendsStacks === true && nodes.filter(({ role }) => !this.#externalRoles.has(role)).length === 1;
+  }
+
   #countsOf(handler: string): { activations: number; failures: number } {
     let counts = this.handled.get(handler);
     if (counts === undefined) this.handled.set(handler, (counts = { activations: 0, failures: 0 }));
@@ -328,6 +338,7 @@ export class NodeRuntime implements Backlog {
       },
       onFailure: (failure) => {
         this.#countsOf(failure.handler).failures++;
+        if (failure.isAnswered === true && this.#callerSeesStack) return;
         this.#logProblem(describeFailure(failure), isRefusal(failure) ? "rejected requests" : undefined);
       },
       onViolation: this.#options.onStorageFailure ?? throwLater,

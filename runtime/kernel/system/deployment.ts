@@ -187,6 +187,11 @@ export interface Deployment {
   readonly instances: readonly DeployedInstance[];
   /** The handler names of all roles, indexed by their number on the wire. */
   readonly handlers: readonly string[];
+  /**
+   * True in a worker thread. Its clients are the same program, so they get the stack of a handler's error, and the
+   * error is not logged as well.
+   */
+  readonly sendsStacks?: true;
 }
 
 /**
@@ -208,6 +213,7 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
   const errors = errorClassesOf(
     system.roles.map(({ role }) => role),
     schema?.errors ?? [],
+    options.rewritten?.errors,
   );
   for (const members of membership(complete, clients)) {
     const { name } = roleOf(members.roleClass);
@@ -509,6 +515,7 @@ function deployHandlers(
     const shapes = internal ? new MessageShapes() : shapesOf(message);
     const input = internal ? undefined : createInputRules(schema, role, message, shapes);
     const trigger = internal ? undefined : triggers.get(message);
+    const derived = roleSchemaOf(schema, role)?.handlers[message];
     const asked = internal ? route.replies : message;
     const ask = asked === undefined ? undefined : deployAsk(role, asked, triggers.get(asked), schema, errors);
     return {
@@ -516,7 +523,7 @@ function deployHandlers(
       message,
       ask,
       isOrdered: trigger?.kind === "message" && trigger.fifo,
-      parameters: trigger?.kind === "message" ? trigger.parameters : undefined,
+      parameters: trigger?.kind === "message" ? (trigger.parameters ?? derived?.parameters) : undefined,
       variant,
       rotates,
       component: to,

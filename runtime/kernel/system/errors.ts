@@ -10,13 +10,18 @@ import { isInstance, isObject, kindOf } from "../wire/codec/plainData.ts";
 /** The only prototypes that a peer can choose for an error, by the names of their classes. */
 export type ErrorClasses = ReadonlyMap<unknown, object>;
 
-/** Finds the exported classes among those that the loader had seen at the end of the roles' modules. */
-export function errorClassesOf(roles: readonly object[], exported: readonly string[]): ErrorClasses {
+/** Finds the exported classes among those that are given, or that the loader had seen at the end of the roles' modules. */
+export function errorClassesOf(
+  roles: readonly object[],
+  exported: readonly string[],
+  given: { readonly [name: string]: { readonly prototype: object } } = {},
+): ErrorClasses {
   const classes = new Map<string, object>(BUILT_IN_ERRORS.map(({ name, prototype }) => [name, prototype]));
   for (const name of exported) {
     const [prototype] = roles.flatMap((role) => ambient.modules?.errors.get(role)?.get(name) ?? []);
     if (prototype !== undefined) classes.set(name, prototype);
   }
+  for (const [name, { prototype }] of Object.entries(given)) classes.set(name, prototype);
   return classes;
 }
 
@@ -45,6 +50,22 @@ export function rejectionOf(thrown: unknown, classes: ErrorClasses, isOfPort = f
 /** The copies of a port's errors that have the prototype of an exported base, but the data of another class. */
 const withPrivateData = new WeakSet<object>();
 
+/** For the copy of an error from a worker thread, the lines of its stack there. Each begins with a line break. */
+export const remoteFrames = new WeakMap<Error, string>();
+
+/** Matches a frame of Node or of Riven's runtime. */
+const OWN_FRAME = /\(node:| node:|\bruntime[\\/](?:async|coordination|durable|kernel|threads)[\\/]/;
+
+/** Returns the lines of an error's stack that are the author's, in the form of {@link remoteFrames}. */
+export function framesOf(error: unknown): string {
+  const { stack } = Object(error) as { readonly stack?: unknown };
+  const frames = typeof stack === "string" ? (stack.match(/\n +at .*/g) ?? []) : [];
+  return frames
+    .filter((frame) => !OWN_FRAME.test(frame))
+    .join("")
+    .slice(0, LONGEST_TEXT);
+}
+
 /** A chain of causes may be a cycle. */
 const MAX_CAUSES = 8;
 
@@ -59,6 +80,7 @@ export function errorOfRejection(rejection: { readonly [property: string]: unkno
   const { error: data, class: name, causes } = rejection;
   const error = copyOfError(data, classes.get(name));
   if (rejection["isPrivate"] === true) withPrivateData.add(error);
+  if (typeof rejection["frames"] === "string") remoteFrames.set(error, rejection["frames"]);
   let last = error;
   for (const cause of Array.isArray(causes) ? causes.slice(0, MAX_CAUSES).map(describeError) : []) {
     const value = copyOfError(cause, BUILT_IN_ERRORS.find((builtIn) => builtIn.name === cause.name)?.prototype);

@@ -23,8 +23,8 @@ export class OutcomeUnknown extends Error {
   override readonly name = "OutcomeUnknown";
 }
 
-/** How a handler ended. */
-export type Outcome = { readonly value: unknown } | { readonly error: unknown };
+/** How a handler ended. `frames` are the lines of the error's stack, if the asker may see them. */
+export type Outcome = { readonly value: unknown } | { readonly error: unknown; readonly frames?: string };
 
 /** A request that a handler has to answer. */
 export interface Request {
@@ -100,7 +100,10 @@ export function readReply(
 export function replyTo({ ask, asker, address }: Request, from: DeployedNode, outcome: Outcome): Outgoing | undefined {
   const payload =
     "error" in outcome
-      ? encodePayload(rejectionOf(outcome.error, ask.errors, ask.isOfPort))
+      ? encodePayload({
+          ...rejectionOf(outcome.error, ask.errors, ask.isOfPort),
+          ...(outcome.frames !== undefined && { frames: outcome.frames }),
+        })
       : encodePayload(outcome, ask.shapes.writing);
   // The text omits the size, because a partition knows only that of its own fragment.
   if (payload.length > MAX_PAYLOAD_BYTES)

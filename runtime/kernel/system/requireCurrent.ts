@@ -8,24 +8,33 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { RewrittenSystem } from "./system.ts";
 
+type Digests = NonNullable<RewrittenSystem["sources"]>["digests"];
+
 /** @throws Error unless the sources are as they were when the rewrite was built, or a build has checked that. */
-export function requireCurrent(rewritten: RewrittenSystem | undefined): void {
+export function requireCurrent(rewritten: Pick<RewrittenSystem, "sources"> | undefined): void {
   if (rewritten?.sources === undefined) return;
   const { stack = "", digests, mayBeAbsent = false } = rewritten.sources;
-  const [first = ""] = Object.keys(digests);
-  const root = [folderOfTopFrame(stack), process.cwd()]
-    .flatMap(withAncestors)
-    .find((folder) => existsSync(join(folder, first)));
+  const root = findSourceRoot(digests, [folderOfTopFrame(stack), process.cwd()]);
   if (root === undefined) {
     if (mayBeAbsent) return;
     throw new Error(
-      `The rewrite may be out of date: its source ${first} was not found. Run riven build if that file has moved. ` +
+      `The rewrite may be out of date: its source ${String(Object.keys(digests)[0])} was not found. Run riven build if that file has moved. ` +
         "To run without the sources, compile with riven/transformer, riven/unplugin or riven deploy.",
     );
   }
-  const changed = Object.keys(digests).find((file) => digestOf(join(root, file)) !== digests[file]);
+  const changed = findChangedSource(digests, root);
   if (changed === undefined) return;
   throw new Error(`The rewrite is out of date: ${changed} has changed. Run riven build, and then compile again.`);
+}
+
+/** Finds the folder to which the paths of some sources are relative, in or above one of the given folders. */
+export function findSourceRoot(digests: Digests, folders: readonly string[]): string | undefined {
+  const [first = ""] = Object.keys(digests);
+  return folders.flatMap(withAncestors).find((folder) => existsSync(join(folder, first)));
+}
+
+export function findChangedSource(digests: Digests, root: string): string | undefined {
+  return Object.keys(digests).find((file) => digestOf(join(root, file)) !== digests[file]);
 }
 
 function folderOfTopFrame(stack: string): string {
@@ -33,7 +42,7 @@ function folderOfTopFrame(stack: string): string {
   return dirname(file.startsWith("file:") ? fileURLToPath(file) : file);
 }
 
-function withAncestors(folder: string): readonly string[] {
+export function withAncestors(folder: string): readonly string[] {
   return dirname(folder) === folder ? [folder] : [folder, ...withAncestors(dirname(folder))];
 }
 

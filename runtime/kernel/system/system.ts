@@ -137,6 +137,8 @@ export interface RewrittenSystem {
   readonly roles?: readonly RoleClass[];
   /** The constants and classes on which the rewrite relies. A process freezes them before it runs a role. */
   readonly constants?: readonly ModuleConstant[] | undefined;
+  /** The exported error classes, by name, for a program that runs without the loader, which would find them. */
+  readonly errors?: { readonly [name: string]: { readonly prototype: object } };
   /** The features that {@link roles} may use. With the routing table, they decide which parts of the runtime load. */
   readonly uses?: readonly ("promises" | "journals")[];
   readonly routing: RoutingTable;

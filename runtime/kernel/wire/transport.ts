@@ -17,7 +17,11 @@ export function deliveryOf(message: Outgoing): Delivery {
 }
 
 /** Logs a request to a client that is not connected. Other messages to a client that has left are routine. */
-export function reportAbsentClient({ destination, handler, ask }: Outgoing, log: Log): void {
+export function reportAbsentClient(
+  destination: LogicalAddress,
+  { handler, ask }: Pick<Incoming, "handler" | "ask">,
+  log: Log,
+): void {
   if (ask === undefined || resumptionOf(handler) !== undefined) return;
   log(
     `The request ${handler} is dropped, because ${printLogical(destination)} is not connected. ` +

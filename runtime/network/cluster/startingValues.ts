@@ -4,7 +4,7 @@
  * of its own.
  */
 import { digestsOf, type IsExempt, type StartingValue } from "../../kernel/constants/digests.ts";
-import { findConstant, hasIdentity, mayChange } from "../../kernel/constants/moduleConstant.ts";
+import { findConstant, hasIdentity, mayChange, type ModuleConstant } from "../../kernel/constants/moduleConstant.ts";
 import { roleSchemaOf } from "../../kernel/schema/inputRules.ts";
 import { isCopyable } from "../../kernel/schema/isCopyable.ts";
 import type { DeployedRole, Deployment } from "../../kernel/system/deployment.ts";
@@ -18,10 +18,12 @@ export function startingValuesOf(deployment: Deployment, node: DeployedNode): re
 }
 
 export function digestsOfConstants(constants: Deployment["constants"]): readonly StartingValue[] {
-  return constants.flatMap((constant) => {
-    const nameOf = (path: readonly string[]): string => `${[constant.name, ...path].join(".")} of ${constant.file}`;
-    return digestsOf(findConstant(constant).value, nameOf, (_, path) => mayChange(constant, path));
-  });
+  return constants.flatMap((constant) => digestsOfConstant(constant, findConstant(constant).value));
+}
+
+export function digestsOfConstant(constant: ModuleConstant, value: unknown): readonly StartingValue[] {
+  const nameOf = (path: readonly string[]): string => `${[constant.name, ...path].join(".")} of ${constant.file}`;
+  return digestsOf(value, nameOf, (_, path) => mayChange(constant, path));
 }
 
 function argumentsOf({ roles, schema }: Deployment, node: DeployedNode): readonly StartingValue[] {

@@ -143,12 +143,17 @@ export class LinkDecoder {
     this.#trace = context;
   }
 
+  destinationOf({ to }: MessageFrame): DeployedInstance | undefined {
+    const { deployment, instances } = this.#numbering;
+    return to < instances ? deployment.instances[to] : this.#named.get(to - instances);
+  }
+
   message(frame: MessageFrame, caller?: Delivery["caller"]): Delivery {
-    const { deployment, nodes, instances, local } = this.#numbering;
+    const { deployment, nodes, local } = this.#numbering;
     const { payload, stamp, round, ask } = frame;
     const handler = this.#handlers[frame.handler];
     const from = frame.from < nodes ? deployment.nodes[frame.from] : this.#named.get(frame.from - nodes)?.node;
-    const to = frame.to < instances ? deployment.instances[frame.to] : this.#named.get(frame.to - instances);
+    const to = this.destinationOf(frame);
     if (handler === undefined) throw new FrameError(`the number ${String(frame.handler)}, which names no handler`);
     if (from === undefined) throw new FrameError(`the number ${String(frame.from)}, which names no node`);
     if (to === undefined || !local.has(to.number))

@@ -222,7 +222,7 @@ export class TcpTransport implements Transport {
       else if (this.#owner.numbering.local.has(destination.number)) this.#deliver(deliveryOf(message));
       else {
         this.counters.dropped++;
-        reportAbsentClient(message, this.#log);
+        reportAbsentClient(message.destination, message, this.#log);
       }
     }
   }

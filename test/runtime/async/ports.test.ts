@@ -1,7 +1,8 @@
 /** Runs a partitioned role that uses a port, embedded and in the simulator. */
 import type { RoleClass } from "../../../decorators/binding.ts";
 import type { Ports, RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
-import { start, type EmbeddedSystem } from "../../../runtime/loading/start.ts";
+import type { EmbeddedSystem } from "../../../runtime/loading/embed.ts";
+import { start } from "../../../runtime/loading/start.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
 import { loadProtocol } from "../../support/startedProtocol.ts";
 

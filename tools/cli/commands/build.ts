@@ -6,6 +6,7 @@ import {
   compareEmitted,
   type CompileResult,
   describePlan,
+  describeServices,
   type Difference,
   OUTPUT_FOLDER,
   relativePath,
@@ -63,7 +64,10 @@ function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOpt
   const { text, result } = describeVerification(verified, context);
   const isBuilt = isRewritten && diagnostics.every(({ severity }) => severity !== "error");
   const restarts = isBuilt ? describePlan(compiled.rewrite).map((role) => role.restarts) : [];
-  const parts = [isRewritten ? text : "", restarts.map((line) => wrap(line, "")).join("\n"), outcome.text];
+  const services = isBuilt ? describeServices(compiled.protocol, compiled.rewrite) : [];
+  // The threads of a service always restart together.
+  const summary = (services.length > 0 ? services : restarts).map((line) => wrap(line, "")).join("\n");
+  const parts = [isRewritten ? text : "", summary, outcome.text];
   return {
     ...outcome,
     text: parts.filter((part) => part !== "").join("\n\n"),

@@ -2,7 +2,14 @@ import { isUtf8 } from "node:buffer";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { count } from "../../../plugin/diagnostics/index.ts";
-import { type CompileResult, applyFixes, type FixResult, openProject, replaceFiles } from "../../../plugin/internal.ts";
+import {
+  type CompileResult,
+  applyFixes,
+  describeServices,
+  type FixResult,
+  openProject,
+  replaceFiles,
+} from "../../../plugin/internal.ts";
 import { compileCached } from "../../build/compilation.ts";
 import type { RivenCommand } from "../command.ts";
 import { compilerProgress, type Context } from "../context.ts";
@@ -90,14 +97,17 @@ function write({ result: { root }, changed }: FixResult, cwd: string): void {
 const BYTE_ORDER_MARK = "\uFEFF";
 
 function outcomeOf(
-  { root, protocol, plans, diagnostics }: CompileResult,
+  { root, protocol, plans, rewrite, diagnostics }: CompileResult,
   folder: string,
   done: { readonly fixed?: readonly object[]; readonly written?: readonly string[] },
   lines: readonly string[],
 ): Outcome {
-  const subject = `${count(protocol.roles.length, "role")} and ${count(plans.length, "plan")} in ${folder}`;
+  const services = protocol.roles.filter(({ isService }) => isService);
+  const roles = `${count(protocol.roles.length, "role")} and ${count(plans.length, "plan")}`;
+  const subject = `${services.length > 0 ? count(services.length, "service") : roles} in ${folder}`;
   const verdict = diagnostics.length === 0 ? "no problems found" : "no errors";
-  const quiet = diagnostics.every(({ severity }) => severity !== "error") ? [`${subject}: ${verdict}.`] : [];
+  const isAccepted = diagnostics.every(({ severity }) => severity !== "error");
+  const quiet = isAccepted ? [...describeServices(protocol, rewrite), `${subject}: ${verdict}.`] : [];
   return {
     diagnostics,
     root,

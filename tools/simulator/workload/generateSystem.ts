@@ -7,6 +7,7 @@ import {
   defaultIds,
   externalClientsOf,
   type NodeClass,
+  passiveDriver,
   type RoleInstances,
   roleOf,
   system,
@@ -40,9 +41,10 @@ export function generateSystem(
   const declaredClients = declared === undefined ? [] : externalClientsOf(declared);
   const clients = described
     .filter(([, { external, isPort }]) => external && !isPort)
-    .map(([name]) => {
+    .map(([name, { isImplicit }]) => {
       const nodes = declaredClients.find(({ driver }) => roleOf(driver).name === name)?.nodes ?? spec.nodes[name];
-      const driver = generateDriver(findClass(name, modules), internal, spec, style);
+      const external = isImplicit === true ? passiveDriver(name, []) : findClass(name, modules);
+      const driver = generateDriver(external, internal, spec, style);
       return { driver, ...(nodes !== undefined && { nodes }) };
     });
   const definition: SystemDefinition = {

@@ -2,10 +2,11 @@ import type { ClassDeclaration, SourceFile } from "ts-morph";
 import { decoratorOf, optionOf, type RivenDecorator } from "./decoratorOf.ts";
 import type { Literal } from "../literalOf.ts";
 
-/** A class that is decorated with `Role` from `riven`. */
+/** A class that is decorated with `Role` or `Service` from `riven`. */
 export interface RoleDeclaration {
   readonly name: string;
   readonly external: boolean;
+  readonly isService: boolean;
   /** The handlers of an external role that reply with their result. */
   readonly asks: readonly Literal[];
   /** Their deadline in milliseconds, if the role states one. */
@@ -21,12 +22,13 @@ export function roleDeclarations(sources: readonly SourceFile[]): readonly RoleD
 
 /** Returns the role that a class declares, if any. */
 export function roleDeclaration(node: ClassDeclaration): RoleDeclaration | undefined {
-  const decorator = decoratorOf(node, "Role");
+  const decorator = decoratorOf(node, "Role") ?? decoratorOf(node, "Service");
   if (decorator === undefined) return undefined;
   const deadline = optionOf(decorator, "deadline");
   return {
     name: node.getName() ?? "default",
     external: optionOf(decorator, "external") === true,
+    isService: decorator.name === "Service",
     asks: [optionOf(decorator, "asks") ?? []].flat(),
     deadline: typeof deadline === "number" ? deadline : undefined,
     node,

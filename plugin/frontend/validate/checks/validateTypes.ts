@@ -1,6 +1,6 @@
 import { Node, Scope } from "ts-morph";
 import { lineageOf } from "../../syntax/lineage.ts";
-import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
+import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
 import { refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { typeErrorsIn } from "../../incremental/cachedErrors.ts";
@@ -59,7 +59,7 @@ function helpForArrow(token: Node | undefined): { readonly help?: string } {
 function helpForConstructor(token: Node | undefined): { readonly help?: string } {
   const decorator = token?.getFirstAncestor(Node.isDecorator);
   const owner = decorator?.getParent();
-  if (!Node.isClassDeclaration(owner) || decoratorOf(owner, "Role")?.node !== decorator) return {};
+  if (!Node.isClassDeclaration(owner) || roleDeclaration(owner)?.decorator.node !== decorator) return {};
   const [constructor] = lineageOf(owner).classes.flatMap((node) => node.getConstructors());
   return constructor === undefined || constructor.getScope() === Scope.Public
     ? {}

@@ -7,7 +7,8 @@ import type { RoleClass } from "../../../../decorators/binding.ts";
 import type { ProtocolSchema, RoleSchema } from "../../../../decorators/schema.ts";
 import type { Remote } from "../../../../runtime/kernel/client/client.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
-import { start, type EmbeddedSystem } from "../../../../runtime/loading/start.ts";
+import type { EmbeddedSystem } from "../../../../runtime/loading/embed.ts";
+import { start } from "../../../../runtime/loading/start.ts";
 import { ModulesInMemory } from "../../../fuzz/inMemory.ts";
 import { checkFixture, readFixture } from "../../../support/fixtures.ts";
 

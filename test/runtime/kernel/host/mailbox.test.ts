@@ -1,5 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { Mailbox } from "../../../../runtime/kernel/host/mailbox.ts";
+import { turnsByCpuTime } from "../../../../runtime/kernel/host/turnLimit.ts";
 import type { Delivery } from "../../../../runtime/kernel/wire/transport.ts";
 
 function delivery(to: number): Delivery {
@@ -17,10 +18,10 @@ function filled(count: number, microseconds: number): { mailbox: Mailbox; turns:
       cpu += microseconds;
     },
     () => turns.push(handled.splice(0)),
-    (milliseconds) => {
+    turnsByCpuTime((milliseconds) => {
       const end = cpu + milliseconds * 1000;
       return () => cpu >= end;
-    },
+    }),
   );
   for (let to = 0; to < count; to++) mailbox.push(delivery(to));
   mailbox.open();

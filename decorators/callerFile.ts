@@ -1,0 +1,28 @@
+/** The part of V8's description of a stack frame that is needed here. */
+interface CallSite {
+  getFileName(): string | null | undefined;
+}
+
+/**
+ * Returns the module from which `callee`, a function that is running now, was called: a `file:` URL for an ES module,
+ * and otherwise a path. It is the file that Node has loaded. The text of a stack would instead name the source behind
+ * it, which a deployment may lack.
+ *
+ * @returns undefined on an engine other than V8.
+ */
+export function callerFile(callee: (...args: never[]) => unknown): string | undefined {
+  const settings = { prepareStackTrace: (_: unknown, sites: unknown) => sites, stackTraceLimit: 1 };
+  const saved = Object.keys(settings).map((name) => [name, Reflect.get(Error, name) as unknown] as const);
+  const holder: { stack?: unknown } = {};
+  try {
+    for (const [name, value] of Object.entries(settings)) Reflect.set(Error, name, value);
+    (Reflect.get(Error, "captureStackTrace") as ((holder: object, callee: unknown) => void) | undefined)?.(
+      holder,
+      callee,
+    );
+    const [site] = Array.isArray(holder.stack) ? (holder.stack as CallSite[]) : [];
+    return site?.getFileName() ?? undefined;
+  } finally {
+    for (const [name, value] of saved) Reflect.set(Error, name, value);
+  }
+}

@@ -1,0 +1,22 @@
+import { list } from "../analysis/quote.ts";
+import { rotates, type Rewrite } from "../model/component.ts";
+import { findRole, type Protocol } from "../model/protocol.ts";
+import { printKey } from "./describePlan.ts";
+
+/** Returns one sentence for each service, with the key that partitions it: `Visits is partitioned by page.` */
+export function describeServices(protocol: Protocol, { roles }: Rewrite): readonly string[] {
+  const components = roles.flatMap((role) =>
+    findRole(protocol, role.role)?.isService === true ? role.components : [],
+  );
+  return components.flatMap((component) => {
+    const methodsByKey = new Map<string, readonly string[]>();
+    for (const [method, key] of Object.entries(component.partitioning?.keys ?? {})) {
+      const text = printKey(key, rotates(component, method));
+      methodsByKey.set(text, [...(methodsByKey.get(text) ?? []), method]);
+    }
+    const keys = [...methodsByKey].map(([key, methods]) =>
+      methodsByKey.size === 1 ? key : `${key} in ${list(methods)}`,
+    );
+    return keys.length === 0 ? [] : [`${component.role} is partitioned by ${keys.join(", and by ")}.`];
+  });
+}

@@ -1,0 +1,62 @@
+import type { ts } from "ts-morph";
+import type { Loading } from "../core/declarations.ts";
+import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
+import type { Protocol } from "../model/protocol.ts";
+import { printOriginals } from "./emitConstants.ts";
+import { listUses } from "./emitIndex.ts";
+import { filesOf, originalRole, outputExtension, type OutputContext } from "./outputClasses.ts";
+import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
+import { printTableKey } from "./text/names.ts";
+import { printStrings } from "./text/objects.ts";
+import { ValueImports } from "./valueImports.ts";
+
+const TYPE = { specifier: "riven/runtime", name: "BuiltServices", local: "BuiltServices", typeOnly: true };
+
+interface Content {
+  /** Those that the application can reach. */
+  readonly constants: readonly UsedConstant[];
+  /** The exported subclasses of `Error`, by name. */
+  readonly errors: ReadonlyMap<string, ts.ClassDeclaration>;
+  /** The lines that identify the sources. */
+  readonly digests: readonly string[];
+}
+
+/** Emits `service.ts`, which is what the application's thread loads of a folder with services; see `BuiltServices`. */
+export function emitServices(
+  protocol: Protocol,
+  { constants, errors, digests }: Content,
+  context: OutputContext & { readonly loading: Loading },
+): EmittedFile {
+  const { folder, sources } = context;
+  const extension = outputExtension(protocol);
+  const imports = new ValueImports([TYPE], ["services", "Error"], context);
+  const tables = ["routing", "schema"].map((name) => imports.add(`${folder}/${name}${extension}`, name));
+  const roles = protocol.roles
+    .filter(({ isService }) => isService)
+    .map((role) => imports.add(role.file, originalRole(role, context).name, role.name));
+  const errorEntries = [...errors].flatMap(([name, node]) => {
+    const file = node.getSourceFile();
+    const exported = sources.exportName(sources.checker.getTypeAtLocation(node).symbol, file);
+    const local = exported && imports.add(sources.pathOf(file), exported, name);
+    return local === undefined ? [] : [local === name ? name : `${printTableKey(name)}: ${local}`];
+  });
+  const constantEntries = printOriginals(constants, imports, context);
+  const uses = listUses(protocol, sources);
+  const body = [
+    "const services: BuiltServices = {",
+    `  roles: [${roles.join(", ")}],`,
+    ...(errorEntries.length === 0 ? [] : [`  errors: { ${errorEntries.join(", ")} },`]),
+    ...(constantEntries.length === 0
+      ? []
+      : ["  constants: [", ...constantEntries.map((entry) => `    ${entry},`), "  ],"]),
+    ...(uses.length === 0 ? [] : [`  uses: ${printStrings(uses)},`]),
+    ...tables.map((name) => `  ${name},`),
+    ...digests,
+    "};",
+  ].join("\n");
+  const header = printHeader(filesOf(protocol), [["What `service()` needs in order to call the partitions."]]);
+  return {
+    path: `${folder}/service${extension}`,
+    text: `${header}${imports.print()}\n${body}\n\nexport default services;\n`,
+  };
+}

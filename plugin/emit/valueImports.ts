@@ -1,0 +1,38 @@
+import { freshName } from "../analysis/slicing/freshNames.ts";
+import type { OutputContext } from "./outputClasses.ts";
+import { printImports, type ImportedName } from "./text/imports.ts";
+import { specifierOf } from "./text/specifiers.ts";
+
+/** The imports of a generated table. Two modules may export one name, so each value gets a local name of its own. */
+export class ValueImports {
+  readonly #imports: Map<string, ImportedName>;
+  readonly #declared: readonly string[];
+  readonly #context: OutputContext;
+
+  /** @param declared The names that the table's module declares itself. */
+  constructor(initial: readonly ImportedName[], declared: readonly string[], context: OutputContext) {
+    this.#imports = new Map(initial.map((imported) => [imported.local, imported]));
+    this.#declared = [...declared, "default"];
+    this.#context = context;
+  }
+
+  /**
+   * Imports an export of a file of the project, and returns its local name.
+   *
+   * @param file Relative to the project root.
+   */
+  add(file: string, name: string, preferred = name): string {
+    const { folder, ending, viaPackage } = this.#context;
+    const specifier = specifierOf(file, folder, ending);
+    const key = `${specifier} ${name}`;
+    const taken = new Set([...this.#declared, ...[...this.#imports.values()].map(({ local }) => local)]);
+    const local = freshName([preferred, `${preferred}Component`], taken);
+    const imported = this.#imports.get(key) ?? viaPackage({ specifier, name, local, typeOnly: false });
+    this.#imports.set(key, imported);
+    return imported.local;
+  }
+
+  print(): string {
+    return printImports([...this.#imports.values()]);
+  }
+}

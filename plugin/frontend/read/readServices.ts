@@ -1,0 +1,40 @@
+/** Reads what `@Service` implies: a plan that partitions the class, and a client that calls it. */
+import type { Expression } from "ts-morph";
+import { SERVICE_CLIENT } from "../../../decorators/schema.ts";
+import type { Role } from "../../model/protocol.ts";
+import type { RequestedComponent, RequestedPlan } from "../../model/requestedPlan.ts";
+import type { OpenProject } from "../project/project.ts";
+import type { Report } from "../reporter.ts";
+import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
+import { readComponent } from "./readComponents.ts";
+
+const OPTIONS = ["by", "borrows", "order", "restart"];
+
+/** The number with which a service is verified, and deployed by default. On threads it follows the cores. */
+const PARTITIONS = 2;
+
+export function readServicePlan(
+  { name, decorator }: RoleDeclaration,
+  open: OpenProject,
+  report: Report,
+): RequestedPlan {
+  const span = spanOf(decorator.node, open.root);
+  // RVN120 reports an argument that is no literal.
+  const [options] = decorator.computed === undefined ? (decorator.node.getArguments() as Expression[]) : [];
+  const written: RequestedComponent =
+    options === undefined
+      ? { name: "main", nameSpan: span, moves: undefined, by: undefined, into: undefined }
+      : readComponent({ name: "main", nameNode: decorator.node, value: options }, OPTIONS, open, report);
+  return { role: name, span, components: [{ ...written, into: { partitions: PARTITIONS, span } }] };
+}
+
+/** Models the application as an external role that receives only replies, so that no rule needs to know about services. */
+export function readServiceClient(roles: readonly RoleDeclaration[], root: string): readonly Role[] {
+  const service = roles.find(({ isService }) => isService);
+  if (service === undefined || roles.some(({ name }) => name === SERVICE_CLIENT)) return [];
+  const span = spanOf(service.decorator.node, root);
+  const withoutCode = { handlers: [], fields: [], members: [], decorators: [], foreignDecorators: [], opaque: [] };
+  const place = { file: span.file, span, nameSpan: span };
+  return [{ name: SERVICE_CLIENT, external: true, isImplicit: true, exported: false, ...place, ...withoutCode }];
+}

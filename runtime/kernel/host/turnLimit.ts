@@ -1,0 +1,25 @@
+import { cpuBudget, type CpuBudget } from "./cpuBudget.ts";
+
+/**
+ * Begins a turn of a mailbox, which has `left` messages of a batch of `batchSize` to handle. The result is asked after
+ * each message, with the mailbox's depth, whether the turn should end.
+ */
+export type TurnLimit = (batchSize: number, left: number) => (depth: number) => boolean;
+
+/** The CPU time after which a turn may end. It is long enough to amortize the turn's socket writes. */
+const TURN_MILLISECONDS = 5;
+/** Input is read between turns, so unbounded turns per batch would defeat back-pressure on senders. */
+const MAX_TURNS_PER_BATCH = 8;
+/** Above this queue depth no turn ends early, because reading more input would only lengthen the queue. */
+const OVERLOAD_DEPTH = 16_384;
+const MIN_MESSAGES_PER_CHECK = 8;
+
+/** The limit for a process whose peers are reached through sockets. */
+export function turnsByCpuTime(budget: CpuBudget = cpuBudget): TurnLimit {
+  return (batchSize, left) => {
+    const slice = Math.max(MIN_MESSAGES_PER_CHECK, Math.ceil(batchSize / MAX_TURNS_PER_BATCH));
+    const isSpent = slice < left ? budget(TURN_MILLISECONDS) : undefined;
+    let handled = 0;
+    return (depth) => ++handled % slice === 0 && depth <= OVERLOAD_DEPTH && isSpent?.() === true;
+  };
+}

@@ -1,0 +1,5 @@
+/** What the process that compiles a program for workers needs. It starts sooner without the rest of the runtime. */
+export { temporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
+export { findChangedSource, findSourceRoot, withAncestors } from "../kernel/system/requireCurrent.ts";
+export { describeMissingBuild, findGenerated } from "./builtServices.ts";
+export { INPUTS_FILE, PROGRAM_FILE, stampOf, type ProgramJob } from "./workerProgram.ts";

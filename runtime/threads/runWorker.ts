@@ -1,0 +1,106 @@
+/** The code of a worker thread. The program that tools/build/bundleWorker.ts writes calls it. */
+import { parentPort, workerData, type MessagePort } from "node:worker_threads";
+import { describeRole } from "../../decorators/markers.ts";
+import { leaveBuiltInsUnlocked } from "../kernel/host/builtIns.ts";
+import { NodeRuntime } from "../kernel/host/nodeRuntime.ts";
+import type { Deployment } from "../kernel/system/deployment.ts";
+import { initialStateOf } from "../kernel/system/initialState.ts";
+import { deployMembership } from "../kernel/system/membership.ts";
+import type { NodeClass, RewrittenSystem } from "../kernel/system/system.ts";
+import type { DeployedInstance } from "../kernel/wire/address.ts";
+import { loadParts } from "../loading/loadParts.ts";
+import { digestsOfConstants } from "../network/cluster/startingValues.ts";
+import { Backlogs } from "./backlogs.ts";
+import { withRoutesOf } from "./selectService.ts";
+import { instancesOfWorker } from "./threadLinks.ts";
+import { ThreadTransport } from "./threadTransport.ts";
+import type { Command, SystemData, WorkerDescription, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
+
+/**
+ * Hosts this thread's instances. Any error ends the thread, and with it the system.
+ *
+ * @param modules The modules that export the roles.
+ */
+export async function runWorker(modules: readonly object[], rewritten: RewrittenSystem | undefined): Promise<void> {
+  const { system, data, thread, ports, backlogs } = (workerData as { readonly riven: WorkerSetup }).riven;
+  const main = parentPort as MessagePort;
+  const report = (content: WorkerReport): void => main.postMessage(content);
+  // Packages may extend the built-ins here as they may on the main thread.
+  leaveBuiltInsUnlocked();
+  const deployment = deployCopy(system, modules, rewritten);
+  const parts = await loadParts(deployment);
+  const instances = instancesOfWorker(deployment, thread, ports.length - 1);
+  let transport: ThreadTransport;
+  const runtime: NodeRuntime = new NodeRuntime({
+    parts,
+    deployment,
+    instances,
+    data,
+    log: (line, level) => report({ kind: "log", line, level }),
+    thread: { turnLimit: (batchSize, left) => transport.turnLimit(batchSize, left) },
+    transport: (receive, events) =>
+      (transport = new ThreadTransport({
+        deployment,
+        thread,
+        ports,
+        backlogs: new Backlogs(ports.length, backlogs),
+        receive,
+        events,
+        wake: () => runtime.wake(),
+        suspend: (isSuspended) => runtime.suspend(isSuspended),
+      })),
+  });
+  await runtime.opened();
+
+  async function obey(command: Command): Promise<WorkerDescription | void> {
+    switch (command) {
+      case "describe":
+        return describe(deployment, instances);
+      case "start":
+        return runtime.start();
+      case "finish":
+        return runtime.finish();
+      case "settle":
+        return runtime.settle();
+      case "stop":
+        return runtime.stop().then(flushOutput);
+      case "flushOutput":
+        return flushOutput();
+    }
+  }
+  let previous = Promise.resolve();
+  main.on("message", (command: Command) => {
+    previous = previous.then(async () => report({ kind: "done", description: (await obey(command)) ?? undefined }));
+  });
+}
+
+function deployCopy(data: SystemData, modules: readonly object[], built: RewrittenSystem | undefined): Deployment {
+  const { roles: listed, buffers, membership, ...settings } = data;
+  for (const bytes of buffers) Object.setPrototypeOf(bytes, Buffer.prototype as object);
+  const roles = listed.map(({ className, configurations }) => ({
+    role: findRole(className, modules),
+    ids: Object.keys(configurations),
+    configurations,
+  }));
+  const rewritten = built && withRoutesOf(built, Object.keys(membership.roles));
+  return { ...deployMembership({ system: { ...settings, roles }, rewritten }, membership), sendsStacks: true };
+}
+
+function findRole(className: string, modules: readonly object[]): NodeClass {
+  const exported = new Set(modules.flatMap((module): unknown[] => Object.values(module)));
+  const classes = [...exported].filter((value): value is NodeClass => typeof value === "function");
+  const [found, another] = classes.filter((value) => value.name === className && describeRole(value) !== undefined);
+  if (found !== undefined && another === undefined) return found;
+  throw new Error(`A thread cannot load the class ${className}. Export it from the module that has its decorator.`);
+}
+
+function describe({ version, constants }: Deployment, instances: readonly DeployedInstance[]): WorkerDescription {
+  const nodes = new Set(instances.map(({ node }) => node));
+  return { version, values: [...digestsOfConstants(constants), ...[...nodes].flatMap(initialStateOf)] };
+}
+
+/** The console of a worker writes through the main thread, which might otherwise end before the last lines arrive. */
+async function flushOutput(): Promise<void> {
+  const streams = [process.stdout, process.stderr].filter(({ writableLength }) => writableLength > 0);
+  await Promise.all(streams.map((stream) => new Promise((resolve) => stream.write("", resolve))));
+}

@@ -1,0 +1,139 @@
+/** Runs the instances of an embedded system in worker threads. */
+import { workerData } from "node:worker_threads";
+import { ambient } from "../../decorators/ambient.ts";
+import { MAX_PARTITIONS } from "../../decorators/plan.ts";
+import { findDifference, type StartingValue } from "../kernel/constants/digests.ts";
+import { freezeConstants, freezeExported } from "../kernel/constants/freezeConstants.ts";
+import { findConstant, hasIdentity, type ModuleConstant } from "../kernel/constants/moduleConstant.ts";
+import type { Deployment } from "../kernel/system/deployment.ts";
+import { serverInstances } from "../kernel/system/membership.ts";
+import {
+  embedSystem,
+  type EmbeddedSystem,
+  type Servers,
+  type ServersOptions,
+  type StartOptions,
+} from "../loading/embed.ts";
+import { standardLog } from "../loading/logStream.ts";
+import { digestsOfConstant } from "../network/cluster/startingValues.ts";
+import { availableCores } from "./availableCores.ts";
+import { Backlogs } from "./backlogs.ts";
+import { systemDataOf } from "./systemData.ts";
+import { ThreadServers } from "./threadServers.ts";
+import { prepareProgram } from "./workerProgram.ts";
+import type { WorkerDescription } from "./workerProtocol.ts";
+import { Workers } from "./workers.ts";
+
+export interface ThreadSettings {
+  /** The path of the module that each worker runs. */
+  readonly program: string;
+  /** The most workers. */
+  readonly threads: number;
+  /** Lets the process end while no call is pending. That loses nothing only if every message has a reply. */
+  readonly mayExitWhenIdle: boolean;
+}
+
+/** Implements `start` of `riven/runtime` with the option `threads`. */
+export async function startThreads(options: StartOptions): Promise<EmbeddedSystem> {
+  const { system, rewritten = system.rewritten, log = standardLog() } = options;
+  const threads = countThreads(options.threads);
+  const roles = system.roles.map(({ role }) => role);
+  const program = await prepareProgram(roles, rewritten === undefined ? "roles" : "rewrite", log);
+  try {
+    return await embedOnThreads({ ...options, log }, { program: program.path, threads, mayExitWhenIdle: false });
+  } finally {
+    program.release();
+  }
+}
+
+/** @throws Error when the number is invalid, or this is one of Riven's own workers. */
+export function countThreads(threads: number | true = true): number {
+  if (hasIdentity(workerData) && "riven" in workerData) {
+    throw new Error(
+      "The module that declares a role also starts it, so each of its threads would start it again. " +
+        "Move the class to a module of its own.",
+    );
+  }
+  const count = threads === true ? Math.min(availableCores(), MAX_PARTITIONS) : threads;
+  if (Number.isInteger(count) && count >= 1 && count <= MAX_PARTITIONS) return count;
+  throw new RangeError(`threads must be a whole number from 1 to ${String(MAX_PARTITIONS)}, not ${String(count)}.`);
+}
+
+export function embedOnThreads(options: StartOptions, settings: ThreadSettings): Promise<EmbeddedSystem> {
+  return embedSystem(options, { open: (given) => openThreads(given, settings), opensLogs: false });
+}
+
+async function openThreads(options: ServersOptions, settings: ThreadSettings): Promise<Servers> {
+  const { deployment, membership, data, log } = options;
+  const system = systemDataOf(deployment, membership);
+  const ownValues = deployment.constants.flatMap(freezeOwnCopy);
+  const count = Math.min(settings.threads, serverInstances(deployment).length);
+  const backlogs = new Backlogs(count + 1);
+  const workers = new Workers({
+    program: settings.program,
+    count,
+    log,
+    system,
+    data: data?.path,
+    backlogs: backlogs.memory,
+  });
+  let servers: ThreadServers;
+  try {
+    servers = new ThreadServers(options, workers, backlogs);
+    const descriptions = await workers.command("describe");
+    requireAgreement(
+      deployment,
+      ownValues,
+      descriptions.flatMap((description) => description ?? []),
+    );
+    data?.recordLogs();
+    await workers.command("start");
+  } catch (error) {
+    await workers.terminate();
+    // The error of a module or a constructor says more than the news that its thread has failed.
+    throw error instanceof Error && hasIdentity(error.cause) ? error.cause : error;
+  }
+  void workers.failed.then(options.onFailure);
+  if (!settings.mayExitWhenIdle) workers.hold();
+  return servers;
+}
+
+/**
+ * The application has its own copy of each constant. After `LIMITS.perUser = 5` there, the workers would still use the
+ * old value, so that copy is frozen and compared too.
+ */
+function freezeOwnCopy(constant: ModuleConstant): readonly StartingValue[] {
+  const isBound = hasIdentity(constant.value) && ambient.modules?.scopes.has(constant.value) === true;
+  if (isBound || constant.beside !== undefined) {
+    freezeConstants([constant]);
+    return digestsOfConstant(constant, findConstant(constant).value);
+  }
+  const names = constant.name.split(".").slice(1);
+  const value = names.reduce((owner, name): unknown => Reflect.get(owner as object, name), constant.value);
+  freezeExported(constant, value);
+  return digestsOfConstant(constant, value);
+}
+
+function requireAgreement(
+  { version, system }: Deployment,
+  ownValues: readonly StartingValue[],
+  descriptions: readonly WorkerDescription[],
+): void {
+  if (descriptions.some((description) => description.version !== version)) {
+    throw new Error(
+      `The threads of ${system.name} have loaded another rewrite than the one that was given. ` +
+        "Pass the default export of the rewritten/index.ts beside its roles, and run riven build.",
+    );
+  }
+  const known = [...ownValues];
+  for (const { values } of descriptions) {
+    const different = findDifference(values, known);
+    known.push(...values);
+    if (different === undefined) continue;
+    throw new Error(
+      `The threads of ${system.name} differ in ${different}. Each loads the modules and runs the constructor by ` +
+        "itself, so the value must not depend on chance or the clock, and the application must not change it. " +
+        "Pass it to the constructor instead.",
+    );
+  }
+}

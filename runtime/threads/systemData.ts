@@ -1,0 +1,45 @@
+/** Describes a system in a form that can be copied to another thread. */
+import { isFullyDigested, partsOf } from "../kernel/constants/digests.ts";
+import { hasIdentity } from "../kernel/constants/moduleConstant.ts";
+import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
+import type { DeployedRole, Deployment } from "../kernel/system/deployment.ts";
+import type { Membership } from "../kernel/system/membership.ts";
+import type { SystemData } from "./workerProtocol.ts";
+
+/** @throws Error when the system has no schema, or an argument of a constructor is not plain data. */
+export function systemDataOf(deployment: Deployment, membership: Membership): SystemData {
+  const { system, schema } = deployment;
+  if (schema === undefined) {
+    throw new Error(
+      `The system "${system.name}" has no schema, which threads need. ` +
+        "Run `riven build`, and pass the default export of rewritten/index.ts as `rewritten`.",
+    );
+  }
+  const servers = [...deployment.roles.values()].filter(({ external }) => !external);
+  for (const role of servers) requirePlainArguments(role, deployment);
+  const roles = servers.map(({ roleClass, configurations }) => ({
+    className: roleClass.name,
+    configurations: Object.fromEntries(configurations),
+  }));
+  const { name, checkOwnership = true } = system;
+  return { name, checkOwnership, roles, buffers: buffersIn(roles), schema, membership };
+}
+
+/** The copy of an instance would silently lose its class. */
+function requirePlainArguments({ name, configurations }: DeployedRole, { schema }: Deployment): void {
+  for (const values of configurations.values()) {
+    const index = values.findIndex((value) => !isFullyDigested(value));
+    if (index < 0) continue;
+    const parameter = roleSchemaOf(schema, name)?.parameters[index]?.name ?? String(index + 1);
+    throw new Error(
+      `The argument ${parameter} of ${name} cannot be copied to a thread, because it holds a function or an instance ` +
+        `of a class. Pass plain data, and create that object in ${name}, for example as the parameter's default.`,
+    );
+  }
+}
+
+function buffersIn(root: object): readonly Uint8Array[] {
+  const objects = new Set([root]);
+  for (const object of objects) for (const [, part] of partsOf(object)) if (hasIdentity(part)) objects.add(part);
+  return [...objects].filter((object) => Buffer.isBuffer(object));
+}

@@ -1,0 +1,162 @@
+/** The main thread's end of a system on threads. It carries the messages of all clients, and answers the ports. */
+import { clearInterval, setInterval } from "node:timers";
+import { DRAIN_MILLISECONDS } from "../kernel/host/openRequests.ts";
+import type { PortCalls } from "../kernel/parts/asyncPart.ts";
+import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
+import { serverInstances } from "../kernel/system/membership.ts";
+import type { DeployedInstance, DeployedNode } from "../kernel/wire/address.ts";
+import type { Outgoing } from "../kernel/wire/message.ts";
+import { resumptionOf } from "../kernel/wire/reservedHandlers.ts";
+import type { Delivery, Transport } from "../kernel/wire/transport.ts";
+import { nextTurn } from "../kernel/host/mailbox.ts";
+import type { Servers, ServersOptions } from "../loading/embed.ts";
+import { LIMIT_BYTES, RECHECK_MILLISECONDS, type Backlogs } from "./backlogs.ts";
+import { ThreadLinks } from "./threadLinks.ts";
+import type { Workers } from "./workers.ts";
+
+type OnAdmitted = (message: Outgoing) => void;
+
+/** A producer that fills a batch of this size posts it at once, so that the backlogs show it, and workers can begin. */
+const BATCH_BYTES = LIMIT_BYTES / 64;
+
+export class ThreadServers implements Servers {
+  readonly #options: ServersOptions;
+  readonly #workers: Workers;
+  readonly #backlogs: Backlogs;
+  readonly #links: ThreadLinks;
+  readonly #ports: PortCalls | undefined;
+  /** The messages that wait for room, in their order. */
+  readonly #withheld = new Map<Outgoing, OnAdmitted>();
+  /** Defined while messages have to wait. */
+  #recheck: NodeJS.Timeout | undefined;
+  #isFlushDue = false;
+  /** True if a call has been made since the workers last flushed their consoles. */
+  #mayHaveOutput = false;
+
+  constructor(options: ServersOptions, workers: Workers, backlogs: Backlogs) {
+    const { deployment, parts, log } = options;
+    const thread = workers.ports.length - 1;
+    this.#options = options;
+    this.#workers = workers;
+    this.#backlogs = backlogs;
+    const instances = serverInstances(deployment);
+    this.#ports = parts.async?.openPorts({ deployment, instances, log, send: (reply) => this.#append(reply) });
+    this.#links = new ThreadLinks({
+      deployment,
+      thread,
+      ports: workers.ports,
+      backlogs,
+      onMessage: (delivery, destination) => this.#receive(delivery, destination),
+      onAcknowledgement: () => undefined, // only the instances of one node have channels
+      // The clients handle the messages in the next turn, and the workers may send more once they have.
+      onBatch: (bytes) => nextTurn(() => backlogs.discharge(thread, bytes)),
+    });
+    // The workers decide whether the process stays alive.
+    for (const port of workers.ports) port?.unref();
+  }
+
+  createTransport(onAdmitted: OnAdmitted): Transport {
+    return {
+      counters: { dropped: 0, messages: 0, writes: 0 },
+      send: (messages) => {
+        for (const message of messages) this.#send(message, onAdmitted);
+      },
+      acknowledge: () => undefined,
+      flush: () => this.#flush(),
+      close: () => Promise.resolve(this.#flush()),
+    };
+  }
+
+  withdraw(message: Outgoing): boolean {
+    return this.#withheld.delete(message);
+  }
+
+  onBusy(isBusy: boolean): void {
+    if (isBusy) this.#workers.hold();
+    else this.#workers.release();
+    if (this.#mayHaveOutput) return;
+    this.#mayHaveOutput = true;
+    process.once("beforeExit", this.#flushOutput);
+  }
+
+  async finish(): Promise<void> {
+    const end = performance.now() + DRAIN_MILLISECONDS;
+    try {
+      do await this.#workers.command("finish");
+      while (this.#hasMessages && performance.now() < end);
+      await new Promise<void>(nextTurn); // the clients receive the last replies
+    } catch {
+      // A failure reaches the clients and `stopped`.
+    }
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#recheck);
+    process.off("beforeExit", this.#flushOutput);
+    this.#mayHaveOutput = true;
+    try {
+      await this.#workers.command("settle");
+      await this.#workers.command("stop");
+    } catch {
+      // As above.
+    }
+    await Promise.all([this.#workers.terminate(), this.#ports?.close()]);
+  }
+
+  get #hasMessages(): boolean {
+    return this.#withheld.size > 0 || this.#links.unflushedBytes > 0 || !this.#backlogs.isEmpty;
+  }
+
+  readonly #flushOutput = (): void => {
+    this.#mayHaveOutput = false;
+    this.#workers.command("flushOutput").catch(() => undefined);
+  };
+
+  #receive(delivery: Delivery, destination: DeployedInstance): void {
+    const { deployment, toClient } = this.#options;
+    if (roleSchemaOf(deployment.schema, destination.role)?.isPort !== true) return toClient(destination, delivery);
+    const { from, ask } = delivery;
+    const asker = ask && deployment.roles.get(from.role)?.instances.get(from.id)?.[ask.component]?.[ask.partition];
+    if (asker !== undefined)
+      this.#ports?.take(asker, [{ ...delivery, destination, from: from as DeployedNode, internal: false }]);
+  }
+
+  /** A reply never waits, because the overloaded worker may hold its messages until that very reply arrives. */
+  #send(message: Outgoing, onAdmitted: OnAdmitted): void {
+    const mustWait = this.#recheck !== undefined && resumptionOf(message.handler) === undefined;
+    if (mustWait) return void this.#withheld.set(message, onAdmitted);
+    this.#links.append(message);
+    onAdmitted(message);
+    if (this.#links.unflushedBytes > BATCH_BYTES) this.#flush();
+  }
+
+  /** Sends the reply of a port, which has no client whose turn would end with a flush. */
+  #append(reply: Outgoing): void {
+    this.#links.append(reply);
+    if (this.#isFlushDue) return;
+    this.#isFlushDue = true;
+    nextTurn(() => {
+      this.#isFlushDue = false;
+      this.#flush();
+    });
+  }
+
+  #flush(): void {
+    if (this.#links.flush() === 0 || !this.#backlogs.isOverloaded) return;
+    this.#recheck ??= setInterval(() => this.#admitWithheld(), RECHECK_MILLISECONDS).unref();
+  }
+
+  #admitWithheld(): void {
+    for (const [message, onAdmitted] of this.#withheld) {
+      if (this.#links.unflushedBytes === 0 && this.#backlogs.isOverloaded) return;
+      this.#withheld.delete(message);
+      this.#links.append(message);
+      onAdmitted(message);
+      if (this.#links.unflushedBytes > BATCH_BYTES) this.#links.flush();
+    }
+    this.#links.flush();
+    if (this.#backlogs.isOverloaded) return;
+    clearInterval(this.#recheck);
+    this.#recheck = undefined;
+  }
+}

@@ -1,0 +1,158 @@
+/**
+ * Finds the module that workers run: the roles and their rewrite, compiled to one file of JavaScript. A worker can then
+ * load it whatever compiles the application. A bundler's plugin embeds that file. Otherwise a child process writes it,
+ * and a cache keeps it for as long as its inputs are unchanged.
+ */
+import { spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { createInterface } from "node:readline";
+import { text as readText } from "node:stream/consumers";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { gunzipSync } from "node:zlib";
+import type { RoleClass } from "../../decorators/binding.ts";
+import { callerFile } from "../../decorators/callerFile.ts";
+import { moduleOfRole } from "../../decorators/markers.ts";
+import { temporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
+import { withAncestors } from "../kernel/system/requireCurrent.ts";
+import type { Log } from "../kernel/wire/transport.ts";
+import { attachedBuilds } from "./attachBuild.ts";
+
+/** What the child process is asked to write. */
+export interface ProgramJob {
+  /** The paths of the modules that declare the roles. */
+  readonly modules: readonly string[];
+  /** With `service`, it first runs `riven build` if the sources are TypeScript and have changed. */
+  readonly content: "roles" | "rewrite" | "service";
+  /** Receives {@link PROGRAM_FILE} and {@link INPUTS_FILE}. */
+  readonly directory: string;
+}
+
+export const PROGRAM_FILE = "worker.mjs";
+/** Holds the result of {@link stampOf} for each input of the program, by path. */
+export const INPUTS_FILE = "inputs.json";
+
+export interface WorkerProgram {
+  readonly path: string;
+  /** Must be called once the workers have loaded the program. */
+  release(): void;
+}
+
+const BUNDLER_HELP =
+  "In a bundle, add the plugin riven/unplugin, and import the class in the module that starts it. " +
+  "See node_modules/riven/docs/guides/bundlers.md.";
+
+/** @throws Error with the compiler's diagnostics, or when the program is a bundle without Riven's plugin. */
+export async function prepareProgram(
+  roles: readonly RoleClass[],
+  content: ProgramJob["content"],
+  log: Log,
+): Promise<WorkerProgram> {
+  const [first] = roles as readonly [RoleClass];
+  const embedded = attachedBuilds.get(first)?.program;
+  if (embedded !== undefined) return unpack(embedded, first);
+  const modules = [...new Set(roles.map(pathOfRole))];
+  const cached = cacheFor(modules, content);
+  if (cached !== undefined && isCurrent(cached)) return { path: join(cached, PROGRAM_FILE), release: () => undefined };
+  const directory = cached === undefined ? temporaryDirectory("riven-threads-") : { path: cached, release() {} };
+  try {
+    await runJob({ modules, content, directory: directory.path }, first, log);
+  } catch (error) {
+    directory.release();
+    throw error;
+  }
+  return { path: join(directory.path, PROGRAM_FILE), release: () => directory.release() };
+}
+
+/** @throws Error when the module is unknown or is no file. */
+export function pathOfRole(role: RoleClass): string {
+  const path = pathOf(moduleOfRole(role) ?? "");
+  if (existsSync(path)) return path;
+  throw new Error(`Riven cannot find the file that declares ${role.name}. ${BUNDLER_HELP}`);
+}
+
+/** Loaders such as tsx may append a query. */
+function pathOf(file: string): string {
+  return file.startsWith("file:") ? fileURLToPath(file) : file.replace(/\?[\w-]+=.*$/, "");
+}
+
+/** Identifies the content of a file without reading it. Installers set the time of modification, but not this one. */
+export function stampOf(path: string): string {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  return stats === undefined ? "absent" : `${String(stats.ctimeMs)} ${String(stats.size)}`;
+}
+
+function isCurrent(directory: string): boolean {
+  try {
+    const inputs = JSON.parse(readFileSync(join(directory, INPUTS_FILE), "utf8")) as {
+      readonly [path: string]: string;
+    };
+    return Object.entries(inputs).every(([path, stamp]) => stampOf(path) === stamp);
+  } catch {
+    return false; // the first start
+  }
+}
+
+/** Returns undefined without a `node_modules` that may be written to. */
+function cacheFor(modules: readonly string[], content: ProgramJob["content"]): string | undefined {
+  const packages = packagesAbove(modules[0] ?? "");
+  if (packages === undefined) return undefined;
+  const key = createHash("sha256").update(JSON.stringify([modules, content, ownFile(), process.version]));
+  const directory = join(packages, ".cache", "riven", "threads", key.digest("hex").slice(0, 16));
+  try {
+    mkdirSync(directory, { recursive: true });
+    accessSync(directory, constants.W_OK);
+    return directory;
+  } catch {
+    return undefined;
+  }
+}
+
+function packagesAbove(file: string): string | undefined {
+  return withAncestors(dirname(file))
+    .map((folder) => join(folder, "node_modules"))
+    .find((folder) => existsSync(folder));
+}
+
+/** A bundler would rewrite `import.meta`, or warn of it. */
+function ownFile(): string {
+  const locate = (): string | undefined => callerFile(locate);
+  return pathOf(locate() ?? "");
+}
+
+/** The compiler runs in a process of its own, so the application neither loads it nor keeps its memory. */
+async function runJob(job: ProgramJob, role: RoleClass, log: Log): Promise<void> {
+  const own = ownFile();
+  // In Riven's own repository, the tools are TypeScript.
+  const isSource = own.endsWith(".ts");
+  const main = join(dirname(own), "..", "..", "tools", "cli", isSource ? "prepareWorker.ts" : "prepareWorker.js");
+  if (!existsSync(main)) throw new Error(`The threads of ${role.name} have no program to run. ${BUNDLER_HELP}`);
+  const loader = isSource ? ["--import", pathToFileURL(createRequire(own).resolve("tsx")).href] : [];
+  const child = spawn(process.execPath, [...loader, main, JSON.stringify(job)], { stdio: ["ignore", "pipe", "pipe"] });
+  createInterface({ input: child.stderr }).on("line", (line) => log(line, "info"));
+  const [problem, [code]] = await Promise.all([readText(child.stdout), once(child, "close") as Promise<unknown[]>]);
+  if (code !== 0) throw new Error(problem.trimEnd() || `${role.name} could not be compiled for its threads.`);
+}
+
+/** @param embedded The program's text, compressed with gzip, in Base64. */
+function unpack(embedded: string, role: RoleClass): WorkerProgram {
+  const directory = temporaryDirectory("riven-threads-");
+  const path = join(directory.path, PROGRAM_FILE);
+  writeFileSync(path, gunzipSync(Buffer.from(embedded, "base64")));
+  // The packages that the plugin's option `external` names are installed beside the application's bundle.
+  const packages = packagesAbove(pathOf(moduleOfRole(role) ?? ""));
+  if (packages !== undefined) symlinkSync(packages, join(directory.path, "node_modules"), "junction");
+  return { path, release: () => directory.release() };
+}

@@ -1,0 +1,109 @@
+/** The worker threads of one system, as the main thread sees them. They live and fail together. */
+import { MessageChannel, Worker, type MessagePort } from "node:worker_threads";
+import type { Log } from "../kernel/wire/transport.ts";
+import type { Command, WorkerDescription, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
+
+export interface WorkersOptions extends Pick<WorkerSetup, "system" | "data" | "backlogs"> {
+  /** The path of the module that each worker runs. */
+  readonly program: string;
+  readonly count: number;
+  readonly log: Log;
+}
+
+type Done = (description: WorkerDescription | undefined) => void;
+
+export class Workers {
+  /** The main thread's ports, by thread. */
+  readonly ports: readonly (MessagePort | undefined)[];
+  /** Resolves when a worker has failed, and all have ended. */
+  readonly failed: Promise<Error>;
+  readonly #workers: readonly { readonly worker: Worker; readonly waiting: Done[] }[];
+  #ending: Promise<unknown> | undefined;
+  #holds = 0;
+
+  constructor({ program, count, log, ...shared }: WorkersOptions) {
+    const mesh = connectAll(count + 1);
+    let onFailed: (failure: Promise<Error>) => void;
+    this.failed = new Promise((resolve) => (onFailed = resolve));
+    const fail = (reason: string, cause?: unknown): void => {
+      if (this.#ending !== undefined) return;
+      const error = new Error(`${shared.system.name} has stopped, because a thread ${reason}`, { cause });
+      onFailed(this.terminate().then(() => error));
+    };
+    this.ports = mesh[count] ?? [];
+    this.#workers = mesh.slice(0, count).map((ports, thread) => {
+      const setup: WorkerSetup = { ...shared, thread, ports };
+      const worker = new Worker(program, {
+        workerData: { riven: setup },
+        transferList: ports.filter((port) => port !== undefined),
+        // The program is compiled and bound, so a worker needs none of the main thread's loaders.
+        execArgv: ["--enable-source-maps"],
+        // A test runner replaces `process.env`, and Node would copy the original.
+        env: { ...process.env },
+      });
+      const waiting: Done[] = [];
+      worker.on("message", (report: WorkerReport) => {
+        if (report.kind === "log") log(report.line, ...(report.level === undefined ? [] : [report.level]));
+        if (report.kind === "done") waiting.shift()?.(report.description);
+      });
+      worker.on("error", (error: unknown) => fail(`failed: ${describeCause(error)}`, error));
+      worker.on("exit", (code) => fail(`exited with the code ${String(code)}.`));
+      worker.unref();
+      return { worker, waiting };
+    });
+  }
+
+  /** The workers keep the process alive while the calls of this exceed those of {@link release}. */
+  hold(): void {
+    if (this.#holds++ === 0) for (const { worker } of this.#workers) worker.ref();
+  }
+
+  release(): void {
+    if (--this.#holds === 0) for (const { worker } of this.#workers) worker.unref();
+  }
+
+  /**
+   * Gives all workers a command, and returns their answers.
+   *
+   * @throws The error of {@link failed}.
+   */
+  async command(command: Command): Promise<readonly (WorkerDescription | undefined)[]> {
+    this.hold();
+    const answers = this.#workers.map(({ worker, waiting }) => {
+      worker.postMessage(command);
+      return new Promise<WorkerDescription | undefined>((resolve) => waiting.push(resolve));
+    });
+    const outcome = await Promise.race([Promise.all(answers), this.failed]);
+    this.release();
+    if (outcome instanceof Error) throw outcome;
+    return outcome;
+  }
+
+  /** A thread ends only after its pending writes, so the logs stay as they are once this has resolved. */
+  async terminate(): Promise<void> {
+    if (this.#ending === undefined) {
+      this.hold();
+      this.#ending = Promise.all(this.#workers.map(({ worker }) => worker.terminate()));
+    }
+    await this.#ending;
+    for (const port of this.ports) port?.close();
+  }
+}
+
+/** Creates a channel between each pair of threads, and returns the ports of each thread. */
+function connectAll(threads: number): readonly (readonly (MessagePort | undefined)[])[] {
+  const mesh = Array.from({ length: threads }, () => Array.from<MessagePort | undefined>({ length: threads }));
+  for (const [first, own] of mesh.entries()) {
+    for (const [second, other] of mesh.slice(0, first).entries()) {
+      const { port1, port2 } = new MessageChannel();
+      own[second] = port1;
+      other[first] = port2;
+    }
+  }
+  return mesh;
+}
+
+function describeCause(error: unknown): string {
+  const { message } = Object(error) as { readonly message?: unknown };
+  return typeof message === "string" ? message : String(error);
+}

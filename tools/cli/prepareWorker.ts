@@ -1,0 +1,96 @@
+/**
+ * The process that `service` and `start` run when their workers have no current program; see
+ * runtime/threads/workerProgram.ts. Its argument is a `ProgramJob`. It writes progress to standard error, and the reason
+ * for a failure to standard output.
+ */
+import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join, relative } from "node:path";
+import { readDigests } from "../../plugin/loader/markCurrent.ts";
+import {
+  describeMissingBuild,
+  findChangedSource,
+  findGenerated,
+  findSourceRoot,
+  INPUTS_FILE,
+  PROGRAM_FILE,
+  stampOf,
+  withAncestors,
+  type ProgramJob,
+} from "../../runtime/threads/index.ts";
+import { bundleWorker } from "../build/bundleWorker.ts";
+import { manifestIn } from "../cluster/bundleModules.ts";
+import { tuneV8ForShortRuns } from "../tuneV8.ts";
+
+try {
+  await prepare(JSON.parse(process.argv[2] ?? "") as ProgramJob);
+} catch (error) {
+  process.stdout.write(error instanceof Error ? error.message : String(error));
+  process.exitCode = 1;
+}
+
+async function prepare({ modules, content, directory }: ProgramJob): Promise<void> {
+  const [first = ""] = modules;
+  const isSource = /\.[cm]?ts$/.test(first);
+  if (content === "service" && isSource && !isBuilt(first)) await build(first);
+  const folders = content === "service" ? [dirname(first)] : withAncestors(dirname(first));
+  const [index] = content === "roles" ? [] : folders.flatMap((folder) => findGenerated(folder, "index", first) ?? []);
+  if (content !== "roles" && index === undefined) throw new Error(describeMissingBuild(first));
+
+  // Another process may be loading the present files. The draft is as deep as they are, so its source map fits.
+  const draft = mkdtempSync(`${directory}-`);
+  try {
+    const begun = statSync(draft).ctimeMs;
+    const bundled = await bundleWorker({ roles: modules, rewritten: index }, { outfile: join(draft, PROGRAM_FILE) });
+    // An edit of a module that only declares types changes the schema, and so needs a build too.
+    const configuration = manifestIn(dirname(first), "tsconfig.json") ?? [];
+    const inputs = [bundled, isSource && index !== undefined ? sourcesOf(index) : [], configuration].flat();
+    // A file that was saved meanwhile may have been read in its earlier version.
+    const isSettled = (path: string): boolean => (statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0) <= begun;
+    const stamps = inputs.map((path) => [path, isSettled(path) ? stampOf(path) : "unknown"]);
+    writeFileSync(join(draft, INPUTS_FILE), JSON.stringify(Object.fromEntries(stamps)));
+    for (const name of [`${PROGRAM_FILE}.map`, PROGRAM_FILE, INPUTS_FILE])
+      renameSync(join(draft, name), join(directory, name));
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+}
+
+/** Lists the absolute paths of the files from which a generated module was built. */
+function sourcesOf(generated: string): readonly string[] {
+  const digests = readDigests(readFileSync(generated, "utf8"));
+  const root = findSourceRoot(digests, [dirname(generated)]);
+  return root === undefined ? [] : Object.keys(digests).map((file) => join(root, file));
+}
+
+/** Decides without the compiler, so that a deployment with a committed build starts without loading it. */
+function isBuilt(module: string): boolean {
+  const generated = findGenerated(dirname(module), "service", module);
+  if (generated === undefined || !sourcesOf(generated).includes(module)) return false;
+  const digests = readDigests(readFileSync(generated, "utf8"));
+  return findChangedSource(digests, findSourceRoot(digests, [dirname(generated)]) ?? "") === undefined;
+}
+
+/** @throws Error with the output of `riven build`, if that fails. */
+async function build(module: string): Promise<void> {
+  const cwd = process.cwd();
+  process.stderr.write(`Building and verifying ${relative(cwd, module)}. That is needed once after each edit.\n`);
+  tuneV8ForShortRuns();
+  const { main } = await import("./main.ts");
+  const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
+  let output = "";
+  const exitCode = await main(["build", dirname(module)], {
+    out: (text) => (output += text),
+    err: (text) => (text.startsWith("[") ? process.stderr.write(text) : (output += text)),
+    cwd,
+    colour: false,
+    interactive: false,
+    uptime: () => process.uptime(),
+    version,
+    importModule: () => Promise.reject(new Error("A build runs the author's modules only in the verifier.")),
+    interrupted: () => new Promise(() => undefined),
+  });
+  if (exitCode !== 0) throw new Error(`riven build has refused ${relative(cwd, module)}.\n\n${output}`);
+  // The warnings precede the verdict of the verifier. Its details are for those who run the command themselves.
+  process.stderr.write(/^[^]*?^verified: .*\n/m.exec(output)?.[0] ?? output);
+}

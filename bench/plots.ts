@@ -6,8 +6,15 @@ import { compile, type TopLevelSpec } from "vega-lite";
 import type { Comparison } from "../tools/performance/bench/result.ts";
 import { readResult, renderResult } from "../tools/performance/bench/resultFiles.ts";
 import { listSpeedups, METHODS } from "./readmeResults.ts";
+import type { ThreadsResult } from "./threads/result.ts";
 
 const COMMON = { width: 480, height: 280, background: "white" } as const;
+
+const README_STYLE = {
+  view: { stroke: null },
+  axis: { labelLimit: 0, labelFontSize: 13, titleFontSize: 13, titleFontWeight: "normal", gridColor: "#eee" },
+  legend: { orient: "top", labelFontSize: 13, labelLimit: 0 },
+} as const;
 
 /** Renders the page of the result in `directory`, and adds the plot of its components. */
 export async function renderWithPlot(directory: string): Promise<void> {
@@ -26,18 +33,7 @@ export function renderSpeedups(): Promise<string> {
     width: 560,
     padding: 16,
     data: { values: [...listSpeedups()] },
-    config: {
-      view: { stroke: null },
-      axis: {
-        labelLimit: 0,
-        labelFontSize: 13,
-        titleFontSize: 13,
-        titleFontWeight: "normal",
-        tickMinStep: 1,
-        gridColor: "#eee",
-      },
-      legend: { orient: "top", labelFontSize: 13, labelLimit: 0 },
-    },
+    config: { ...README_STYLE, axis: { ...README_STYLE.axis, tickMinStep: 1 } },
     encoding: {
       y: { field: "title", type: "nominal", sort: null, title: null },
       yOffset: { field: "method", sort: methods },
@@ -50,6 +46,44 @@ export function renderSpeedups(): Promise<string> {
         encoding: { x: speedup("max"), text: { field: "median", format: ".1f" } },
       },
     ],
+  });
+}
+
+/** Draws the throughput of each contender on threads, relative to the plain class. */
+export function renderThreadGains({ sizes }: ThreadsResult): Promise<string> {
+  const titles = { riven: "Riven", piscina: "Piscina, sharded by hand", plain: "the plain class" };
+  const values = sizes.flatMap(({ microseconds, riven, piscina }) => [
+    { microseconds, contender: titles.plain, gain: 1 },
+    { microseconds, contender: titles.piscina, gain: piscina.gain },
+    { microseconds, contender: titles.riven, gain: riven.gain },
+  ]);
+  const scale = { domain: Object.values(titles), range: ["#3451b2", "#d9822b", "#b4b9c2"] };
+  return renderSvg({
+    ...COMMON,
+    width: 560,
+    padding: 16,
+    data: { values },
+    config: README_STYLE,
+    mark: { type: "line", point: { size: 50 }, strokeWidth: 2.5 },
+    encoding: {
+      x: {
+        field: "microseconds",
+        type: "quantitative",
+        title: "CPU time of one call",
+        scale: { type: "log", domain: [10, 10_000] },
+        axis: {
+          values: [10, 30, 100, 300, 1000, 3000, 10_000],
+          labelExpr: "datum.value < 1000 ? datum.value + ' µs' : datum.value / 1000 + ' ms'",
+        },
+      },
+      y: {
+        field: "gain",
+        type: "quantitative",
+        title: "throughput with two workers, relative",
+        axis: { tickMinStep: 0.5 },
+      },
+      color: { field: "contender", title: null, scale },
+    },
   });
 }
 

@@ -12,6 +12,11 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       command: tsx("bench/speedup.ts"),
       takesNames: true,
     },
+    threads: {
+      about: "a service beside the plain class and Piscina; takes --quick, or --sizes <µs,...>, --rounds <n>, --render",
+      before: [BUILD],
+      command: tsx("bench/threads/main.ts"),
+    },
     call: {
       about: "CPU time of one call behind Riven, a bare socket and Fastify",
       command: tsx("bench/call/main.ts"),

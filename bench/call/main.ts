@@ -4,12 +4,12 @@
  * short turns, and each ratio is the median of the ratios of one round. Writes bench/results/call.json.
  */
 import { spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { renderTable } from "../../plugin/diagnostics/index.ts";
 import { temporaryDirectory } from "../../runtime/index.ts";
+import { answerOf } from "../answerOf.ts";
 import { measureCpu } from "../cpuTime.ts";
 import { describeMachine } from "../../tools/performance/bench/machine.ts";
 import { chooseCores, nodeOn } from "../../tools/performance/measure/cores.ts";
@@ -65,21 +65,12 @@ function start(core: number | undefined, program: string, ...args: readonly stri
   return child;
 }
 
-async function answerOf(child: ChildProcess): Promise<number> {
-  const done = new AbortController();
-  const ended = once(child, "exit", done).then(() =>
-    Promise.reject(new Error("A process of the benchmark has ended.")),
-  );
-  const [answer] = (await Promise.race([once(child, "message", done), ended]).finally(() => done.abort())) as [number];
-  return answer;
-}
-
 async function prepare(role: Contender["role"], kind: Target["kind"], riven: LocalCluster): Promise<Contender> {
   const index = riven.access.cluster.processes.findIndex(({ instances }) => instances[0]?.startsWith(`${role}/`));
   const server =
     kind === "riven" ? (riven.servers[index] as ChildProcess) : start(cores.subject, "servers.mjs", kind, role);
   const target: Target =
-    kind === "riven" ? { kind, role, access: riven.access } : { kind, port: await answerOf(server) };
+    kind === "riven" ? { kind, role, access: riven.access } : { kind, port: await answerOf<number>(server) };
   const client = start(cores.standIns, "clients.mjs");
   client.send(target);
   await answerOf(client);

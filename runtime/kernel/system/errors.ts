@@ -53,17 +53,19 @@ const withPrivateData = new WeakSet<object>();
 /** For the copy of an error from a worker thread, the lines of its stack there. Each begins with a line break. */
 export const remoteFrames = new WeakMap<Error, string>();
 
-/** Matches a frame of Node or of Riven's runtime. */
-const OWN_FRAME = /\(node:| node:|\bruntime[\\/](?:async|coordination|durable|kernel|threads)[\\/]/;
+/** The runtime's folder as stacks name it, which depends on source maps. */
+let runtimeFolder: string | undefined;
+
+function isOfAuthor(frame: string): boolean {
+  runtimeFolder ??= /at [^(\n]*\((.*)kernel[\\/]system[\\/]errors\./.exec(String(new Error().stack))?.[1] ?? "(node:";
+  return !frame.includes(runtimeFolder) && !/[( ]node:/.test(frame);
+}
 
 /** Returns the lines of an error's stack that are the author's, in the form of {@link remoteFrames}. */
 export function framesOf(error: unknown): string {
   const { stack } = Object(error) as { readonly stack?: unknown };
   const frames = typeof stack === "string" ? (stack.match(/\n +at .*/g) ?? []) : [];
-  return frames
-    .filter((frame) => !OWN_FRAME.test(frame))
-    .join("")
-    .slice(0, LONGEST_TEXT);
+  return frames.filter(isOfAuthor).join("").slice(0, LONGEST_TEXT);
 }
 
 /** A chain of causes may be a cycle. */

@@ -1,0 +1,241 @@
+/** Runs one service from the packed package, in every set-up that docs/guides/service.md names. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { writeFiles, type Files } from "../support/writeFiles.ts";
+import { installPackage, linkPackage, root } from "./installPackage.ts";
+import { NODE_VERSIONS, nodeOf } from "./nodeOf.ts";
+
+const TOOLCHAINS = "test/package/toolchains";
+const tool = (path: string): string => join(root, TOOLCHAINS, "node_modules", path);
+const TSX = join(root, "node_modules/tsx/dist/cli.mjs");
+const TSC = join(root, "node_modules/typescript-7/bin/tsc");
+const RIVEN = "../node_modules/riven/dist/tools/cli/riven.js";
+
+let scratch: string;
+let project: string;
+
+beforeAll(() => {
+  execFileSync(process.execPath, ["scripts/install.mjs", TOOLCHAINS]);
+  scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-services-")));
+  ({ project } = installPackage(scratch));
+  for (const name of ["typescript", "ts-jest", "vitest", "vite"]) linkPackage(project, name, TOOLCHAINS);
+});
+
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+/** Returns the output of a Node, after a first line that says how it ended. */
+function run(executable: string, cwd: string, ...args: readonly string[]): string {
+  const env = { ...process.env, NODE_OPTIONS: "", NO_COLOR: "1", JEST_WORKER_ID: undefined };
+  const { status, stdout, stderr } = spawnSync(executable, args, { cwd, env, encoding: "utf8", timeout: 200_000 });
+  return `${status === 0 ? "passed" : "failed"}\n${stdout}${stderr}`;
+}
+
+const node = (cwd: string, ...args: readonly string[]): string => run(process.execPath, cwd, ...args);
+
+/** It starts only if its `async` is lowered, its timer is bound and its constants are recorded. It throws in line 9. */
+const counter = (step: string): string => `import { Ask, Service } from "riven";
+  export const LIMITS = { most: 2 };
+  const STEP = { size: 1 };
+  export class TooMany extends Error { constructor(readonly most: number) { super("too many"); } }
+  @Service() export class Counter {
+    private readonly counts = new Map<string, number>(); ${step.includes("this.total") ? "private total = 0;" : ""}
+    @Ask() async increment(name: string, times: number): Promise<number> {
+      const count = (this.counts.get(name) ?? 0) + times * ${step};
+      if (count > LIMITS.most) throw new TooMany(LIMITS.most);
+      this.counts.set(name, count);
+      await new Promise((resolve) => setTimeout(resolve, 1));
+      return count;
+    }
+  }`;
+
+const EXPECTED = "1 2 true 2 src/counter.ts:9";
+
+function createApplication(
+  name: string,
+  type: "module" | "commonjs",
+  options: object = {},
+  others: Files = {},
+): string {
+  const folder = join(project, name);
+  const ending = type === "module" ? ".js" : "";
+  const compilerOptions = {
+    ...{ module: "nodenext", target: "es2022", types: ["node"], strict: true, skipLibCheck: true },
+    ...{ rootDir: "src", outDir: "dist", sourceMap: true, ...options },
+  };
+  writeFiles(folder, {
+    "package.json": { type },
+    "tsconfig.json": { compilerOptions, include: ["src"], exclude: ["src/*.test.ts"] },
+    "src/counter.ts": counter("STEP.size"),
+    "src/count.ts": `import { service, stop } from "riven/runtime";
+      import { Counter, TooMany } from "./counter${ending}";
+      export async function count(stops: boolean): Promise<string> {
+        const counter = await service(Counter, { threads: 2 });
+        const counts: number[] = [await counter.increment("a", 1), await counter.increment("b", 2)];
+        const error = await counter.increment("b", 1).catch((thrown) => thrown);
+        if (stops) await stop(counter);
+        return [...counts, error instanceof TooMany, error.most, /src.counter\\.ts:\\d+/.exec(error.stack)].join(" ");
+      }`,
+    "src/main.ts": `import { count } from "./count${ending}"; void count(false).then(console.log);`,
+    ...others,
+  });
+  return folder;
+}
+
+const testFile = (imports: string): Files => ({
+  "src/count.test.ts": `${imports} import { count } from "./count";
+    test("counts", async () => expect(await count(true)).toBe("${EXPECTED}"), 120_000);`,
+});
+
+describe("under tsx", () => {
+  let cwd: string;
+  beforeAll(() => {
+    cwd = createApplication("tsx", "module");
+  });
+
+  it("builds at the first start, says the key, and ends without being stopped", () => {
+    const output = node(cwd, TSX, "src/main.ts");
+    expect(output).toContain(`passed\n${EXPECTED}\nBuilding and verifying src/counter.ts`);
+    expect(output).toContain("Counter runs as 2 partitions on 2 threads, by name.");
+  });
+
+  it.each(NODE_VERSIONS)("starts again on Node %s without a build", (version) => {
+    expect(run(nodeOf(version), cwd, TSX, "src/main.ts")).toMatch(new RegExp(`^passed\n${EXPECTED}\nCounter runs as`));
+  });
+
+  it("gives its workers neither the compiler nor the loader", () => {
+    const cache = join(project, "node_modules/.cache/riven/threads");
+    const [program = ""] = readdirSync(cache);
+    const inputs = readFileSync(join(cache, program, "inputs.json"), "utf8");
+    expect(inputs).toContain("runWorker.js");
+    expect(inputs).not.toMatch(/dist.(?:plugin|tools)|ts-morph|esbuild|babel/);
+  });
+
+  it("refuses to start after the application has changed a constant", () => {
+    const main = `import { count } from "./count.js"; import { LIMITS } from "./counter.js"; LIMITS.most = 9; await count(true);`;
+    writeFiles(cwd, { "src/change.ts": main });
+    expect(node(cwd, TSX, "src/change.ts")).toMatch(/^failed[^]*differ in LIMITS\.most of src\/counter\.ts/);
+  });
+
+  it("shows the refusal after an unsafe edit, and runs the new code after a safe one", () => {
+    writeFiles(cwd, { "src/counter.ts": counter("++this.total") });
+    expect(node(cwd, TSX, "src/main.ts")).toMatch(/^failed[^]*error RVN301[^]*src\/counter\.ts:8/);
+    writeFiles(cwd, { "src/counter.ts": counter("STEP.size * (name === 'a' ? 2 : 1)") });
+    expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n2 2 true/);
+  });
+
+  it.each(NODE_VERSIONS)("runs in a CommonJS package on Node %s", (version) => {
+    const folder = join(project, "tsx-commonjs");
+    if (!existsSync(folder)) createApplication("tsx-commonjs", "commonjs");
+    expect(run(nodeOf(version), folder, TSX, "src/main.ts")).toContain(`passed\n${EXPECTED}\n`);
+  });
+});
+
+describe.each(["module", "commonjs"] as const)("after plain tsc, as %s", (type) => {
+  let cwd: string;
+  beforeAll(() => {
+    cwd = createApplication(`tsc-${type}`, type);
+  });
+
+  it("asks for riven build", () => {
+    expect(node(cwd, TSC)).toBe("passed\n");
+    expect(node(cwd, "dist/main.js")).toMatch(/^failed[^]*There is no build beside .*counter\.js\. Run riven build/);
+    expect(node(cwd, RIVEN, "build", "src/counter.ts")).toMatch(/^passed[^]*Counter is partitioned by name\./);
+    expect(node(cwd, TSC)).toBe("passed\n");
+  });
+
+  it.each(NODE_VERSIONS)("then runs on Node %s without any flag", (version) => {
+    expect(run(nodeOf(version), cwd, "dist/main.js")).toContain(`passed\n${EXPECTED}\n`);
+  });
+});
+
+it("runs after riven/transformer, without its sources", () => {
+  const plugins = [{ transform: "riven/transformer", transformProgram: true }];
+  const cwd = createApplication("ts-patch", "module", { plugins });
+  expect(node(cwd, tool("ts-patch/bin/tspc.js"))).toMatch(/^passed/);
+  rmSync(join(cwd, "src"), { recursive: true });
+  expect(node(cwd, "dist/main.js")).toContain(`passed\n${EXPECTED}\n`);
+});
+
+it.each([
+  ["ts-jest alone", { preset: "ts-jest" }],
+  ["riven/transformer", { transform: { "\\.ts$": "riven/transformer" } }],
+])("runs in Jest with %s", (name, config) => {
+  const files = { "jest.config.json": config, ...testFile("declare const test: Function, expect: Function;") };
+  const cwd = createApplication(`jest-${name.replaceAll(/\W/g, "")}`, "commonjs", { isolatedModules: true }, files);
+  expect(node(cwd, tool("jest/bin/jest.js"), "-i", "--cacheDirectory", join(scratch, "cache"))).toMatch(/^passed/);
+});
+
+it("runs in Vitest", () => {
+  const config = 'import riven from "riven/unplugin"; export default { plugins: [riven.vite()] };';
+  const files = { "vitest.config.mjs": config, ...testFile('import { expect, test } from "vitest";') };
+  expect(node(createApplication("vitest", "module", {}, files), tool("vitest/vitest.mjs"), "run")).toMatch(/^passed/);
+});
+
+describe("in a bundle", () => {
+  const esbuild = (options: string): Files => ({
+    "build.mjs": `import { build } from "esbuild"; import riven from "riven/unplugin";
+      const common = { entryPoints: ["src/main.ts"], bundle: true, platform: "node", target: "node20", keepNames: true };
+      await build({ ...common, outfile: "out/main.cjs", ${options} });`,
+  });
+
+  /** Runs the bundle where no package is installed. */
+  function runElsewhere(cwd: string, main: string): string {
+    const elsewhere = mkdtempSync(join(scratch, "elsewhere-"));
+    cpSync(join(cwd, "out"), elsewhere, { recursive: true });
+    return node(elsewhere, main);
+  }
+
+  it("runs from esbuild, minified and without any package", () => {
+    const cwd = createApplication("esbuild", "module", {}, esbuild("minify: true, plugins: [riven.esbuild()]"));
+    expect(node(cwd, "build.mjs")).toBe("passed\n");
+    expect(runElsewhere(cwd, "main.cjs")).toContain(`passed\n${EXPECTED}\n`);
+  });
+
+  it("runs from Vite", () => {
+    const config = `import riven from "riven/unplugin";
+      export default { plugins: [riven.vite()], build: { ssr: "src/main.ts", outDir: "out" } };`;
+    const cwd = createApplication("vite", "module", {}, { "vite.config.mjs": config });
+    expect(node(cwd, tool("vite/bin/vite.js"), "build")).toMatch(/^passed/);
+    rmSync(join(cwd, "src"), { recursive: true });
+    expect(node(cwd, "out/main.js")).toContain(`passed\n${EXPECTED}\n`);
+  });
+
+  it.each([
+    ["with Riven", ""],
+    ["without Riven", 'packages: "external"'],
+  ])("%s, names the plugin if that is missing", (name, options) => {
+    const cwd = createApplication(`no-plugin-${name.replaceAll(" ", "-")}`, "module", {}, esbuild(options));
+    expect(node(cwd, "build.mjs")).toBe("passed\n");
+    expect(node(cwd, "out/main.cjs")).toMatch(/^failed[^]*Error: .*riven\/unplugin/);
+  });
+
+  it("runs a protocol with the option threads", () => {
+    const files = {
+      ...esbuild("plugins: [riven.esbuild()]"),
+      "src/counter.ts": "export {};",
+      "src/echo/protocol.ts": `import { Ask, Role } from "riven";
+        @Role({ external: true }) export abstract class Client {}
+        @Role() export class Server {
+          private readonly seen = new Set<string>();
+          @Ask() add(m: { id: string }): boolean { return this.seen.has(m.id) || !this.seen.add(m.id); }
+        }`,
+      "src/echo/riven.plan.ts": `import { plan } from "riven"; import { Server } from "./protocol.js";
+        export default plan(Server, { main: { by: "id", into: 2 } });`,
+      "src/echo/run.ts": `import { instances, system } from "riven/runtime";
+        import { Server } from "./protocol.js";\nexport default system({ name: "echo", roles: [instances(Server, ["s"])] });`,
+      "src/main.ts": `import { start } from "riven/runtime";
+        import { Client, Server } from "./echo/protocol.js";
+        import system from "./echo/run.js";
+        void start({ system, threads: 2 }).then(async (running) => {
+          const server = running.connect(Client).at(Server, "s");
+          console.log(await server.add({ id: "a" }), await server.add({ id: "a" }));
+          await running.stop();
+        });`,
+    };
+    const cwd = createApplication("esbuild-protocol", "module", {}, files);
+    expect(node(cwd, "build.mjs")).toBe("passed\n");
+    expect(runElsewhere(cwd, "main.cjs")).toBe("passed\nfalse true\n");
+  });
+});

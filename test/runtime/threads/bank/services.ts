@@ -1,0 +1,86 @@
+/** Services for the tests of threads. They share a module, and so one program for their workers. */
+import { createHmac } from "node:crypto";
+import { Ask, Durable, Service, port, pure, sink } from "riven";
+
+export const LIMITS = { overdraft: 0 };
+export const FIRST_TICKET = Number(process.env["FIRST_TICKET"] ?? 1);
+
+export class Overdrawn extends Error {
+  constructor(readonly missing: number) {
+    super(`${String(missing)} cents are missing`);
+  }
+}
+
+/** The verifier skips a sink, and so survives these. */
+export const thread = sink({
+  exit: (): void => process.exit(3),
+  throwLater: (): void =>
+    process.nextTick(() => {
+      throw new RangeError("out of luck");
+    }),
+});
+
+@Service({ borrows: ["transfer"] })
+export class Bank {
+  @Durable() private readonly balances = new Map<string, number>();
+
+  @Ask() deposit(account: string, cents = 1): number {
+    const balance = (this.balances.get(account) ?? 0) + cents;
+    if (balance < -LIMITS.overdraft) throw new Overdrawn(-balance);
+    this.balances.set(account, balance);
+    return balance;
+  }
+
+  @Ask() balance(account: string): number {
+    return this.balances.get(account) ?? 0;
+  }
+
+  @Ask() transfer(from: string, to: string): void {
+    this.balances.set(from, (this.balances.get(from) ?? 0) - 1);
+    this.balances.set(to, (this.balances.get(to) ?? 0) + 1);
+  }
+
+  @Ask() crash(account: string, how: "exit" | "throw"): number {
+    if (how === "exit") thread.exit();
+    else thread.throwLater();
+    return this.balances.get(account) ?? 0;
+  }
+
+  audit(): void {}
+}
+
+interface Clerk {
+  approve(name: string): Promise<string>;
+}
+
+const sign = pure((secret: Uint8Array, text: string): string =>
+  createHmac("sha256", secret.toString()).update(text).digest("hex"),
+);
+
+@Service()
+export class Tickets {
+  private readonly clerk = port<Clerk>("clerk");
+  private readonly counts = new Map<string, number>();
+
+  constructor(private readonly settings: { readonly secret: Uint8Array }) {}
+
+  @Ask() next(name: string): number {
+    const count = (this.counts.get(name) ?? FIRST_TICKET - 1) + 1;
+    this.counts.set(name, count);
+    return count;
+  }
+
+  @Ask() signed(name: string): string {
+    return sign(this.settings.secret, `${name} ${String(this.counts.get(name) ?? 0)}`);
+  }
+
+  @Ask() async approved(name: string): Promise<string> {
+    const count = this.counts.get(name) ?? 0;
+    return `${await this.clerk.approve(name)} ${String(count)}`;
+  }
+
+  @Ask({ deadline: 1 }) async approvedAtOnce(name: string): Promise<string> {
+    const count = this.counts.get(name) ?? 0;
+    return `${await this.clerk.approve(name)} ${String(count)}`;
+  }
+}

@@ -375,7 +375,7 @@ function emit(
 ): { readonly files: readonly EmittedFile[]; readonly diagnostics: readonly Diagnostic[] } {
   const timed = timer(options);
   const folder = relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`);
-  const ending = defaultEnding(open.program.getCompilerOptions(), open.plan);
+  const ending = defaultEnding(open.program.getCompilerOptions(), open.plan, open.folder);
   const viaPackage = packageImports(open, folder);
   try {
     let files = timed("emitComponents", () =>

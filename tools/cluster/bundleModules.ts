@@ -6,7 +6,7 @@ import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { BuildFailure, Loader, Plugin } from "esbuild";
+import type { BuildFailure, Loader, OnLoadResult, Plugin } from "esbuild";
 import {
   bindModule,
   isProjectModule,
@@ -130,13 +130,17 @@ function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   };
 }
 
-function sources({ rewrite, overlay, standaloneRoot, tsconfig }: BundleOptions, inputs: Set<string>): Plugin {
+function sources(
+  { rewrite, overlay, standaloneRoot, tsconfig, withRiven }: BundleOptions,
+  inputs: Set<string>,
+): Plugin {
   return {
     name: "sources",
     setup(builder) {
       builder.onLoad({ filter: /./, namespace: "file" }, async ({ path }) => {
         if (overlay?.[path] === undefined) inputs.add(path);
         if (!/\.[cm]?[jt]sx?$/.test(path)) return undefined;
+        if (withRiven === true && isRivenFile(path)) return withoutSourceMap(path);
         const written = (overlay?.[path] ?? (await readFile(path, "utf8"))).replace(/^\uFEFF?#!/, "//");
         // A command has compared the rewrite with its protocol before it runs or ships it.
         const text = markCurrent((await rewrite?.(path, written)) ?? written);
@@ -156,6 +160,12 @@ function sources({ rewrite, overlay, standaloneRoot, tsconfig }: BundleOptions, 
       });
     },
   };
+}
+
+/** Reading and joining the maps of Riven's modules would take most of the time, and each worker would hold them. */
+async function withoutSourceMap(path: string): Promise<OnLoadResult> {
+  const contents = (await readFile(path, "utf8")).replace(/^\/\/# sourceMappingURL=.*$/m, "");
+  return { contents, loader: extname(path) === ".ts" ? "ts" : "js" };
 }
 
 /**
@@ -180,6 +190,7 @@ const installedPackages = (
       async ({ path, kind, resolveDir, importer, namespace, pluginData }) => {
         if (pluginData === RESOLVING || kind === "entry-point") return undefined;
         if (namespace === COMMONJS) return { path, external: true };
+        if (withRiven && path.startsWith(".") && isRivenFile(importer)) return undefined;
         const found = await builder.resolve(path, { kind, resolveDir, importer, pluginData: RESOLVING });
         // A package may load an optional peer when it needs one. That fails only then, as it would without a bundle.
         if (found.errors.length > 0 && kind !== "import-statement" && isInstalledJavaScript(importer))

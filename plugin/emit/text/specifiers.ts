@@ -1,6 +1,7 @@
 /** Prints import specifiers in the style of the author's own imports. */
 import { posix } from "node:path";
-import { ts, type CompilerOptions, type SourceFile } from "ts-morph";
+import type { CompilerOptions, SourceFile } from "ts-morph";
+import { emitsCommonJs } from "../../frontend/config/compilerOptions.ts";
 import type { Protocol } from "../../model/protocol.ts";
 
 /** The extension of relative imports, which varies between projects. */
@@ -14,13 +15,17 @@ export function importEnding(protocol: Protocol, otherwise: ImportEnding): Impor
   return commonEnding(specifiers) ?? otherwise;
 }
 
-/** Chooses the ending for a protocol without relative imports: that of its plan, or one that the options accept. */
-export function defaultEnding(options: CompilerOptions, plan?: SourceFile): ImportEnding {
+/**
+ * Chooses the ending for a protocol without relative imports: that of its plan, or one that the options accept.
+ *
+ * @param folder Absolute. Its package may decide the format of its modules.
+ */
+export function defaultEnding(options: CompilerOptions, plan?: SourceFile, folder?: string): ImportEnding {
   const specifiers = plan?.getImportDeclarations().map((one) => one.getModuleSpecifierValue()) ?? [];
   const takesTs = options.allowImportingTsExtensions === true || options.rewriteRelativeImportExtensions === true;
   // ts-node and ts-jest do not find a TypeScript file by `.js`.
-  const accepted = takesTs ? ".ts" : options.module === ts.ModuleKind.CommonJS ? "" : ".js";
-  return commonEnding(specifiers.filter(isRelative)) ?? accepted;
+  const withoutTs = emitsCommonJs(options, folder) ? "" : ".js";
+  return commonEnding(specifiers.filter(isRelative)) ?? (takesTs ? ".ts" : withoutTs);
 }
 
 function commonEnding(specifiers: readonly string[]): ImportEnding | undefined {

@@ -71,6 +71,15 @@ export function needsMtsInCommonJs(options: CompilerOptions): boolean {
   return options[HAS_FORMATS] === true && options.verbatimModuleSyntax === true;
 }
 
+/** Tests whether the `.ts` files of a folder become CommonJS. Without the folder, only the options decide. */
+export function emitsCommonJs(options: CompilerOptions, folder: string | undefined): boolean {
+  if (options[HAS_FORMATS] !== true || folder === undefined) return options.module === ts.ModuleKind.CommonJS;
+  const owner = folderWith("package.json", folder);
+  const read =
+    owner === undefined ? undefined : ts.readConfigFile(join(owner, "package.json"), (file) => ts.sys.readFile(file));
+  return read !== undefined && (read.config as { readonly type?: unknown }).type !== "module";
+}
+
 /** The key under which the analysis options record the project's own strictness, if that is lower. */
 const DECLARED = "rivenDeclaredStrictness";
 

@@ -61,7 +61,7 @@ describe("a service on threads", () => {
     const error = await failureOf(bank.deposit("ada", -7));
     expect(error).toBeInstanceOf(Overdrawn);
     expect(error).toMatchObject({ missing: 7, message: "7 cents are missing" });
-    expect((error as Error).stack?.split("\n")[1]).toMatch(/deposit .*bank.services\.ts:32:/);
+    expect((error as Error).stack?.split("\n")[1]).toMatch(/deposit .*bank.services\.ts:29:/);
     expect(lines).toHaveLength(1);
 
     await expect(bank.deposit(7 as never)).rejects.toThrow(NotSent);

@@ -44,7 +44,9 @@ export class ProcessChannels implements ChannelEvents {
   }
 
   start(): void {
-    if (this.#endpoints.length > 0) this.#timer = setInterval(() => this.retransmit(), RETRANSMIT_MILLISECONDS);
+    if (this.#endpoints.length === 0) return;
+    // The client of a service with `borrows` has channels too, and must let an idle script end.
+    this.#timer = setInterval(() => this.retransmit(), RETRANSMIT_MILLISECONDS).unref();
   }
 
   stop(): void {

@@ -1,7 +1,8 @@
 /** The options and helpers that the commands for clusters share. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { type AccessOptions, CLUSTER_FILE, readClusterFile } from "../../runtime/index.ts";
+import { hasService } from "../../plugin/internal.ts";
+import { type AccessOptions, CLUSTER_FILE, readClusterFile, roleOf } from "../../runtime/index.ts";
 import type { DataOptions } from "../cluster/data/dataCommands.ts";
 import { createBundle, type Bundle, type BundleSources } from "../cluster/deploy/bundle.ts";
 import { UsageError } from "../usageError.ts";
@@ -73,14 +74,31 @@ export function dataOptionsOf(options: DataCommandOptions, io: Io): DataOptions 
   return { ...accessOf(options, io), cluster: resolve(io.cwd, options.cluster), data, oldCluster, wait: options.wait };
 }
 
-/** Loads the system of a folder's `run.ts`. A generated system has no fixed nodes, so it cannot be deployed. */
+/**
+ * Loads the system of a folder's `run.ts`, or its services, which have one node each. Any other generated system has no
+ * fixed nodes, so it cannot be deployed.
+ */
 export async function loadProgram(folder: string, io: Io, asWritten?: boolean): Promise<LoadedSystem> {
   const path = existingFolder(folder, io.cwd);
   if (existsSync(systemFile(path))) return loadSystem(path, io, asWritten);
-  throw new UsageError(
-    `There is no ${displayPath(systemFile(path), io.cwd)}.`,
+  const missing = `There is no ${displayPath(systemFile(path), io.cwd)}`;
+  const needsNodes = new UsageError(
+    `${missing}.`,
     'It must list the nodes: export default system({ name: "…", roles: [instances(Server, 3)] }).',
   );
+  if (!hasService(path)) throw needsNodes;
+  const program = await loadSystem(path, io, asWritten);
+  for (const { role, configuration = [] } of program.system.roles) {
+    const { name, isService } = roleOf(role);
+    if (isService !== true) throw needsNodes;
+    // A generated system invents the arguments of `constructor(secret: string)`.
+    if (configuration.every((value) => value === undefined)) continue;
+    throw new UsageError(
+      `${missing}, from which a cluster could take the arguments of ${name}'s constructor.`,
+      `Write that file: export default system({ name: "${name}", roles: [instances(${name}, 1, …)] }).`,
+    );
+  }
+  return program;
 }
 
 /** Loads a system in the form that the cluster file runs. */

@@ -167,12 +167,12 @@ itNightly("completes every step that riven init prints, in a project made by npm
   mkdirSync(cwd);
   const shell = (command: string): string => execSync(command, { cwd, env: OFFLINE, encoding: "utf8", stdio: "pipe" });
   shell("npm init -y");
-  shell(offlineInstall(tarball));
+  shell(offlineInstall(tarball, "tsx"));
 
   const steps = [...shell("npx riven init").matchAll(/^ {2}(np[mx] .*?)(?: {2}.*)?$/gm)].map(([, step = ""]) => step);
-  expect(steps).toEqual(["check", "build", "verify", "run"].map((name) => `npx riven ${name} voting`));
+  expect(steps).toEqual(["npx riven check notes", "npx tsx notes/app.ts"]);
   const outputs = steps.map(shell);
-  expect(outputs.at(-1)).toContain("rewritten");
+  expect(outputs.at(-1)).toBe("[ 'Buy milk' ]\n");
   expect(shell("npx tsc -p .")).toBe("");
   expect(JSON.parse(readFileSync(join(cwd, "package.json"), "utf8"))).not.toMatchObject({ type: "module" });
 });

@@ -62,7 +62,7 @@ test("adds the missing settings and a valid example, keeps comments, and is idem
 
   const { exitCode, out } = await inFolder("init");
   expect(exitCode).toBe(0);
-  expect(out).toContain("\nNext:\n  npm install\n  npx riven check src/voting ");
+  expect(out).toContain("\nNext:\n  npm install\n  npm install --save-dev tsx\n  npx riven check src/notes ");
   expect(JSON.parse(read("package.json"))).toMatchObject({ dependencies: { riven: "^1.2.3", zod: "4.0.0" } });
   expect(JSON.parse(read(".vscode/settings.json"))).toEqual(VS_CODE_SETTINGS);
   const plugins = '"plugins": [\n      {\n        "name": "riven"\n      }\n    ]';
@@ -74,9 +74,11 @@ test("adds the missing settings and a valid example, keeps comments, and is idem
   expect((await inFolder("init")).out).toBe("Riven is already set up. Nothing was changed.\n");
   expect(everything()).toEqual(after);
 
-  expect((await inFolder("check", "src/voting")).out).toBe("3 roles and 2 plans in src/voting: no problems found.\n");
-  expect(await inFolder("build", "src/voting")).toMatchObject({ exitCode: 0 });
-  const verified = await inFolder("verify", "src/voting", "--seeds", "20");
+  expect((await inFolder("check", "src/notes")).out).toBe(
+    "Notes is partitioned by user.\n1 service in src/notes: no problems found.\n",
+  );
+  expect(await inFolder("build", "src/notes")).toMatchObject({ exitCode: 0 });
+  const verified = await inFolder("verify", "src/notes", "--seeds", "20");
   expect(verified.out).toContain("the rewritten system refined the original in 20 runs");
 });
 
@@ -88,9 +90,9 @@ test("uses .js imports if the project requires them, and omits the plugin for Ty
   expect(out).toContain("The editor plugin needs TypeScript 5.9 or 6");
   expect(existsSync(join(folder, ".vscode"))).toBe(false);
   expect(read("tsconfig.json")).toBe(own);
-  expect(read("protocols/first/run.ts")).toContain('from "./protocol.js"');
+  expect(read("protocols/first/app.ts")).toContain('from "./notes.js"');
   expect(await inFolder("build", "protocols/first")).toMatchObject({ exitCode: 0 });
-  expect(read("protocols/first/rewritten/index.ts")).toContain('from "./leader.main.js"');
+  expect(read("protocols/first/rewritten/index.ts")).toContain('from "./notes.main.js"');
 });
 
 test("writes nothing if a configuration file is missing or malformed", async () => {
@@ -105,7 +107,7 @@ test("writes nothing if a configuration file is missing or malformed", async () 
   expect(exitCode).toBe(2);
   expect(err).toContain("tsconfig.json:3 is not valid JSON");
   expect(everything()).toEqual(before);
-  expect(existsSync(join(folder, "voting"))).toBe(false);
+  expect(existsSync(join(folder, "notes"))).toBe(false);
 });
 
 test("sets up VS Code in a project without .vscode, and names the step that only the user can take", async () => {
@@ -141,14 +143,14 @@ test("lists the plugin in the project that a solution-style tsconfig.json refere
 test("writes the example as .mts where tsc would reject imports in .ts, and the output follows", async () => {
   write("package.json", manifest("5.9.3").replace('"module"', '"commonjs"'));
   write("tsconfig.json", tsconfig.replace('"types": []', '"allowImportingTsExtensions": false, "types": []'));
-  expect((await inFolder("init")).out).toContain("npx riven build voting");
-  expect(read("voting/run.mts")).toContain('from "./protocol.mjs"');
-  expect(await inFolder("build", "voting")).toMatchObject({ exitCode: 0 });
-  expect(read("voting/rewritten/index.mts")).toContain('from "./leader.main.mjs"');
+  expect((await inFolder("init")).out).toContain("npx tsx notes/app.mts");
+  expect(read("notes/app.mts")).toContain('from "./notes.mjs"');
+  expect(await inFolder("build", "notes")).toMatchObject({ exitCode: 0 });
+  expect(read("notes/rewritten/index.mts")).toContain('from "./notes.main.mjs"');
 });
 
-test("does not ask for npm install when Riven is installed", async () => {
+test("does not ask for npm install when Riven and tsx are installed", async () => {
   write("package.json", JSON.stringify({ dependencies: { riven: "1.2.3" } }));
-  mkdirSync(join(folder, "node_modules/riven"), { recursive: true });
-  expect((await inFolder("init")).out).toContain("\nNext:\n  npx riven check voting ");
+  for (const name of ["riven", "tsx"]) mkdirSync(join(folder, "node_modules", name), { recursive: true });
+  expect((await inFolder("init")).out).toContain("\nNext:\n  npx riven check notes ");
 });

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { folderWith } from "../../../plugin/internal.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
@@ -17,20 +17,20 @@ export function declare(command: RivenCommand): void {
   command
     .description(
       "Adds the dependency to package.json, enables the editor plugin in tsconfig.json if the project's " +
-        "TypeScript supports plugins, and writes a small example protocol. Preserves existing settings and " +
+        "TypeScript supports plugins, and writes a small example service. Preserves existing settings and " +
         "comments. Running it again changes nothing.",
     )
     .argument("[folder]", "the folder that contains package.json", ".")
-    .option("--example <folder>", "folder for the example (default: src/voting, or voting if there is no src)")
+    .option("--example <folder>", "folder for the example (default: src/notes, or notes if there is no src)")
     .option("--no-example", "do not write the example")
     .option("--dry-run", "list the changes without writing them")
-    .examples("riven init --dry-run", "riven init", "riven init --example protocols/voting")
+    .examples("riven init --dry-run", "riven init", "riven init --example services/notes")
     .performs(init);
 }
 
 function init(folder: string, options: InitCommandOptions, { io }: Context): Outcome {
   const path = existingFolder(folder, io.cwd);
-  const standard = existsSync(join(path, "src")) ? "src/voting" : "voting";
+  const standard = existsSync(join(path, "src")) ? "src/notes" : "notes";
   const example = options.example === false ? undefined : (options.example ?? standard);
   const { changes, hasPlugins } = planInit(path, { example, version: io.version });
   const dryRun = options.dryRun === true;
@@ -42,29 +42,30 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
     changes.length === 0
       ? "Riven is already set up. Nothing was changed."
       : [dryRun ? "Would write:" : "Wrote:", ...lines.map((line) => `  ${line}`)].join("\n");
-  const hasExample = changes.some((change) => /\/run\.m?ts$/.test(change.path));
+  const application = changes.find((change) => /\/app\.m?ts$/.test(change.path));
   const isInstalled = folderWith("node_modules/riven", path) !== undefined;
   const needsInstall = !isInstalled || changes.some((change) => change.path === "package.json");
-  const next =
-    dryRun || changes.length === 0
-      ? ""
-      : nextSteps(hasExample && example !== undefined ? place(example) : "", needsInstall) + editorStep(hasPlugins);
+  const steps: Step[] = needsInstall ? [["npm install", ""]] : [];
+  if (application !== undefined) steps.push(...exampleSteps(place(application.path), path));
+  const next = dryRun || changes.length === 0 ? "" : renderSteps(steps) + editorStep(hasPlugins);
   const result = { dryRun, written: changes.map((change) => place(change.path)) };
   return { text: text + next, result };
 }
 
-function nextSteps(example: string, needsInstall: boolean): string {
-  const steps = [
-    ["npm install", ""],
-    [`npx riven check ${example}`, "check the protocol and its plan"],
-    [`npx riven build ${example}`, "generate the rewritten protocol"],
-    [`npx riven verify ${example}`, "test it against the original in the simulator"],
-    [`npx riven run ${example}`, "run it under load and measure it"],
-  ] as const;
-  const shownSteps = steps.slice(needsInstall ? 0 : 1, example === "" ? 1 : undefined);
-  if (shownSteps.length === 0) return "";
-  const width = Math.max(...shownSteps.map(([command]) => command.length));
-  const lines = shownSteps.map(([command, why]) => `  ${command.padEnd(width)}  ${why}`.trimEnd());
+type Step = readonly [command: string, purpose: string];
+
+function exampleSteps(application: string, project: string): readonly Step[] {
+  const steps: Step[] = [];
+  if (folderWith("node_modules/tsx", project) === undefined) steps.push(["npm install --save-dev tsx", ""]);
+  steps.push([`npx riven check ${posix.dirname(application)}`, "see by which key the class is partitioned"]);
+  steps.push([`npx tsx ${application}`, "build and verify it, and run it on all cores"]);
+  return steps;
+}
+
+function renderSteps(steps: readonly Step[]): string {
+  if (steps.length === 0) return "";
+  const width = Math.max(...steps.map(([command]) => command.length));
+  const lines = steps.map(([command, purpose]) => `  ${command.padEnd(width)}  ${purpose}`.trimEnd());
   return `\n\nNext:\n${lines.join("\n")}`;
 }
 

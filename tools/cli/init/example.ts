@@ -1,4 +1,4 @@
-/** The example that `riven init` writes: a small protocol with a bottleneck, and a plan that removes it. */
+/** The example that `riven init` writes: a service, and a program that calls it. */
 import { specifierOf, type ImportEnding } from "../../../plugin/internal.ts";
 
 export interface ExampleFile {
@@ -10,91 +10,43 @@ export interface ExampleFile {
 
 /** @param ending The extension that the project uses in relative imports. */
 export function exampleFiles(ending: ImportEnding, extension: ".ts" | ".mts" = ".ts"): readonly ExampleFile[] {
-  const protocol = JSON.stringify(specifierOf(`protocol${extension}`, ".", ending));
+  const module = JSON.stringify(specifierOf(`notes${extension}`, ".", ending));
   return [
-    { name: `protocol${extension}`, text: PROTOCOL, description: "an example protocol" },
-    { name: `riven.plan${extension}`, text: PLAN.replace("PROTOCOL", protocol), description: "its scaling plan" },
-    { name: `run${extension}`, text: RUN.replace("PROTOCOL", protocol), description: "its nodes and clients" },
+    { name: `notes${extension}`, text: SERVICE, description: "an example service" },
+    { name: `app${extension}`, text: APPLICATION.replace("MODULE", module), description: "a program that calls it" },
   ];
 }
 
-const PROTOCOL = `/**
- * Voting: a client proposes a ballot, and the leader decides once every participant has voted.
- *
- * Each class is a role, and a method call on another role sends a message. The leader takes part in every exchange,
- * so it is the bottleneck.
- */
-import { On, peers, Role, type Ref } from "riven";
+const SERVICE = `import { Ask, Service } from "riven";
 
-@Role({ external: true })
-export abstract class Client {
-  abstract decided(m: { id: string }): void;
-}
+/** Each method touches the notes of one user, so Riven can divide the users between the cores. */
+@Service()
+export class Notes {
+  private readonly notes = new Map<string, string[]>();
 
-@Role()
-export class Leader {
-  /** The ids of the participants that have voted, for each undecided ballot. */
-  private readonly votes = new Map<string, Set<string>>();
-  private readonly clients = peers(() => Client);
-  private readonly participants = peers(() => Participant);
-
-  @On() propose(m: { id: string }, from: Ref<Client>): void {
-    for (const participant of this.participants) participant.vote({ id: m.id, client: from.id });
+  @Ask() add(user: string, text: string): void {
+    const own = this.notes.get(user) ?? [];
+    own.push(text);
+    this.notes.set(user, own);
   }
 
-  @On() voted(m: { id: string; client: string }, from: Ref<Participant>): void {
-    const voters = this.votes.get(m.id) ?? new Set<string>();
-    this.votes.set(m.id, voters.add(from.id));
-    if (voters.size === this.participants.size) {
-      this.votes.delete(m.id);
-      this.clients.at(m.client).decided({ id: m.id });
-    }
-  }
-}
-
-@Role()
-export class Participant {
-  @On() vote(m: { id: string; client: string }, from: Ref<Leader>): void {
-    from.voted({ id: m.id, client: m.client });
+  @Ask() find(user: string, word: string): string[] {
+    const own = this.notes.get(user) ?? [];
+    return own.filter((text) => text.toLowerCase().includes(word.toLowerCase()));
   }
 }
 `;
 
-const PLAN = `/** The plan describes how to scale out each role. Riven refuses a plan that it cannot show to be safe. */
-import { plan } from "riven";
-import { Leader, Participant } from PROTOCOL;
+/** A CommonJS project has no top-level `await`. */
+const APPLICATION = `import { service } from "riven/runtime";
+import { Notes } from MODULE;
 
-export default [
-  // Count votes in a separate component, partitioned three ways by ballot id.
-  plan(Leader, { collector: { moves: ["voted"], by: "id", into: 3 } }),
-  plan(Participant, { main: { by: "id", into: 3 } }),
-];
-`;
-
-const RUN = `/** The nodes and clients that riven run and riven verify use. */
-import { peer, self } from "riven";
-import { instances, system } from "riven/runtime";
-import { Client, Leader, Participant } from PROTOCOL;
-
-class Proposer extends Client {
-  private readonly self = self();
-  private readonly leader = peer(() => Leader);
-
-  /** Starts this client's n-th operation and returns its id. The operation completes when a handler returns that id. */
-  request(n: number): string {
-    const id = \`\${this.self.id}:\${String(n)}\`;
-    this.leader.propose({ id });
-    return id;
-  }
-
-  decided(m: { id: string }): string {
-    return m.id;
-  }
+async function main(): Promise<void> {
+  const notes = await service(Notes);
+  await notes.add("ada", "Buy milk");
+  await notes.add("ada", "Call Charles");
+  console.log(await notes.find("ada", "milk"));
 }
 
-export default system({
-  name: "voting",
-  roles: [instances(Leader, 1), instances(Participant, 3)],
-  clients: { driver: Proposer },
-});
+void main();
 `;

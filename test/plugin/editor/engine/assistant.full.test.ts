@@ -1,12 +1,11 @@
 /** Editor results while the code has unrelated errors or an incomplete line. */
-import { exampleFiles } from "../../../../tools/cli/init/example.ts";
 import { Assistant } from "../../../../plugin/editor/engine/assistant.ts";
 import { UNORDERED } from "../../../../plugin/model/requestedPlan.ts";
 import { compile, PASSES } from "../../../../plugin/pipeline.ts";
 import { Workspace } from "../lsp/editor.ts";
 import type { Note } from "../../../../plugin/editor/engine/notes.ts";
+import { PLAN, VOTING } from "./voting.ts";
 
-const [VOTING = "", PLAN = ""] = exampleFiles(".ts").map(({ text }) => text);
 const LEADER_ONLY = PLAN.replace(/^ {2}plan\(Participant.*\n/m, "") + UNORDERED;
 
 /** With a counter, `Leader` cannot be partitioned. */

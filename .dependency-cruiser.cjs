@@ -205,6 +205,7 @@ module.exports = {
           ...exactly(publicEntries),
           "^[a-z_]+(/promises)?$",
           "^node_modules/@nestjs/common/",
+          "^node_modules/fastify/",
           "^node_modules/(@types/)?pg/",
         ],
       },

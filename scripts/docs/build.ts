@@ -18,14 +18,11 @@ function run(program: string, ...args: readonly string[]): void {
   execFileSync(process.execPath, [join(tools, program), ...args], { cwd: root, stdio: "inherit" });
 }
 
-/** An application must lie outside the folder of its protocol. */
-const PROTOCOLS: { readonly [sample: string]: string } = { "counter-service": "counter-service/counter" };
-
 async function drawSample(name: string): Promise<void> {
   const folder = join(root, "docs/.vitepress/public/viz");
   mkdirSync(folder, { recursive: true });
   rmSync(join(folder, `${name}.html`), { force: true });
-  const exitCode = await main(["viz", `samples/${PROTOCOLS[name] ?? name}`, "--out", join(folder, `${name}.html`)], {
+  const exitCode = await main(["viz", `samples/${name}`, "--out", join(folder, `${name}.html`)], {
     out: () => undefined,
     err: (text) => process.stderr.write(text),
     cwd: root,

@@ -70,7 +70,7 @@ function sampleExamples(): readonly Example[] {
       id: "durable-service",
       title: "A durable service",
       about: "Named counters that survive a crash. The plan partitions them by name.",
-      files: readSample("counter-service/counter"),
+      files: readProtocol("test/fixtures/counter"),
     },
     {
       id: "new",
@@ -82,8 +82,12 @@ function sampleExamples(): readonly Example[] {
   ];
 }
 
-function readSample(folder: string): Files {
-  const pathOf = (name: string): URL => new URL(`../../samples/${folder}/${name}`, import.meta.url);
+function readSample(name: string): Files {
+  return readProtocol(`samples/${name}`);
+}
+
+function readProtocol(folder: string): Files {
+  const pathOf = (name: string): URL => new URL(`../../${folder}/${name}`, import.meta.url);
   const names = [PROTOCOL, PLAN, "run.ts", "invariants.ts"].filter((name) => existsSync(pathOf(name)));
   return Object.fromEntries(names.map((name) => [name, readFileSync(pathOf(name), "utf8")]));
 }

@@ -49,7 +49,7 @@ export function describeSample(name: string): void {
   });
 }
 
-function expectCommitted({ files, root }: CompileResult): void {
+export function expectCommitted({ files, root }: CompileResult): void {
   expect(files.length).toBeGreaterThan(0);
   for (const { path, text } of files) {
     const file = join(root, path);

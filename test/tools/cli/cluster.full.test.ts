@@ -14,7 +14,7 @@ import { isNightly } from "../../support/tier.ts";
 import { writeFiles } from "../../support/writeFiles.ts";
 import { repository, riven, type CommandResult } from "./riven.ts";
 
-const sample = join(repository, "samples/counter-service/counter");
+const sample = join(repository, "test/fixtures/counter");
 const cwd = mkdtempSync(join(tmpdir(), "riven-cli-cluster-"));
 const children: ChildProcess[] = [];
 const run = (...argv: readonly string[]): Promise<CommandResult> => riven(argv, { cwd });

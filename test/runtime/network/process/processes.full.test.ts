@@ -12,9 +12,9 @@ import { deployMembership } from "../../../../runtime/kernel/system/membership.t
 import { inspectData } from "../../../../runtime/durable/durability/inspectData.ts";
 import { readLayout } from "../../../../runtime/durable/storage/layout.ts";
 import { initCluster, queryCluster, replaceProcesses } from "../../../../runtime/network/process/operator.ts";
-import * as counter from "../../../../samples/counter-service/counter/protocol.ts";
-import counterRewrite from "../../../../samples/counter-service/counter/rewritten/index.ts";
-import counterSystem from "../../../../samples/counter-service/counter/run.ts";
+import * as counter from "../../../fixtures/counter/protocol.ts";
+import counterRewrite from "../../../fixtures/counter/rewritten/index.ts";
+import counterSystem from "../../../fixtures/counter/run.ts";
 import { createAuthority, writeCertificate } from "../../../../tools/cluster/deploy/certificates.ts";
 import { issueCertificates } from "../../../../tools/cluster/deploy/issueCertificates.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";

@@ -15,9 +15,9 @@ import {
 } from "../../../../runtime/index.ts";
 import { Connection } from "../../../../runtime/network/transport/connection.ts";
 import { openAccess } from "../../../../runtime/network/transport/clusterAccess.ts";
-import { Client, Counters } from "../../../../samples/counter-service/counter/protocol.ts";
-import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
-import system from "../../../../samples/counter-service/counter/run.ts";
+import { Client, Counters } from "../../../fixtures/counter/protocol.ts";
+import rewritten from "../../../fixtures/counter/rewritten/index.ts";
+import system from "../../../fixtures/counter/run.ts";
 import { backup, migrateCluster, restore } from "../../../../tools/cluster/data/dataCommands.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { admit, init, status } from "../../../../tools/cluster/process/processCommands.ts";

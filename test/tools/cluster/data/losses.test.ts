@@ -1,9 +1,9 @@
 /** Tests the logs that `migrate` discards from a cluster, and its report of them. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Client, Counters } from "../../../../samples/counter-service/counter/protocol.ts";
-import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
-import system from "../../../../samples/counter-service/counter/run.ts";
+import { Client, Counters } from "../../../fixtures/counter/protocol.ts";
+import rewritten from "../../../fixtures/counter/rewritten/index.ts";
+import system from "../../../fixtures/counter/run.ts";
 import { migrateCluster } from "../../../../tools/cluster/data/dataCommands.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { LocalCluster } from "../../../runtime/network/process/localCluster.ts";

@@ -3,8 +3,8 @@ import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
-import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
-import system from "../../../../samples/counter-service/counter/run.ts";
+import rewritten from "../../../fixtures/counter/rewritten/index.ts";
+import system from "../../../fixtures/counter/run.ts";
 import {
   compareVersions,
   describeVersion,

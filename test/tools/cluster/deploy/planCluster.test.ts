@@ -1,6 +1,6 @@
 import { checkClusterFile } from "../../../../runtime/index.ts";
-import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
-import system from "../../../../samples/counter-service/counter/run.ts";
+import rewritten from "../../../fixtures/counter/rewritten/index.ts";
+import system from "../../../fixtures/counter/run.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
 
 const program = { system, rewritten };

@@ -1,10 +1,10 @@
-/** `npm run demo`: takes a protocol without a plan to a measured gain, with the `riven` commands that a user would type. */
+/** `npm run demo`: measures a service on threads, and then plans a protocol and measures it as a cluster. */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, constants } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { renderComparison } from "./demo/comparison.mjs";
-import { Session, StepFailed } from "./demo/session.mjs";
+import { NOTARY, renderComparison, WIKI } from "./demo/comparison.mjs";
+import { announce, Session, StepFailed } from "./demo/session.mjs";
 import { root } from "./lib/commands.mjs";
 import { ensureBuilt } from "./lib/ensureBuilt.mjs";
 import { ensureInstalled } from "./lib/ensureInstalled.mjs";
@@ -15,9 +15,9 @@ const project = join(root, FOLDER);
 
 const USAGE = `Usage: npm run demo -- [--seconds <s>]
 
-Plans, builds, verifies and runs a copy of samples/notary in ${FOLDER}.
+Builds and measures copies of two samples in ${FOLDER}: the wiki on threads, and the notary as a cluster.
 
-  --seconds <s>  time to measure each version (default: 3)`;
+  --seconds <s>  time to measure each version of the notary; the wiki takes half (default: 3)`;
 
 /** The repository's own configuration would map "riven" to its sources. */
 const TSCONFIG = {
@@ -26,18 +26,20 @@ const TSCONFIG = {
     module: "nodenext",
     types: ["node"],
     strict: true,
-    allowImportingTsExtensions: true,
-    noEmit: true,
+    rewriteRelativeImportExtensions: true,
+    rootDir: ".",
+    outDir: "dist",
     skipLibCheck: true,
   },
 };
 
-/** Copies the sample without its plan and its output. */
+/** Copies the samples without their plans and their output. */
 function createProject() {
   const sample = join(root, "samples/notary");
   rmSync(project, { recursive: true, force: true });
   mkdirSync(project);
   writeFileSync(join(project, "tsconfig.json"), `${JSON.stringify(TSCONFIG, undefined, 2)}\n`);
+  cpSync(join(root, "samples/wiki/wiki.ts"), join(project, "wiki/wiki.ts"));
   for (const file of ["protocol.ts", "signatures.ts", "run.ts"]) {
     cpSync(join(sample, file), join(project, "notary", file));
   }
@@ -45,24 +47,37 @@ function createProject() {
 }
 
 async function demonstrate(session, seconds) {
-  console.log("A notary verifies three signatures on a deed, numbers it within its parcel, and signs a receipt.\n");
+  console.log("1. A service on all cores. The class Wiki has @Service(), and compares revisions of its pages.\n");
+  // The refusal is shown later, but a core is idle now.
+  const [, refusal] = await Promise.all([
+    session.showVerdicts("build wiki"),
+    session.runSilently("check global-numbers", { exitCode: 1 }),
+  ]);
+  await measureThreads(session, seconds);
+  await demonstrateCluster(session, seconds, refusal);
+}
+
+async function measureThreads(session, seconds) {
+  await session.compile();
+  console.log("\nnew Wiki() and await service(Wiki) now take turns at comparing pages of 100 lines.");
+  const [plain, threads] = await session.measure("measureThreads", "dist/wiki/wiki.js", seconds / 2);
+  console.log(`\n${renderComparison(plain, threads, availableParallelism(), WIKI)}\n`);
+}
+
+async function demonstrateCluster(session, seconds, refusal) {
+  console.log("2. A protocol as a cluster. A notary verifies a deed's signatures, and numbers it in its parcel.\n");
   await session.show("plan notary --machines 2 --clients 4 --quick --write");
   console.log();
-  await Promise.all([buildAndVerify(session), session.runSilently("viz notary --out notary.html")]);
+  await Promise.all([session.show("build notary"), session.runSilently("viz notary --out notary.html")]);
   console.log("\nIf the deeds of all parcels shared one sequence of numbers, the same plan would be wrong:");
-  await session.show("check global-numbers", { exitCode: 1 });
+  announce("check global-numbers");
+  console.log(refusal.replaceAll(/^\[\d+ s\] .*\n/gm, "").trimEnd());
 
   console.log("\nBoth versions now run as real processes over TLS, and take turns under the same load.");
   console.log("Clients reuse signed deeds, and the notary verifies every copy.");
-  const [original, rewritten] = await session.measure("notary", seconds);
-  console.log(`\n${renderComparison(original, rewritten, availableParallelism())}`);
+  const [original, rewritten] = await session.measure("measureCluster", "notary", seconds);
+  console.log(`\n${renderComparison(original, rewritten, availableParallelism(), NOTARY)}`);
   console.log(`Open ${FOLDER}/notary.html, which riven viz wrote, to explore the rewrite.`);
-}
-
-async function buildAndVerify(session) {
-  await session.show("build notary");
-  console.log();
-  await session.show("verify notary --seeds 50");
 }
 
 /** Returns the time to measure, or ends the process with the usage. */

@@ -7,7 +7,7 @@ import { styleText } from "node:util";
 import { root } from "../lib/commands.mjs";
 
 const RIVEN = join(root, "dist/tools/cli/riven.js");
-const MEASURE = join(root, "scripts/demo/measure.mjs");
+const TSC = join(root, "node_modules/typescript-7/bin/tsc");
 
 export class StepFailed extends Error {}
 
@@ -23,19 +23,32 @@ export class Session {
   }
 
   /** Prints a command and its output. */
-  async show(command, { exitCode = 0 } = {}) {
+  async show(command) {
     announce(command);
-    await this.#run(RIVEN, command, ["inherit", "inherit"], exitCode);
+    await this.#run(RIVEN, command, ["inherit", "inherit"]);
   }
 
-  /** Returns the results of the original and of the rewritten protocol. */
-  async measure(folder, seconds) {
-    return JSON.parse(await this.#run(MEASURE, `${folder} ${seconds}`, ["pipe", "inherit"]));
+  /** Prints a build, without the indented details and the list of files. */
+  async showVerdicts(command) {
+    announce(command);
+    const output = await this.#run(RIVEN, command, ["pipe", "inherit"]);
+    for (const line of output.split("\n")) if (/^(?!wrote )\S/.test(line)) console.log(line);
   }
 
-  /** Runs a command without printing anything. */
-  async runSilently(command) {
-    await this.#run(RIVEN, command, ["pipe", "pipe"]);
+  /** Runs a script of this folder, and returns its results for the original and for the rewritten version. */
+  async measure(script, subject, seconds) {
+    const program = join(root, `scripts/demo/${script}.mjs`);
+    return JSON.parse(await this.#run(program, `${subject} ${seconds}`, ["pipe", "inherit"]));
+  }
+
+  /** Compiles the project to `dist`, because the demo installs no loader for TypeScript. */
+  async compile() {
+    await this.#run(TSC, "--noCheck", ["pipe", "pipe"]);
+  }
+
+  /** Runs a command without printing anything, and returns its output. */
+  runSilently(command, { exitCode = 0 } = {}) {
+    return this.#run(RIVEN, command, ["pipe", "pipe"], exitCode);
   }
 
   /** Ends the running commands, and waits for them. */
@@ -66,7 +79,7 @@ export class Session {
   }
 }
 
-function announce(command) {
+export function announce(command) {
   const line = `$ riven ${command}`;
   console.log(process.stdout.hasColors?.() ? styleText("bold", line) : line);
 }

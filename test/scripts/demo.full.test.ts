@@ -28,16 +28,19 @@ async function runDemo(interruptAt?: string): Promise<{ readonly code: unknown; 
 }
 
 test("leaves no file behind when it is interrupted", async () => {
-  const { code, output } = await runDemo("Speedup");
+  const { code, output } = await runDemo("take turns");
   expect(code).toBe(130);
-  expect(output).not.toContain("$ riven verify");
+  expect(output).not.toContain("$ riven plan");
   expect([existsSync("riven-demo"), readdirSync(temporary)]).toEqual([false, []]);
 });
 
-test("plans, builds, verifies, refuses, measures and draws, on two screens", async () => {
+test("measures a service, and then plans, builds, refuses, measures and draws a protocol, on two screens", async () => {
   const { code, output } = await runDemo();
   expect({ code, output }).toMatchObject({ code: 0 });
-  expect(output).toMatch(/by parcel, into 2[^]*verified: [^]*refined the original in 50 runs[^]*error RVN301/);
+  expect(output).toMatch(/^plain +1 .* [1-9]\d*\nservice +\d+ .* [1-9]\d*$/m);
+  expect(output).toMatch(
+    /verified: [^]*Wiki is partitioned by title[^]*by parcel, into 2[^]*verified: [^]*error RVN301/,
+  );
   expect(output).toMatch(/^original +1 .* [1-9]\d*\nrewritten +2 .* [1-9]\d*$/m);
   expect(output).toContain("riven-demo/notary.html");
   expect(readFileSync("riven-demo/notary.html", "utf8")).toContain("Notary");

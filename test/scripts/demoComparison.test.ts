@@ -7,12 +7,12 @@ const script = pathToFileURL("scripts/demo/comparison.mjs").href;
 /** Returns the result of a run of two seconds, whose processes each used the given share of a core. */
 function result(commandsPerSecond: number, ...shares: readonly number[]): object {
   const cpuSeconds = shares.reduce((sum, share) => sum + 2 * share, 0);
-  return { protocolProcesses: shares.length - 1, seconds: 2, commands: commandsPerSecond * 2, cpuSeconds };
+  return { partitions: shares.length - 1, seconds: 2, commands: commandsPerSecond * 2, cpuSeconds };
 }
 
 function render(original: object, rewritten: object, cores: number): string {
-  const call = `renderComparison(...${JSON.stringify([original, rewritten, cores])})`;
-  const program = `import { renderComparison } from "${script}"; console.log(${call})`;
+  const call = `renderComparison(...${JSON.stringify([original, rewritten, cores])}, NOTARY)`;
+  const program = `import { NOTARY, renderComparison } from "${script}"; console.log(${call})`;
   return execFileSync(process.execPath, ["--input-type=module", "-e", program], { encoding: "utf8" });
 }
 

@@ -30,7 +30,7 @@ function total(windows) {
   const sum = (count) => windows.reduce((before, window) => before + count(window), 0);
   const cpuOf = ({ processes }) => processes.reduce((before, { cpuMicroseconds }) => before + cpuMicroseconds, 0);
   return {
-    protocolProcesses: windows[0].protocolProcesses,
+    partitions: windows[0].protocolProcesses,
     commands: sum(({ commands }) => commands),
     seconds: sum((window) => window.seconds),
     cpuSeconds: sum(cpuOf) / 1e6,

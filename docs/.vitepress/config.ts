@@ -33,6 +33,7 @@ const guide = [
   {
     text: "Guides",
     items: pagesOf("docs/guides", [
+      "service",
       "adopt",
       "projects",
       "call",

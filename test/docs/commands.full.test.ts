@@ -41,7 +41,7 @@ test("every documented command exists, with its options", async () => {
   const folders = ["tutorial", "concepts", "guides", "reference", "diagnostics", "internals"];
   const pages = ["README.md", "CONTRIBUTING.md", ...pagesIn("samples", ...folders.map((name) => `docs/${name}`))];
   const commands = pages.flatMap((page) => commandsOf(page).map((line) => ({ page, line })));
-  expect(commands).toContainEqual({ page: "docs/tutorial/index.md", line: "npx riven build accounts" });
+  expect(commands).toContainEqual({ page: "docs/tutorial/index.md", line: "npx riven up" });
   const unknown = [];
   for (const command of commands) if (!(await exists(command.line))) unknown.push(command);
   expect(unknown).toEqual([]);

@@ -16,7 +16,7 @@ test("every TypeScript block compiles, alone or in its context from test/docs/co
   expect({ status, stdout }).toEqual({ status: 0, stdout: "" });
 });
 
-// The tutorial's own test builds `accounts`.
+// `accounts` only supplies types.
 const protocols = Object.keys(EXAMPLES).filter((path) => /(?<!\/accounts)\/protocol\.ts$/.test(path));
 
 test.each(protocols.map(dirname))("Riven accepts %s, or refuses it with the code in that name", (folder) => {

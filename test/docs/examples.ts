@@ -3,7 +3,7 @@
  *
  * A block is a module of its own, unless `contexts/<name of the page>` completes it. That page has files in which
  * `<<text>>` stands for the block, or else the inline code, that contains the text. `<<imports>>` imports from `riven`.
- * Any example may import the tutorial's folder `accounts`.
+ * Any example may import the tutorial's `accounts.ts`, or the protocol of `contexts/accounts.md`.
  */
 import { existsSync, readFileSync, symlinkSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
@@ -16,11 +16,7 @@ type File = readonly [path: string, text: string];
 
 const IMPORTS = `import { ${Object.keys(riven).join(", ")}, type Ref } from "riven";`;
 
-/** Stands for the output of `riven build`. The test of the packed package compiles the tutorial with the real one. */
-const REWRITTEN: File = [
-  "accounts/rewritten/index.ts",
-  'declare const rewritten: import("riven/runtime").RewrittenSystem;\nexport default rewritten;',
-];
+const PROTOCOL = blocksOf("test/docs/contexts/accounts.md").map(({ caption = "", text }): File => [caption, text]);
 
 function examplesOf(page: string): readonly File[] {
   const blocks = blocksOf(page).flatMap((block) => (isTypeScript(block) ? [block.text] : []));
@@ -52,7 +48,8 @@ function filesOf(page: string): readonly File[] {
     page === TUTORIAL
       ? tutorial.map(([path, text], step): File => [path.replace(/ts$/, `${String(step)}.ts`), text])
       : examplesOf(page);
-  const shared = own.some(([, text]) => text.includes("./accounts/")) ? [...tutorial, REWRITTEN] : [];
+  const imports = (path: string): boolean => own.some(([, text]) => text.includes(path));
+  const shared = [...(imports("./accounts.js") ? tutorial : []), ...(imports("./accounts/") ? PROTOCOL : [])];
   return [...shared, ...own].map(([path, text]) => [`${page.replace(/\.md$/, "")}/${path}`, text]);
 }
 

@@ -20,10 +20,10 @@ const env = { ...OFFLINE, PATH: [dirname(node), process.env["PATH"]].join(delimi
 const servers: { readonly pid: number; readonly closed: Promise<unknown> }[] = [];
 
 function run(command: string, output = "", cwd = project): void {
-  const { status, stdout, stderr } = spawnSync(command, { cwd, env, encoding: "utf8", shell: true });
+  const { status, stdout } = spawnSync(`${command} 2>&1`, { cwd, env, encoding: "utf8", shell: true });
   // A slow machine also prints progress.
-  const printed = stdout + stderr.replaceAll(/^\[\d+ s\] .*\n/gm, "");
-  const hasFailed = output.startsWith("error");
+  const printed = stdout.replaceAll(/^\[\d+ s\] .*\n/gm, "");
+  const hasFailed = /^error/i.test(output);
   if ((status !== 0) !== hasFailed) throw new Error(`${command} exited with ${String(status)}:\n${printed}`);
   expect(printed).toMatch(outputPattern(output));
 }
@@ -78,15 +78,28 @@ test("produces the output that the tutorial shows, starting in an empty folder",
 });
 
 test("riven up refuses a second start, and leaves no process behind when it or a server is killed", async () => {
-  const UP = "npx riven up accounts";
+  const UP = "npx riven up";
   await serve(UP, "Ctrl-C");
   run(UP, "error: The cluster in .riven-local is still running.");
   await stopServers("SIGKILL");
   // This start would be refused too, if a process had survived.
-  const pid = /accounts-main-1 +(\d+)/.exec(await serve(UP, "Ctrl-C"))?.[1];
+  const pid = /accounts-1-main-1 +(\d+)/.exec(await serve(UP, "Ctrl-C"))?.[1];
   process.kill(Number(pid), "SIGKILL");
   expect(await servers[0]?.closed).toEqual([2, null]);
   expect(existsSync(join(project, ".riven-local"))).toBe(false);
+});
+
+test("riven up does not invent the arguments of a service's constructor", () => {
+  const folder = join(project, ".signer");
+  writeFiles(folder, {
+    "tsconfig.json": readFileSync(join(project, "tsconfig.json"), "utf8"),
+    "signer.ts": `import { Ask, Service } from "riven";
+      @Service() export class Signer {
+        constructor(private readonly secret: string) {}
+        @Ask() sign(text: string): string { return this.secret + text; }
+      }`,
+  });
+  run("npx riven up --base", "error: There is no run.ts, from which a cluster could take the arguments", folder);
 });
 
 describe("shipped without the compiler", () => {
@@ -105,22 +118,10 @@ describe("shipped without the compiler", () => {
       "riven.cluster.json": await withFreePorts(readClusterFile(join(project, "riven.cluster.json"))),
       "build.mjs": guide.find(({ caption }) => caption === "build.mjs")?.text ?? "",
     });
-    const clients = {
-      connect: 'await connect(Client, { system, rewritten, cluster: "riven.cluster.json", tls: "certs/Client/web" })',
-      start: `await start({ system, rewritten }).then((app) => ({
-        at: (role, id) => app.connect(Client).at(role, id),
-        close: () => app.stop(),
-      }))`,
-    };
-    for (const [name, client] of Object.entries(clients)) {
-      writeFiles(project, {
-        "client.ts": `import { ${name} } from "riven/runtime";
-          import { Accounts, Client } from "./accounts/protocol.js";
-          import rewritten from "./accounts/rewritten/index.js";
-          import system from "./accounts/run.js";
-          export const client = ${client};
-          export const accounts = client.at(Accounts, "accounts");`,
-      });
+    const application = readFileSync(join(project, "app.ts"), "utf8");
+    const options = { connect: '{ cluster: "riven.cluster.json", tls: "certs/Client/web" }', threads: "{}" };
+    for (const [name, text] of Object.entries(options)) {
+      writeFiles(project, { "app.ts": application.replace(/\{ cluster: .*\}/, text) });
       run("node build.mjs");
       renameSync(join(project, "dist/app.mjs"), join(project, `deploy/${name}.mjs`));
     }
@@ -128,15 +129,15 @@ describe("shipped without the compiler", () => {
       cpSync(join(project, path), join(machine, path), { recursive: true });
   });
 
-  it.each(["bundle", "connect", "start"])("%s.mjs contains no compiler", (name) => {
+  it.each(["bundle", "connect", "threads"])("%s.mjs contains no compiler", (name) => {
     // esbuild names each bundled module in a comment.
     const modules = readFileSync(join(machine, `deploy/${name}.mjs`), "utf8").match(/^\/\/ \S+\.[cm]?js$/gm) ?? [];
     expect(modules).toContainEqual(expect.stringContaining("runtime/kernel/"));
     expect(modules.filter((path) => /ts-morph|typescript|esbuild|babel|dist\/plugin\//.test(path))).toEqual([]);
   });
 
-  it("embeds the system, without node_modules or sources", () => {
-    run("node deploy/start.mjs", CALLED, machine);
+  it("runs the service on threads, without node_modules or sources", () => {
+    run("node deploy/threads.mjs", CALLED, machine);
   });
 
   it("serves and calls a cluster, without node_modules or sources", async () => {

@@ -15,7 +15,9 @@ export function changeKey(diagnostic: Diagnostic, context: FixContext): readonly
   if (plan === undefined || component?.span === undefined || by === undefined) return [];
   const { keys, withoutKey } = findLegalKeys(context.protocol, plan, component);
   if (keys.length === 0 && withoutKey) {
-    const edit = { span: component.span, newText: printOptions(context, component, true) };
+    const isService = findRole(context.protocol, plan.role)?.isService === true;
+    const written = isService ? { ...component, into: undefined } : component;
+    const edit = { span: component.span, newText: printOptions(context, written, true) };
     return [{ title: "Remove `by`, so that the compiler chooses the keys", edits: [edit] }];
   }
   return keys.slice(0, 2).map((key) => ({

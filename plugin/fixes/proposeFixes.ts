@@ -46,8 +46,14 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN380: [routeBySender, declareUnordered],
 };
 
+/** A service is one partitioned component with one client, and has no plan file. */
+const NEED_A_PLAN: readonly Proposer[] = [separateField, dropPartitioning, routeBySender, declareUnordered];
+
 export function proposeFixes(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   // These ignore everything but a refused partitioning.
   const general = [changeKey, separateField, nameBorrowers, dropPartitioning];
-  return [...(proposers[diagnostic.code] ?? []), ...general].flatMap((propose) => propose(diagnostic, context));
+  const hasServices = context.protocol.roles.some(({ isService }) => isService);
+  return [...(proposers[diagnostic.code] ?? []), ...general]
+    .filter((propose) => !hasServices || !NEED_A_PLAN.includes(propose))
+    .flatMap((propose) => propose(diagnostic, context));
 }

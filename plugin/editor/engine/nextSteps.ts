@@ -34,6 +34,8 @@ export function* tryNextSteps(
   plan: RequestedPlan,
   isWanted: (step: Step) => boolean,
 ): Generator<TriedStep> {
+  // A service is partitioned already, and has no plan that could take a step.
+  if (role.isService === true) return;
   const before = decidePlan(protocol, plan);
   if (before.refusals.some(isError)) return;
   const divisions = new Set([divisionOf(before)]);

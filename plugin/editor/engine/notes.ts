@@ -64,6 +64,8 @@ export function predictionLensesOf({ root, folder, protocol }: CompileResult, fi
 export function hintsOf(result: CompileResult, file: string): readonly Note[] {
   const { protocol, rewrite } = result;
   return protocol.roles.flatMap((role) => {
+    // A service has one component, whose partitions follow the cores.
+    if (role.isService === true) return [];
     if (refusalsOfPlan(result, role).length > 0)
       return refusedHintsOf(result, role).filter(({ span }) => span.file === file);
     const components = rewrite.roles.find((one) => one.role === role.name)?.components ?? [];

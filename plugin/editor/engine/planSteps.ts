@@ -55,6 +55,8 @@ export function proveStep(
 ): Fix | undefined {
   // A language error invalidates the analysis of every role, and therefore every proof.
   if (result.diagnostics.some((diagnostic) => isError(diagnostic) && isOfLanguage(diagnostic))) return undefined;
+  // A lens may date from before the role became a service.
+  if (role.isService === true) return undefined;
   const plan = result.plans.find((one) => one.role === role.name);
   const edits = isOpen(step, plan) ? editsFor(open, role, plan, step) : [];
   const fix = withLineEndings({ title: `Plan: ${describeStep(role, step)}`, edits }, textsOf(open));

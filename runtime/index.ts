@@ -195,3 +195,5 @@ export { GATHERED, holdsOneProcess, PREPARED_FILE, requireWholeSystem } from "./
 export { callPort, isPort } from "./async/ports.ts";
 export { copyPayload } from "./kernel/wire/codec/messageShapes.ts";
 export { describeResult, describeValues } from "./coordination/ahead/describeValues.ts";
+export { availableCores } from "./threads/availableCores.ts";
+export { embedOnThreads } from "./threads/startThreads.ts";

@@ -58,6 +58,9 @@ export function modulesOf(folder: string, rewritten: RewrittenSystem | undefined
 export interface LoadedSystem {
   readonly system: SystemDefinition;
   readonly rewritten: RewrittenSystem | undefined;
+  /** The absolute paths of the folder's modules that declare roles. */
+  readonly roleModules: readonly string[];
+  readonly hasServices: boolean;
 }
 
 /**
@@ -82,10 +85,11 @@ export async function loadSystem(folder: string, io: Io, asWritten = false, work
 
   const hasServices = compiled?.protocol.roles.some(({ isService }) => isService) === true;
   const isUnplanned = findModule(folder, PLAN_FILE) === undefined && !hasServices && !isHandWritten(folder);
-  if (asWritten || isUnplanned) return { system, rewritten: undefined };
+  const original = { system, roleModules: source?.modules ?? [], hasServices };
+  if (asWritten || isUnplanned) return { ...original, rewritten: undefined };
   const staleness = findStaleness(folder, compiled, io);
   if (staleness !== undefined) throw new UsageError(staleness.message, staleness.help);
-  return { system, rewritten: await loadRewritten(folder, io) };
+  return { ...original, rewritten: await loadRewritten(folder, io) };
 }
 
 /** Loads the system of a module, and the roles of its folder. At least one of the two exists. */

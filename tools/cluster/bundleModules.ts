@@ -27,6 +27,8 @@ export interface BundleOptions {
   readonly rewrite?: (path: string, text: string) => Promise<string>;
   /** TypeScript sources by absolute path. They override the files on disk, which need not exist. */
   readonly overlay?: { readonly [path: string]: string };
+  /** Does not bind the modules to the host, so that they keep the engine's own promises, timers and clock. */
+  readonly isPlain?: boolean;
   /** Also bundles installed packages other than Riven. */
   readonly withPackages?: boolean;
   /** Also bundles Riven, which then loads as one file. */
@@ -130,10 +132,8 @@ function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   };
 }
 
-function sources(
-  { rewrite, overlay, standaloneRoot, tsconfig, withRiven }: BundleOptions,
-  inputs: Set<string>,
-): Plugin {
+function sources(options: BundleOptions, inputs: Set<string>): Plugin {
+  const { rewrite, overlay, standaloneRoot, tsconfig, withRiven, isPlain = false } = options;
   return {
     name: "sources",
     setup(builder) {
@@ -154,7 +154,7 @@ function sources(
         const resolveDir = existsSync(dirname(path)) ? dirname(path) : dirname(dirname(path));
         const { buildSync } = builder.esbuild;
         const binding = { buildSync, tsconfig: tsconfig ?? manifestIn(dirname(path), "tsconfig.json") };
-        const bound = isProjectModule(path) ? bindModule(prelude + text, path, binding) : undefined;
+        const bound = isProjectModule(path) && !isPlain ? bindModule(prelude + text, path, binding) : undefined;
         const contents = bound === undefined ? prelude + text : withInlineMap(bound);
         return { contents, loader: extname(path).replace(/^\.[cm]?/, "") as Loader, resolveDir };
       });

@@ -32,21 +32,26 @@ interface BenchOptions {
 export function declare(command: RivenCommand): void {
   withExternalOption(command)
     .description(
-      "Compares the original and the rewritten protocol. The capacity with a core for each process comes from saturating " +
-        "each process alone with its recorded traffic. All processes then run together, for the latency of one command " +
-        "at a time. Writes a result file and a table. See docs/guides/measure.md.",
+      "Compares a service on this machine's threads with its plain class, called directly. For a protocol, it also " +
+        "compares the original and the rewrite as clusters: by their capacity with a core for each process, and by the " +
+        "latency of one command at a time. Writes a result file and a table. See docs/guides/measure.md.",
     )
     .folderArgument()
-    .option("--partitions <n,...>", "partition counts to compare (default: as planned)", partitionCounts)
+    .option(
+      "--partitions <n,...>",
+      "partition counts to compare as clusters (default: as planned; none for a service)",
+      partitionCounts,
+    )
     .option("--pairs <n>", "number of times to measure each system", wholeNumber(1, 1000), 3)
     .option("--plain-tcp", "omit TLS")
-    .option("--in-flight <n>", "commands in flight while the capacity is measured", wholeNumber(1, 65_536), 2048)
+    .option("--in-flight <n>", "commands in flight under load", wholeNumber(1, 65_536), 2048)
     .option("--seconds <s>", "length of a measurement window; recordings and replays scale with it", seconds, 2)
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
     .option("--data <dir>", "directory for durable state; use /dev/shm to exclude disk latency")
     .option("--out <dir>", "directory for the results (default: riven-bench/<system name>)")
     .option("--render <dir>", "regenerate the table from an existing result, without measuring")
     .examples(
+      "riven bench src/accounts.ts",
       "riven bench voting",
       "riven bench paxos --partitions 1,3,5 --pairs 5 --data /dev/shm",
       "riven bench voting --pairs 1",
@@ -60,7 +65,7 @@ export function declare(command: RivenCommand): void {
 async function measure(folder: string, options: BenchOptions, context: Context): Promise<Outcome> {
   const { io, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const { system, rewritten } = await loadSystem(path, io, false, benchFile(path));
+  const { system, rewritten, roleModules, hasServices } = await loadSystem(path, io, false, benchFile(path));
   const directory = resolve(io.cwd, options.out ?? join("riven-bench", system.name));
   const data =
     options.data === undefined ? undefined : existingFolder(options.data, io.cwd, "Create the folder for --data.");
@@ -78,7 +83,11 @@ async function measure(folder: string, options: BenchOptions, context: Context):
   const comparison = await withUsageErrors(() =>
     compare({
       name: system.name,
-      contenders,
+      // Most services never run as a cluster, and measuring one takes minutes.
+      contenders: hasServices && options.partitions === undefined ? [] : contenders,
+      // A bench.ts may run the roles of another folder.
+      onThreads: roleModules.length === 0 ? undefined : contenders[1],
+      roleModules,
       settings: { pairs, inFlight, plainTcp: options.plainTcp === true, seconds: options.seconds, clients },
       data,
       external: options.external,

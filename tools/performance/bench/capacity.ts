@@ -30,7 +30,7 @@ const MOST_FINALISTS = 2;
 /**
  * A real workload has some rejected requests. Above this share, the result would be the cost of an error.
  */
-const MOST_FAILURES = 0.5;
+export const MOST_FAILURES = 0.5;
 
 interface Subject {
   readonly contender: string;
@@ -140,7 +140,7 @@ class ReplayLog {
 const WHY_IT_DIVERGES =
   "Its handlers may depend on something other than their messages, timers, clock and random numbers, such as a package with its own state.";
 
-function workloadOf(system: Contender["system"], launch: Contender["launch"], clients: number): Workload {
+export function workloadOf(system: Contender["system"], launch: Contender["launch"], clients: number): Workload {
   const { generated } = system;
   const source = generated?.modules && { spec: generated.spec, modules: generated.modules };
   return {

@@ -1,15 +1,19 @@
-/** Compares systems by their capacity with a core for each process, and by their latency when they are idle. */
+/** Compares systems by the wall clock on threads, by their capacity with a core for each process, and by their latency when they are idle. */
 import { deploy } from "../../../runtime/index.ts";
 import { HeldSignals } from "../../cluster/heldSignals.ts";
 import { countComponents } from "../../cluster/load/runResult.ts";
 import { measureCapacity, type CapacityOptions } from "./capacity.ts";
+import { compareThreads } from "./compareThreads.ts";
 import type { Contender } from "./contenders.ts";
 import { measureIdleLatency, type LatencyOptions } from "./idleLatency.ts";
 import { describeMachine } from "./machine.ts";
-import type { Capacity, Comparison, ContenderSummary, IdleLatency } from "./result.ts";
+import type { Capacity, Comparison, ContenderSummary, IdleLatency, ThreadComparison } from "./result.ts";
 
 export interface CompareOptions extends Omit<CapacityOptions, "signal" | "save">, LatencyOptions {
   readonly name: string;
+  /** The rewrite to compare on threads, and the absolute paths of the modules that export its roles. */
+  readonly onThreads: Contender | undefined;
+  readonly roleModules: readonly string[];
   /** The command line to record in the result. */
   readonly command: string;
   /** Receives the results so far, after every measurement and at the end. */
@@ -27,6 +31,7 @@ export interface CompareOptions extends Omit<CapacityOptions, "signal" | "save">
 export async function compare(options: CompareOptions): Promise<Comparison> {
   const { contenders, settings, progress, save } = options;
   const machine = describeMachine(options.command);
+  let threads: ThreadComparison | undefined;
   let capacity: Capacity | null = null;
   const latencies: IdleLatency[] = [];
   const soFar = (stoppedBecause: string | null): Comparison => ({
@@ -35,6 +40,7 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
     machine,
     settings,
     stoppedBecause,
+    threads,
     contenders: contenders.map(summariseContender),
     capacity,
     latencies,
@@ -49,7 +55,10 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
   let problem: string | null = null;
   try {
     const { signal } = interruption;
-    await measureCapacity({ ...options, signal, save: saveCapacity }).finally(() => signals.throwIfAny());
+    if (options.onThreads !== undefined)
+      threads = await compareThreads(options.onThreads, { ...options, signal }).finally(() => signals.throwIfAny());
+    if (contenders.length > 0)
+      await measureCapacity({ ...options, signal, save: saveCapacity }).finally(() => signals.throwIfAny());
     for (const contender of contenders) {
       signals.throwIfAny();
       progress(`idle latency, ${contender.name}`);

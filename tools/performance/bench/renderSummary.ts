@@ -1,7 +1,7 @@
 /** Renders the table of a comparison as terminal text or Markdown. */
-import { renderTable } from "../../../plugin/diagnostics/index.ts";
-import type { Comparison, IdleLatency } from "./result.ts";
-import { summarise, type Estimate, type Row } from "./summary.ts";
+import { count, renderTable } from "../../../plugin/diagnostics/index.ts";
+import type { Comparison, IdleLatency, MeasuredThreads } from "./result.ts";
+import { summarise, summariseThreads, type Estimate, type Row } from "./summary.ts";
 
 type Table = readonly (readonly string[])[];
 
@@ -9,11 +9,53 @@ type Table = readonly (readonly string[])[];
 const SATURATED = 0.85;
 
 export function renderSummary(comparison: Comparison): string {
-  return [renderTable(tableOf(comparison)), "", ...remarksOn(comparison)].join("\n");
+  return render(comparison, renderTable);
 }
 
 export function renderMarkdown(comparison: Comparison): string {
-  return [renderMarkdownTable(tableOf(comparison)), "", ...remarksOn(comparison)].join("\n");
+  return render(comparison, renderMarkdownTable);
+}
+
+function render(comparison: Comparison, printTable: (table: Table) => string): string {
+  const { threads, contenders, stoppedBecause } = comparison;
+  const sections: string[] = [];
+  if (threads?.kind === "measured") sections.push(printTable(tableOfThreads(threads)), remarksOnThreads(threads));
+  if (contenders.length > 0) sections.push(printTable(tableOf(comparison)), remarksOn(comparison).join("\n"));
+  else sections.push("With --partitions, the service is also measured as a cluster.");
+  if (threads?.kind === "noDirectCall")
+    sections.push(
+      `Threads were not measured: there is no direct call to compare them with, because ${threads.reason}.`,
+    );
+  if (threads?.kind === "failed") sections.unshift(`Threads were not measured. ${threads.reason}`);
+  if (stoppedBecause !== null) sections.push(`Stopped early: ${stoppedBecause}`);
+  return sections.join("\n\n");
+}
+
+function tableOfThreads(threads: MeasuredThreads): Table {
+  const { direct, threaded, gain } = summariseThreads(threads);
+  return [
+    ["", "calls/s", "gain"],
+    ["the plain class", printEstimate(direct, 0), "1.00"],
+    [count(threads.threads, "thread"), printEstimate(threaded, 0), printEstimate(gain, 2)],
+  ];
+}
+
+function remarksOnThreads(threads: MeasuredThreads): string {
+  const { callsPerRound, isDurable, direct, threaded } = threads;
+  const remarks = [
+    `Both made the same ${count(callsPerRound, "call")} in each round, timed by this machine's wall clock.`,
+  ];
+  if ((summariseThreads(threads).gain?.median ?? 1) < 1)
+    remarks.push("The threads are slower than the plain class. riven plan says why.");
+  if (isDurable) remarks.push("Only the threads store the durable fields, and wait for the disk.");
+  const firstFailure = direct.firstFailure ?? threaded.firstFailure;
+  if (firstFailure !== null) {
+    const [plain, onThreads] = [direct, threaded].map(({ failedShare }) => `${(failedShare * 100).toFixed(1)} %`);
+    remarks.push(
+      `${String(plain)} of the direct calls threw, and ${String(onThreads)} of those on threads. The first: ${firstFailure}`,
+    );
+  }
+  return remarks.join("\n");
 }
 
 /** The first row is the header. All columns but the first are aligned to the right. */
@@ -38,12 +80,11 @@ function tableOf(comparison: Comparison): Table {
 }
 
 function remarksOn(comparison: Comparison): readonly string[] {
-  const { settings, stoppedBecause } = comparison;
+  const { settings } = comparison;
   return [
     ...remarksOnCapacity(comparison),
     "The idle latency is the p50 and p99 of one command at a time, with all processes running.",
     `The transport was ${settings.plainTcp ? "plain TCP" : "TLS"} on loopback. These are estimates from one machine, not a measured cluster.`,
-    ...(stoppedBecause === null ? [] : [`Stopped early: ${stoppedBecause}`]),
   ];
 }
 

@@ -1,7 +1,7 @@
 /** The format of `result.json`, from which all tables are rendered. */
 import type { LatencySummary } from "../../cluster/load/loadMeter.ts";
 import type { ComponentCount } from "../../cluster/load/runResult.ts";
-import type { ReplayedCost } from "../measure/measurements.ts";
+import type { ReplayedCost, TimedCalls } from "../measure/measurements.ts";
 import type { Machine } from "./machine.ts";
 
 export interface Comparison {
@@ -11,16 +11,35 @@ export interface Comparison {
   readonly settings: Settings;
   /** The reason for an early stop, or null if the comparison completed. */
   readonly stoppedBecause: string | null;
-  /** The first contender is the baseline. */
+  /** Absent if no role is rewritten. */
+  readonly threads?: ThreadComparison | undefined;
+  /** The forms that were measured as a cluster, if any. The first is the baseline. */
   readonly contenders: readonly ContenderSummary[];
   /** Null until the first recording has ended. */
   readonly capacity: Capacity | null;
   readonly latencies: readonly IdleLatency[];
 }
 
+export type ThreadComparison =
+  | MeasuredThreads
+  /** `reason` is a clause. */
+  | { readonly kind: "noDirectCall"; readonly reason: string }
+  /** `reason` is one or more sentences. */
+  | { readonly kind: "failed"; readonly reason: string };
+
+export interface MeasuredThreads {
+  readonly kind: "measured";
+  readonly threads: number;
+  readonly callsPerRound: number;
+  /** The threads stored durable fields, which the plain classes keep only in memory. */
+  readonly isDurable: boolean;
+  readonly direct: TimedCalls;
+  readonly threaded: TimedCalls;
+}
+
 export interface Settings {
   readonly pairs: number;
-  /** The commands in flight during a recording. */
+  /** The commands in flight during a recording, and on threads. */
   readonly inFlight: number;
   /** True if the processes talk over plain TCP instead of TLS. */
   readonly plainTcp: boolean;

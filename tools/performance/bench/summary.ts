@@ -1,5 +1,5 @@
 /** Summarises a comparison. Speedups are computed against the baseline of the same round, then aggregated. */
-import type { Comparison, IdleLatency, ProcessReplay } from "./result.ts";
+import type { Comparison, IdleLatency, MeasuredThreads, ProcessReplay } from "./result.ts";
 import { median } from "../measure/statistics.ts";
 
 /** The median and range of a value over several rounds. */
@@ -68,7 +68,15 @@ function estimate(values: readonly (number | undefined)[]): Estimate | undefined
   return { median: median(known), min: Math.min(...known), max: Math.max(...known), rounds: known.length };
 }
 
-/** Tests whether a comparison has ended early, or has found no capacity. */
-export function isIncomplete({ stoppedBecause, capacity }: Comparison): boolean {
-  return stoppedBecause !== null || capacity?.failedBecause !== null;
+/** Returns the calls per second of both sides, and the gain of the threads. */
+export function summariseThreads({ direct, threaded }: MeasuredThreads) {
+  const perSecond = ({ microseconds }: typeof direct) => estimate(microseconds.map((time) => 1e6 / time));
+  const gains = threaded.microseconds.map((time, round) => (direct.microseconds[round] ?? NaN) / time);
+  return { direct: perSecond(direct), threaded: perSecond(threaded), gain: estimate(gains) };
+}
+
+/** Tests whether a comparison has ended early, or lacks its main figure: the capacity, or else the gain on threads. */
+export function isIncomplete({ stoppedBecause, contenders, capacity, threads }: Comparison): boolean {
+  if (stoppedBecause !== null) return true;
+  return contenders.length === 0 ? threads?.kind !== "measured" : capacity?.failedBecause !== null;
 }

@@ -6,8 +6,9 @@ import { defaultOf, type ImportModule } from "../../cluster/importedModule.ts";
 import { errorText } from "../../errorText.ts";
 import { generateSystem } from "../../simulator/workload/generateSystem.ts";
 import { calibrate } from "./calibrate.ts";
+import { callDirectly, callOnThreads, recordCalls } from "./calls.ts";
 import { nodeOn } from "./cores.ts";
-import type { Job, Report, Results, Workload } from "./measurements.ts";
+import type { Configuration, Job, Report, Results, Workload } from "./measurements.ts";
 import { record } from "./record.ts";
 import { readTraffic } from "./recording.ts";
 import { replay, type Partners } from "./replay.ts";
@@ -18,6 +19,8 @@ import { takeProfile } from "./takeProfile.ts";
 type ReplayJob = Extract<Job, { readonly kind: "replay" }>;
 /** The job that a replay gives to its own child. */
 type StandInJob = Omit<ReplayJob, "kind"> & { readonly kind: "standIn" };
+
+const AS_WRITTEN: Configuration = { rewrittenModule: undefined };
 
 function report(message: Report): void {
   process.send?.(message);
@@ -35,9 +38,11 @@ export async function runMeasurement(importModule: ImportModule): Promise<void> 
   const [job] = (await once(process, "message")) as [Job | StandInJob];
   try {
     const system = await loadSystem(job.workload, importModule);
-    const path = job.kind === "profile" ? undefined : job.rewrittenModule;
+    // The runtime deploys only classes that the loader has bound.
+    if (job.kind === "direct") return report({ result: await callDirectly(system, job, takeTurn) });
+    const { rewrittenModule: path, partitions } = "rewrittenModule" in job ? job : AS_WRITTEN;
     const rewritten = path === undefined ? undefined : (defaultOf(await importModule(path)) as RewrittenSystem);
-    const partitions = job.kind === "profile" ? undefined : job.partitions;
+    if (job.kind === "threads") return report({ result: await callOnThreads({ system, rewritten }, job, takeTurn) });
     const deployment = deploy(system, { rewritten, partitions, clients: job.workload.clients });
     if (job.kind === "standIn") standIn(deployment, job);
     else report({ result: await perform(job, deployment) });
@@ -46,7 +51,10 @@ export async function runMeasurement(importModule: ImportModule): Promise<void> 
   }
 }
 
-async function perform(job: Job, deployment: Deployment): Promise<Results[Job["kind"]]> {
+async function perform(
+  job: Exclude<Job, { readonly kind: "direct" | "threads" }>,
+  deployment: Deployment,
+): Promise<Results[Job["kind"]]> {
   switch (job.kind) {
     case "profile":
       return {
@@ -56,6 +64,8 @@ async function perform(job: Job, deployment: Deployment): Promise<Results[Job["k
       };
     case "record":
       return record(deployment, job, (progress) => report({ progress }));
+    case "calls":
+      return recordCalls(deployment, job);
     case "replay":
       return replay(deployment, job, { connect: await startStandIns(job), takeTurn });
   }

@@ -38,7 +38,43 @@ export type Job = { readonly workload: Workload } & (
   | { readonly kind: "profile" }
   | ({ readonly kind: "record" } & Configuration & RecordOptions)
   | ({ readonly kind: "replay" } & Configuration & ReplayOptions)
+  | ({ readonly kind: "calls" } & CallOptions)
+  | ({ readonly kind: "direct" } & CallWindows)
+  | ({ readonly kind: "threads" } & Configuration & CallWindows & ThreadOptions)
 );
+
+export interface CallOptions {
+  /** Receives the calls. */
+  readonly file: string;
+  /** The CPU time that the recorded calls may take. */
+  readonly seconds: number;
+}
+
+export interface CallWindows {
+  readonly file: string;
+  /** The number of equal parts into which the calls are divided. */
+  readonly windows: number;
+  readonly inFlight: number;
+}
+
+export interface ThreadOptions {
+  /** The path of the workers' program. */
+  readonly worker: string;
+  /** The number of threads, which is also that of the partitions. */
+  readonly threads: number;
+  readonly data: string;
+}
+
+/** The number of recorded calls, or a clause that says why the classes cannot be called directly. */
+export type CallRecording = { readonly calls: number } | { readonly obstacle: string };
+
+export interface TimedCalls {
+  /** The wall-clock time of each window, divided by its calls. */
+  readonly microseconds: readonly number[];
+  /** The share of the calls that threw, from 0 to 1. */
+  readonly failedShare: number;
+  readonly firstFailure: string | null;
+}
 
 export interface RecordOptions {
   /** An upper limit. A short recording has fewer commands in flight. */
@@ -65,12 +101,15 @@ export interface Results {
   readonly profile: Profile;
   readonly record: Recordings;
   readonly replay: Replay;
+  readonly calls: CallRecording;
+  readonly direct: TimedCalls;
+  readonly threads: TimedCalls;
 }
 
 /** A message from a measuring process. */
 export type Report =
   | { readonly progress: string }
-  /** A replay waits for a message from its parent. */
+  /** A process that takes turns waits for a message from its parent. */
   | { readonly wantsTurn: true }
   | { readonly result: Results[Job["kind"]] }
   | { readonly error: string; readonly isStalled: boolean };

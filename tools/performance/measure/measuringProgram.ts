@@ -24,6 +24,8 @@ export interface ProgramOptions {
   /** The generated files by absolute path, and the one that exports the rewritten system, if any. */
   readonly rewritten?:
     { readonly overlay?: { readonly [path: string]: string }; readonly module: string | undefined } | undefined;
+  /** Leaves the modules unbound. Decorators are inert, so the roles are then plain classes, which no host can run. */
+  readonly isPlain?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -37,7 +39,7 @@ interface RunOptions {
   /** Pins the process. */
   readonly core?: number | undefined;
   readonly progress?: (text: string) => void;
-  /** Required for a replay. */
+  /** Required for a job that takes turns. */
   readonly turns?: Turns;
 }
 
@@ -47,6 +49,9 @@ const FLAGS: { readonly [Kind in Job["kind"]]: readonly string[] } = {
   profile: ["--single-threaded", "--no-memory-reducer"],
   record: [],
   replay: ["--no-memory-reducer"],
+  calls: [],
+  direct: [],
+  threads: [],
 };
 
 /** @throws UsageError when the protocol cannot be loaded or run, or its workload completes no command. */
@@ -54,7 +59,7 @@ export async function withMeasuringProgram<T>(
   options: ProgramOptions,
   use: (program: MeasuringProgram) => Promise<T>,
 ): Promise<T> {
-  const { workload, tsconfig, rewritten, signal } = options;
+  const { workload, tsconfig, rewritten, signal, isPlain = false } = options;
   const temporary = temporaryDirectory("riven-measure-");
   const directory = temporary.path;
   try {
@@ -69,7 +74,7 @@ export async function withMeasuringProgram<T>(
       const modules = { ${imports.join(", ")} };
       void runMeasurement((path) => modules[path]());`;
     const overlay = rewritten?.overlay ?? {};
-    await withUsageErrors(() => bundleModules({ entry, outfile, tsconfig, overlay }));
+    await withUsageErrors(() => bundleModules({ entry, outfile, tsconfig, overlay, isPlain }));
     return await use({ directory, run: (job, given = {}) => runJob(outfile, job, given, signal) });
   } finally {
     temporary.release();

@@ -1,0 +1,173 @@
+/**
+ * Records the calls of a system's clients, and makes the same calls again: directly on the classes, or on threads.
+ * Each repetition is a process of its own, and takes a turn for each window of calls.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
+import { deserialize, serialize } from "node:v8";
+import { describeHandlers } from "../../../decorators/markers.ts";
+import {
+  decodePayload,
+  embedOnThreads,
+  externalClientsOf,
+  resumptionOf,
+  roleOf,
+  type Deployment,
+  type LogicalAddress,
+  type Program,
+  type SystemDefinition,
+} from "../../../runtime/index.ts";
+
+import { errorText } from "../../errorText.ts";
+import type { CallOptions, CallRecording, CallWindows, ThreadOptions, TimedCalls } from "./measurements.ts";
+import { steadyRun } from "./steadyRun.ts";
+import { cpuTime } from "./stopwatch.ts";
+
+interface Call {
+  readonly from: LogicalAddress;
+  readonly to: LogicalAddress;
+  readonly method: string;
+  /** The names of the method's parameters, unless it takes one object and the sender. */
+  readonly parameters: readonly string[] | undefined;
+  readonly payload: Uint8Array;
+}
+
+type Methods = { readonly [method: string]: (...values: readonly unknown[]) => unknown };
+
+const COMMANDS = { least: 360, most: 400_000, growth: 16 };
+
+/** Records about `seconds` of work. A window cannot repeat the calls of another: a second `register("ann")` would fail. */
+export function recordCalls(deployment: Deployment, { file, seconds }: CallOptions): CallRecording {
+  for (let commands = COMMANDS.least; ;) {
+    const begun = cpuTime();
+    const { calls, obstacle } = runClients(deployment, commands);
+    if (obstacle !== undefined) return { obstacle };
+    const affordable = Math.min(COMMANDS.most, (commands * seconds * 1e6) / (cpuTime() - begun));
+    if (affordable < 2 * commands) {
+      writeFileSync(file, serialize(calls));
+      return { calls: calls.length };
+    }
+    commands = Math.floor(Math.min(affordable, COMMANDS.growth * commands));
+  }
+}
+
+function runClients(deployment: Deployment, commands: number) {
+  const calls: Call[] = [];
+  let obstacle: string | undefined;
+  steadyRun(
+    deployment,
+    { commands, inFlight: Infinity },
+    {
+      applied: ({ host }, input) => {
+        if (input.kind !== "message") return;
+        const { from, handler: method, payload, ask } = input.message;
+        const { role, id } = host.instance;
+        if (ask === undefined) obstacle ??= `${role}.${method} is no @Ask method`;
+        const { parameters } = deployment.roles.get(role)?.handlers.get(method) ?? {};
+        calls.push({
+          from: { role: from.role, id: from.id },
+          to: { role, id },
+          method,
+          parameters,
+          payload: Uint8Array.from(payload),
+        });
+      },
+      sent: ({ host }, messages) => {
+        const other = messages.find(({ handler }) => resumptionOf(handler) === undefined);
+        if (other !== undefined) obstacle ??= `${host.instance.role} sends messages to ${other.destination.role}`;
+      },
+      endWindow: () => undefined,
+    },
+  );
+  return { calls, obstacle };
+}
+
+/** @param system Its modules must not be bound, so that its classes are the plain ones. */
+export async function callDirectly(
+  system: SystemDefinition,
+  options: CallWindows,
+  takeTurn: () => Promise<void>,
+): Promise<TimedCalls> {
+  const nodes = new Map<string, Methods>();
+  for (const { role, ids, configuration = [], configurations } of system.roles) {
+    for (const id of ids) {
+      const node = new role(...((configurations?.[id] ?? configuration) as never[])) as Methods;
+      for (const [method, { kind }] of describeHandlers(role)) if (kind === "start") await node[method]?.();
+      nodes.set(`${roleOf(role).name}/${id}`, node);
+    }
+  }
+  return timeWindows(options, takeTurn, (call) => {
+    const node = nodes.get(`${call.to.role}/${call.to.id}`) as Methods;
+    const values = call.parameters === undefined ? [...argumentsOf(call), call.from] : argumentsOf(call);
+    return () => node[call.method]?.(...values);
+  });
+}
+
+/** One client of each role makes all calls, as an application does. */
+export async function callOnThreads(
+  program: Program,
+  options: CallWindows & ThreadOptions,
+  takeTurn: () => Promise<void>,
+): Promise<TimedCalls> {
+  const { worker, threads, data } = options;
+  const embedded = await embedOnThreads(
+    { ...program, partitions: threads, data, log: () => undefined },
+    { program: worker, threads, mayExitWhenIdle: false },
+  );
+  const remotes = new Map<string, Methods>();
+  for (const { driver } of externalClientsOf(program.system)) {
+    const client = embedded.connect(driver);
+    for (const { role, ids } of program.system.roles) {
+      for (const id of ids) {
+        const remote = client.at(role, id, { deadline: Infinity }) as Methods;
+        remotes.set(`${roleOf(driver).name} ${roleOf(role).name}/${id}`, remote);
+      }
+    }
+  }
+  try {
+    return await timeWindows(options, takeTurn, (call) => {
+      const remote = remotes.get(`${call.from.role} ${call.to.role}/${call.to.id}`) as Methods;
+      const values = argumentsOf(call);
+      return () => remote[call.method]?.(...values);
+    });
+  } finally {
+    await embedded.stop();
+  }
+}
+
+function argumentsOf({ parameters, payload }: Call): readonly unknown[] {
+  const decoded = decodePayload(payload);
+  return parameters?.map((name): unknown => Reflect.get(decoded as object, name)) ?? [decoded];
+}
+
+/** @param prepare Does all that is not to be timed, and returns a function that makes the call. */
+async function timeWindows(
+  { file, windows, inFlight }: CallWindows,
+  takeTurn: () => Promise<void>,
+  prepare: (call: Call) => () => unknown,
+): Promise<TimedCalls> {
+  const calls = deserialize(readFileSync(file)) as readonly Call[];
+  const length = Math.max(1, Math.floor(calls.length / windows));
+  const microseconds: number[] = [];
+  let failures = 0;
+  let firstFailure: string | undefined;
+  for (let window = 0; window < windows; window++) {
+    await takeTurn();
+    const prepared = calls.slice(window * length, (window + 1) * length).map(prepare);
+    let next = 0;
+    const keepCalling = async (): Promise<void> => {
+      for (let call = prepared[next++]; call !== undefined; call = prepared[next++]) {
+        try {
+          const result = call();
+          if (result instanceof Promise) await result;
+        } catch (error) {
+          failures++;
+          firstFailure ??= errorText(error);
+        }
+      }
+    };
+    const begun = performance.now();
+    await Promise.all(Array.from({ length: Math.min(inFlight, length) }, keepCalling));
+    microseconds.push(((performance.now() - begun) * 1000) / length);
+  }
+  return { microseconds, failedShare: failures / (windows * length), firstFailure: firstFailure ?? null };
+}

@@ -56,6 +56,7 @@ export {
   type Limit,
   type PredictedComponent,
   type PredictedPlan,
+  type Imbalance,
   type Prediction,
   type Suggestion,
   findPredictedPlan,
@@ -69,7 +70,7 @@ export { declaresUnordered } from "./frontend/read/readPlans.ts";
 export { UNORDERED } from "./model/requestedPlan.ts";
 export type { OpenProject } from "./frontend/project/project.ts";
 export { type Fragment, describeFragments } from "./planner/describeFragments.ts";
-export { enumeratePlans, named } from "./planner/enumeratePlans.ts";
+export { enumeratePlans, type Guide, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
 export { type ComponentRequest, type Trial, keepingOrder, ordersOnlyByKey, tryPlan } from "./planner/trial.ts";
 export {

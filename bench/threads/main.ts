@@ -7,7 +7,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { renderTable } from "../../plugin/diagnostics/index.ts";
 import { describeMachine } from "../../tools/performance/bench/machine.ts";
+import type { Calibration } from "../../tools/performance/measure/measurements.ts";
 import { median } from "../../tools/performance/measure/statistics.ts";
+import { THREAD_PRICES } from "../../tools/performance/optimizer/threadPrices.ts";
 import { renderThreadGains } from "../plots.ts";
 import { Application, type Contender } from "./application.ts";
 import { WORKERS, type Kind, type Load, type Window } from "./application/messages.ts";
@@ -26,7 +28,7 @@ const RESULT = "bench/results/threads.json";
 const PAGE = "docs/internals/benchmarks.md";
 
 /** The sizes are the microseconds of a direct call. */
-const COMPLETE = { sizes: [15, 30, 60, 125, 250, 1000, 8000], rounds: 9, starts: 5 };
+const COMPLETE = { sizes: [15, 30, 60, 125, 250, 1000, 8000], rounds: 7, starts: 3 };
 const QUICK = { sizes: [15, 60, 1000, 8000], rounds: 5, starts: 1 };
 const WARM_UP_MILLISECONDS = 2000;
 const KINDS = ["plain", "piscina", "riven"] as const;
@@ -43,12 +45,17 @@ const { values: options } = parseArgs({
   },
 });
 
+const isComplete = Object.keys(options).length === 0;
+
 if (options.render === true) {
   await publish(JSON.parse(readFileSync(RESULT, "utf8")) as ThreadsResult);
 } else {
   const result = await measure();
   for (const table of [...tablesOf(result), goalsOf(result)]) console.log(`\n${renderTable(table)}`);
-  const isComplete = Object.keys(options).length === 0;
+  if (result.prices !== undefined) {
+    const [measured, shipped] = [result.prices, THREAD_PRICES].map((prices) => JSON.stringify(prices, shorten));
+    console.log(`\nThe prices of a call are ${String(measured)}. riven plan has ${String(shipped)}.`);
+  }
   if (isComplete) {
     writeFileSync(RESULT, `${JSON.stringify(result, shorten, 2)}\n`);
     await publish(JSON.parse(readFileSync(RESULT, "utf8")) as ThreadsResult);
@@ -100,6 +107,7 @@ async function measure(): Promise<ThreadsResult> {
     rounds,
     sizes,
     starts,
+    prices: isComplete ? findPrices(application, sizes) : undefined,
     loneCall: ofRivals((round, kind) => round[kind].wall),
     loadedMegabytesPerWorker: ofRivals((round, kind) => (round[kind].megabytes - round.plain.megabytes) / WORKERS),
   };
@@ -129,6 +137,15 @@ async function measureStarts(application: Application, count: number): Promise<r
   });
   const warm = await timeStart(RIVEN_START, count, () => application.start("riven"));
   return [await timeStart("Piscina", count, () => application.start("piscina")), warm, cold, built, unbuilt];
+}
+
+/** Only small calls count: their costs decide whether threads gain, and the noise of a large one exceeds its cost. */
+function findPrices(application: Application, sizes: readonly Size[]): ThreadsResult["prices"] {
+  const plan = JSON.parse(application.riven("plan", "src", "--json")) as { result: { calibration: Calibration } };
+  const small = sizes.filter(({ target }) => target < 100);
+  const priceOf = (side: "main" | "worker"): number =>
+    median(small.map(({ riven }) => riven[side])) / plan.result.calibration.message;
+  return { main: priceOf("main"), worker: priceOf("worker") };
 }
 
 /** Finds the input for which a direct call takes `target` microseconds. */

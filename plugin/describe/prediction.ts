@@ -73,6 +73,16 @@ export interface PredictedComponent {
   }[];
   /** The most frequent routing key, if it alone is more than half of a partition's fair share of the messages. */
   readonly hotKey: { readonly value: string; readonly share: number } | null;
+  readonly imbalance?: Imbalance | undefined;
+}
+
+/** A few keys load one partition. */
+export interface Imbalance {
+  readonly handler: string;
+  /** The share of the handler's messages that the partition gets, from 0 to 1. */
+  readonly share: number;
+  /** The partition's most frequent keys. Empty if a key is not one column of the message. */
+  readonly keys: readonly { readonly value: string; readonly share: number }[];
 }
 
 /** A fact that keeps the bottleneck in one process. There may be others. */

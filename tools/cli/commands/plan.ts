@@ -1,10 +1,11 @@
 import { rmSync } from "node:fs";
 import { Option } from "commander";
-import { sourceFiles } from "../../../plugin/diagnostics/index.ts";
+import { sourceFiles, wrap } from "../../../plugin/diagnostics/index.ts";
 import {
   compile,
   compileProject,
   type CompileResult,
+  hasService,
   isForeign,
   isUneditedPlan,
   openProject,
@@ -13,16 +14,20 @@ import {
   storePrediction,
   suggestUnordered,
 } from "../../../plugin/internal.ts";
+import { availableCores } from "../../../runtime/index.ts";
 import { MOST_MACHINES } from "../../performance/optimizer/allocate.ts";
 import { optimize } from "../../performance/optimizer/optimize.ts";
 import { profile, programOf } from "../../performance/optimizer/profile.ts";
+import { findCheapRoles } from "../../performance/optimizer/threadPrices.ts";
 import { UsageError } from "../../usageError.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import { displayPath, existingFolder } from "../folder.ts";
 import { wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
+import { planServices } from "../plan/planServices.ts";
 import { renderPrediction } from "../plan/renderPrediction.ts";
+import { describeCheapHandlers } from "../plan/renderThreads.ts";
 
 interface PlanOptions {
   readonly machines?: number;
@@ -47,12 +52,13 @@ export function declare(command: RivenCommand): void {
     .description(
       "Profiles the protocol under its workload, and prices every legal plan. " +
         "Prints the plan, its predicted speedup, the bottleneck and the change to the protocol that would gain " +
-        "the most. The workload is bench.ts, otherwise run.ts, otherwise generated clients. See docs/guides/optimize.md.",
+        "the most. For a service, it prints the best key and the predicted gain on threads against the plain class. " +
+        "The workload is bench.ts, otherwise run.ts, otherwise generated clients. See docs/guides/optimize.md.",
     )
     .folderArgument()
     .option(
       "--machines <n>",
-      "the budget, counting every node (default: print the speedup for each budget)",
+      "the budget, counting every node (default: print the speedup for each budget; for a service, this machine's cores)",
       wholeNumber(1, MOST_MACHINES),
     )
     .option("--in-flight <n>", "commands in flight in the whole system", wholeNumber(1, 1_000_000), 2048)
@@ -64,6 +70,7 @@ export function declare(command: RivenCommand): void {
     .addOption(new Option("--check", "fail if the existing plan is more than 15 % behind the best").conflicts("write"))
     .option("--no-cache", "profile again, even if the source has not changed")
     .examples(
+      "riven plan src/accounts.ts",
       "riven plan voting",
       "riven plan voting --machines 12 --write",
       "riven plan paxos --machines 20 --one-address --quick",
@@ -84,6 +91,11 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const { machines, inFlight, clients } = options;
   const path = existingFolder(folder, io.cwd);
   if (options.force === true && options.write === undefined) throw new UsageError("--force requires --write.");
+  if (options.write === true && hasService(path))
+    throw new UsageError(
+      "A service has no plan file to write.",
+      "Run the command without --write. It prints the @Service line to write, if another one is better.",
+    );
   if (options.write === true && machines === undefined)
     throw new UsageError(
       "--write requires --machines.",
@@ -107,6 +119,8 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
 
   // An error in the existing plan does not prevent the search for a new one.
   const planned = compileProject(open, { emit: false, precise: true });
+  if (planned.protocol.roles.some(({ isService }) => isService))
+    return planServices(open, planned, { ...options, signal, leastShare: options.check && GOOD_ENOUGH }, context);
   const existing = planPath === undefined || hasError(planned) ? undefined : planned;
   const isPlanBroken = planPath !== undefined && existing === undefined;
   const compiled =
@@ -118,12 +132,13 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
 
   const program = { ...programOf(open, protocol, clients), signal };
   progress("profiling the protocol ...");
+  const profiled = await profile({ ...program, open, protocol, version: io.version, usesCache: options.cache });
   const optimized = await optimize({
     open,
     protocol,
     existing,
     program,
-    profile: await profile({ ...program, open, protocol, version: io.version, usesCache: options.cache }),
+    profile: profiled,
     machines: machines ?? (options.check && "existing"),
     inFlight,
     oneAddress: options.oneAddress === true,
@@ -154,6 +169,8 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const current = written !== null ? prediction.best : removed !== null ? null : prediction.existing;
   storePrediction(root, path, protocol, { ...prediction, existing: current });
 
+  const cores = availableCores();
+  const tooCheap = findCheapRoles(protocol, profiled, cores);
   const shortfall = options.check === true ? (violation ?? findShortfall(prediction)) : undefined;
   const rendering = {
     showsCurve: (machines ?? options.check) === undefined,
@@ -175,11 +192,13 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   return {
     text: [
       renderPrediction(prediction, rendering),
+      ...tooCheap.map((cheap) => wrap(describeCheapHandlers(cheap, cores))),
       ...(isChanged && isDurable ? [REPARTITION] : []),
       ...(closing === undefined ? [] : [closing]),
     ].join("\n\n"),
     result: {
       ...prediction,
+      tooCheap,
       plan: keepsExisting ? (open.plan?.getFullText() ?? null) : (file?.text ?? null),
       written,
       removed,

@@ -3,6 +3,7 @@ import { count, renderTable, wrap, type Colours } from "../../../plugin/diagnost
 import type { Limit, PredictedComponent, PredictedPlan, Prediction, Suggestion } from "../../../plugin/internal.ts";
 import { printPlace, type Span } from "../../../plugin/model/index.ts";
 import { printComponent, printSpeedup } from "../../performance/optimizer/describeAllocation.ts";
+import { describeImbalance, describeWorkload } from "./renderThreads.ts";
 
 export interface RenderOptions {
   readonly showsCurve: boolean;
@@ -33,6 +34,7 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
       ...(limit === null ? [] : [wrap(renderLimit(limit, options), "", "  ")]),
       ...best.components.flatMap(pausesOf),
       ...best.components.flatMap(hotKeyOf).map((line) => wrap(line)),
+      ...best.components.flatMap(imbalanceOf).map((line) => wrap(line)),
       ...(best.machines === nodes ? [] : notChosen(prediction).map((line) => wrap(line, "", "  "))),
       ...(existing === null ? [] : [wrap(existingOf(existing, best))]),
     ].join("\n"),
@@ -94,6 +96,10 @@ function hotKeyOf({ role, name, by, hotKey }: PredictedComponent): readonly stri
   ];
 }
 
+function imbalanceOf({ role, name, partitions, imbalance }: PredictedComponent): readonly string[] {
+  return imbalance === undefined ? [] : [describeImbalance(`${role}.${name}`, partitions, imbalance)];
+}
+
 function notChosen({ notChosen: unused, best }: Prediction): readonly string[] {
   return [...new Set(unused.map(({ role }) => role))].map((role) => {
     const moves = unused
@@ -150,10 +156,6 @@ function renderSuggestion(
 }
 
 function methodOf({ workload, inFlight }: Prediction): string {
-  const load =
-    workload === null
-      ? "The workload is generated clients, which call the handlers at random with a few invented keys; describe the real one in bench.ts."
-      : `The workload is ${workload}.`;
   const how = "The figures are priced from a profile, so their error may exceed the range; riven bench measures them.";
-  return `${load} The prediction assumes ${count(inFlight, "command")} in flight and one core per machine. ${how}`;
+  return `${describeWorkload(workload)} The prediction assumes ${count(inFlight, "command")} in flight and one core per machine. ${how}`;
 }

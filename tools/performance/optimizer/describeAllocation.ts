@@ -9,7 +9,7 @@ import {
 } from "../../../plugin/internal.ts";
 import { rotates, type Component, type Protocol } from "../../../plugin/model/index.ts";
 import type { Allocation, Choice } from "./allocate.ts";
-import { hotKeyOf, pauseCost } from "./price.ts";
+import { hotKeyOf, imbalanceOf, pauseCost } from "./price.ts";
 import type { Profile } from "../measure/measurements.ts";
 
 export function describeAllocation(allocation: Allocation, original: Allocation, profile: Profile): PredictedPlan {
@@ -47,6 +47,7 @@ export function describeAllocation(allocation: Allocation, original: Allocation,
         entries: pause.rounds === 0 ? 0 : Math.round(pause.entries / pause.rounds),
       })),
       hotKey: hot === undefined ? null : { value: String(hot[0]), share: hot[1] },
+      imbalance: imbalanceOf(load, partitions),
     };
   });
   return {
@@ -70,7 +71,7 @@ function rangeOf({ processes }: Allocation, { roles }: Profile): Record<"fastest
 }
 
 /** Prints the routing key of a component's busiest handler, followed by the different keys of its other handlers. */
-function keyText(component: Component | undefined, handler: string | undefined): string {
+export function keyText(component: Component | undefined, handler: string | undefined): string {
   const keys = Object.entries(component?.partitioning?.keys ?? {}).filter(([, key]) => key.length > 0);
   const names = [handler, ...(component?.forwards ?? []).flatMap((one) => (one.handler === handler ? [one.name] : []))];
   const busiest = keys.find(([name]) => names.includes(name)) ?? keys[0];

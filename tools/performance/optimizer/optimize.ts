@@ -302,8 +302,8 @@ function notChosen(roles: readonly SearchedRole[], { choices }: Allocation): Pre
   });
 }
 
-function* caveatsOf(
-  roles: readonly SearchedRole[],
+export function* caveatsOf(
+  roles: readonly (ProfiledRole & { readonly isTruncated?: boolean })[],
   { problem, coversPeriod, hasGeneratedClients }: Profile,
   rare: readonly string[] | undefined,
 ): Generator<string> {
@@ -319,7 +319,8 @@ function* caveatsOf(
     yield "The profile saw fewer than 100 operations of each client. If the driver's mix depends on `n`, pass --clients 6.";
   if (problem !== undefined) yield `The profile includes ${problem}`;
   for (const { role, isTruncated } of roles) {
-    if (isTruncated) yield `${role.name} has too many legal plans to try them all, so only the cheapest were extended.`;
+    if (isTruncated === true)
+      yield `${role.name} has too many legal plans to try them all, so only the cheapest were extended.`;
   }
 }
 

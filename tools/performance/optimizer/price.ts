@@ -6,7 +6,7 @@
  * The work of a handler is its measured time, plus the transport's price for its messages. If a plan splits the
  * handler, the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
  */
-import { describeFragments, type Fragment } from "../../../plugin/internal.ts";
+import { describeFragments, type Fragment, type Imbalance } from "../../../plugin/internal.ts";
 import {
   type Component,
   findHandler,
@@ -387,6 +387,25 @@ export function hotKeyOf({ tasks, isDivisible }: ComponentLoad, partitions: numb
   const [busiest] = tasks.toSorted((a, b) => b.microseconds - a.microseconds);
   const hottest = busiest?.spread.kind === "keys" ? busiest.spread.hot[0] : undefined;
   return hottest !== undefined && isDivisible && hottest[1] > 0.5 / partitions ? hottest : undefined;
+}
+
+/** A partition is overloaded above this multiple of its fair share, if this many keys make up half of a fair share. */
+const OVERLOAD = { factor: 1.25, keys: 3 };
+
+/** Tests whether a few keys send too many messages of a component's most expensive handler to one partition. */
+export function imbalanceOf({ tasks, isDivisible }: ComponentLoad, partitions: number): Imbalance | undefined {
+  const [busiest] = tasks.toSorted((a, b) => b.microseconds - a.microseconds);
+  if (busiest === undefined || busiest.spread.kind === "all" || !isDivisible) return undefined;
+  const { handler, spread } = busiest;
+  const shares = sharesOf(spread, partitions);
+  const share = Math.max(...shares);
+  if (share <= OVERLOAD.factor / partitions) return undefined;
+  if (spread.kind === "hottest") return { handler, share, keys: [] };
+  const keys = spread.hot
+    .filter(([value]) => partitionOf(value, partitions) === shares.indexOf(share))
+    .slice(0, OVERLOAD.keys)
+    .map(([value, ofKey]) => ({ value: String(value), share: ofKey }));
+  return total(keys, (key) => key.share) > 0.5 / partitions ? { handler, share, keys } : undefined;
 }
 
 /** Returns the microseconds that the transport spends on messages in large batches. */

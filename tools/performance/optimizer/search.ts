@@ -8,6 +8,7 @@ import {
   type Candidates,
   enumeratePlans,
   findCandidates,
+  type Guide,
   type Trial,
 } from "../../../plugin/internal.ts";
 import type { Protocol, Role } from "../../../plugin/model/index.ts";
@@ -44,16 +45,20 @@ export function searchRole(
   beforeTrial: () => void = () => undefined,
   { mayGiveUpOrder = false } = {},
 ): SearchedRole {
-  const { protocol, role, profile, calibration } = profiled;
-  const heat = heatOf(profile);
-  const candidates = findCandidates(protocol, role, heat, beforeTrial);
-  const { plans, isTruncated, reordering } = enumeratePlans(protocol, role, candidates.legal, {
-    heat,
+  const { protocol, role } = profiled;
+  const guide = { ...guideOf(profiled), beforeTrial, mayGiveUpOrder };
+  const candidates = findCandidates(protocol, role, guide.heat, beforeTrial);
+  const { plans, isTruncated, reordering } = enumeratePlans(protocol, role, candidates.legal, guide);
+  return { ...profiled, candidates, options: plans.map((trial) => optionOf(profiled, trial)), isTruncated, reordering };
+}
+
+export function guideOf(profiled: ProfiledRole): Guide {
+  const { role, profile, calibration } = profiled;
+  return {
+    heat: heatOf(profile),
     entries: entriesOf(profiled),
-    beforeTrial,
     isCostly: (name) => isCostly(profiled, name),
     isMeasured: (handler) => isMeasured(profile, handler),
-    mayGiveUpOrder,
     isUnordered: profiled.isUnordered,
     skew: (handler, column) => skewOf(profile, handler, column),
     cost: (components, only) =>
@@ -66,8 +71,7 @@ export function searchRole(
                 .microseconds,
           ),
       ),
-  });
-  return { ...profiled, candidates, options: plans.map((trial) => optionOf(profiled, trial)), isTruncated, reordering };
+  };
 }
 
 /** A cheaper function cannot pay for the machine and the hop of a front. */

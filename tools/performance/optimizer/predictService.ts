@@ -1,0 +1,92 @@
+/** Predicts the gain of a service on threads, and searches for better options of its decorator. */
+import { enumeratePlans, printOptions, type CompileResult, type Imbalance } from "../../../plugin/internal.ts";
+import type { RoleOption } from "./allocate.ts";
+import { keyText, requestsOf } from "./describeAllocation.ts";
+import { busiestPartition, imbalanceOf, pauseCost, type ComponentLoad } from "./price.ts";
+import { guideOf, optionOf, type ProfiledRole } from "./search.ts";
+import { findCheapHandlers, gainOnThreads, type CheapHandlers } from "./threadPrices.ts";
+
+export interface ServicePrediction {
+  readonly role: string;
+  /** The options as they are written, or null if the compiler refuses them. */
+  readonly existing: PredictedService | null;
+  /** Null unless the search has found options that are needed, or clearly faster. */
+  readonly better: (PredictedService & { readonly decorator: string; readonly givesUpOrder: boolean }) | null;
+  readonly tooCheap: CheapHandlers | null;
+}
+
+export interface PredictedService {
+  readonly by: string;
+  /** The throughput on threads, relative to that of the plain class. */
+  readonly gain: number;
+  readonly imbalance: Imbalance | null;
+  /** The handlers that have paused all partitions, with the share of a partition's time that this takes. */
+  readonly pauses: readonly { readonly handler: string; readonly share: number }[];
+}
+
+/** A smaller factor is within the noise of a profile. */
+const CLEARLY_FASTER = 1.1;
+
+export function predictService(
+  profiled: ProfiledRole,
+  { rewrite, plans }: Pick<CompileResult, "rewrite" | "plans">,
+  cores: number,
+): ServicePrediction {
+  const { role, profile, calibration } = profiled;
+  const [written] = plans.find((plan) => plan.role === role.name)?.components ?? [];
+  const components = rewrite.roles.find((rewritten) => rewritten.role === role.name)?.components ?? [];
+  // A refused service compiles to one component without a partitioning.
+  const isAccepted = components.some(({ partitioning }) => partitioning !== undefined);
+  const existing = isAccepted
+    ? describeOption(optionOf(profiled, { requests: [], components, refusals: [] }), profiled, cores)
+    : null;
+  const tooCheap = findCheapHandlers(role.name, profile, calibration, cores) ?? null;
+  const prediction = { role: role.name, existing, better: null, tooCheap };
+
+  const hasAnyOrder = written?.order !== undefined;
+  let found = findOptions(profiled, hasAnyOrder);
+  if (existing === null) found ??= findOptions(profiled, true);
+  if (found === undefined) return prediction;
+  const predicted = describeOption(found, profiled, cores);
+  if (existing !== null && predicted.gain < CLEARLY_FASTER * existing.gain) return prediction;
+  const [{ into: _into, ...request } = { name: "main" }] = requestsOf({ option: found, partitions: [2] });
+  const options = [printOptions(request), written?.restart && 'restart: "alone"'].filter(Boolean).join(", ");
+  const decorator = options === "" ? "@Service()" : `@Service({ ${options} })`;
+  return {
+    ...prediction,
+    better: { ...predicted, decorator, givesUpOrder: request.order !== undefined && !hasAnyOrder },
+  };
+}
+
+/** A service has one component, so the search has no candidates to move, and no front. */
+function findOptions(profiled: ProfiledRole, mayGiveUpOrder: boolean): RoleOption | undefined {
+  const guide = guideOf(profiled);
+  const { plans } = enumeratePlans(profiled.protocol, profiled.role, [], {
+    ...guide,
+    mayGiveUpOrder,
+    isCostly: () => false,
+    // A profile has many clients, but one application makes all calls of a service.
+    skew: (handler, column) => (column === "from.id" ? 1 : guide.skew(handler, column)),
+  });
+  const partitioned = plans.find(({ components }) => components[0]?.partitioning !== undefined);
+  return partitioned && optionOf(profiled, partitioned);
+}
+
+function describeOption(
+  { trial, loads }: RoleOption,
+  { profile, calibration }: ProfiledRole,
+  cores: number,
+): PredictedService {
+  const [load] = loads as readonly [ComponentLoad];
+  const { microseconds } = busiestPartition(load, cores, calibration);
+  const pauses = cores === 1 ? [] : (load.coordinator?.pauses.filter(({ rounds }) => rounds > 0) ?? []);
+  return {
+    by: keyText(trial.components[0], undefined),
+    gain: gainOnThreads(load, profile, calibration, cores),
+    imbalance: imbalanceOf(load, cores) ?? null,
+    pauses: pauses.map((pause) => ({
+      handler: pause.handler,
+      share: pauseCost([pause], cores, calibration) / microseconds,
+    })),
+  };
+}

@@ -1,0 +1,103 @@
+/**
+ * Prices calls on threads against calls of the plain class. The application's thread shares the cores with the workers,
+ * so a command takes
+ *
+ *     max(main thread, busiest worker, (main thread + all workers) ÷ cores)
+ */
+import type { Protocol } from "../../../plugin/model/index.ts";
+import { total } from "../../collections.ts";
+import type { Calibration, HandlerProfile, Profile, RoleProfile } from "../measure/measurements.ts";
+import { busiestPartition, cost, type ComponentLoad } from "./price.ts";
+
+/**
+ * The CPU time that a small call and its reply add on the application's thread and on a worker, as ratios to one message
+ * in a host. `npm run bench -- threads` measures them.
+ */
+export const THREAD_PRICES = { main: 8, worker: 8 };
+
+/** The handlers of a role that are faster when they are called directly. */
+export interface CheapHandlers {
+  readonly role: string;
+  /** The time of one direct call of each. The most frequent handler comes first. */
+  readonly handlers: readonly { readonly name: string; readonly microseconds: number }[];
+  /** The time of a call from which threads gain, in microseconds. */
+  readonly breakEven: number;
+}
+
+/** Returns the throughput of a component with a partition for each core, relative to that of the plain class. */
+export function gainOnThreads(
+  load: ComponentLoad,
+  profile: RoleProfile,
+  calibration: Calibration,
+  cores: number,
+): number {
+  const handlers = Object.values(profile.handlers);
+  const main = total(handlers, (handler) => onMainThread(handler, calibration));
+  // The load has the price of a message in a cluster, which that on threads replaces.
+  const surcharge =
+    (THREAD_PRICES.worker * calibration.message) / 2 - cost({ message: 1, transportedMessage: 1 }, calibration);
+  const onWorker = (partitions: number): number => {
+    const { microseconds, messages } = busiestPartition(load, partitions, calibration);
+    return microseconds + surcharge * messages;
+  };
+  const onThreads = Math.max(main, onWorker(load.isDivisible ? cores : 1), (main + onWorker(1)) / cores);
+  return total(handlers, (handler) => inPlainClass(handler, calibration)) / onThreads;
+}
+
+/** Returns undefined if each handler that clients call gains, or if there is only one core, on which none can. */
+export function findCheapHandlers(
+  role: string,
+  profile: RoleProfile,
+  calibration: Calibration,
+  cores: number,
+): CheapHandlers | undefined {
+  const [main, worker] = [THREAD_PRICES.main * calibration.message, THREAD_PRICES.worker * calibration.message];
+  const breakEven = Math.max(main, (main + worker) / (cores - 1));
+  const handlers = Object.entries(profile.handlers)
+    .filter(([, handler]) => callsOf(handler) > 0)
+    .sort(([, a], [, b]) => callsOf(b) - callsOf(a))
+    .map(([name, handler]) => ({ name, microseconds: inPlainClass(handler, calibration) / callsOf(handler) }))
+    .filter(({ microseconds }) => microseconds < breakEven);
+  return handlers.length === 0 || cores < 2 ? undefined : { role, handlers, breakEven };
+}
+
+/** Considers the roles that talk only to clients. An application could not call any other as a plain class. */
+export function findCheapRoles(
+  protocol: Protocol,
+  { roles, calibration }: Profile,
+  cores: number,
+): readonly CheapHandlers[] {
+  const clients = protocol.roles.filter(({ external }) => external).map(({ name }) => name);
+  return Object.entries(roles).flatMap(([role, profile]) => {
+    const partners = Object.values(profile.handlers).flatMap(({ senders, sends }) => [
+      ...Object.keys(senders),
+      ...Object.keys(sends).map((message) => message.slice(0, message.indexOf("."))),
+    ]);
+    if (!partners.every((partner) => clients.includes(partner))) return [];
+    return findCheapHandlers(role, profile, calibration, cores) ?? [];
+  });
+}
+
+/** Returns the activations per command that a message has caused, and no timer. */
+function callsOf({ senders, activations }: HandlerProfile): number {
+  return Object.keys(senders).length === 0 ? 0 : activations;
+}
+
+function trafficOf(handler: HandlerProfile) {
+  const sends = Object.values(handler.sends);
+  return {
+    message: callsOf(handler) + total(sends, ({ messages }) => messages),
+    hundredBytes: (handler.bytes + total(sends, ({ bytes }) => bytes)) / 100,
+  };
+}
+
+function onMainThread(handler: HandlerProfile, calibration: Calibration): number {
+  const { message, hundredBytes } = trafficOf(handler);
+  return (message / 2) * THREAD_PRICES.main * calibration.message + cost({ hundredBytes }, calibration);
+}
+
+/** Returns a handler's time per command without the host's part. A profile cannot resolve less than a state operation. */
+function inPlainClass(handler: HandlerProfile, calibration: Calibration): number {
+  const inHost = cost({ ...trafficOf(handler), record: handler.records, timer: handler.timers }, calibration);
+  return Math.max(handler.microseconds - inHost, cost({ stateOperation: handler.activations }, calibration));
+}

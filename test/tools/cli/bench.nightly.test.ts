@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { withChecksum } from "../../../plugin/internal.ts";
 import { temporaryDirectory } from "../../../runtime/index.ts";
@@ -15,6 +15,7 @@ test("measures the capacity of a protocol over TLS", () => {
     const { status, stdout: out, stderr } = spawnSync(process.execPath, argv, { encoding: "utf8" });
     expect(status === 0 ? "" : out + stderr).toBe("");
     expect(out).toMatch(/^as written +1 +[1-9]\d* +1\.00 +Notary\/.*\n2 partitions +2 +[1-9]\d* +\d+\.\d\d +Notary\//m);
+    expect(out).toContain("there is no direct call to compare them with");
     expect(out).toContain("The transport was TLS on loopback.");
     expect(readFileSync(join(results.path, "README.md"), "utf8")).toContain("| 2 partitions | 2 |");
   } finally {
@@ -55,5 +56,44 @@ describe("a protocol without a plan, whose handler rejects every generated reque
       status: 2,
       stderr: expect.stringContaining("Cannot write results") as string,
     });
+  });
+});
+
+describe("a service without a run.ts", () => {
+  const folder = writeTemporaryProject({
+    "visits.ts": `import { Ask, Service } from "riven";
+      @Service() export class Visits {
+        private readonly counts = new Map<string, number>();
+        constructor(private readonly step = 1) {}
+        @Ask() async add(page: string, times: number): Promise<number> {
+          if (typeof page !== "string" || typeof times !== "number") throw new Error("wrong arguments");
+          const count = (this.counts.get(page) ?? 0) + this.step;
+          this.counts.set(page, count);
+          return count;
+        }
+      }`,
+  });
+  const riven = (...argv: readonly string[]) => spawnSync(process.execPath, [...RIVEN, ...argv], { encoding: "utf8" });
+  const resultOf = (...argv: readonly string[]): unknown =>
+    (JSON.parse(riven(...argv, "--json").stdout) as { readonly result: unknown }).result;
+
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  test("is compared with its plain class, and not as a cluster", () => {
+    riven("build", folder);
+    const timed = { failedShare: 0, microseconds: [expect.any(Number)] };
+    const settings = ["--pairs", "1", "--seconds", "0.02", "--out", join(folder, "results")];
+    expect(resultOf("bench", folder, ...settings)).toMatchObject({
+      threads: { kind: "measured", direct: timed, threaded: timed },
+      contenders: [],
+    });
+  });
+
+  test("gets a prediction, but no plan file", () => {
+    expect(resultOf("plan", folder, "--machines", "2")).toMatchObject({
+      services: [{ existing: { by: "page" }, better: null, tooCheap: { handlers: [{ name: "add" }] } }],
+    });
+    expect(riven("plan", folder, "--machines", "2", "--write").stderr).toContain("A service has no plan file");
+    expect(existsSync(join(folder, "riven.plan.ts"))).toBe(false);
   });
 });

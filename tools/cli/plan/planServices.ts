@@ -38,7 +38,7 @@ export async function planServices(
   const program = { ...programOf(open, protocol, clients), signal };
   const measured = await profile({ ...program, open, protocol, version: io.version, usesCache: cache });
   const roles = profiledRoles(protocol, measured, { oneAddress: false, isUnordered: false });
-  const services = roles.map((role) => predictService(role, compiled, cores));
+  const services = roles.map((role) => predictService(role, compiled, measured, cores));
   const workload = measured.hasGeneratedClients ? null : basename(program.workload.systemModule ?? "");
   const caveats = [...caveatsOf(roles, measured, program.workload.generated?.spec.rare)];
   const notes = [`${describeWorkload(workload)} ${METHOD}`, ...caveats].map((line) => colours.dim(wrap(line)));

@@ -17,10 +17,18 @@ import {
   type SystemDefinition,
 } from "../../../runtime/index.ts";
 
+import { entry, sum } from "../../collections.ts";
 import { errorText } from "../../errorText.ts";
-import type { CallOptions, CallRecording, CallWindows, ThreadOptions, TimedCalls } from "./measurements.ts";
+import type {
+  CallOptions,
+  CallRecording,
+  CallWindows,
+  MethodTimes,
+  ThreadOptions,
+  TimedCalls,
+} from "./measurements.ts";
 import { steadyRun } from "./steadyRun.ts";
-import { cpuTime } from "./stopwatch.ts";
+import { cpuTime, Stopwatch } from "./stopwatch.ts";
 
 interface Call {
   readonly from: LogicalAddress;
@@ -32,6 +40,9 @@ interface Call {
 }
 
 type Methods = { readonly [method: string]: (...values: readonly unknown[]) => unknown };
+
+/** Does all that is not to be timed, and returns a function that makes the call. */
+type Prepare = (call: Call) => () => unknown;
 
 const COMMANDS = { least: 360, most: 400_000, growth: 16 };
 
@@ -81,12 +92,37 @@ function runClients(deployment: Deployment, commands: number) {
   return { calls, obstacle };
 }
 
-/** @param system Its modules must not be bound, so that its classes are the plain ones. */
 export async function callDirectly(
   system: SystemDefinition,
   options: CallWindows,
   takeTurn: () => Promise<void>,
 ): Promise<TimedCalls> {
+  return timeWindows(options, takeTurn, await constructPlainly(system));
+}
+
+/** Times each direct call by itself. The first half of the calls lets V8 compile the code. */
+export async function timeMethods(system: SystemDefinition, file: string): Promise<MethodTimes> {
+  const prepare = await constructPlainly(system);
+  const calls = readCalls(file);
+  const times = new Map<string, number[]>();
+  const stopwatch = new Stopwatch();
+  for (const [index, call] of calls.entries()) {
+    const run = prepare(call);
+    stopwatch.lap();
+    try {
+      const result = run();
+      if (result instanceof Promise) await result;
+    } catch {
+      // A rejected request takes time too.
+    }
+    const microseconds = stopwatch.lap();
+    if (index >= calls.length / 2) entry(times, `${call.to.role}.${call.method}`, () => []).push(microseconds);
+  }
+  return Object.fromEntries([...times].map(([method, each]) => [method, sum(each) / each.length]));
+}
+
+/** @param system Its modules must not be bound, so that its classes are the plain ones. */
+async function constructPlainly(system: SystemDefinition): Promise<Prepare> {
   const nodes = new Map<string, Methods>();
   for (const { role, ids, configuration = [], configurations } of system.roles) {
     for (const id of ids) {
@@ -95,11 +131,11 @@ export async function callDirectly(
       nodes.set(`${roleOf(role).name}/${id}`, node);
     }
   }
-  return timeWindows(options, takeTurn, (call) => {
+  return (call) => {
     const node = nodes.get(`${call.to.role}/${call.to.id}`) as Methods;
     const values = call.parameters === undefined ? [...argumentsOf(call), call.from] : argumentsOf(call);
     return () => node[call.method]?.(...values);
-  });
+  };
 }
 
 /** One client of each role makes all calls, as an application does. */
@@ -139,13 +175,16 @@ function argumentsOf({ parameters, payload }: Call): readonly unknown[] {
   return parameters?.map((name): unknown => Reflect.get(decoded as object, name)) ?? [decoded];
 }
 
-/** @param prepare Does all that is not to be timed, and returns a function that makes the call. */
+function readCalls(file: string): readonly Call[] {
+  return deserialize(readFileSync(file)) as readonly Call[];
+}
+
 async function timeWindows(
   { file, windows, inFlight }: CallWindows,
   takeTurn: () => Promise<void>,
-  prepare: (call: Call) => () => unknown,
+  prepare: Prepare,
 ): Promise<TimedCalls> {
-  const calls = deserialize(readFileSync(file)) as readonly Call[];
+  const calls = readCalls(file);
   const length = Math.max(1, Math.floor(calls.length / windows));
   const microseconds: number[] = [];
   let failures = 0;

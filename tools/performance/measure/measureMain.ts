@@ -6,7 +6,7 @@ import { defaultOf, type ImportModule } from "../../cluster/importedModule.ts";
 import { errorText } from "../../errorText.ts";
 import { generateSystem } from "../../simulator/workload/generateSystem.ts";
 import { calibrate } from "./calibrate.ts";
-import { callDirectly, callOnThreads, recordCalls } from "./calls.ts";
+import { callDirectly, callOnThreads, recordCalls, timeMethods } from "./calls.ts";
 import { nodeOn } from "./cores.ts";
 import type { Configuration, Job, Report, Results, Workload } from "./measurements.ts";
 import { record } from "./record.ts";
@@ -40,6 +40,7 @@ export async function runMeasurement(importModule: ImportModule): Promise<void> 
     const system = await loadSystem(job.workload, importModule);
     // The runtime deploys only classes that the loader has bound.
     if (job.kind === "direct") return report({ result: await callDirectly(system, job, takeTurn) });
+    if (job.kind === "methods") return report({ result: await timeMethods(system, job.file) });
     const { rewrittenModule: path, partitions } = "rewrittenModule" in job ? job : AS_WRITTEN;
     const rewritten = path === undefined ? undefined : (defaultOf(await importModule(path)) as RewrittenSystem);
     if (job.kind === "threads") return report({ result: await callOnThreads({ system, rewritten }, job, takeTurn) });
@@ -52,7 +53,7 @@ export async function runMeasurement(importModule: ImportModule): Promise<void> 
 }
 
 async function perform(
-  job: Exclude<Job, { readonly kind: "direct" | "threads" }>,
+  job: Exclude<Job, { readonly kind: "direct" | "methods" | "threads" }>,
   deployment: Deployment,
 ): Promise<Results[Job["kind"]]> {
   switch (job.kind) {

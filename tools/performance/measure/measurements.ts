@@ -40,6 +40,7 @@ export type Job = { readonly workload: Workload } & (
   | ({ readonly kind: "replay" } & Configuration & ReplayOptions)
   | ({ readonly kind: "calls" } & CallOptions)
   | ({ readonly kind: "direct" } & CallWindows)
+  | { readonly kind: "methods"; readonly file: string }
   | ({ readonly kind: "threads" } & Configuration & CallWindows & ThreadOptions)
 );
 
@@ -67,6 +68,9 @@ export interface ThreadOptions {
 
 /** The number of recorded calls, or a clause that says why the classes cannot be called directly. */
 export type CallRecording = { readonly calls: number } | { readonly obstacle: string };
+
+/** The mean microseconds of a direct call, by `Role.method`. */
+export type MethodTimes = { readonly [method: string]: number };
 
 export interface TimedCalls {
   /** The wall-clock time of each window, divided by its calls. */
@@ -103,6 +107,7 @@ export interface Results {
   readonly replay: Replay;
   readonly calls: CallRecording;
   readonly direct: TimedCalls;
+  readonly methods: MethodTimes;
   readonly threads: TimedCalls;
 }
 
@@ -144,6 +149,8 @@ export interface Profile {
   readonly totalMicroseconds: number;
   readonly calibration: Calibration;
   readonly hasGeneratedClients: boolean;
+  /** Present for services that can be called directly. */
+  readonly plain?: MethodTimes | undefined;
   /** False if the commands were too expensive, or the clients too many, to count 100 different operation numbers. */
   readonly coversPeriod: boolean;
   /** Describes the failed activations and undeliverable messages, if there were any. */

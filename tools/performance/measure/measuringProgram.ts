@@ -51,6 +51,7 @@ const FLAGS: { readonly [Kind in Job["kind"]]: readonly string[] } = {
   replay: ["--no-memory-reducer"],
   calls: [],
   direct: [],
+  methods: [],
   threads: [],
 };
 

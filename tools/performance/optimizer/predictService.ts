@@ -1,5 +1,6 @@
 /** Predicts the gain of a service on threads, and searches for better options of its decorator. */
 import { enumeratePlans, printOptions, type CompileResult, type Imbalance } from "../../../plugin/internal.ts";
+import type { Profile } from "../measure/measurements.ts";
 import type { RoleOption } from "./allocate.ts";
 import { keyText, requestsOf } from "./describeAllocation.ts";
 import { busiestPartition, imbalanceOf, pauseCost, type ComponentLoad } from "./price.ts";
@@ -30,24 +31,25 @@ const CLEARLY_FASTER = 1.1;
 export function predictService(
   profiled: ProfiledRole,
   { rewrite, plans }: Pick<CompileResult, "rewrite" | "plans">,
+  profile: Profile,
   cores: number,
 ): ServicePrediction {
-  const { role, profile, calibration } = profiled;
+  const { role } = profiled;
   const [written] = plans.find((plan) => plan.role === role.name)?.components ?? [];
   const components = rewrite.roles.find((rewritten) => rewritten.role === role.name)?.components ?? [];
   // A refused service compiles to one component without a partitioning.
   const isAccepted = components.some(({ partitioning }) => partitioning !== undefined);
   const existing = isAccepted
-    ? describeOption(optionOf(profiled, { requests: [], components, refusals: [] }), profiled, cores)
+    ? describeOption(optionOf(profiled, { requests: [], components, refusals: [] }), profile, cores)
     : null;
-  const tooCheap = findCheapHandlers(role.name, profile, calibration, cores) ?? null;
+  const tooCheap = findCheapHandlers(role.name, profile, cores) ?? null;
   const prediction = { role: role.name, existing, better: null, tooCheap };
 
   const hasAnyOrder = written?.order !== undefined;
   let found = findOptions(profiled, hasAnyOrder);
   if (existing === null) found ??= findOptions(profiled, true);
   if (found === undefined) return prediction;
-  const predicted = describeOption(found, profiled, cores);
+  const predicted = describeOption(found, profile, cores);
   if (existing !== null && predicted.gain < CLEARLY_FASTER * existing.gain) return prediction;
   const [{ into: _into, ...request } = { name: "main" }] = requestsOf({ option: found, partitions: [2] });
   const options = [printOptions(request), written?.restart && 'restart: "alone"'].filter(Boolean).join(", ");
@@ -72,17 +74,14 @@ function findOptions(profiled: ProfiledRole, mayGiveUpOrder: boolean): RoleOptio
   return partitioned && optionOf(profiled, partitioned);
 }
 
-function describeOption(
-  { trial, loads }: RoleOption,
-  { profile, calibration }: ProfiledRole,
-  cores: number,
-): PredictedService {
+function describeOption({ trial, loads }: RoleOption, profile: Profile, cores: number): PredictedService {
+  const { calibration } = profile;
   const [load] = loads as readonly [ComponentLoad];
   const { microseconds } = busiestPartition(load, cores, calibration);
   const pauses = cores === 1 ? [] : (load.coordinator?.pauses.filter(({ rounds }) => rounds > 0) ?? []);
   return {
     by: keyText(trial.components[0], undefined),
-    gain: gainOnThreads(load, profile, calibration, cores),
+    gain: gainOnThreads(load, profile, cores),
     imbalance: imbalanceOf(load, cores) ?? null,
     pauses: pauses.map((pause) => ({
       handler: pause.handler,

@@ -3,6 +3,7 @@
  * cached under a digest of the source and the machine, so planning again gives the same result.
  */
 import { cpus } from "node:os";
+import { join } from "node:path";
 import {
   deriveSchema,
   deriveWorkload,
@@ -18,8 +19,9 @@ import {
 } from "../../../plugin/internal.ts";
 import type { Protocol, Role } from "../../../plugin/model/index.ts";
 import { deadlineHandler, replyHandler, timerHandler } from "../../../runtime/index.ts";
-import type { HandlerProfile, Profile, RoleProfile } from "../measure/measurements.ts";
-import { withMeasuringProgram, type ProgramOptions } from "../measure/measuringProgram.ts";
+import type { HandlerProfile, MethodTimes, Profile, RoleProfile } from "../measure/measurements.ts";
+import { withMeasuringProgram, type MeasuringProgram, type ProgramOptions } from "../measure/measuringProgram.ts";
+import { UsageError } from "../../usageError.ts";
 
 /** Code or state is hot above this number of uses per command. Only then can it be worth moving. */
 export const HOT = 0.05;
@@ -77,9 +79,28 @@ export async function profile(options: ProfileOptions): Promise<Profile> {
   ];
   const known = usesCache ? (readCached(folder, "profile", key) as Profile | undefined) : undefined;
   if (known !== undefined) return known;
-  const measured = await withMeasuringProgram(options, ({ run }) => run({ kind: "profile", workload }));
+  const hasServices = options.protocol.roles.some(({ isService }) => isService);
+  const measured = await withMeasuringProgram(options, async (program): Promise<Profile> => {
+    const profiled = await program.run({ kind: "profile", workload });
+    return hasServices ? { ...profiled, plain: await timePlainClasses(program, options) } : profiled;
+  });
   writeCached(folder, "profile", key, measured);
   return measured;
+}
+
+/** Returns undefined if the classes cannot run without a host, as when they use a port. */
+async function timePlainClasses(bound: MeasuringProgram, options: ProgramOptions): Promise<MethodTimes | undefined> {
+  const { workload } = options;
+  const file = join(bound.directory, "calls");
+  if ("obstacle" in (await bound.run({ kind: "calls", workload, file, seconds: 0.5 }))) return undefined;
+  try {
+    return await withMeasuringProgram({ ...options, isPlain: true }, ({ run }) =>
+      run({ kind: "methods", workload, file }),
+    );
+  } catch (error) {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
 }
 
 export function handlerProfile({ handlers }: RoleProfile, name: string): HandlerProfile | undefined {

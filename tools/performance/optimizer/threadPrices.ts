@@ -6,7 +6,7 @@
  */
 import type { Protocol } from "../../../plugin/model/index.ts";
 import { total } from "../../collections.ts";
-import type { Calibration, HandlerProfile, Profile, RoleProfile } from "../measure/measurements.ts";
+import type { Calibration, HandlerProfile, Profile } from "../measure/measurements.ts";
 import { busiestPartition, cost, type ComponentLoad } from "./price.ts";
 
 /**
@@ -14,6 +14,8 @@ import { busiestPartition, cost, type ComponentLoad } from "./price.ts";
  * in a host. `npm run bench -- threads` measures them.
  */
 export const THREAD_PRICES = { main: 8, worker: 8 };
+
+type Measured = Pick<Profile, "roles" | "calibration" | "plain">;
 
 /** The handlers of a role that are faster when they are called directly. */
 export interface CheapHandlers {
@@ -25,14 +27,10 @@ export interface CheapHandlers {
 }
 
 /** Returns the throughput of a component with a partition for each core, relative to that of the plain class. */
-export function gainOnThreads(
-  load: ComponentLoad,
-  profile: RoleProfile,
-  calibration: Calibration,
-  cores: number,
-): number {
-  const handlers = Object.values(profile.handlers);
-  const main = total(handlers, (handler) => onMainThread(handler, calibration));
+export function gainOnThreads(load: ComponentLoad, measured: Measured, cores: number): number {
+  const { calibration } = measured;
+  const handlers = handlersOf(load.role, measured);
+  const main = total(handlers, ([, handler]) => onMainThread(handler, calibration));
   // The load has the price of a message in a cluster, which that on threads replaces.
   const surcharge =
     (THREAD_PRICES.worker * calibration.message) / 2 - cost({ message: 1, transportedMessage: 1 }, calibration);
@@ -41,41 +39,40 @@ export function gainOnThreads(
     return microseconds + surcharge * messages;
   };
   const onThreads = Math.max(main, onWorker(load.isDivisible ? cores : 1), (main + onWorker(1)) / cores);
-  return total(handlers, (handler) => inPlainClass(handler, calibration)) / onThreads;
+  return total(handlers, ([name, handler]) => inPlainClass(`${load.role}.${name}`, handler, measured)) / onThreads;
 }
 
 /** Returns undefined if each handler that clients call gains, or if there is only one core, on which none can. */
-export function findCheapHandlers(
-  role: string,
-  profile: RoleProfile,
-  calibration: Calibration,
-  cores: number,
-): CheapHandlers | undefined {
+export function findCheapHandlers(role: string, measured: Measured, cores: number): CheapHandlers | undefined {
+  const { calibration } = measured;
   const [main, worker] = [THREAD_PRICES.main * calibration.message, THREAD_PRICES.worker * calibration.message];
   const breakEven = Math.max(main, (main + worker) / (cores - 1));
-  const handlers = Object.entries(profile.handlers)
+  const handlers = handlersOf(role, measured)
     .filter(([, handler]) => callsOf(handler) > 0)
     .sort(([, a], [, b]) => callsOf(b) - callsOf(a))
-    .map(([name, handler]) => ({ name, microseconds: inPlainClass(handler, calibration) / callsOf(handler) }))
+    .map(([name, handler]) => ({
+      name,
+      microseconds: inPlainClass(`${role}.${name}`, handler, measured) / callsOf(handler),
+    }))
     .filter(({ microseconds }) => microseconds < breakEven);
   return handlers.length === 0 || cores < 2 ? undefined : { role, handlers, breakEven };
 }
 
 /** Considers the roles that talk only to clients. An application could not call any other as a plain class. */
-export function findCheapRoles(
-  protocol: Protocol,
-  { roles, calibration }: Profile,
-  cores: number,
-): readonly CheapHandlers[] {
+export function findCheapRoles(protocol: Protocol, measured: Measured, cores: number): readonly CheapHandlers[] {
   const clients = protocol.roles.filter(({ external }) => external).map(({ name }) => name);
-  return Object.entries(roles).flatMap(([role, profile]) => {
+  return Object.entries(measured.roles).flatMap(([role, profile]) => {
     const partners = Object.values(profile.handlers).flatMap(({ senders, sends }) => [
       ...Object.keys(senders),
       ...Object.keys(sends).map((message) => message.slice(0, message.indexOf("."))),
     ]);
     if (!partners.every((partner) => clients.includes(partner))) return [];
-    return findCheapHandlers(role, profile, calibration, cores) ?? [];
+    return findCheapHandlers(role, measured, cores) ?? [];
   });
+}
+
+function handlersOf(role: string, { roles }: Measured): readonly (readonly [string, HandlerProfile])[] {
+  return Object.entries(roles[role]?.handlers ?? {});
 }
 
 /** Returns the activations per command that a message has caused, and no timer. */
@@ -96,8 +93,12 @@ function onMainThread(handler: HandlerProfile, calibration: Calibration): number
   return (message / 2) * THREAD_PRICES.main * calibration.message + cost({ hundredBytes }, calibration);
 }
 
-/** Returns a handler's time per command without the host's part. A profile cannot resolve less than a state operation. */
-function inPlainClass(handler: HandlerProfile, calibration: Calibration): number {
+/** Returns a handler's time per command in the plain class. */
+function inPlainClass(method: string, handler: HandlerProfile, { calibration, plain = {} }: Measured): number {
   const inHost = cost({ ...trafficOf(handler), record: handler.records, timer: handler.timers }, calibration);
-  return Math.max(handler.microseconds - inHost, cost({ stateOperation: handler.activations }, calibration));
+  const estimate = Math.max(handler.microseconds - inHost, cost({ stateOperation: handler.activations }, calibration));
+  // Beside an expensive handler, the host's code stays cold, and a lookup of 0.3 µs has 30 µs in the profile. The
+  // estimate is otherwise better, because it shares the machine's momentary speed with the other times of the profile.
+  const direct = (plain[method] ?? Infinity) * handler.activations;
+  return direct < estimate / 2 ? direct : estimate;
 }

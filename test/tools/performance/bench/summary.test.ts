@@ -1,5 +1,5 @@
 import { renderSummary } from "../../../../tools/performance/bench/renderSummary.ts";
-import type { Capacity, Comparison } from "../../../../tools/performance/bench/result.ts";
+import type { Capacity, Comparison, MeasuredThreads } from "../../../../tools/performance/bench/result.ts";
 import { isIncomplete, summarise } from "../../../../tools/performance/bench/summary.ts";
 
 const settings = { pairs: 3, seconds: 1, clients: 1, inFlight: 64, plainTcp: true };
@@ -27,6 +27,40 @@ function comparison(changes: Partial<Comparison>): Comparison {
     ...changes,
   };
 }
+
+describe("threads", () => {
+  const timed = (...microseconds: number[]) => ({ microseconds, failedShare: 0, firstFailure: null });
+  const threads: MeasuredThreads = {
+    kind: "measured",
+    threads: 2,
+    callsPerRound: 500,
+    isDurable: false,
+    // The machine is half as fast in the second round.
+    direct: timed(1000, 2000, 1000),
+    threaded: timed(500, 1250, 800),
+  };
+
+  it("lead the table, with the median of the gains of the rounds", () => {
+    const service = comparison({ threads, contenders: [] });
+    expect(renderSummary(service)).toMatch(
+      /^ +calls\/s +gain\nthe plain class .*\n2 threads .* 1\.60 \(1\.25 to 2\.00\)\n/,
+    );
+    expect(renderSummary(service)).not.toMatch(/slower|idle latency/);
+    expect(isIncomplete(service)).toBe(false);
+  });
+
+  it("are said to be slower if they are", () => {
+    const summary = renderSummary(comparison({ threads: { ...threads, direct: timed(1, 1, 1) } }));
+    expect(summary).toContain("The threads are slower than the plain class.");
+  });
+
+  it("leave the result of a service incomplete without a direct call", () => {
+    const reason = "Shop sends messages to Payments";
+    const service = comparison({ threads: { kind: "noDirectCall", reason }, contenders: [] });
+    expect(renderSummary(service)).toContain(`no direct call to compare them with, because ${reason}.`);
+    expect(isIncomplete(service)).toBe(true);
+  });
+});
 
 describe("the capacity", () => {
   const replay = (contender: string, process: string, round: number, microseconds: number, utilisation = 1) => ({

@@ -1,7 +1,8 @@
 import type { Edit } from "../diagnostics/diagnostic.ts";
 import type { Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
-import { insertAt, textOf, type FixContext } from "./candidate.ts";
+import type { Span } from "../model/span.ts";
+import { insertAt, spanIn, textOf, type FixContext } from "./candidate.ts";
 
 /**
  * Adds an option such as `order: "any"` to a partitioned component: in its plan, or in the decorator of a service.
@@ -10,15 +11,20 @@ import { insertAt, textOf, type FixContext } from "./candidate.ts";
 export function addOption(
   context: FixContext,
   role: Role,
-  { into, span: options }: RequestedComponent,
+  { into }: RequestedComponent,
   option: string,
 ): Edit | undefined {
   if (into === undefined) return undefined;
   const { file, end } = into.span;
   if (role.isService !== true) return insertAt(context, file, end, `, ${option}`);
-  // The `into` of a service is implicit, and has the span of the whole decorator.
-  if (options === undefined) return insertAt(context, file, end - ")".length, `{ ${option} }`);
-  const written = textOf(context, options).replace(/[\s,]*\}$/, "");
-  if (written === "{") return { span: options, newText: `{ ${option} }` };
-  return insertAt(context, file, options.start + written.length, `, ${option}`);
+  const span = argumentOfService(context, into.span);
+  const written = textOf(context, span).replace(/[\s,]*\}[\s,]*$/, "");
+  if (["", "{"].includes(written.trim())) return { span, newText: `{ ${option} }` };
+  return insertAt(context, file, span.start + written.length, `, ${option}`);
+}
+
+/** Returns the span between the parentheses of `@Service(…)`. */
+export function argumentOfService(context: FixContext, decorator: Span): Span {
+  const start = decorator.start + textOf(context, decorator).indexOf("(") + 1;
+  return spanIn(context, decorator.file, start, decorator.end - 1);
 }

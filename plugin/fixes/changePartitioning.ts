@@ -7,6 +7,7 @@ import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { contains } from "../model/span.ts";
 import { findLegalKeys, refusedPartitioning } from "../planner/legalKeys.ts";
 import { printByOption, quoteByOption } from "../rules/partitioning/refusals/refusal.ts";
+import { argumentOfService } from "./addOption.ts";
 import { insertAt, textOf, type FixContext } from "./candidate.ts";
 
 export function changeKey(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
@@ -17,7 +18,8 @@ export function changeKey(diagnostic: Diagnostic, context: FixContext): readonly
   if (keys.length === 0 && withoutKey) {
     const isService = findRole(context.protocol, plan.role)?.isService === true;
     const written = isService ? { ...component, into: undefined } : component;
-    const edit = { span: component.span, newText: printOptions(context, written, true) };
+    const span = isService ? argumentOfService(context, component.span) : component.span;
+    const edit = { span, newText: printOptions(context, written, true) };
     return [{ title: "Remove `by`, so that the compiler chooses the keys", edits: [edit] }];
   }
   return keys.slice(0, 2).map((key) => ({

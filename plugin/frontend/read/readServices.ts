@@ -26,7 +26,8 @@ export function readServicePlan(
     options === undefined
       ? { name: "main", nameSpan: span, moves: undefined, by: undefined, into: undefined }
       : readComponent({ name: "main", nameNode: decorator.node, value: options }, OPTIONS, open, report);
-  return { role: name, span, components: [{ ...written, into: { partitions: PARTITIONS, span } }] };
+  // A refusal points at `into`, and concerns the component whose span contains that.
+  return { role: name, span, components: [{ ...written, span, into: { partitions: PARTITIONS, span } }] };
 }
 
 /** Models the application as an external role that receives only replies, so that no rule needs to know about services. */

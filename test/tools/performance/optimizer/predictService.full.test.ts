@@ -59,7 +59,7 @@ const visits = compileVisits('{ by: "site" }');
 const overhead = THREAD_PRICES.main + THREAD_PRICES.worker;
 
 it("predicts nearly the number of cores for an expensive handler", () => {
-  const { text, better } = predict(visits, profileOf({ count: handler(5000) }), 4);
+  const { text, better } = predict(visits, profileOf({ count: handler(50_000) }), 4);
   expect(text).toBe("Visits, by site on 4 threads: 4.0 times as fast as the plain class.");
   expect(better).toBeNull();
 });
@@ -92,9 +92,7 @@ it("names the share of the partition that a hot key loads", () => {
 
 it("prints the decorator that a refused service needs", () => {
   const move = `@Ask() move(site: string, to: string): void {
-    const pages = this.counts.get(site);
-    this.counts.delete(site);
-    if (pages !== undefined) this.counts.set(to, pages);
+    if (this.counts.delete(site)) this.counts.set(to, new Map());
   }`;
   const profile = profileOf({ count: handler(5000), move: handler(5, { activations: 0.001 }) });
   const { existing, better } = predict(compileVisits("", move), profile);

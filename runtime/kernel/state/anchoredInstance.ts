@@ -9,7 +9,7 @@ import { sink } from "../../../decorators/sink.ts";
 import { classOf, isInstance, isMap, kindOf, VIEWED } from "../wire/codec/plainData.ts";
 import { declaredPrototypeOf, interceptLateProperties } from "./lateProperties.ts";
 import type { DeletionChecks, Place, ViewTracker } from "./membrane.ts";
-import { forgetView, originals, rawOf, rememberView } from "./membraneViews.ts";
+import { forgetView, inheritsFrom, originals, rawOf, rememberView } from "./membraneViews.ts";
 import { printable } from "./plainView.ts";
 import type { CellStep } from "./stateObserver.ts";
 import { TrackedRecord, type RawRecord } from "./trackedRecord.ts";
@@ -88,7 +88,10 @@ export function anchor(instance: object, tracker: ViewTracker, isInitial = false
   };
   for (const [name, property] of Object.entries(properties))
     if ("value" in property && property.configurable) add(name);
-  printable(Object.defineProperty(instance, VIEWED, { value: raw }));
+  function viewed(this: object): object | undefined {
+    return inheritsFrom(this, instance) ? undefined : raw;
+  }
+  printable(Object.defineProperty(instance, VIEWED, { get: viewed }));
   interceptLateProperties(instance, { read, add });
   anchors.set(instance, state);
   originals.set(raw, instance);

@@ -4,6 +4,7 @@
  */
 import { classOf } from "../wire/codec/plainData.ts";
 import type { DeletionChecks, ViewTracker } from "./membrane.ts";
+import { inheritsFrom } from "./membraneViews.ts";
 
 /** Matches `delete this.leader` and `delete this[name]`, but not `delete this.votes[id]`. */
 const DELETION = /\bdelete[\s(]+this[\s)]*(?:\??\.([\p{ID_Continue}$]+)(?![\p{ID_Continue}$.[])|\[)/gu;
@@ -43,9 +44,13 @@ export function defineAccessor(
 ): void {
   const configurable = namesDeletedFrom(instance).some((deleted) => (deleted ?? name) === name);
   const { enumerable = true } = Object.getOwnPropertyDescriptor(instance, name) ?? {};
+  function set(this: object, value: unknown): void {
+    if (!inheritsFrom(this, instance)) accessor.set(value);
+    else Object.defineProperty(this, name, { value, writable: true, enumerable, configurable: true });
+  }
   let isDefined = true;
   const define = (): void => {
-    Object.defineProperty(instance, name, { ...accessor, enumerable, configurable });
+    Object.defineProperty(instance, name, { get: accessor.get, set, enumerable, configurable });
     isDefined = true;
   };
   define();

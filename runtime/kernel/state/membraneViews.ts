@@ -60,6 +60,14 @@ export function isView(value: object): boolean {
   return (value as { readonly [VIEWED]?: object })[VIEWED] !== undefined;
 }
 
+/**
+ * Tests whether the receiver of an access only inherits from a view, as `Object.create(this.defaults)` does. Such an
+ * object is no view itself, and an assignment to it must leave the state alone.
+ */
+export function inheritsFrom(receiver: unknown, view: object | undefined): boolean {
+  return receiver !== view && view !== undefined && Object.prototype.isPrototypeOf.call(view, receiver as object);
+}
+
 /** Tests for the common kind of record: one of this realm that is neither a view nor from the topology. */
 export function isPlainRecord(value: object): value is Record<string, unknown> {
   return Object.getPrototypeOf(value) === Object.prototype && !isView(value) && !(BOUND in value);

@@ -2,6 +2,7 @@
 import { VIEWED } from "../wire/codec/plainData.ts";
 import type { Change, ChangeListener } from "./changes.ts";
 import type { Place, ViewTracker } from "./membrane.ts";
+import { inheritsFrom } from "./membraneViews.ts";
 import { permissiveView } from "./permissiveView.ts";
 import { printable } from "./plainView.ts";
 import { indexOf, isNumeral, REFUSING_TRAPS, TrackedRecord, type RawRecord } from "./trackedRecord.ts";
@@ -130,6 +131,8 @@ const STAND_IN = printable<unknown[]>([]);
  * elements.
  */
 export class TrackedArray implements ProxyHandler<unknown[]> {
+  private proxy: unknown[] | undefined = undefined;
+
   constructor(
     private readonly raw: unknown[],
     private readonly tracker: ViewTracker,
@@ -138,10 +141,11 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
 
   static proxyFor(raw: unknown[], tracker: ViewTracker, place?: Place): unknown[] {
     const traps = new TrackedArray(raw, tracker, place);
-    return tracker.isOnlyObserved ? permissiveView(raw, traps, tracker) : new Proxy(STAND_IN, traps);
+    traps.proxy = tracker.isOnlyObserved ? permissiveView(raw, traps, tracker) : new Proxy(STAND_IN, traps);
+    return traps.proxy;
   }
 
-  get(_target: unknown[], property: string | symbol): unknown {
+  get(_target: unknown[], property: string | symbol, view?: object): unknown {
     const { raw, tracker } = this;
     const index = indexOf(property);
     if (index >= 0) {
@@ -150,9 +154,9 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
       if (tracker.observer !== undefined) tracker.noteRead(raw, index, value);
       return tracker.lend(value, raw, index, place);
     }
-    if (property === VIEWED) return raw;
+    if (property === VIEWED) return inheritsFrom(view, this.proxy) ? undefined : raw;
     if (property === "length") this.noteLengthRead();
-    if (property === TRAPS) return this;
+    if (property === TRAPS) return inheritsFrom(view, this.proxy) ? undefined : this;
     const value: unknown = Reflect.get(raw, property);
     if (isMoving(property) && value === Array.prototype[property]) return MOVING[property];
     if (startsLikeNumeral(property) && isNumeral(property)) return this.readNamed(property);
@@ -182,7 +186,8 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
       : { value, writable: true, enumerable: true, configurable: true };
   }
 
-  set(_target: unknown[], property: string | symbol, value: unknown): boolean {
+  set(_target: unknown[], property: string | symbol, value: unknown, view?: object): boolean {
+    if (inheritsFrom(view, this.proxy)) return Reflect.set(this.raw, property, value, view);
     if (property === "length") return this.setLength(value);
     const index = indexOf(property);
     if (index < 0) return this.writeNamed(property, value).set({}, property, value);

@@ -4,6 +4,7 @@ import { ownProperty } from "../../../decorators/constants.ts";
 import { classOf, VIEWED } from "../wire/codec/plainData.ts";
 import { type Change, type ChangeListener, Inserted } from "./changes.ts";
 import type { Place, ViewTracker } from "./membrane.ts";
+import { inheritsFrom } from "./membraneViews.ts";
 import { permissiveView } from "./permissiveView.ts";
 import { isStack, printable } from "./plainView.ts";
 import { isOwnAccessor } from "./walkReferences.ts";
@@ -220,6 +221,14 @@ export const REFUSING_TRAPS: ProxyHandler<object> = {
 const STAND_IN = printable<RawRecord>({});
 const standIns = new WeakMap<object, RawRecord>();
 
+function standInFor(raw: RawRecord): RawRecord {
+  const prototype = Object.getPrototypeOf(raw) as object | null;
+  if (prototype === Object.prototype) return STAND_IN;
+  const standIn = standIns.get(prototype ?? STAND_IN) ?? printable(Object.create(prototype) as RawRecord);
+  standIns.set(prototype ?? STAND_IN, standIn);
+  return standIn;
+}
+
 /**
  * The proxy's traps. The target is a placeholder, because a proxy of a frozen record could not return views of its
  * properties.
@@ -227,6 +236,8 @@ const standIns = new WeakMap<object, RawRecord>();
 export class TrackedRecord implements ProxyHandler<RawRecord> {
   /** The prototype of an instance. Its accessors must run on the view. */
   private readonly members: object | undefined;
+  /** Undefined if another view calls these traps. */
+  private proxy: RawRecord | undefined = undefined;
 
   constructor(
     private readonly raw: RawRecord,
@@ -237,19 +248,14 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   }
 
   static proxyFor(raw: RawRecord, tracker: ViewTracker, place?: Place): RawRecord {
-    if (tracker.isOnlyObserved) return permissiveView(raw, new TrackedRecord(raw, tracker, place), tracker);
-    const prototype = Object.getPrototypeOf(raw) as object | null;
-    const standIn =
-      prototype === Object.prototype
-        ? STAND_IN
-        : (standIns.get(prototype ?? STAND_IN) ?? printable(Object.create(prototype) as RawRecord));
-    if (standIn !== STAND_IN) standIns.set(prototype ?? STAND_IN, standIn);
-    return new Proxy(standIn, new TrackedRecord(raw, tracker, place));
+    const traps = new TrackedRecord(raw, tracker, place);
+    traps.proxy = tracker.isOnlyObserved ? permissiveView(raw, traps, tracker) : new Proxy(standInFor(raw), traps);
+    return traps.proxy;
   }
 
   get(_target: RawRecord, name: string | symbol, view?: object): unknown {
     const { raw, tracker } = this;
-    if (name === VIEWED) return raw;
+    if (name === VIEWED) return inheritsFrom(view, this.proxy) ? undefined : raw;
     if (typeof name === "symbol")
       return name === Symbol.toStringTag && isNativeError(raw) ? "Error" : Reflect.get(raw, name, view);
     if (this.isMember(name)) return Reflect.get(raw, name, view);
@@ -289,6 +295,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   }
 
   set(_target: RawRecord, name: string | symbol, value: unknown, view?: object): boolean {
+    if (inheritsFrom(view, this.proxy)) return Reflect.set(this.raw, name, value, view);
     if (typeof name === "symbol") throw new TypeError(`A record in the state cannot have a property ${String(name)}.`);
     const { raw, tracker } = this;
     if (this.isMember(name) ? isAccessor(raw, name) : isOwnAccessor(raw, name))

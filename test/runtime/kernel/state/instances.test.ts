@@ -180,6 +180,45 @@ describe("a durable instance", () => {
   });
 });
 
+describe.each([
+  ["tracked", {}],
+  ["only observed", { observer: { onRead: () => undefined, onWrite: () => undefined }, primitives: [] }],
+])("an object that inherits from state that is %s", (_, options) => {
+  const newNode = () => ({
+    limit: 1,
+    record: { limit: 1, tags: ["a"] },
+    array: [1],
+    account: new Account(),
+    meter: new Meter(),
+    kept: [] as object[],
+  });
+  type Node = ReturnType<typeof newNode>;
+
+  it.each<[string, (node: Node) => object, string]>([
+    ["a record", (node) => node.record, "limit"],
+    ["an array", (node) => node.array, "0"],
+    ["an instance", (node) => node.account, "cents"],
+    ["an instance with an arrow member", (node) => node.meter, "cents"],
+    ["the role", (node) => node, "limit"],
+  ])("keeps an assignment from %s", (_kind, parentOf, name) => {
+    const node = newNode();
+    const membrane = createMembrane(node, options);
+    const before: unknown = Reflect.get(parentOf(node), name);
+    run(membrane, "commit", () => {
+      const child = Object.assign(Object.create(parentOf(node)) as object, { [name]: 7 });
+      expect([Object.entries(child), Reflect.get(parentOf(node), name)]).toEqual([[[name, 7]], before]);
+    });
+  });
+
+  it.each(["record", "account", "meter"] as const)("is stored as itself, and not as the %s", (field) => {
+    const node = newNode();
+    const membrane = createMembrane(node, options);
+    run(membrane, "commit", () => node.kept.push(Object.create(node[field]) as object));
+    run(membrane, "commit", () => Object.assign(node.kept[0] ?? {}, { note: "own" }));
+    expect([Object.keys(node.kept[0] ?? {}), "note" in node[field]]).toEqual([["note"], false]);
+  });
+});
+
 describe("an instance with an arrow member", () => {
   it("remains the key that it was before it was anchored", () => {
     const node = { meters: new Set<unknown>(), ages: new Map<unknown, number>() };

@@ -21,6 +21,16 @@ function readFolder(folder: string): { readonly [path: string]: string } {
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), "utf8")]));
 }
 
+/** The refused fixtures that must differ, each with the tracked side's first differing event. */
+const DIFFERENCES = new Map([
+  // RVN102: no two runs draw the same numbers.
+  ["random-stream", / tracked: \S+ sends done /],
+  // A tracked instance fails an activation that moves the position of a RegExp; see differences.md.
+  ["sticky-pattern", / tracked: \S+ fails in check: TypeError$/],
+  // RVN301: only views find a write inside the object of a replica; see the limits in ownership.md.
+  ["replica-changed-through-an-entry", / tracked: .* its handler take wrote to the replica of pool/],
+]);
+
 /** Compares each subject, and requires that a fair share of them has an untracked instance. */
 function expectAgreement<T>(cases: readonly T[], subjectOf: (one: T) => Subject, share: number): void {
   const results = cases.map((one) => ({ one, ...compare(subjectOf(one), [1]) }));
@@ -42,10 +52,15 @@ beforeAll(() => {
 const fixtures = readFixtures()
   .filter(hasSystem)
   .map(({ name }) => name)
+  .filter((name) => !DIFFERENCES.has(name))
   .filter((_, index) => index % byTier({ standard: 40, nightly: 1 }) === 0);
 
 it.each(inBatches(fixtures, 50))("agrees on the fixtures, as written and rewritten (batch %i)", (_, names) => {
   expectAgreement(names, (name) => protocolSubject(readFixture(name).files, 80), 0.3);
+});
+
+it.each([...DIFFERENCES])("differs on the fixture %s only as documented", (name, event) => {
+  expect(compare(protocolSubject(readFixture(name).files, 80), [1]).difference).toMatch(event);
 });
 
 it.each(["voting", ...nightlyOnly("paxos", "twopc", "kvs", "lock-server")])("agrees on the sample %s", (name) => {

@@ -3,6 +3,7 @@ import * as testing from "riven/testing";
 import { withMutedSinks } from "../../decorators/sink.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
+import { REFUSING_TRAPS, TrackedRecord, type RawRecord } from "../../runtime/kernel/state/trackedRecord.ts";
 import { deploy, type Deployment } from "../../runtime/kernel/system/deployment.ts";
 import {
   instances,
@@ -37,11 +38,14 @@ export function protocolSubject(files: Texts, steps: number): Subject {
   const open = openInMemory(Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts")));
   const result = compileProject(open, { forceUnsafe: "checked", typeCheckOutput: false });
   const emitted = result.files.filter(({ path }) => !path.endsWith(".map")).map(({ path, text }) => [path, text]);
+  // Some refused plans cannot even be forced.
+  const isUnwritten = result.files.length === 0 && result.diagnostics.some(({ severity }) => severity === "error");
+  const isRewritten = result.plans.length > 0 && !isUnwritten;
   return {
     sources: { ...files, ...(Object.fromEntries(emitted) as Texts) },
     deployments: (modules) => {
       const system = { ...(modules.loadDefault("run.ts") as SystemDefinition), schema: result.schema };
-      const rewrites = result.plans.length === 0 ? [] : [modules.loadDefault("rewritten/index.ts") as RewrittenSystem];
+      const rewrites = isRewritten ? [modules.loadDefault("rewritten/index.ts") as RewrittenSystem] : [];
       return [undefined, ...rewrites].map((rewritten) => deploy(system, { rewritten, clients: 2 }));
     },
     run: (world) => {
@@ -83,8 +87,10 @@ export function compare(subject: Subject, seeds: readonly number[]): Comparison 
     const copies = load();
     for (const [index, deployment] of load().entries()) {
       const copy = copies[index] ?? deployment;
-      const untracked = execute(subject, new World(deployment, false, seed), deployment);
-      const tracked = execute(subject, new World(copy, true, seed), copy);
+      const untracked = new World(deployment, false, seed);
+      const tracked = new World(copy, true, seed);
+      // Both run from one line, because a payload may hold a stack trace.
+      for (const world of [untracked, tracked]) execute(subject, world);
       count += untracked.untracked.size;
       const difference = findDifference(untracked.trace, tracked.trace);
       if (difference !== undefined) return { instances: count, difference: `seed ${String(seed)}, ${difference}` };
@@ -93,19 +99,28 @@ export function compare(subject: Subject, seeds: readonly number[]): Comparison 
   return { instances: count, difference: undefined };
 }
 
-function execute({ run }: Subject, world: World, deployment: Deployment): World {
+/** A view throws at `Object.setPrototypeOf`, as documented. The handler may catch that, and go another way. */
+const REFUSED_PROTOTYPE = "a view refuses a new prototype";
+
+function execute({ run }: Subject, world: World): void {
+  const traps: ProxyHandler<RawRecord> = TrackedRecord.prototype;
+  traps.setPrototypeOf = (target, prototype) => {
+    world.trace.push(REFUSED_PROTOTYPE);
+    return REFUSING_TRAPS.setPrototypeOf?.(target, prototype) ?? false;
+  };
   try {
-    withMutedSinks(() => run(world, deployment));
+    withMutedSinks(() => run(world, world.deployment));
   } catch (error) {
     world.trace.push(`the run ends: ${String(error)}`); // for example, because a durable field is an alias
+  } finally {
+    Object.assign(traps, REFUSING_TRAPS);
   }
-  return world;
 }
 
 function findDifference(untracked: readonly string[], tracked: readonly string[]): string | undefined {
   const longer = untracked.length > tracked.length ? untracked : tracked;
   const at = longer.findIndex((_, index) => untracked[index] !== tracked[index]);
-  if (at < 0) return undefined;
+  if (at < 0 || tracked[at] === REFUSED_PROTOTYPE) return undefined;
   const before = untracked.slice(Math.max(0, at - 3), at).map((event) => `  both:     ${event}`);
   return [
     `event ${String(at)}`,

@@ -2,8 +2,9 @@
 import { replayFields } from "../../runtime/durable/durability/durableReplay.ts";
 import { ComponentHost } from "../../runtime/kernel/host/componentHost.ts";
 import { ALL_PARTS } from "../../runtime/loading/allParts.ts";
-import { rawOf } from "../../runtime/kernel/state/membraneViews.ts";
+import { originals, rawOf } from "../../runtime/kernel/state/membraneViews.ts";
 import type { Deployment } from "../../runtime/kernel/system/deployment.ts";
+import { describeError } from "../../runtime/kernel/system/errors.ts";
 import { printInstance, type DeployedInstance } from "../../runtime/kernel/wire/address.ts";
 import type { Incoming, Outgoing } from "../../runtime/kernel/wire/message.ts";
 import { isBound } from "../../decorators/binding.ts";
@@ -28,6 +29,8 @@ export class World {
   readonly #random: Random;
   readonly #logs = new Map<number, Log>();
   #hosts: readonly ComponentHost[] = [];
+  /** The hosts that an ownership violation has stopped. */
+  readonly #stopped = new Set<ComponentHost>();
   #inFlight: Outgoing[] = [];
   #timers = new Map<string, () => void>();
   #syncs: (() => void)[] = [];
@@ -35,7 +38,7 @@ export class World {
   #incarnation = 0;
 
   constructor(
-    private readonly deployment: Deployment,
+    readonly deployment: Deployment,
     private readonly tracksAll: boolean,
     seed: number,
   ) {
@@ -101,7 +104,8 @@ export class World {
     this.#syncs = [];
     if (this.deployment.roles.get(instance.role)?.external === true) return;
     const fields = host.fields.map(({ name, value }) => [name, value]);
-    this.trace.push(`${printInstance(instance)} holds ${print(fields)}`);
+    // An untracked instance cannot undo the activation that has stopped it, but nothing reads its memory again.
+    if (!this.#stopped.has(host)) this.trace.push(`${printInstance(instance)} holds ${print(fields)}`);
     // Either side may log a write that changes nothing, so the records themselves are not compared.
     this.trace.push(`${printInstance(instance)} would recover ${this.#logs.get(instance.number)?.content ?? ""}`);
   }
@@ -124,10 +128,13 @@ export class World {
         for (const { handler, destination, payload } of messages)
           note(`sends ${handler} to ${printInstance(destination)}: ${Buffer.from(payload).toString("latin1")}`);
       },
-      // The texts of the engine's errors differ between a view and a container.
+      // The texts of the engine's errors differ between a view and a container. A thrown view is reported as an Error.
       onFailure: ({ handler, error }) =>
-        note(`fails in ${handler}: ${error instanceof Error ? error.name : typeof error}`),
-      onViolation: ({ message }) => note(message),
+        note(`fails in ${handler}: ${Object(error) === error ? describeError(error).name : typeof error}`),
+      onViolation: ({ message }) => {
+        this.#stopped.add(host);
+        note(message);
+      },
       onCrash: () => note("crashes"),
       onDeadLetter: ({ reason }) => note(reason),
       onRejected: note,
@@ -169,7 +176,8 @@ function print(value: unknown, seen = new Map<object, number>()): string {
   const isCollection = raw instanceof Map || raw instanceof Set;
   const entries: readonly (readonly unknown[])[] = isCollection ? [...raw.entries()] : Object.entries(raw);
   const content = entries.map((entry) => entry.map((part) => print(part, seen)).join(" ")).join(", ");
-  return `${Array.isArray(raw) ? String(raw.length) : kindName(raw)}{${content}}`;
+  // Code sees the prototype of an anchored instance, and not that of the copy that holds its properties.
+  return `${Array.isArray(raw) ? String(raw.length) : kindName(originals.get(raw) ?? raw)}{${content}}`;
 }
 
 function kindName(value: object): string {

@@ -133,6 +133,7 @@ class Embedded {
   readonly #context: Omit<ServersOptions, "toClient" | "onFailure">;
   /** By printed address. */
   readonly #clients = new Map<string, Connected>();
+  #latest: { readonly address?: LogicalAddress; readonly key: string } = { key: "" };
   #servers!: Servers;
   #created = 0;
   #stopping: Promise<void> | undefined;
@@ -153,7 +154,7 @@ class Embedded {
     this.#servers = await hosting.open({
       ...this.#context,
       toClient: (address, delivery) => {
-        const connected = this.#clients.get(printLogical(address));
+        const connected = this.#clientAt(address);
         if (connected === undefined) reportAbsentClient(address, delivery, this.#context.log);
         else connected.receive(delivery);
       },
@@ -181,6 +182,8 @@ class Embedded {
         instances,
         log: () => undefined,
         onRefused: hooks.onRefused,
+        // A client only hands its messages to the application, which costs less than reading a clock of CPU time.
+        turnLimit: () => () => false,
         transport: (receive) => {
           toMailbox = receive;
           return servers.createTransport(hooks.onAdmitted);
@@ -223,6 +226,12 @@ class Embedded {
     this.#context.data?.release();
     for (const { client } of this.#clients.values()) void client.abort(error);
     void this.stop(false);
+  }
+
+  /** Most systems have one client, whose address need not be printed again for each reply. */
+  #clientAt(address: LogicalAddress): Connected | undefined {
+    if (this.#latest.address !== address) this.#latest = { address, key: printLogical(address) };
+    return this.#clients.get(this.#latest.key);
   }
 
   #freeId(role: string): string {

@@ -37,7 +37,8 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
     instances,
     data,
     log: (line, level) => report({ kind: "log", line, level }),
-    thread: { turnLimit: (batchSize, left) => transport.turnLimit(batchSize, left) },
+    turnLimit: (batchSize, left) => transport.turnLimit(batchSize, left),
+    sendsPortCalls: true,
     transport: (receive, events) =>
       (transport = new ThreadTransport({
         deployment,

@@ -7,6 +7,7 @@ import { SERVICE_CLIENT } from "../../decorators/schema.ts";
 import { NotSent, type Client } from "../kernel/client/client.ts";
 import { DRAIN_MILLISECONDS } from "../kernel/host/openRequests.ts";
 import type { Program } from "../kernel/system/membership.ts";
+import { requireCurrent } from "../kernel/system/requireCurrent.ts";
 import {
   defaultIds,
   passiveDriver,
@@ -28,6 +29,13 @@ import { prepareProgram } from "./workerProgram.ts";
 
 /** The options of {@link service}, for a service on this machine's cores. */
 export interface ThreadOptions<Arguments extends readonly unknown[] = readonly unknown[]> {
+  /**
+   * After plain `tsc`, the service compares its build with the TypeScript sources, because a stale build would run
+   * earlier code. To deploy without them, run `riven build --check` before `tsc`, and set this to `false`.
+   *
+   * @defaultValue true
+   */
+  readonly checkSources?: boolean | undefined;
   /** The arguments of the class's constructor. They must be plain data, and each partition gets a copy. */
   readonly args?: Arguments | undefined;
   /** The directory for `@Durable` fields. A class that has any needs one. */
@@ -50,6 +58,8 @@ export interface ClusterOptions extends AccessOptions, Pick<ConnectOptions, "id"
 
 type Connect = (role: RoleClass, options: ConnectOptions) => Promise<Client<object>>;
 
+const WITHOUT_SOURCES = "run riven build --check before tsc, and give service the option checkSources: false";
+
 const APPLICATION = passiveDriver(SERVICE_CLIENT, []);
 
 export async function startService<R extends object>(
@@ -65,6 +75,7 @@ export async function startService<R extends object>(
     const built = await loadBuiltServices(role);
     if (data === undefined && built.uses?.includes("journals") === true) throw needsDirectory(name);
     const partitions = (await storedPartitions(name, data)) ?? threads;
+    if (options.checkSources !== false) requireCurrent(built, WITHOUT_SOURCES);
     const rewritten = withRoutesOf(asRewrite(built), [name]);
     const system = { name, roles: [{ role, ids: defaultIds(name, 1), configuration: args }] };
     const settings = { program: program.path, threads, mayExitWhenIdle: true };
@@ -117,12 +128,12 @@ function needsDirectory(name: string): Error {
   return new Error(`${name} has durable state, and needs a directory for it: service(${name}, { data: "data" }).`);
 }
 
-/** This thread constructs no partition, so each class can stand for its own component. */
+/** This thread constructs no partition, so each class can stand for its own component. A cluster compares the types itself. */
 function asRewrite(built: BuiltServices): RewrittenSystem {
   const components = (built.roles as readonly NodeClass[]).map(
     (role) => [nameOfService(role), { main: role }] as const,
   );
-  return { ...built, components: Object.fromEntries(components) };
+  return { ...built, components: Object.fromEntries(components), sources: undefined };
 }
 
 async function storedPartitions(name: string, data: string | undefined): Promise<number | undefined> {

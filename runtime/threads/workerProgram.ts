@@ -54,6 +54,9 @@ const BUNDLER_HELP =
   "In a bundle, add the plugin riven/unplugin, and import the class in the module that starts it. " +
   "See node_modules/riven/docs/guides/bundlers.md.";
 
+/** With `Promise.all([service(A), service(B)])`, two jobs would otherwise build one folder at the same time. */
+let previousJob: Promise<void> = Promise.resolve();
+
 /** @throws Error with the compiler's diagnostics, or when the program is a bundle without Riven's plugin. */
 export async function prepareProgram(
   roles: readonly RoleClass[],
@@ -68,7 +71,9 @@ export async function prepareProgram(
   if (cached !== undefined && isCurrent(cached)) return { path: join(cached, PROGRAM_FILE), release: () => undefined };
   const directory = cached === undefined ? temporaryDirectory("riven-threads-") : { path: cached, release() {} };
   try {
-    await runJob({ modules, content, directory: directory.path }, first, log);
+    const job = previousJob.then(() => runJob({ modules, content, directory: directory.path }, first, log));
+    previousJob = job.catch(() => undefined);
+    await job;
   } catch (error) {
     directory.release();
     throw error;

@@ -71,7 +71,7 @@ function createApplication(
     "src/count.ts": `import { service, stop } from "riven/runtime";
       import { Counter, TooMany } from "./counter${ending}";
       export async function count(stops: boolean): Promise<string> {
-        const counter = await service(Counter, { threads: 2 });
+        const counter = await service(Counter, { threads: 2, checkSources: !process.argv.includes("--unchecked") });
         const counts: number[] = [await counter.increment("a", 1), await counter.increment("b", 2)];
         const error = await counter.increment("b", 1).catch((thrown) => thrown);
         if (stops) await stop(counter);
@@ -147,6 +147,14 @@ describe.each(["module", "commonjs"] as const)("after plain tsc, as %s", (type) 
 
   it.each(NODE_VERSIONS)("then runs on Node %s without any flag", (version) => {
     expect(run(nodeOf(version), cwd, "dist/main.js")).toContain(`passed\n${EXPECTED}\n`);
+  });
+
+  it("refuses a stale build, and runs without its sources only if told to", () => {
+    writeFiles(cwd, { "src/counter.ts": counter("2") });
+    expect(node(cwd, "dist/main.js")).toMatch(/^failed[^]*out of date: src\/counter\.ts has changed/);
+    rmSync(join(cwd, "src"), { recursive: true });
+    expect(node(cwd, "dist/main.js")).toMatch(/^failed[^]*checkSources: false/);
+    expect(node(cwd, "dist/main.js", "--unchecked")).toContain(`passed\n${EXPECTED}\n`);
   });
 });
 

@@ -30,7 +30,10 @@ export function bundleWorker(
     rewritten === undefined ? "const rewritten = undefined;" : `import rewritten from ${JSON.stringify(rewritten)};`,
     `await runWorker([${names.join(", ")}], rewritten);`,
   ].join("\n");
-  return bundleModules({ ...options, entry, tsconfig: undefined, withRiven: true });
+  // The main thread checks the sources. Formatting this stack would make each worker parse its whole source map.
+  const rewrite = (path: string, text: string): Promise<string> =>
+    Promise.resolve(path === rewritten ? text.replace("stack: new Error().stack", "stack: undefined") : text);
+  return bundleModules({ ...options, entry, rewrite, tsconfig: undefined, withRiven: true });
 }
 
 /**

@@ -61,8 +61,10 @@ export interface NodeRuntimeOptions {
    * {@link NodeRuntime.expire}.
    */
   readonly replayed?: { readonly inputs: InputSource } | undefined;
-  /** Present in a worker thread. It sends the calls of ports to the main thread, which has their factories. */
-  readonly thread?: { readonly turnLimit: TurnLimit } | undefined;
+  /** @defaultValue A limit of CPU time, for a process whose peers are reached through sockets. */
+  readonly turnLimit?: TurnLimit | undefined;
+  /** True in a worker thread. It sends the calls of ports to the main thread, which has their factories. */
+  readonly sendsPortCalls?: boolean | undefined;
 }
 
 export class NodeRuntime implements Backlog {
@@ -124,7 +126,7 @@ export class NodeRuntime implements Backlog {
         this.fences?.flush();
         this.transport.flush(this);
       },
-      options.thread?.turnLimit,
+      options.turnLimit,
     );
     this.#channels = new ProcessChannels({
       transport: () => this.transport,
@@ -133,7 +135,7 @@ export class NodeRuntime implements Backlog {
       log: options.log,
     });
     // A recording contains the replies of ports.
-    this.#ports = (options.replayed ?? options.thread) === undefined ? this.#openPorts() : undefined;
+    this.#ports = options.replayed === undefined && options.sendsPortCalls !== true ? this.#openPorts() : undefined;
     this.transport = options.transport((delivery) => this.#mailbox.push(delivery), this.#channels);
     // The peers of a replay only repeat their recorded messages, and would return no fence.
     this.fences = options.replayed === undefined ? this.#createFences() : undefined;

@@ -257,10 +257,10 @@ function takingArguments(send: Send, parameters: readonly string[]): Send {
 
 /** Builds the payload for a handler that lists its parameters. It ignores surplus arguments, as a direct call does. */
 export function payloadOf(parameters: readonly string[], values: readonly unknown[]): object {
+  const payload: { [parameter: string]: unknown } = {};
   // An older receiver may not declare an optional parameter that the caller omits.
-  return Object.fromEntries(
-    parameters.map((name, i) => [name, values[i]] as const).filter(([, value]) => value !== undefined),
-  );
+  for (let i = 0; i < parameters.length; i++) if (values[i] !== undefined) payload[parameters[i] as string] = values[i];
+  return payload;
 }
 
 /** Sends a whole payload through a reference, whether or not the handler lists its parameters. */

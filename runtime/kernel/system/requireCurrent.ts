@@ -10,8 +10,14 @@ import type { RewrittenSystem } from "./system.ts";
 
 type Digests = NonNullable<RewrittenSystem["sources"]>["digests"];
 
-/** @throws Error unless the sources are as they were when the rewrite was built, or a build has checked that. */
-export function requireCurrent(rewritten: Pick<RewrittenSystem, "sources"> | undefined): void {
+/**
+ * @param withoutSources Tells the user how to run without the sources.
+ * @throws Error unless the sources are as they were when the rewrite was built, or a build has checked that.
+ */
+export function requireCurrent(
+  rewritten: Pick<RewrittenSystem, "sources"> | undefined,
+  withoutSources = "compile with riven/transformer, riven/unplugin or riven deploy",
+): void {
   if (rewritten?.sources === undefined) return;
   const { stack = "", digests, mayBeAbsent = false } = rewritten.sources;
   const root = findSourceRoot(digests, [folderOfTopFrame(stack), process.cwd()]);
@@ -19,7 +25,7 @@ export function requireCurrent(rewritten: Pick<RewrittenSystem, "sources"> | und
     if (mayBeAbsent) return;
     throw new Error(
       `The rewrite may be out of date: its source ${String(Object.keys(digests)[0])} was not found. Run riven build if that file has moved. ` +
-        "To run without the sources, compile with riven/transformer, riven/unplugin or riven deploy.",
+        `To run without the sources, ${withoutSources}.`,
     );
   }
   const changed = findChangedSource(digests, root);

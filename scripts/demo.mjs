@@ -68,7 +68,7 @@ async function demonstrateCluster(session, seconds, refusal) {
   console.log("2. A protocol as a cluster. A notary verifies a deed's signatures, and numbers it in its parcel.\n");
   await session.show("plan notary --machines 2 --clients 4 --quick --write");
   console.log();
-  await Promise.all([session.show("build notary"), session.runSilently("viz notary --out notary.html")]);
+  await Promise.all([session.showVerdicts("build notary"), session.runSilently("viz notary --out notary.html")]);
   console.log("\nIf the deeds of all parcels shared one sequence of numbers, the same plan would be wrong:");
   announce("check global-numbers");
   console.log(refusal.replaceAll(/^\[\d+ s\] .*\n/gm, "").trimEnd());

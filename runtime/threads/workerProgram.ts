@@ -148,7 +148,11 @@ async function runJob(job: ProgramJob, role: RoleClass, log: Log): Promise<void>
   const child = spawn(process.execPath, [...loader, main, JSON.stringify(job)], { stdio: ["ignore", "pipe", "pipe"] });
   createInterface({ input: child.stderr }).on("line", (line) => log(line, "info"));
   const [problem, [code]] = await Promise.all([readText(child.stdout), once(child, "close") as Promise<unknown[]>]);
-  if (code !== 0) throw new Error(problem.trimEnd() || `${role.name} could not be compiled for its threads.`);
+  if (code === 0) return;
+  const error = new Error(problem.trimEnd() || `${role.name} could not be compiled for its threads.`);
+  // The diagnostics show the author's lines, and the frames here would only distract from them.
+  error.stack = `Error: ${error.message}`;
+  throw error;
 }
 
 /** @param embedded The program's text, compressed with gzip, in Base64. */

@@ -39,7 +39,7 @@ const counter = (step: string): string => `import { Ask, Service } from "riven";
   export const LIMITS = { most: 2 };
   const STEP = { size: 1 };
   export class TooMany extends Error { constructor(readonly most: number) { super("too many"); } }
-  @Service() export class Counter {
+  @Service({ borrows: ["copy"] }) export class Counter {
     private readonly counts = new Map<string, number>(); ${step.includes("this.total") ? "private total = 0;" : ""}
     @Ask() async increment(name: string, times: number): Promise<number> {
       const count = (this.counts.get(name) ?? 0) + times * ${step};
@@ -48,6 +48,7 @@ const counter = (step: string): string => `import { Ask, Service } from "riven";
       await new Promise((resolve) => setTimeout(resolve, 1));
       return count;
     }
+    @Ask() copy(from: string, to: string): void { this.counts.set(to, this.counts.get(from) ?? 0); }
   }`;
 
 const EXPECTED = "1 2 true 2 src/counter.ts:9";
@@ -73,7 +74,8 @@ function createApplication(
       export async function count(stops: boolean): Promise<string> {
         const counter = await service(Counter, { threads: 2, checkSources: !process.argv.includes("--unchecked") });
         const counts: number[] = [await counter.increment("a", 1), await counter.increment("b", 2)];
-        const error = await counter.increment("b", 1).catch((thrown) => thrown);
+        await counter.copy("b", "c");
+        const error = await counter.increment("c", 1).catch((thrown) => thrown);
         if (stops) await stop(counter);
         return [...counts, error instanceof TooMany, error.most, /src.counter\\.ts:\\d+/.exec(error.stack)].join(" ");
       }`,

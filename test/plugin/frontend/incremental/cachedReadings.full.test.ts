@@ -9,6 +9,7 @@ import { validateLanguage } from "../../../../plugin/frontend/validate/validateL
 import { fixtureFolder, fixtureNames } from "../../../support/fixtureFolders.ts";
 import { byTier } from "../../../support/tier.ts";
 
+const NIGHTS = 14;
 const names = byTier({
   standard: [
     "base-classes-in-other-files",
@@ -16,7 +17,8 @@ const names = byTier({
     "accounts-partitioned-behind-a-deduplicator",
     "acceptor-with-a-durable-sorted-log",
   ],
-  nightly: fixtureNames(),
+  // All fixtures would take most of an hour, so each night has its own share.
+  nightly: fixtureNames().filter((_, index) => index % NIGHTS === Math.floor(Date.now() / 86_400_000) % NIGHTS),
 });
 
 /** Typical edits, each applied to the original text. Some leave the file invalid. */

@@ -6,7 +6,7 @@ import { builtPage } from "../tools/viz/builtPage.ts";
 import { computeLayout } from "../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../tools/viz/picture/describePicture.ts";
 
-const folders = ["samples", "bench", "test/faults", "test/fixtures/counter"].flatMap((parent) =>
+const folders = ["samples", "bench", "test/faults", "test/fixtures/counter", "test/runtime/threads"].flatMap((parent) =>
   readdirSync(parent, { recursive: true, encoding: "utf8" })
     .filter((path) => basename(path) === "rewritten")
     .map((path) => join(parent, dirname(path)).replaceAll("\\", "/"))

@@ -18,7 +18,7 @@ it.each([
   ["{}", '{ borrows: ["copy"] }'],
   ['{ by: "name", }', '{ by: "name", borrows: ["copy"], }'],
 ])("adds an option to @Service(%s), and offers no fix that needs a plan", (before, after) => {
-  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": bank(before) }), { fixes: true, emit: false });
+  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": bank(before) }), { fixes: true });
   const fixed = diagnostics.flatMap(({ fixes }) => fixes.map(({ edits }) => applyEdits(bank(before), edits)));
   expect([...new Set(fixed)]).toEqual([bank(after)]);
 });

@@ -42,6 +42,7 @@ interface Target {
 interface Profile {
   readonly waits: boolean;
   readonly keys: number;
+  readonly stringKeys?: number;
   readonly variety: number;
   /** The number of received values that the client remembers. */
   readonly memory: number;
@@ -62,6 +63,11 @@ interface ClientState {
 }
 
 const LOAD: Profile = { waits: true, keys: 64, variety: 2, memory: 16 };
+/**
+ * A service is measured by the wall clock, and 64 keys fall on two partitions as 23 and 41. Numbers stay small, because
+ * one may be the length of a loop.
+ */
+const SERVICE_LOAD: Profile = { ...LOAD, stringKeys: 1024 };
 /** Operations without a reply stay pending, so the list needs a bound. */
 const MAX_PENDING = 10_000;
 const REJECT_ONE_IN = 6;
@@ -80,6 +86,7 @@ export function generateDriver(
 ): ExternalClients["driver"] {
   const { name } = roleOf(external);
   const { roles, definitions } = spec.schema;
+  const load = style === "load" && roles[name]?.isImplicit === true ? SERVICE_LOAD : LOAD;
   const targets = internal.flatMap((role) => targetsIn(role, name, spec));
 
   class GeneratedClient extends (external as new () => object) {
@@ -99,7 +106,7 @@ export function generateDriver(
     if (style === "long" && scheduler) state.burst = nextBurst(state.burst, operation, spec, scheduler);
     const choose = state.burst ? choicesOf(state.burst.seed) : (scheduler ?? choicesOf(fresh));
     const profile = (state.profile ??=
-      style === "load" || scheduler === undefined ? LOAD : drawProfile(scheduler, spec, style));
+      style === "load" || scheduler === undefined ? load : drawProfile(scheduler, spec, style));
     const isFirst = rivenOwnRole.ids[0] === rivenSelf.id;
     const permitted = targets.filter(({ dependencies }) => isFirst || !determinesSender(dependencies));
     if (permitted.length === 0) return undefined;

@@ -26,6 +26,8 @@ const SEPARATORS = [" ", "/", ":", ""];
 export interface ScalarOptions extends Pick<WorkloadSpec, "strings" | "numbers"> {
   /** The number of distinct ordinary values. Few of them make operations conflict. */
   readonly keys: number;
+  /** Replaces {@link keys} for strings. */
+  readonly stringKeys?: number;
   /** The number of values in ten that are drawn from outside the ordinary ones. */
   readonly variety: number;
   readonly boundary: boolean;
@@ -47,7 +49,7 @@ export function scalars(choose: Choose, options: ScalarOptions): Pick<ValueSourc
     <T>(ordinary: () => T, others: readonly (() => T)[]) =>
     (): T =>
       choose(10) < 10 - variety ? ordinary() : pick(choose, others)();
-  const key = (): string => keyName(choose(keys));
+  const key = (): string => keyName(choose(options.stringKeys ?? keys));
   const small = (): number => choose(keys + 1);
   const joined = (): string => `${key()}${pick(choose, SEPARATORS)}${key()}`;
   const nearLiteral = from(numbers).map((literal) => () => literal() + pick(choose, [0, 1, -1]));

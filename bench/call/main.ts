@@ -70,7 +70,7 @@ async function prepare(role: Contender["role"], kind: Target["kind"], riven: Loc
   const server =
     kind === "riven" ? (riven.servers[index] as ChildProcess) : start(cores.subject, "servers.mjs", kind, role);
   const target: Target =
-    kind === "riven" ? { kind, role, access: riven.access } : { kind, port: await answerOf<number>(server) };
+    kind === "riven" ? { kind, role, access: riven.access } : { kind, port: await answerOf(server) };
   const client = start(cores.standIns, "clients.mjs");
   client.send(target);
   await answerOf(client);

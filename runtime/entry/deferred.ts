@@ -42,9 +42,7 @@ export async function service<R extends object, Arguments extends readonly unkno
   const { startService, connectToService } = await DEFERRED.service.load();
   const target = role as unknown as NodeClass;
   const isRemote = "cluster" in options && (options.cluster as unknown) !== undefined;
-  return isRemote
-    ? connectToService(target, options as ClusterOptions, connect)
-    : startService(target, options as ThreadOptions);
+  return isRemote ? connectToService(target, options, connect) : startService(target, options as ThreadOptions);
 }
 
 /** Makes `args` required if the constructor has a required parameter. */

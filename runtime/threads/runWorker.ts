@@ -1,4 +1,4 @@
-/** The code of a worker thread. The program that tools/build/bundleWorker.ts writes calls it. */
+/** The code of a worker thread. The program that tools/cluster/bundleWorker.ts writes calls it. */
 import { parentPort, workerData, type MessagePort } from "node:worker_threads";
 import { describeRole } from "../../decorators/markers.ts";
 import { leaveBuiltInsUnlocked } from "../kernel/host/builtIns.ts";
@@ -53,25 +53,20 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
   });
   await runtime.opened();
 
-  async function obey(command: Command): Promise<WorkerDescription | void> {
-    switch (command) {
-      case "describe":
-        return describe(deployment, instances);
-      case "start":
-        return runtime.start();
-      case "finish":
-        return runtime.finish();
-      case "settle":
-        return runtime.settle();
-      case "stop":
-        return runtime.stop().then(flushOutput);
-      case "flushOutput":
-        return flushOutput();
-    }
-  }
+  const actions: Readonly<Record<Command, () => unknown>> = {
+    describe: () => undefined,
+    start: () => runtime.start(),
+    finish: () => runtime.finish(),
+    settle: () => runtime.settle(),
+    stop: () => runtime.stop().then(flushOutput),
+    flushOutput,
+  };
   let previous = Promise.resolve();
   main.on("message", (command: Command) => {
-    previous = previous.then(async () => report({ kind: "done", description: (await obey(command)) ?? undefined }));
+    previous = previous.then(async () => {
+      await actions[command]();
+      report({ kind: "done", description: command === "describe" ? describe(deployment, instances) : undefined });
+    });
   });
 }
 

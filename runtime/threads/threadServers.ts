@@ -63,7 +63,10 @@ export class ThreadServers implements Servers {
       },
       acknowledge: () => undefined,
       flush: () => this.#flush(),
-      close: () => Promise.resolve(this.#flush()),
+      close: () => {
+        this.#flush();
+        return Promise.resolve();
+      },
     };
   }
 

@@ -18,7 +18,7 @@ import {
   withAncestors,
   type ProgramJob,
 } from "../../runtime/threads/index.ts";
-import { bundleWorker } from "../build/bundleWorker.ts";
+import { bundleWorker } from "../cluster/bundleWorker.ts";
 import { manifestIn } from "../cluster/bundleModules.ts";
 import { tuneV8ForShortRuns } from "../tuneV8.ts";
 

@@ -11,16 +11,16 @@ export function renderService(prediction: ServicePrediction, cores: number, { bo
   const { role, existing, better, tooCheap } = prediction;
   const lines: string[] = [];
   if (existing === null) lines.push(bold(`The compiler refuses ${role} as it is written.`));
-  else lines.push(bold(`${role}, ${describeGain(existing, cores)}.`), ...obstaclesOf(role, existing, cores));
+  else lines.push(bold(`${role}, ${describeGain(existing, cores)}.`), ...remarksOn(role, existing, cores));
   if (cores === 1) lines.push("Threads gain nothing on one core.");
   if (tooCheap !== null) lines.push(describeCheapHandlers(tooCheap, cores));
   const paragraph = lines.map((line) => wrap(line)).join("\n");
   if (better === null) return paragraph;
-  const remarks = obstaclesOf(role, better, cores);
+  const remarks = remarksOn(role, better, cores);
   if (better.givesUpOrder)
     remarks.push('`order: "any"` gives up the order of insertion, so check that no caller needs it.');
-  const advice = wrap(`${bold("Write this instead")}, and it runs ${describeGain(better, cores)}:`);
-  return [paragraph, "", advice, `  ${better.decorator}`, ...remarks.map((line) => wrap(line))].join("\n");
+  const help = wrap(`${bold("Write this instead")}, and it runs ${describeGain(better, cores)}:`);
+  return [paragraph, "", help, `  ${better.decorator}`, ...remarks.map((line) => wrap(line))].join("\n");
 }
 
 function describeGain({ by, gain }: PredictedService, cores: number): string {
@@ -28,7 +28,7 @@ function describeGain({ by, gain }: PredictedService, cores: number): string {
   return `by ${by} on ${count(cores, "thread")}: ${factor} times as fast as the plain class`;
 }
 
-function obstaclesOf(role: string, { imbalance, pauses }: PredictedService, cores: number): string[] {
+function remarksOn(role: string, { imbalance, pauses }: PredictedService, cores: number): string[] {
   const lines = pauses.map(
     ({ handler, share }) => `\`${handler}\` pauses all partitions, for ${printShare(share)} of their time.`,
   );

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { availableCores } from "../../../runtime/index.ts";
-import { bundleWorker } from "../../build/bundleWorker.ts";
+import { bundleWorker } from "../../cluster/bundleWorker.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import type { TimedCalls } from "../measure/measurements.ts";
 import { withMeasuringProgram, type MeasuringProgram } from "../measure/measuringProgram.ts";
@@ -48,7 +48,7 @@ async function measure(
   const file = join(bound.directory, "calls");
   progress("threads: recording the calls");
   const recording = await bound.run({ kind: "calls", workload, file, seconds: windows * settings.seconds });
-  if ("obstacle" in recording) return { kind: "noDirectCall", reason: recording.obstacle };
+  if ("blocker" in recording) return { kind: "noDirectCall", reason: recording.blocker };
 
   const worker = join(bound.directory, "worker.mjs");
   const rewrittenModule = launch.rewrittenPath;

@@ -50,8 +50,8 @@ const COMMANDS = { least: 360, most: 400_000, growth: 16 };
 export function recordCalls(deployment: Deployment, { file, seconds }: CallOptions): CallRecording {
   for (let commands = COMMANDS.least; ;) {
     const begun = cpuTime();
-    const { calls, obstacle } = runClients(deployment, commands);
-    if (obstacle !== undefined) return { obstacle };
+    const { calls, blocker } = runClients(deployment, commands);
+    if (blocker !== undefined) return { blocker };
     const affordable = Math.min(COMMANDS.most, (commands * seconds * 1e6) / (cpuTime() - begun));
     if (affordable < 2 * commands) {
       writeFileSync(file, serialize(calls));
@@ -63,7 +63,7 @@ export function recordCalls(deployment: Deployment, { file, seconds }: CallOptio
 
 function runClients(deployment: Deployment, commands: number) {
   const calls: Call[] = [];
-  let obstacle: string | undefined;
+  let blocker: string | undefined;
   steadyRun(
     deployment,
     { commands, inFlight: Infinity },
@@ -72,7 +72,7 @@ function runClients(deployment: Deployment, commands: number) {
         if (input.kind !== "message") return;
         const { from, handler: method, payload, ask } = input.message;
         const { role, id } = host.instance;
-        if (ask === undefined) obstacle ??= `${role}.${method} is no @Ask method`;
+        if (ask === undefined) blocker ??= `${role}.${method} is no @Ask method`;
         const { parameters } = deployment.roles.get(role)?.handlers.get(method) ?? {};
         calls.push({
           from: { role: from.role, id: from.id },
@@ -84,12 +84,12 @@ function runClients(deployment: Deployment, commands: number) {
       },
       sent: ({ host }, messages) => {
         const other = messages.find(({ handler }) => resumptionOf(handler) === undefined);
-        if (other !== undefined) obstacle ??= `${host.instance.role} sends messages to ${other.destination.role}`;
+        if (other !== undefined) blocker ??= `${host.instance.role} sends messages to ${other.destination.role}`;
       },
       endWindow: () => undefined,
     },
   );
-  return { calls, obstacle };
+  return { calls, blocker };
 }
 
 export async function callDirectly(

@@ -38,15 +38,26 @@ export async function runMeasurement(importModule: ImportModule): Promise<void> 
   const [job] = (await once(process, "message")) as [Job | StandInJob];
   try {
     const system = await loadSystem(job.workload, importModule);
-    // The runtime deploys only classes that the loader has bound.
-    if (job.kind === "direct") return report({ result: await callDirectly(system, job, takeTurn) });
-    if (job.kind === "methods") return report({ result: await timeMethods(system, job.file) });
     const { rewrittenModule: path, partitions } = "rewrittenModule" in job ? job : AS_WRITTEN;
     const rewritten = path === undefined ? undefined : (defaultOf(await importModule(path)) as RewrittenSystem);
-    if (job.kind === "threads") return report({ result: await callOnThreads({ system, rewritten }, job, takeTurn) });
-    const deployment = deploy(system, { rewritten, partitions, clients: job.workload.clients });
-    if (job.kind === "standIn") standIn(deployment, job);
-    else report({ result: await perform(job, deployment) });
+    const { clients } = job.workload;
+    switch (job.kind) {
+      // These run classes that the loader has not bound, which the runtime would not deploy.
+      case "direct":
+        report({ result: await callDirectly(system, job, takeTurn) });
+        break;
+      case "methods":
+        report({ result: await timeMethods(system, job.file) });
+        break;
+      case "threads":
+        report({ result: await callOnThreads({ system, rewritten }, job, takeTurn) });
+        break;
+      case "standIn":
+        standIn(deploy(system, { rewritten, partitions, clients }), job);
+        break;
+      default:
+        report({ result: await perform(job, deploy(system, { rewritten, partitions, clients })) });
+    }
   } catch (error) {
     reportError(error);
   }

@@ -67,7 +67,7 @@ export interface ThreadOptions {
 }
 
 /** The number of recorded calls, or a clause that says why the classes cannot be called directly. */
-export type CallRecording = { readonly calls: number } | { readonly obstacle: string };
+export type CallRecording = { readonly calls: number } | { readonly blocker: string };
 
 /** The mean microseconds of a direct call, by `Role.method`. */
 export type MethodTimes = { readonly [method: string]: number };

@@ -92,7 +92,7 @@ export async function profile(options: ProfileOptions): Promise<Profile> {
 async function timePlainClasses(bound: MeasuringProgram, options: ProgramOptions): Promise<MethodTimes | undefined> {
   const { workload } = options;
   const file = join(bound.directory, "calls");
-  if ("obstacle" in (await bound.run({ kind: "calls", workload, file, seconds: 0.5 }))) return undefined;
+  if ("blocker" in (await bound.run({ kind: "calls", workload, file, seconds: 0.5 }))) return undefined;
   try {
     return await withMeasuringProgram({ ...options, isPlain: true }, ({ run }) =>
       run({ kind: "methods", workload, file }),

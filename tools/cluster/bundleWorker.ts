@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { withInlineMap } from "../../plugin/loader/bindModule.ts";
 import { temporaryDirectory } from "../../runtime/threads/index.ts";
-import { bundleModules, type BundleOptions } from "../cluster/bundleModules.ts";
+import { bundleModules, type BundleOptions } from "./bundleModules.ts";
 
 const RUN_WORKER = fileURLToPath(
   new URL(`../../runtime/threads/runWorker${extname(import.meta.url)}`, import.meta.url),

@@ -35,10 +35,13 @@ interface Arrival {
 }
 
 /**
- * The wall time after which a turn ends, and its output leaves. A slow handler's reply then waits for no other handler,
- * and the replies of fast ones still share a batch. CPU time would be that of all threads.
+ * The output of a turn leaves at its end, and wakes its receiver. A turn therefore lasts long enough to share that cost,
+ * but takes only a small part of the queue, so that the receiver works meanwhile. The reply of a slow handler waits for
+ * no other. These are wall times, because CPU time would be that of all threads.
  */
-const TURN_MILLISECONDS = 1;
+const SHORTEST_TURN_MILLISECONDS = 1;
+const LONGEST_TURN_MILLISECONDS = 5;
+const PART_OF_QUEUE = 1 / 4;
 
 export class ThreadTransport implements Transport {
   readonly counters: TransportCounters = { dropped: 0, messages: 0, writes: 0 };
@@ -63,8 +66,13 @@ export class ThreadTransport implements Transport {
   }
 
   readonly turnLimit: TurnLimit = () => {
-    const end = performance.now() + TURN_MILLISECONDS;
-    return () => performance.now() >= end || this.#links.unflushedBytes > LIMIT_BYTES;
+    const begun = performance.now();
+    let handled = 0;
+    return (depth) => {
+      const hasItsPart = ++handled >= depth * PART_OF_QUEUE;
+      const limit = hasItsPart ? SHORTEST_TURN_MILLISECONDS : LONGEST_TURN_MILLISECONDS;
+      return performance.now() - begun >= limit || this.#links.unflushedBytes > LIMIT_BYTES;
+    };
   };
 
   send(messages: readonly Outgoing[]): void {

@@ -45,6 +45,11 @@ class HostScheduler extends Continuations implements Scheduler {
     }
   }
 
+  hasUnfinishedWork(): boolean {
+    for (const alarm of this.alarms) if (alarm.isAwaitedAtExit?.() !== false) return true;
+    return false;
+  }
+
   beginRequest(
     ask: DeployedAsk,
     asked: LogicalAddress,

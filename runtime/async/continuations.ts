@@ -62,6 +62,8 @@ export interface Alarm {
   origin: Origin;
   readonly milliseconds: number;
   readonly ring: () => void;
+  /** Present on a timer. It is false for an interval, and after `unref()`. */
+  readonly isAwaitedAtExit?: () => boolean;
 }
 
 /** The name under which the observer sees continuations. No field can have it. */

@@ -37,7 +37,15 @@ class Timeout {
       ? host.initial.add(repeats ? { milliseconds, callback: tick } : undefined)
       : host.inputs.name("name", [milliseconds]);
     this.#isIdle = key === undefined;
-    this.#alarm = { handler: timerHandler(origin.handler), key: key ?? "", origin, milliseconds, ring };
+    const isAwaitedAtExit = (): boolean => !repeats && this.#hasRef;
+    this.#alarm = {
+      handler: timerHandler(origin.handler),
+      key: key ?? "",
+      origin,
+      milliseconds,
+      ring,
+      isAwaitedAtExit,
+    };
     if (!this.#isIdle) host.arm(this.#alarm, args.length === 0 ? capturesOf.get(callback) : undefined);
     Object.freeze(this);
   }
@@ -66,7 +74,7 @@ class Timeout {
     return this.#setRef(true);
   }
 
-  /** A node runs until it is stopped, so only {@link hasRef} shows the effect. */
+  /** Lets the application of a service end before this timer. Any other node runs until it is stopped. */
   unref(): this {
     return this.#setRef(false);
   }

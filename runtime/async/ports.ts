@@ -71,7 +71,9 @@ export function openPorts(options: PortCallsOptions): PortCalls | undefined {
     .map(([name]) => name);
   const missing = called.find((name) => typeof system.ports?.[name] !== "function");
   if (missing !== undefined)
-    throw new Error(`The port ${missing} has no factory. Pass ports: { ${missing}: () => … } to system() or start().`);
+    throw new Error(
+      `The port ${missing} has no factory. Pass ports: { ${missing}: () => … } to service(), start() or system().`,
+    );
   return called.length === 0 ? undefined : new OpenPorts(options);
 }
 

@@ -27,6 +27,11 @@ export function describeMissingBuild(module: string): string {
 export async function loadBuiltServices(role: RoleClass): Promise<BuiltServices> {
   const built = attachedBuilds.get(role)?.services ?? (await importBeside(role));
   if (built.roles?.includes(role) === true) return built;
+  const base = built.roles?.find((other) => role.prototype instanceof other);
+  if (base !== undefined)
+    throw new TypeError(
+      `${role.name} extends the service ${base.name}, but is none itself. Put @Service() on it, and export it.`,
+    );
   throw new Error(
     `The build beside ${pathOfRole(role)} is not that of this class ${role.name}. Run riven build. If a test runner ` +
       "has loaded the module, give it the plugin riven/unplugin or the transformer riven/transformer.",
@@ -38,7 +43,7 @@ async function importBeside(role: RoleClass): Promise<BuiltServices> {
   const module = pathOfRole(role);
   const path = findGenerated(dirname(module), "service", module);
   if (path === undefined) throw new Error(describeMissingBuild(module));
-  if (moduleOfRole(role)?.startsWith("file:") !== true) {
+  if (moduleOfRole(role)?.file?.startsWith("file:") !== true) {
     try {
       return (createRequire(module)(path) as { readonly default: BuiltServices }).default;
     } catch (error) {

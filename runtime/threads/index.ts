@@ -2,4 +2,4 @@
 export { temporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
 export { findChangedSource, findSourceRoot, withAncestors } from "../kernel/system/requireCurrent.ts";
 export { describeMissingBuild, findGenerated } from "./builtServices.ts";
-export { INPUTS_FILE, PROGRAM_FILE, stampOf, type ProgramJob } from "./workerProgram.ts";
+export { INPUTS_FILE, PROGRAM_FILE, stampOf, statOf, type ProgramJob } from "./workerProgram.ts";

@@ -14,7 +14,7 @@ import { Backlogs } from "./backlogs.ts";
 import { withRoutesOf } from "./selectService.ts";
 import { instancesOfWorker } from "./threadLinks.ts";
 import { ThreadTransport } from "./threadTransport.ts";
-import type { Command, SystemData, WorkerDescription, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
+import type { Answers, Command, SystemData, WorkerDescription, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
 /**
  * Hosts this thread's instances. Any error ends the thread, and with it the system.
@@ -22,9 +22,11 @@ import type { Command, SystemData, WorkerDescription, WorkerReport, WorkerSetup 
  * @param modules The modules that export the roles.
  */
 export async function runWorker(modules: readonly object[], rewritten: RewrittenSystem | undefined): Promise<void> {
-  const { system, data, thread, ports, backlogs } = (workerData as { readonly riven: WorkerSetup }).riven;
+  const { system, data, environment, thread, ports, backlogs } = (workerData as { readonly riven: WorkerSetup }).riven;
   const main = parentPort as MessagePort;
   const report = (content: WorkerReport): void => main.postMessage(content);
+  for (const name of Object.keys(process.env)) if (!(name in environment)) Reflect.deleteProperty(process.env, name);
+  Object.assign(process.env, environment);
   // Packages may extend the built-ins here as they may on the main thread.
   leaveBuiltInsUnlocked();
   const deployment = deployCopy(system, modules, rewritten);
@@ -53,20 +55,29 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
   });
   await runtime.opened();
 
-  const actions: Readonly<Record<Command, () => unknown>> = {
-    describe: () => undefined,
-    start: () => runtime.start(),
-    finish: () => runtime.finish(),
-    settle: () => runtime.settle(),
-    stop: () => runtime.stop().then(flushOutput),
-    flushOutput,
+  const hasUnfinishedWork = (): boolean => runtime.depth > 0 || runtime.hosts.some((host) => host.hasUnfinishedWork);
+  const actions: { readonly [C in Command]: () => Answers[C] | Promise<Answers[C]> } = {
+    describe: () => describe(deployment, instances),
+    start: () => void runtime.start(),
+    finish: () => runtime.finish().then(() => undefined),
+    settle: () => runtime.settle().then(() => undefined),
+    async stop() {
+      const dropsWork = runtime.hosts.some((host) => host.hasUnfinishedWork);
+      await runtime.stop();
+      await flushOutput();
+      return dropsWork;
+    },
+    async prepareExit() {
+      // A timeout that fires during the waits below needs another round, for its own writes.
+      const isUnfinished = hasUnfinishedWork();
+      await runtime.opened();
+      await flushOutput();
+      return isUnfinished || hasUnfinishedWork();
+    },
   };
   let previous = Promise.resolve();
   main.on("message", (command: Command) => {
-    previous = previous.then(async () => {
-      await actions[command]();
-      report({ kind: "done", description: command === "describe" ? describe(deployment, instances) : undefined });
-    });
+    previous = previous.then(async () => report({ kind: "done", answer: await actions[command]() }));
   });
 }
 

@@ -29,6 +29,8 @@ export interface ThreadSettings {
   readonly program: string;
   /** The most workers. */
   readonly threads: number;
+  /** The variables with which the workers load their modules. @defaultValue the present ones */
+  readonly loadingEnvironment?: NodeJS.ProcessEnv | undefined;
   /** Lets the process end while no call is pending. That loses nothing only if every message has a reply. */
   readonly mayExitWhenIdle: boolean;
 }
@@ -71,24 +73,22 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
   const backlogs = new Backlogs(count + 1);
   const workers = new Workers({
     program: settings.program,
+    loadingEnvironment: settings.loadingEnvironment,
     count,
     log,
     system,
     data: data?.path,
     backlogs: backlogs.memory,
   });
-  let servers: ThreadServers;
+  let servers: ThreadServers | undefined;
   try {
     servers = new ThreadServers(options, workers, backlogs);
     const descriptions = await workers.command("describe");
-    requireAgreement(
-      deployment,
-      ownValues,
-      descriptions.flatMap((description) => description ?? []),
-    );
+    requireAgreement(deployment, ownValues, descriptions);
     data?.recordLogs();
     await workers.command("start");
   } catch (error) {
+    servers?.ignoreExit();
     await workers.terminate();
     // The error of a module or a constructor says more than the news that its thread has failed.
     throw error instanceof Error && hasIdentity(error.cause) ? error.cause : error;

@@ -1,5 +1,5 @@
 /** The main thread's end of a system on threads. It carries the messages of all clients, and answers the ports. */
-import { clearInterval, setInterval } from "node:timers";
+import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
 import { DRAIN_MILLISECONDS } from "../kernel/host/openRequests.ts";
 import type { PortCalls } from "../kernel/parts/asyncPart.ts";
 import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
@@ -19,6 +19,10 @@ type OnAdmitted = (message: Outgoing) => void;
 /** A producer that fills a batch of this size posts it at once, so that the backlogs show it, and workers can begin. */
 const BATCH_BYTES = LIMIT_BYTES / 64;
 
+/** The longest wait for the workers to close their logs. Kubernetes allows thirty seconds, of which a drain takes twenty. */
+const STOP_MILLISECONDS = 5000;
+const EXIT_RECHECK_MILLISECONDS = 20;
+
 export class ThreadServers implements Servers {
   readonly #options: ServersOptions;
   readonly #workers: Workers;
@@ -30,8 +34,8 @@ export class ThreadServers implements Servers {
   /** Defined while messages have to wait. */
   #recheck: NodeJS.Timeout | undefined;
   #isFlushDue = false;
-  /** True if a call has been made since the workers last flushed their consoles. */
-  #mayHaveOutput = false;
+  /** `watched` means that the workers may have had work since they last prepared for the end of the process. */
+  #exit: "prepared" | "watched" | "stopped" = "prepared";
 
   constructor(options: ServersOptions, workers: Workers, backlogs: Backlogs) {
     const { deployment, parts, log } = options;
@@ -53,6 +57,7 @@ export class ThreadServers implements Servers {
     });
     // The workers decide whether the process stays alive.
     for (const port of workers.ports) port?.unref();
+    this.#watchExit();
   }
 
   createTransport(onAdmitted: OnAdmitted): Transport {
@@ -77,42 +82,60 @@ export class ThreadServers implements Servers {
   onBusy(isBusy: boolean): void {
     if (isBusy) this.#workers.hold();
     else this.#workers.release();
-    if (this.#mayHaveOutput) return;
-    this.#mayHaveOutput = true;
-    process.once("beforeExit", this.#flushOutput);
+    this.#watchExit();
   }
 
   async finish(): Promise<void> {
     const end = performance.now() + DRAIN_MILLISECONDS;
-    try {
+    const drain = async (): Promise<void> => {
       do await this.#workers.command("finish");
       while (this.#hasMessages && performance.now() < end);
-      await new Promise<void>(nextTurn); // the clients receive the last replies
-    } catch {
-      // A failure reaches the clients and `stopped`.
-    }
+    };
+    await within(DRAIN_MILLISECONDS, drain());
+    await new Promise<void>(nextTurn); // the clients receive the last replies
   }
 
   async stop(): Promise<void> {
+    const { deployment, log } = this.#options;
     clearInterval(this.#recheck);
-    process.off("beforeExit", this.#flushOutput);
-    this.#mayHaveOutput = true;
-    try {
+    this.ignoreExit();
+    const close = async (): Promise<void> => {
       await this.#workers.command("settle");
-      await this.#workers.command("stop");
-    } catch {
-      // As above.
-    }
+      const dropsWork = (await this.#workers.command("stop")).includes(true);
+      if (dropsWork) log(`${deployment.system.name} has stopped, and has cancelled its pending timeouts and requests.`);
+    };
+    // Ending a thread at any point is like a crash, which loses no acknowledged write.
+    if (!(await within(STOP_MILLISECONDS, close())))
+      log(
+        `A thread of ${deployment.system.name} did not stop in time, and was ended. A handler may be in a long loop.`,
+      );
     await Promise.all([this.#workers.terminate(), this.#ports?.close()]);
+  }
+
+  /** Must be called before the workers are ended. */
+  ignoreExit(): void {
+    this.#exit = "stopped";
+    process.off("beforeExit", this.#prepareExit);
   }
 
   get #hasMessages(): boolean {
     return this.#withheld.size > 0 || this.#links.unflushedBytes > 0 || !this.#backlogs.isEmpty;
   }
 
-  readonly #flushOutput = (): void => {
-    this.#mayHaveOutput = false;
-    this.#workers.command("flushOutput").catch(() => undefined);
+  #watchExit(): void {
+    if (this.#exit !== "prepared") return;
+    this.#exit = "watched";
+    process.once("beforeExit", this.#prepareExit);
+  }
+
+  /** As with the plain class, the process ends only after the timeouts that handlers have set. */
+  readonly #prepareExit = (): void => {
+    this.#exit = "prepared";
+    const onAnswers = (areUnfinished: readonly boolean[]): void => {
+      if (!areUnfinished.includes(true) && this.#backlogs.isEmpty) return;
+      setTimeout(() => this.#watchExit(), EXIT_RECHECK_MILLISECONDS);
+    };
+    this.#workers.command("prepareExit").then(onAnswers, () => undefined);
   };
 
   #receive(delivery: Delivery, destination: DeployedInstance): void {
@@ -162,4 +185,16 @@ export class ThreadServers implements Servers {
     clearInterval(this.#recheck);
     this.#recheck = undefined;
   }
+}
+
+/** Returns false if the time passes first. A failure of the threads ends the wait, and reaches the clients by itself. */
+function within(milliseconds: number, work: Promise<void>): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => resolve(false), milliseconds);
+    const end = (): void => {
+      clearTimeout(timer);
+      resolve(true);
+    };
+    work.then(end, end);
+  });
 }

@@ -13,6 +13,7 @@ import {
   mkdirSync,
   readFileSync,
   statSync,
+  type Stats,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -28,6 +29,7 @@ import { moduleOfRole } from "../../decorators/markers.ts";
 import { temporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
 import { withAncestors } from "../kernel/system/requireCurrent.ts";
 import type { Log } from "../kernel/wire/transport.ts";
+import { exportConditions } from "./exportConditions.ts";
 import { attachedBuilds } from "./attachBuild.ts";
 
 /** What the child process is asked to write. */
@@ -36,6 +38,8 @@ export interface ProgramJob {
   readonly modules: readonly string[];
   /** With `service`, it first runs `riven build` if the sources are TypeScript and have changed. */
   readonly content: "roles" | "rewrite" | "service";
+  /** See {@link exportConditions}. */
+  readonly conditions: readonly string[];
   /** Receives {@link PROGRAM_FILE} and {@link INPUTS_FILE}. */
   readonly directory: string;
 }
@@ -71,7 +75,9 @@ export async function prepareProgram(
   if (cached !== undefined && isCurrent(cached)) return { path: join(cached, PROGRAM_FILE), release: () => undefined };
   const directory = cached === undefined ? temporaryDirectory("riven-threads-") : { path: cached, release() {} };
   try {
-    const job = previousJob.then(() => runJob({ modules, content, directory: directory.path }, first, log));
+    const job = previousJob.then(() =>
+      runJob({ modules, content, conditions: exportConditions(), directory: directory.path }, first, log),
+    );
     previousJob = job.catch(() => undefined);
     await job;
   } catch (error) {
@@ -83,7 +89,7 @@ export async function prepareProgram(
 
 /** @throws Error when the module is unknown or is no file. */
 export function pathOfRole(role: RoleClass): string {
-  const path = pathOf(moduleOfRole(role) ?? "");
+  const path = pathOf(moduleOfRole(role)?.file ?? "");
   if (existsSync(path)) return path;
   throw new Error(`Riven cannot find the file that declares ${role.name}. ${BUNDLER_HELP}`);
 }
@@ -95,8 +101,17 @@ function pathOf(file: string): string {
 
 /** Identifies the content of a file without reading it. Installers set the time of modification, but not this one. */
 export function stampOf(path: string): string {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  return stats === undefined ? "absent" : `${String(stats.ctimeMs)} ${String(stats.size)}`;
+  const stats = statOf(path);
+  return stats === undefined ? "absent" : [stats.ino, stats.ctimeMs, stats.size].join(" ");
+}
+
+/** Returns undefined for any path that leads to no file, such as `data.json/index.ts`. */
+export function statOf(path: string): Stats | undefined {
+  try {
+    return statSync(path, { throwIfNoEntry: false });
+  } catch {
+    return undefined;
+  }
 }
 
 function isCurrent(directory: string): boolean {
@@ -114,7 +129,9 @@ function isCurrent(directory: string): boolean {
 function cacheFor(modules: readonly string[], content: ProgramJob["content"]): string | undefined {
   const packages = packagesAbove(modules[0] ?? "");
   if (packages === undefined) return undefined;
-  const key = createHash("sha256").update(JSON.stringify([modules, content, ownFile(), process.version]));
+  const key = createHash("sha256").update(
+    JSON.stringify([modules, content, exportConditions(), ownFile(), process.version]),
+  );
   const directory = join(packages, ".cache", "riven", "threads", key.digest("hex").slice(0, 16));
   try {
     mkdirSync(directory, { recursive: true });
@@ -161,7 +178,7 @@ function unpack(embedded: string, role: RoleClass): WorkerProgram {
   const path = join(directory.path, PROGRAM_FILE);
   writeFileSync(path, gunzipSync(Buffer.from(embedded, "base64")));
   // The packages that the plugin's option `external` names are installed beside the application's bundle.
-  const packages = packagesAbove(pathOf(moduleOfRole(role) ?? ""));
+  const packages = packagesAbove(pathOf(moduleOfRole(role)?.file ?? ""));
   if (packages !== undefined) symlinkSync(packages, join(directory.path, "node_modules"), "junction");
   return { path, release: () => directory.release() };
 }

@@ -23,6 +23,8 @@ export interface WorkerSetup {
   readonly system: SystemData;
   /** The directory for durable state, which the main thread has locked. */
   readonly data: string | undefined;
+  /** The application's present variables. They take effect once the worker has loaded its modules. */
+  readonly environment: NodeJS.ProcessEnv;
   readonly thread: number;
   readonly ports: readonly (MessagePort | undefined)[];
   /** The memory of `Backlogs`. */
@@ -37,9 +39,20 @@ export interface WorkerDescription {
   readonly values: readonly StartingValue[];
 }
 
-/** A worker answers each command, in order. It answers `describe` once it has recovered its durable state. */
-export type Command = "describe" | "start" | "finish" | "settle" | "stop" | "flushOutput";
+/** The result of each command. A worker answers them in order. */
+export interface Answers {
+  /** Comes once the worker has recovered its durable state. */
+  readonly describe: WorkerDescription;
+  readonly start: undefined;
+  readonly finish: undefined;
+  readonly settle: undefined;
+  /** These two deliver the logs and the console's output, and tell whether a timeout or a port's reply is still due. */
+  readonly stop: boolean;
+  readonly prepareExit: boolean;
+}
+
+export type Command = keyof Answers;
 
 export type WorkerReport =
   | { readonly kind: "log"; readonly line: string; readonly level: "info" | undefined }
-  | { readonly kind: "done"; readonly description: WorkerDescription | undefined };
+  | { readonly kind: "done"; readonly answer: Answers[Command] };

@@ -1,16 +1,19 @@
 /** The worker threads of one system, as the main thread sees them. They live and fail together. */
 import { MessageChannel, Worker, type MessagePort } from "node:worker_threads";
 import type { Log } from "../kernel/wire/transport.ts";
-import type { Command, WorkerDescription, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
+import { exportConditions } from "./exportConditions.ts";
+import type { Answers, Command, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
 export interface WorkersOptions extends Pick<WorkerSetup, "system" | "data" | "backlogs"> {
   /** The path of the module that each worker runs. */
   readonly program: string;
   readonly count: number;
+  /** The variables with which the modules are loaded. @defaultValue the present ones */
+  readonly loadingEnvironment?: NodeJS.ProcessEnv | undefined;
   readonly log: Log;
 }
 
-type Done = (description: WorkerDescription | undefined) => void;
+type Done = (answer: Answers[Command]) => void;
 
 export class Workers {
   /** The main thread's ports, by thread. */
@@ -21,7 +24,9 @@ export class Workers {
   #ending: Promise<unknown> | undefined;
   #holds = 0;
 
-  constructor({ program, count, log, ...shared }: WorkersOptions) {
+  constructor({ program, count, log, loadingEnvironment, ...shared }: WorkersOptions) {
+    // A test runner replaces `process.env`, and Node would copy the original.
+    const environment = { ...process.env };
     const mesh = connectAll(count + 1);
     let onFailed: (failure: Promise<Error>) => void;
     this.failed = new Promise((resolve) => (onFailed = resolve));
@@ -32,19 +37,18 @@ export class Workers {
     };
     this.ports = mesh[count] ?? [];
     this.#workers = mesh.slice(0, count).map((ports, thread) => {
-      const setup: WorkerSetup = { ...shared, thread, ports };
+      const setup: WorkerSetup = { ...shared, environment, thread, ports };
       const worker = new Worker(program, {
         workerData: { riven: setup },
         transferList: ports.filter((port) => port !== undefined),
         // The program is compiled and bound, so a worker needs none of the main thread's loaders.
-        execArgv: ["--enable-source-maps"],
-        // A test runner replaces `process.env`, and Node would copy the original.
-        env: { ...process.env },
+        execArgv: ["--enable-source-maps", ...exportConditions().map((name) => `--conditions=${name}`)],
+        env: loadingEnvironment ?? environment,
       });
       const waiting: Done[] = [];
       worker.on("message", (report: WorkerReport) => {
         if (report.kind === "log") log(report.line, ...(report.level === undefined ? [] : [report.level]));
-        if (report.kind === "done") waiting.shift()?.(report.description);
+        if (report.kind === "done") waiting.shift()?.(report.answer);
       });
       worker.on("error", (error: unknown) => fail(`failed: ${describeCause(error)}`, error));
       worker.on("exit", (code) => fail(`exited with the code ${String(code)}.`));
@@ -67,11 +71,11 @@ export class Workers {
    *
    * @throws The error of {@link failed}.
    */
-  async command(command: Command): Promise<readonly (WorkerDescription | undefined)[]> {
+  async command<C extends Command>(command: C): Promise<readonly Answers[C][]> {
     this.hold();
     const answers = this.#workers.map(({ worker, waiting }) => {
       worker.postMessage(command);
-      return new Promise<WorkerDescription | undefined>((resolve) => waiting.push(resolve));
+      return new Promise<Answers[C]>((resolve) => waiting.push(resolve as Done));
     });
     const outcome = await Promise.race([Promise.all(answers), this.failed]);
     this.release();

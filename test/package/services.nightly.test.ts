@@ -1,6 +1,6 @@
 /** Runs one service from the packed package, in every set-up that docs/guides/service.md names. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeFiles, type Files } from "../support/writeFiles.ts";
@@ -131,6 +131,61 @@ describe("under tsx", () => {
     const folder = join(project, "tsx-commonjs");
     if (!existsSync(folder)) createApplication("tsx-commonjs", "commonjs");
     expect(run(nodeOf(version), folder, TSX, "src/main.ts")).toContain(`passed\n${EXPECTED}\n`);
+  });
+});
+
+describe("a script", () => {
+  let cwd: string;
+  const script = (...args: readonly string[]): string => node(cwd, TSX, "src/main.ts", ...args);
+  const rate = (value: number): Files => ({
+    [`packages/${String(value)}/package.json`]: { name: "rates", type: "module", exports: "./index.js" },
+    [`packages/${String(value)}/index.js`]: `export const rate = () => ${String(value)};`,
+    [`packages/${String(value)}/index.d.ts`]: "export declare const rate: () => number;",
+  });
+  function install(value: number): void {
+    rmSync(join(cwd, "node_modules/rates"), { force: true });
+    symlinkSync(join(cwd, "node_modules/.store/packages", String(value)), join(cwd, "node_modules/rates"));
+  }
+
+  beforeAll(() => {
+    cwd = createApplication(
+      "script",
+      "module",
+      {},
+      {
+        "src/counter.ts": `import { rate } from "rates"; import { Ask, pure, Service, sink } from "riven";
+        const currentRate = pure((): number => rate());
+        export const stall = sink((): void => { for (;;); });
+        @Service() export class Prices {
+          private readonly prices = new Map<string, number>();
+          @Ask() get(name: string): number { return (this.prices.get(name) ?? 1) * currentRate(); }
+          @Ask() later(name: string): void { setTimeout(() => console.log("timeout", this.prices.get(name)), 300); }
+          @Ask() spin(name: string): void { this.prices.delete(name); stall(); }
+        }`,
+        "src/count.ts": "export {};",
+        "src/main.ts": `import { service, stop } from "riven/runtime"; import { Prices } from "./counter.js";
+        const prices = await service(Prices, { threads: 2 });
+        if (process.argv[2] === "later") await prices.later("a");
+        else if (process.argv[2] === "spin") await Promise.all([prices.spin("a").catch((error) => console.log(error.name)), stop(prices)]);
+        else console.log(await prices.get("a"));`,
+      },
+    );
+    writeFiles(join(cwd, "node_modules/.store"), { ...rate(1), ...rate(2) });
+    install(1);
+  });
+
+  it("runs a package that has been upgraded by a symbolic link", () => {
+    expect(script()).toMatch(/^passed\n1\n/);
+    install(2);
+    expect(script()).toMatch(/^passed\n2\n/);
+  });
+
+  it("ends only after a method's timeout", () => {
+    expect(script("later")).toMatch(/^passed\ntimeout undefined\n/);
+  });
+
+  it("stops although a method never returns", () => {
+    expect(script("spin")).toMatch(/^passed\nOutcomeUnknown\n[^]*did not stop in time/);
   });
 });
 

@@ -3,9 +3,10 @@
  * runtime/threads/workerProgram.ts. Its argument is a `ProgramJob`. It writes progress to standard error, and the reason
  * for a failure to standard output.
  */
-import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { dirname, join, relative } from "node:path";
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { createRequire, isBuiltin } from "node:module";
+import { dirname, join, relative, resolve } from "node:path";
+import { isRivenFile } from "../../plugin/loader/bindModule.ts";
 import { readDigests } from "../../plugin/loader/markCurrent.ts";
 import {
   describeMissingBuild,
@@ -15,12 +16,15 @@ import {
   INPUTS_FILE,
   PROGRAM_FILE,
   stampOf,
+  statOf,
   withAncestors,
   type ProgramJob,
 } from "../../runtime/threads/index.ts";
 import { bundleWorker } from "../cluster/bundleWorker.ts";
 import { manifestIn } from "../cluster/bundleModules.ts";
 import { tuneV8ForShortRuns } from "../tuneV8.ts";
+
+const EXTENSIONS = ["ts", "tsx", "mts", "cts", "js", "jsx", "mjs", "cjs", "json"];
 
 try {
   await prepare(JSON.parse(process.argv[2] ?? "") as ProgramJob);
@@ -29,31 +33,76 @@ try {
   process.exitCode = 1;
 }
 
-async function prepare({ modules, content, directory }: ProgramJob): Promise<void> {
+async function prepare(job: ProgramJob): Promise<void> {
+  const [first = ""] = job.modules;
+  const mayBuild = job.content === "service" && isTypeScript(first);
+  // The digests of a build cover only its sources. An outdated program may also mean a new package or configuration.
+  const needsBuild = mayBuild && (existsSync(join(job.directory, INPUTS_FILE)) || !isBuilt(first));
+  if (needsBuild) await build(first);
+  const isComplete = await writeProgram(job, mayBuild && !needsBuild);
+  if (isComplete) return;
+  await build(first);
+  await writeProgram(job, false);
+}
+
+/**
+ * @param mustBeAnalysed Writes nothing, and returns false, if the program has a source that the build has not seen. A
+ *   new `helper.ts` beside `helper/index.ts` changes no digest.
+ */
+async function writeProgram(
+  { modules, content, conditions, directory }: ProgramJob,
+  mustBeAnalysed: boolean,
+): Promise<boolean> {
   const [first = ""] = modules;
-  const isSource = /\.[cm]?ts$/.test(first);
-  if (content === "service" && isSource && !isBuilt(first)) await build(first);
   const folders = content === "service" ? [dirname(first)] : withAncestors(dirname(first));
   const [index] = content === "roles" ? [] : folders.flatMap((folder) => findGenerated(folder, "index", first) ?? []);
   if (content !== "roles" && index === undefined) throw new Error(describeMissingBuild(first));
+  // An edit of a module that only declares types changes the schema, and so needs a build too.
+  const analysed = isTypeScript(first) && index !== undefined ? sourcesOf(index) : [];
+  const isUnanalysed = (path: string): boolean =>
+    isTypeScript(path) && !isRivenFile(path) && !analysed.includes(path) && dirname(path) !== dirname(index ?? "");
 
   // Another process may be loading the present files. The draft is as deep as they are, so its source map fits.
   const draft = mkdtempSync(`${directory}-`);
   try {
     const begun = statSync(draft).ctimeMs;
-    const bundled = await bundleWorker({ roles: modules, rewritten: index }, { outfile: join(draft, PROGRAM_FILE) });
-    // An edit of a module that only declares types changes the schema, and so needs a build too.
-    const configuration = manifestIn(dirname(first), "tsconfig.json") ?? [];
-    const inputs = [bundled, isSource && index !== undefined ? sourcesOf(index) : [], configuration].flat();
+    const candidates: string[] = [];
+    const onImport = (specifier: string, folder: string): void =>
+      void candidates.push(...candidatesOf(specifier, folder));
+    const options = { outfile: join(draft, PROGRAM_FILE), conditions, onImport };
+    const bundled = await bundleWorker({ roles: modules, rewritten: index }, options);
+    if (mustBeAnalysed && bundled.some(isUnanalysed)) return false;
+    const configuration = ["tsconfig.json", "package.json"].flatMap((name) => manifestIn(dirname(first), name) ?? []);
     // A file that was saved meanwhile may have been read in its earlier version.
-    const isSettled = (path: string): boolean => (statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0) <= begun;
-    const stamps = inputs.map((path) => [path, isSettled(path) ? stampOf(path) : "unknown"]);
+    const isSettled = (path: string): boolean => (statOf(path)?.ctimeMs ?? 0) <= begun;
+    const inputs = new Set([...bundled, ...analysed, ...candidates, ...configuration]);
+    const stamps = [...inputs].map((path) => [path, isSettled(path) ? stampOf(path) : "unknown"]);
     writeFileSync(join(draft, INPUTS_FILE), JSON.stringify(Object.fromEntries(stamps)));
     for (const name of [`${PROGRAM_FILE}.map`, PROGRAM_FILE, INPUTS_FILE])
       renameSync(join(draft, name), join(directory, name));
+    return true;
   } finally {
     rmSync(draft, { recursive: true, force: true });
   }
+}
+
+function isTypeScript(path: string): boolean {
+  return /\.[cm]?ts$/.test(path);
+}
+
+/**
+ * Lists the files that decide what an import stands for, with their symbolic links unresolved. pnpm upgrades a package
+ * by changing such a link, and leaves the earlier files in place.
+ */
+function candidatesOf(specifier: string, folder: string): readonly string[] {
+  if (isBuiltin(specifier)) return [];
+  if (specifier.startsWith(".")) {
+    const path = resolve(folder, specifier);
+    const stems = /\.[cm]?[jt]sx?$/.test(path) ? [path.replace(/\.\w+$/, "")] : [path, join(path, "index")];
+    return stems.flatMap((stem) => EXTENSIONS.map((extension) => `${stem}.${extension}`));
+  }
+  const name = /^(?:@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? specifier;
+  return withAncestors(folder).map((ancestor) => join(ancestor, "node_modules", name, "package.json"));
 }
 
 /** Lists the absolute paths of the files from which a generated module was built. */
@@ -92,5 +141,5 @@ async function build(module: string): Promise<void> {
   });
   if (exitCode !== 0) throw new Error(`riven build has refused ${relative(cwd, module)}.\n\n${output}`);
   // The warnings precede the verdict of the verifier. Its details are for those who run the command themselves.
-  process.stderr.write(/^[^]*?^verified: .*\n/m.exec(output)?.[0] ?? output);
+  process.stderr.write(/^[^]*?^(?:partly )?verified: .*\n/m.exec(output)?.[0] ?? output);
 }

@@ -31,6 +31,10 @@ export interface BundleOptions {
   readonly isPlain?: boolean;
   /** Also bundles installed packages other than Riven. */
   readonly withPackages?: boolean;
+  /** Further conditions for the exports of packages. */
+  readonly conditions?: readonly string[];
+  /** Sees each import of a module that is not Riven's, with the folder from which it is resolved. */
+  readonly onImport?: (specifier: string, folder: string) => void;
   /** Also bundles Riven, which then loads as one file. */
   readonly withRiven?: boolean;
   /** Keeps Riven external even where it is TypeScript, as in its own repository. */
@@ -61,7 +65,7 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       bundle: true,
       format: "esm",
       platform: "node",
-      conditions: ["module-sync"], // Node's conditions, without the bundler-only `module`
+      conditions: ["module-sync", ...(options.conditions ?? [])], // Node's conditions, without the bundler-only `module`
       target: standaloneRoot === undefined ? `node${process.versions.node}` : "node20.19",
       keepNames: true, // roles are identified by class name
       sourcemap: standaloneRoot === undefined ? "linked" : "external",
@@ -74,7 +78,7 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
         __filename: `${IMPORT_META}.filename`,
       },
       banner: { js: REQUIRE },
-      plugins: [overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
+      plugins: [observed(options), overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
       ...(standaloneRoot !== undefined && { absWorkingDir: standaloneRoot }),
       ...(tsconfig !== undefined && { tsconfig }),
     });
@@ -111,6 +115,19 @@ const REQUIRE =
 
 /** Replaces `import.meta`, so that a bundled module still sees its original location. */
 const IMPORT_META = "importMeta";
+
+function observed({ onImport }: BundleOptions): Plugin {
+  return {
+    name: "observed",
+    setup(builder) {
+      if (onImport === undefined) return;
+      builder.onResolve({ filter: /./ }, ({ path, importer, resolveDir }) => {
+        if (isAbsolute(importer) && !isRivenFile(importer) && resolveDir !== "") onImport(path, resolveDir);
+        return undefined;
+      });
+    },
+  };
+}
 
 function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   return {

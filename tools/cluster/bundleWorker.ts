@@ -21,7 +21,7 @@ export interface WorkerModules {
 /** Writes the program, and returns its inputs as {@link bundleModules} does. */
 export function bundleWorker(
   { roles, rewritten }: WorkerModules,
-  options: Pick<BundleOptions, "outfile" | "standaloneRoot" | "external">,
+  options: Pick<BundleOptions, "outfile" | "standaloneRoot" | "external" | "conditions" | "onImport">,
 ): Promise<readonly string[]> {
   const names = roles.map((_, index) => `module${String(index)}`);
   const entry = [

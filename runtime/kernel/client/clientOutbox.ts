@@ -50,7 +50,8 @@ export class ClientOutbox implements Outbox {
     const mismatch = input?.read(this.#self.role, payload).problem;
     const problem = mismatch ?? findVariantProblem(handler, written);
     if (problem !== undefined) return printRejection(printLogical(this.#self), target.role, handler.message, problem);
-    if (findSizeProblem(payload, "external") !== undefined) return "its payload is too large";
+    const excess = findSizeProblem(payload, "external");
+    if (excess !== undefined) return `its payload is too large: ${excess}`;
     const destination = this.#router.destinationOf(target, handler, written, this.#self.node);
     return destination === undefined ? `there is no ${printLogical(target)}` : { destination, handler, payload };
   }

@@ -183,6 +183,11 @@ export class ComponentHost {
     return this.#assembly.continuations?.awaited() ?? [];
   }
 
+  /** See {@link Scheduler.hasUnfinishedWork}. */
+  get hasUnfinishedWork(): boolean {
+    return this.#assembly.continuations?.hasUnfinishedWork() === true;
+  }
+
   /** The bytes of the messages that wait for a sync. */
   get held(): number {
     return this.#assembly.durability?.held ?? 0;

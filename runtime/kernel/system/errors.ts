@@ -29,21 +29,22 @@ export function errorClassesOf(
  * Returns the payload of a reply that rejects its request. Only the author of a class can know that its data is fit for
  * callers: the `TypeError` of `new URL("redis://app:hunter2#@cache")` has the password in its `input`.
  *
- * @param isOfPort The error stays in its process, where a handler may need a detail such as the violated constraint.
+ * @param staysInProcess The error is that of a port, or goes to the application from one of its threads. Its receiver
+ *   may need a detail such as the violated constraint.
  */
-export function rejectionOf(thrown: unknown, classes: ErrorClasses, isOfPort = false): object {
+export function rejectionOf(thrown: unknown, classes: ErrorClasses, staysInProcess = false): object {
   const name = nearestClass(Object(thrown) as object, classes);
   // An unexported `class DbError extends AppError` may add a connection string to the data of its exported base.
   const own = Reflect.getPrototypeOf(Object(thrown) as object);
   const isOfOwnClass = classes.get(name) === own && !withPrivateData.has(thrown as object);
   const isExported = isOfOwnClass && !BUILT_IN_ERRORS.some(({ prototype }) => prototype === own);
-  const sendsData = isExported || isOfPort;
+  const sendsData = isExported || staysInProcess;
   const causes = sendsData ? causesOf(thrown, MAX_CAUSES) : [];
   return {
     error: sendsData ? dataOfError(thrown) : describeError(thrown),
     ...(name !== undefined && { class: name }),
     ...(causes.length > 0 && { causes }),
-    ...(isOfPort && !isExported && { isPrivate: true }),
+    ...(staysInProcess && !isExported && { isPrivate: true }),
   };
 }
 

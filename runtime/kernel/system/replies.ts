@@ -101,7 +101,7 @@ export function replyTo({ ask, asker, address }: Request, from: DeployedNode, ou
   const payload =
     "error" in outcome
       ? encodePayload({
-          ...rejectionOf(outcome.error, ask.errors, ask.isOfPort),
+          ...rejectionOf(outcome.error, ask.errors, ask.isOfPort || outcome.frames !== undefined),
           ...(outcome.frames !== undefined && { frames: outcome.frames }),
         })
       : encodePayload(outcome, ask.shapes.writing);

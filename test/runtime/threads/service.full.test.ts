@@ -64,9 +64,23 @@ describe("a service on threads", () => {
     expect((error as Error).stack?.split("\n")[1]).toMatch(/deposit .*bank.services\.ts:29:/);
     expect(lines).toHaveLength(1);
 
+    expect(await failureOf(bank.refuse("ada"))).toMatchObject({ cause: { name: "RangeError", message: "by policy" } });
     await expect(bank.deposit(7 as never)).rejects.toThrow(NotSent);
     await expect(bank.audit()).rejects.toThrow("put @Ask() on that method of Bank");
     expect(() => (LIMITS.overdraft = 100)).toThrow(TypeError);
+  });
+
+  it("gives its threads the settings that the application had when it imported the class", async () => {
+    process.env["FIRST_TICKET"] = "100";
+    const tickets = await openTickets().finally(() => delete process.env["FIRST_TICKET"]);
+    expect(await tickets.next("ada")).toBe(1);
+  });
+
+  it("says that stopping has cancelled a timeout", async () => {
+    const bank = await openBank();
+    await bank.depositSoon("ada");
+    await stop(bank);
+    expect(lines.at(-1)).toBe("Bank has stopped, and has cancelled its pending timeouts and requests.");
   });
 
   it("handles a burst far beyond its queues in order, without a deadline, and finishes it before it stops", async () => {
@@ -125,11 +139,9 @@ describe("a service does not start", () => {
     );
   });
 
-  it("if its threads would see another setting than the application, and it frees the directory", async () => {
-    process.env["FIRST_TICKET"] = "100";
-    const failure = await failureOf(openBank()).finally(() => delete process.env["FIRST_TICKET"]);
-    expect(String(failure)).toContain("The threads of Bank differ in FIRST_TICKET of");
-    expect(await (await openBank()).balance("ada")).toBe(0);
+  it("for a subclass without a decorator of its own", async () => {
+    class Branch extends Bank {}
+    await expect(service(Branch, { data, log })).rejects.toThrow("Branch extends the service Bank, but is none itself");
   });
 
   it("for a role of a protocol, or for an invalid number of threads", async () => {

@@ -3,7 +3,7 @@ import { createHmac } from "node:crypto";
 import { Ask, Durable, Service, port, pure, sink } from "riven";
 
 export const LIMITS = { overdraft: 0 };
-export const FIRST_TICKET = Number(process.env["FIRST_TICKET"] ?? 1);
+const FIRST_TICKET = Number(process.env["FIRST_TICKET"] ?? 1);
 
 export class Overdrawn extends Error {
   constructor(readonly missing: number) {
@@ -44,6 +44,15 @@ export class Bank {
     if (how === "exit") thread.exit();
     else thread.throwLater();
     return this.balances.get(account) ?? 0;
+  }
+
+  @Ask() depositSoon(account: string): void {
+    // riven-disable-next-line RVN165 -- the tests stop the service before this timer
+    setTimeout(() => this.balances.set(account, 1), 3_600_000);
+  }
+
+  @Ask() refuse(account: string): void {
+    throw new Error(`${String(this.balances.get(account))} is refused`, { cause: new RangeError("by policy") });
   }
 
   audit(): void {}

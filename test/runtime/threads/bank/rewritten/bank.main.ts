@@ -36,6 +36,15 @@ export class BankMain {
     else thread.throwLater();
     return this.balances.get(account) ?? 0;
   }
+
+  @Ask() depositSoon(account: string): void {
+    // riven-disable-next-line RVN165 -- the tests stop the service before this timer
+    setTimeout(() => this.balances.set(account, 1), 3_600_000);
+  }
+
+  @Ask() refuse(account: string): void {
+    throw new Error(`${String(this.balances.get(account))} is refused`, { cause: new RangeError("by policy") });
+  }
 }
-// riven checksum a5dc2198
+// riven checksum 376b95f3
 //# sourceMappingURL=bank.main.ts.map

@@ -25,11 +25,11 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "test/runtime/threads/bank/services.ts": "a223cb890af6cc1b",
+      "test/runtime/threads/bank/services.ts": "c71b852914180ea7",
     },
   },
 };
 
 export { schema };
 export default rewritten;
-// riven checksum 36e243c8
+// riven checksum 5a83887c

@@ -7,7 +7,7 @@
 import type { KeyValue, RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "0650b46b910d41e8",
+  messages: "a36a7a4b91719a59",
   roles: {
     Bank: {
       components: {
@@ -15,6 +15,7 @@ export const routing: RoutingTable = {
           partitions: 2,
           partitioned: true,
           durable: ["balances"],
+          continues: true,
           owners: { balances: (keys: readonly [string]) => keys[0] },
           coordinator: "coordinator",
           replicates: [],
@@ -33,6 +34,8 @@ export const routing: RoutingTable = {
           },
         },
         crash: { component: "main", key: (m: { account: string }) => m.account, by: "m.account" },
+        depositSoon: { component: "main", key: (m: { account: string }) => m.account, by: "m.account" },
+        refuse: { component: "main", key: (m: { account: string }) => m.account, by: "m.account" },
       },
       timers: {},
     },
@@ -50,4 +53,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum b35571f9
+// riven checksum de59bb0c

@@ -12,6 +12,7 @@ export const schema: ProtocolSchema = {
     "Bank": {
       "external": false,
       "parameters": [],
+      "needsLoader": true,
       "durable": {"balances": {"kind": "map", "key": {"kind": "string"}, "value": {"kind": "number"}}},
       "durablePrimitives": ["balances"],
       "handlers": {
@@ -61,6 +62,18 @@ export const schema: ProtocolSchema = {
           },
           "parameters": ["account", "how"],
           "reply": {"kind": "number"},
+          "senders": ["Client"]
+        },
+        "depositSoon": {
+          "payload": {"kind": "object", "properties": [{"name": "account", "schema": {"kind": "string"}}]},
+          "parameters": ["account"],
+          "reply": {"kind": "undefined"},
+          "senders": ["Client"]
+        },
+        "refuse": {
+          "payload": {"kind": "object", "properties": [{"name": "account", "schema": {"kind": "string"}}]},
+          "parameters": ["account"],
+          "reply": {"kind": "undefined"},
           "senders": ["Client"]
         }
       }
@@ -126,12 +139,16 @@ export const schema: ProtocolSchema = {
     "Bank.balance": ["frozen"],
     "Bank.transfer": ["frozen"],
     "Bank.crash": ["frozen"],
+    "Bank.depositSoon": ["frozen"],
+    "Bank.refuse": ["frozen"],
     "Tickets.next": ["frozen"],
     "Tickets.signed": ["frozen"],
     "Tickets.approved": ["frozen"],
     "Tickets.approvedAtOnce": ["frozen"]
   },
   "errors": ["Overdrawn"],
-  "plan": {"payloads": {"Tickets.approved": ["closed"], "Tickets.approvedAtOnce": ["closed"]}}
+  "plan": {
+    "payloads": {"Bank.depositSoon": ["closed"], "Tickets.approved": ["closed"], "Tickets.approvedAtOnce": ["closed"]}
+  }
 };
-// riven checksum 787631b7
+// riven checksum 814f8768

@@ -4,6 +4,7 @@ import * as mutants from "../../support/runtimeMutants.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
 import * as gather from "../../fixtures/verify/gather.ts";
 import * as keepers from "../../fixtures/verify/keeper.ts";
+import { checkFixture, loadBoth, readFixture } from "../../support/fixtures.ts";
 import { byTier } from "../../support/tier.ts";
 
 const { keeper, durableKeeper, slotsInMemory, slotsOnDisk } = keepers;
@@ -220,4 +221,9 @@ describe("catches a bug in replication, coordination or merging", () => {
       for (const name of names) expect(text).toContain(name);
     },
   );
+});
+
+it("orders a repeated round before the messages whose records a crash has lost together with its first run", async () => {
+  const fixture = readFixture("recovery-raises-epochs");
+  expectRefinement(verifySystem({ ...(await loadBoth(fixture, checkFixture(fixture))), firstSeed: 17, seeds: 1 }));
 });

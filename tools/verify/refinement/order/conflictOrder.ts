@@ -9,7 +9,7 @@
  */
 import { INITIAL_PROMISES, type DeployedInstance } from "../../../../runtime/index.ts";
 import { entry } from "../../../collections.ts";
-import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
+import type { Access, Activation, Cell, Fragment, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
 import { ignoredAt } from "../visibleRun.ts";
 import { broadcastOf, isAboveRoutingKey, isPartitionedState, isRound } from "../../replication.ts";
@@ -100,13 +100,24 @@ function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<Touc
   const incarnations = new Map<number, Map<Cell, ActivationAccess[]>>();
   for (const activation of activations) {
     const isReplicated = isRound(deployment, activation);
-    for (const { accesses, ...fragment } of activation.fragments) {
+    for (const fragment of activation.fragments) {
       const { incarnation } = isReplicated ? activation : fragment;
+      const { accesses } = isReplicated ? firstRunOf(fragment, activation) : fragment;
       const byCell = entry(incarnations, incarnation, () => new Map());
       for (const access of accesses) entry(byCell, access.cell, () => []).push({ activation, access });
     }
   }
   return incarnations.values();
+}
+
+/**
+ * A crash may lose a partition's record of a round, with those of the messages that it has handled since. The round is
+ * then repeated, but took effect before those messages.
+ */
+function firstRunOf(fragment: Fragment, { redone }: Activation): Fragment {
+  return (
+    redone.find(({ instance, handler }) => instance === fragment.instance && handler === fragment.handler) ?? fragment
+  );
 }
 
 /** Returns the accesses to a cell and the writes to its containers, in order, or undefined if all are reads. */

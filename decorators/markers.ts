@@ -13,7 +13,6 @@ import {
   type Marks,
   type MemberContext,
   type RoleDescription,
-  type RoleModule,
   type OnOptions,
   type Trigger,
   type Dependency,
@@ -105,19 +104,24 @@ export function Role(options: RoleOptions = {}): ClassMarker {
     throw new TypeError("Only an external role lists its asks. Put @Ask() on the handlers of this role instead.");
   }
   const asks = options.asks && new Map(options.asks.map((handler) => [handler, deadlineOf("@Role", options)]));
-  return markRole("@Role", { external, ...(asks && { asks }) }, { file: callerFile(Role) });
+  return markRole("@Role", { external, ...(asks && { asks }) }, callerFile(Role));
 }
 
-export function markRole(decorator: string, kind: Omit<RoleDescription, "name">, module: RoleModule): ClassMarker {
+/** @param file The module that declares the class. */
+export function markRole(
+  decorator: string,
+  kind: Omit<RoleDescription, "name">,
+  file: string | undefined,
+): ClassMarker {
   return (target, context) => {
     const description = { name: context?.name ?? declaredName(target), ...kind };
-    marksToExtend(decorator, target, context).role = { description, prototype: target.prototype, module };
+    marksToExtend(decorator, target, context).role = { description, prototype: target.prototype, file };
   };
 }
 
-/** Describes the module that has declared a role. Threads load the class from there. */
-export function moduleOfRole(target: RoleClass): RoleModule | undefined {
-  return ancestorsOf(target).find(({ marks }) => marks.role !== undefined)?.marks.role?.module;
+/** Returns the module that has declared a role, as `callerFile` names it. Threads load the class from there. */
+export function moduleOfRole(target: RoleClass): string | undefined {
+  return ancestorsOf(target).find(({ marks }) => marks.role !== undefined)?.marks.role?.file;
 }
 
 /**

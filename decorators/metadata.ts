@@ -17,17 +17,6 @@ export interface RoleDescription {
   readonly asks?: ReadonlyMap<string, number>;
 }
 
-/** The module that has declared a role. */
-export interface RoleModule {
-  /** See `callerFile`. */
-  readonly file: string | undefined;
-  /**
-   * For a service, the environment variables while the module was loaded. Its threads load it with these, so
-   * `const RATE = Number(process.env.RATE)` has one value even if the application calls `dotenv.config()` in between.
-   */
-  readonly environment?: { readonly [name: string]: string | undefined };
-}
-
 /** The options of {@link On}. */
 export interface OnOptions {
   /**
@@ -90,7 +79,9 @@ const MARKS = Symbol.for("riven.marks");
 /** The marks of one class declaration. Members appear in the order of decoration. */
 export interface Marks {
   /** `prototype` identifies the class that `@Role` received, which a decorator above it may replace by a subclass. */
-  role: { readonly description: RoleDescription; readonly prototype: unknown; readonly module: RoleModule } | undefined;
+  role:
+    | { readonly description: RoleDescription; readonly prototype: unknown; readonly file: string | undefined }
+    | undefined;
   readonly triggers: Map<string, Trigger>;
   readonly fifo: Set<string>;
   readonly dependencies: Map<string, readonly Dependency[]>;

@@ -1,6 +1,5 @@
 import { callerFile } from "./callerFile.ts";
 import { markRole, type ClassMarker } from "./markers.ts";
-import type { RoleModule } from "./metadata.ts";
 import type { ComponentStep } from "./plan.ts";
 
 /** The name of a parameter, a path such as `"order.sku"`, or a list of those. */
@@ -37,8 +36,5 @@ export interface ServiceOptions extends Pick<ComponentStep, "borrows" | "order" 
  * ```
  */
 export function Service(_options: ServiceOptions = {}): ClassMarker {
-  const environment = {
-    ...(globalThis as { readonly process?: { readonly env: RoleModule["environment"] } }).process?.env,
-  };
-  return markRole("@Service", { external: false, isService: true }, { file: callerFile(Service), environment });
+  return markRole("@Service", { external: false, isService: true }, callerFile(Service));
 }

@@ -14,7 +14,7 @@ import { inline } from "./interpreter/execute.ts";
 import { constantsUsed } from "./initialisation/constants.ts";
 import { initializeModules } from "./initialisation/initialHeap.ts";
 import { distrustLateChanges, type Loading } from "./initialisation/loading.ts";
-import { distrustModuleState, isReachable, modifiedAt } from "./initialisation/moduleState.ts";
+import { distrustModuleState, dependsOnApplication, modifiedAt } from "./initialisation/moduleState.ts";
 import type { Program } from "./ir/ir.ts";
 import type { World } from "./memory/activation.ts";
 import { effort } from "./memory/precision.ts";
@@ -173,11 +173,11 @@ function moduleChanges(world: World): number {
 function queriesOf(
   world: LoadedWorld,
   declarations: Declarations,
-): Pick<Analysis, "loading" | "modifiedAt" | "isReachable" | "key"> {
+): Pick<Analysis, "loading" | "modifiedAt" | "dependsOnApplication" | "key"> {
   return {
     loading: world.loading,
     modifiedAt: (slot, property) => modifiedAt(world, slot, property),
-    isReachable: (slot) => isReachable(world, declarations.topLevel, slot),
+    dependsOnApplication: (slot) => dependsOnApplication(world, declarations.topLevel, slot),
     key: (code, message) => analyseKey(world, code, message, declarations.definitions()),
   };
 }

@@ -192,8 +192,8 @@ export interface Analysis extends Coverage {
   readonly loading: Loading;
   /** Returns a place where a function changes a module variable or a static property, or an object in it. */
   modifiedAt(slot: Slot, property?: string): Span | undefined;
-  /** Tests whether the application can get hold of the data in a module variable. */
-  isReachable(slot: Slot): boolean;
+  /** Tests whether the application can influence a module variable, through its data or the environment. */
+  dependsOnApplication(slot: Slot): boolean;
   /** @param code Returns the key function. */
   key(code: Code, message: Message): AnalysedKey;
 }

@@ -10,7 +10,7 @@ import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./routing/emitRouting.ts";
 import { keyCodeOf } from "./routing/keyCode.ts";
 import { emitSchema } from "./emitSchema.ts";
-import { emitServices } from "./emitServices.ts";
+import { emitServices, hiddenFromApplication } from "./emitServices.ts";
 import { classesOf } from "../frontend/read/classesOf.ts";
 import { printSources } from "./printSources.ts";
 import { outputClasses } from "./outputClasses.ts";
@@ -100,8 +100,10 @@ export function emitComponents(
   const hasServices = options.schema !== undefined && protocol.roles.some(({ isService }) => isService);
   const emitForServices = (): EmittedFile => {
     const errors = new Map([...classesOf(open)].filter(([name]) => options.schema?.errors?.includes(name)));
-    const reachable = constants.filter((constant) => constant.isExported || analysis.isReachable(constant));
-    return emitServices(protocol, { constants: reachable, errors, digests }, context);
+    const hidden = constants.find((constant) => !constant.isExported && analysis.dependsOnApplication(constant));
+    if (hidden !== undefined) throw hiddenFromApplication(hidden, context);
+    const exported = constants.filter(({ isExported }) => isExported);
+    return emitServices(protocol, { constants: exported, errors, digests }, context);
   };
   return [
     ...(hasServices ? [emitForServices()] : []),

@@ -2,6 +2,7 @@ import type { ts } from "ts-morph";
 import type { Loading } from "../core/declarations.ts";
 import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
 import type { Protocol } from "../model/protocol.ts";
+import { EmissionError } from "./emissionError.ts";
 import { printOriginals } from "./emitConstants.ts";
 import { listUses } from "./emitIndex.ts";
 import { filesOf, originalRole, outputExtension, type OutputContext } from "./outputClasses.ts";
@@ -13,7 +14,7 @@ import { ValueImports } from "./valueImports.ts";
 const TYPE = { specifier: "riven/runtime", name: "BuiltServices", local: "BuiltServices", typeOnly: true };
 
 interface Content {
-  /** Those that the application can reach. */
+  /** The exported ones. */
   readonly constants: readonly UsedConstant[];
   /** The exported subclasses of `Error`, by name. */
   readonly errors: ReadonlyMap<string, ts.ClassDeclaration>;
@@ -59,4 +60,20 @@ export function emitServices(
     path: `${folder}/service${extension}`,
     text: `${header}${imports.print()}\n${body}\n\nexport default services;\n`,
   };
+}
+
+/**
+ * The application has a copy of each constant, which a service compares with those of its threads. With
+ * `const RATE = Number(process.env.RATE)`, they differ if `dotenv.config()` runs after the import.
+ */
+export function hiddenFromApplication(
+  { path, symbol, statement }: UsedConstant,
+  { sources }: OutputContext,
+): EmissionError {
+  const name = path.join(".");
+  const span = sources.spanOf(symbol.valueDeclaration ?? statement);
+  return new EmissionError(`the service cannot check that its threads have the application's \`${name}\``, span, {
+    label: "the environment or the application may decide this value, and it is not exported",
+    help: `export \`${name}\`, so that the service can compare it when it starts.`,
+  });
 }

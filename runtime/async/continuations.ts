@@ -62,7 +62,7 @@ export interface Alarm {
   origin: Origin;
   readonly milliseconds: number;
   readonly ring: () => void;
-  /** Present on a timer. It is false for an interval, and after `unref()`. */
+  /** Present on a timer. It is false after `unref()`. */
   readonly isAwaitedAtExit?: () => boolean;
 }
 

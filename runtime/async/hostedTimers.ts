@@ -37,7 +37,7 @@ class Timeout {
       ? host.initial.add(repeats ? { milliseconds, callback: tick } : undefined)
       : host.inputs.name("name", [milliseconds]);
     this.#isIdle = key === undefined;
-    const isAwaitedAtExit = (): boolean => !repeats && this.#hasRef;
+    const isAwaitedAtExit = (): boolean => this.#hasRef;
     this.#alarm = {
       handler: timerHandler(origin.handler),
       key: key ?? "",

@@ -5,7 +5,7 @@ import type { NodeClass } from "../kernel/system/system.ts";
 import type { EmbeddedSystem, StartOptions } from "../loading/embed.ts";
 import { start as startOnThisThread } from "../loading/start.ts";
 import type { ClusterOptions, ThreadOptions } from "../threads/service.ts";
-import type { RunningService } from "../threads/serviceHandle.ts";
+import type { RunningService } from "../kernel/client/serviceHandle.ts";
 import { PART_MODULES } from "../loading/loadParts.ts";
 import { OnDemand } from "../loading/onDemand.ts";
 import type { ConnectOptions } from "../network/process/connect.ts";

@@ -14,9 +14,9 @@ export {
 } from "../kernel/client/client.ts";
 export type { ClusterFile } from "../network/cluster/clusterFile.ts";
 export type { EmbeddedSystem, StartOptions } from "../loading/embed.ts";
-export { attachBuild, type BuiltServices } from "../threads/attachBuild.ts";
+export { attachBuild, type BuiltServices } from "../loading/attachBuild.ts";
 export type { ClusterOptions, ThreadOptions } from "../threads/service.ts";
-export { stop, stopped, type RunningService } from "../threads/serviceHandle.ts";
+export { stop, stopped, type RunningService } from "../kernel/client/serviceHandle.ts";
 export type { ConnectOptions } from "../network/process/connect.ts";
 export type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
 export { unexported } from "../kernel/constants/moduleConstant.ts";

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
-import { attachedBuilds, type BuiltServices } from "./attachBuild.ts";
+import { attachedBuilds, type BuiltServices } from "../loading/attachBuild.ts";
 import { pathOfRole } from "./workerProgram.ts";
 
 /** Finds a generated module of the protocol in a folder: its source if `beside` is one, and otherwise its compiled form. */
@@ -43,7 +43,7 @@ async function importBeside(role: RoleClass): Promise<BuiltServices> {
   const module = pathOfRole(role);
   const path = findGenerated(dirname(module), "service", module);
   if (path === undefined) throw new Error(describeMissingBuild(module));
-  if (moduleOfRole(role)?.file?.startsWith("file:") !== true) {
+  if (moduleOfRole(role)?.startsWith("file:") !== true) {
     try {
       return (createRequire(module)(path) as { readonly default: BuiltServices }).default;
     } catch (error) {

@@ -22,11 +22,9 @@ import type { Answers, Command, SystemData, WorkerDescription, WorkerReport, Wor
  * @param modules The modules that export the roles.
  */
 export async function runWorker(modules: readonly object[], rewritten: RewrittenSystem | undefined): Promise<void> {
-  const { system, data, environment, thread, ports, backlogs } = (workerData as { readonly riven: WorkerSetup }).riven;
+  const { system, data, thread, ports, backlogs } = (workerData as { readonly riven: WorkerSetup }).riven;
   const main = parentPort as MessagePort;
   const report = (content: WorkerReport): void => main.postMessage(content);
-  for (const name of Object.keys(process.env)) if (!(name in environment)) Reflect.deleteProperty(process.env, name);
-  Object.assign(process.env, environment);
   // Packages may extend the built-ins here as they may on the main thread.
   leaveBuiltInsUnlocked();
   const deployment = deployCopy(system, modules, rewritten);

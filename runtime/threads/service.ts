@@ -1,7 +1,7 @@
 /** Starts a class that has `@Service`, or connects to it, as a system with one node and one client. */
 import { setTimeout as elapse } from "node:timers/promises";
 import type { RoleClass } from "../../decorators/binding.ts";
-import { describeDurable, describeHandlers, describeRole, moduleOfRole } from "../../decorators/markers.ts";
+import { describeDurable, describeHandlers, describeRole } from "../../decorators/markers.ts";
 import { ancestorsOf } from "../../decorators/metadata.ts";
 import { SERVICE_CLIENT } from "../../decorators/schema.ts";
 import { NotSent, type Client } from "../kernel/client/client.ts";
@@ -20,10 +20,10 @@ import { PART_MODULES } from "../loading/loadParts.ts";
 import { standardLog } from "../loading/logStream.ts";
 import type { ConnectOptions } from "../network/process/connect.ts";
 import type { AccessOptions } from "../network/transport/clusterAccess.ts";
-import type { BuiltServices } from "./attachBuild.ts";
+import type { BuiltServices } from "../loading/attachBuild.ts";
 import { loadBuiltServices } from "./builtServices.ts";
 import { withRoutesOf } from "./selectService.ts";
-import { createHandle, type RunningService } from "./serviceHandle.ts";
+import { createHandle, type RunningService } from "../kernel/client/serviceHandle.ts";
 import { countThreads, embedOnThreads } from "./startThreads.ts";
 import { prepareProgram } from "./workerProgram.ts";
 
@@ -78,8 +78,7 @@ export async function startService<R extends object>(
     if (options.checkSources !== false) requireCurrent(built, WITHOUT_SOURCES);
     const rewritten = withRoutesOf(asRewrite(built), [name]);
     const system = { name, roles: [{ role, ids: defaultIds(name, 1), configuration: args }] };
-    const loadingEnvironment = moduleOfRole(role)?.environment;
-    const settings = { program: program.path, threads, loadingEnvironment, mayExitWhenIdle: true };
+    const settings = { program: program.path, threads, mayExitWhenIdle: true };
     const embedded = await embedOnThreads({ system, rewritten, partitions, data, ports, log }, settings);
     log(describeLayout(name, rewritten, partitions, threads), "info");
     const methods = methodsOf(role, embedded.connect(APPLICATION), Infinity);

@@ -29,8 +29,6 @@ export interface ThreadSettings {
   readonly program: string;
   /** The most workers. */
   readonly threads: number;
-  /** The variables with which the workers load their modules. @defaultValue the present ones */
-  readonly loadingEnvironment?: NodeJS.ProcessEnv | undefined;
   /** Lets the process end while no call is pending. That loses nothing only if every message has a reply. */
   readonly mayExitWhenIdle: boolean;
 }
@@ -73,7 +71,6 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
   const backlogs = new Backlogs(count + 1);
   const workers = new Workers({
     program: settings.program,
-    loadingEnvironment: settings.loadingEnvironment,
     count,
     log,
     system,
@@ -132,8 +129,8 @@ function requireAgreement(
     if (different === undefined) continue;
     throw new Error(
       `The threads of ${system.name} differ in ${different}. Each loads the modules and runs the constructor by ` +
-        "itself, so the value must not depend on chance or the clock, and the application must not change it. " +
-        "Pass it to the constructor instead.",
+        "itself, so the value must not depend on chance or the clock. The application must not change it, and must set " +
+        "the environment before it imports the class. Or pass the value to the constructor.",
     );
   }
 }

@@ -102,7 +102,7 @@ export class ThreadServers implements Servers {
     const close = async (): Promise<void> => {
       await this.#workers.command("settle");
       const dropsWork = (await this.#workers.command("stop")).includes(true);
-      if (dropsWork) log(`${deployment.system.name} has stopped, and has cancelled its pending timeouts and requests.`);
+      if (dropsWork) log(`${deployment.system.name} has stopped, and has cancelled its pending timers and requests.`);
     };
     // Ending a thread at any point is like a crash, which loses no acknowledged write.
     if (!(await within(STOP_MILLISECONDS, close())))
@@ -128,7 +128,7 @@ export class ThreadServers implements Servers {
     process.once("beforeExit", this.#prepareExit);
   }
 
-  /** As with the plain class, the process ends only after the timeouts that handlers have set. */
+  /** As with the plain class, the process ends only after the timers that handlers have set. */
   readonly #prepareExit = (): void => {
     this.#exit = "prepared";
     const onAnswers = (areUnfinished: readonly boolean[]): void => {

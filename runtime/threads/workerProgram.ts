@@ -30,7 +30,7 @@ import { temporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
 import { withAncestors } from "../kernel/system/requireCurrent.ts";
 import type { Log } from "../kernel/wire/transport.ts";
 import { exportConditions } from "./exportConditions.ts";
-import { attachedBuilds } from "./attachBuild.ts";
+import { attachedBuilds } from "../loading/attachBuild.ts";
 
 /** What the child process is asked to write. */
 export interface ProgramJob {
@@ -89,7 +89,7 @@ export async function prepareProgram(
 
 /** @throws Error when the module is unknown or is no file. */
 export function pathOfRole(role: RoleClass): string {
-  const path = pathOf(moduleOfRole(role)?.file ?? "");
+  const path = pathOf(moduleOfRole(role) ?? "");
   if (existsSync(path)) return path;
   throw new Error(`Riven cannot find the file that declares ${role.name}. ${BUNDLER_HELP}`);
 }
@@ -178,7 +178,7 @@ function unpack(embedded: string, role: RoleClass): WorkerProgram {
   const path = join(directory.path, PROGRAM_FILE);
   writeFileSync(path, gunzipSync(Buffer.from(embedded, "base64")));
   // The packages that the plugin's option `external` names are installed beside the application's bundle.
-  const packages = packagesAbove(pathOf(moduleOfRole(role)?.file ?? ""));
+  const packages = packagesAbove(pathOf(moduleOfRole(role) ?? ""));
   if (packages !== undefined) symlinkSync(packages, join(directory.path, "node_modules"), "junction");
   return { path, release: () => directory.release() };
 }

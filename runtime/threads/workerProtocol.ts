@@ -23,8 +23,6 @@ export interface WorkerSetup {
   readonly system: SystemData;
   /** The directory for durable state, which the main thread has locked. */
   readonly data: string | undefined;
-  /** The application's present variables. They take effect once the worker has loaded its modules. */
-  readonly environment: NodeJS.ProcessEnv;
   readonly thread: number;
   readonly ports: readonly (MessagePort | undefined)[];
   /** The memory of `Backlogs`. */

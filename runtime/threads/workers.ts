@@ -8,8 +8,6 @@ export interface WorkersOptions extends Pick<WorkerSetup, "system" | "data" | "b
   /** The path of the module that each worker runs. */
   readonly program: string;
   readonly count: number;
-  /** The variables with which the modules are loaded. @defaultValue the present ones */
-  readonly loadingEnvironment?: NodeJS.ProcessEnv | undefined;
   readonly log: Log;
 }
 
@@ -24,9 +22,7 @@ export class Workers {
   #ending: Promise<unknown> | undefined;
   #holds = 0;
 
-  constructor({ program, count, log, loadingEnvironment, ...shared }: WorkersOptions) {
-    // A test runner replaces `process.env`, and Node would copy the original.
-    const environment = { ...process.env };
+  constructor({ program, count, log, ...shared }: WorkersOptions) {
     const mesh = connectAll(count + 1);
     let onFailed: (failure: Promise<Error>) => void;
     this.failed = new Promise((resolve) => (onFailed = resolve));
@@ -37,13 +33,14 @@ export class Workers {
     };
     this.ports = mesh[count] ?? [];
     this.#workers = mesh.slice(0, count).map((ports, thread) => {
-      const setup: WorkerSetup = { ...shared, environment, thread, ports };
+      const setup: WorkerSetup = { ...shared, thread, ports };
       const worker = new Worker(program, {
         workerData: { riven: setup },
         transferList: ports.filter((port) => port !== undefined),
         // The program is compiled and bound, so a worker needs none of the main thread's loaders.
         execArgv: ["--enable-source-maps", ...exportConditions().map((name) => `--conditions=${name}`)],
-        env: loadingEnvironment ?? environment,
+        // A test runner replaces `process.env`, and Node would copy the original.
+        env: { ...process.env },
       });
       const waiting: Done[] = [];
       worker.on("message", (report: WorkerReport) => {

@@ -159,7 +159,9 @@ describe("a script", () => {
         @Service() export class Prices {
           private readonly prices = new Map<string, number>();
           @Ask() get(name: string): number { return (this.prices.get(name) ?? 1) * currentRate(); }
-          @Ask() later(name: string): void { setTimeout(() => console.log("timeout", this.prices.get(name)), 300); }
+          @Ask() later(name: string): void {
+            const timer = setInterval(() => { clearInterval(timer); setTimeout(() => console.log("timeout", this.prices.get(name)), 100); }, 200);
+          }
           @Ask() spin(name: string): void { this.prices.delete(name); stall(); }
         }`,
         "src/count.ts": "export {};",
@@ -180,7 +182,7 @@ describe("a script", () => {
     expect(script()).toMatch(/^passed\n2\n/);
   });
 
-  it("ends only after a method's timeout", () => {
+  it("ends only after a method's timers", () => {
     expect(script("later")).toMatch(/^passed\ntimeout undefined\n/);
   });
 

@@ -152,6 +152,6 @@ const NAMED_BY_GENERATED_CODE = [
   "runtime/kernel/system/system.ts",
   "runtime/kernel/routing/routingTable.ts",
   "runtime/kernel/routing/roleHandlers.ts",
-  "runtime/threads/attachBuild.ts",
+  "runtime/loading/attachBuild.ts",
 ];
-const RUNTIME = `export type * from "./kernel/system/system.ts";\nexport type * from "./kernel/routing/routingTable.ts";\nexport type * from "./threads/attachBuild.ts";\nexport type * from "../decorators/schema.ts";\n`;
+const RUNTIME = `export type * from "./kernel/system/system.ts";\nexport type * from "./kernel/routing/routingTable.ts";\nexport type * from "./loading/attachBuild.ts";\nexport type * from "../decorators/schema.ts";\n`;

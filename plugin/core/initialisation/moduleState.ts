@@ -36,8 +36,12 @@ export function distrustModuleState(world: World, topLevel: TopLevel): void {
     if (hasState(object) && !freezable.has(object)) world.heap.markEscaped(object, unfrozen(world, object));
 }
 
-/** Tests whether the application can get hold of data in a variable, as through `export const limits = () => LIMITS`. */
-export function isReachable(world: World, topLevel: TopLevel, slot: Slot): boolean {
+/**
+ * Tests whether the application can influence a variable. It may get hold of its data, as through
+ * `export const limits = () => LIMITS`, or change the environment from which a setting is read.
+ */
+export function dependsOnApplication(world: World, topLevel: TopLevel, slot: Slot): boolean {
+  if (world.globals.get(slot)?.hasSetting === true) return true;
   const exported = exportedObjects(world, topLevel);
   const parts = withParts(objectsIn(world.globals.get(slot)));
   const reached = reachedThrough(world, exported, functionsBehind(world, exported, topLevel));

@@ -72,8 +72,8 @@ export interface ProjectAnalysis extends Coverage {
   /** Finds one of the author's classes that is not a role. */
   classNamed(name: string): ClassDeclaration | undefined;
   constants(compared: readonly Span[]): readonly UsedConstant[];
-  /** Tests whether the application can get hold of the data in a constant. */
-  isReachable(constant: UsedConstant): boolean;
+  /** Tests whether the application can influence a constant, through its data or the environment. */
+  dependsOnApplication(constant: UsedConstant): boolean;
   readonly loading: Loading;
   /** The plan has functions, which run with the modules, or a handler has variants, among which the plan selects. */
   readonly dependsOnPlan: boolean;
@@ -339,7 +339,7 @@ export function analyseClasses(
     unanalysedCalls: analysis.unanalysedCalls,
     executed: analysis.executed,
     constants: (compared) => topLevel.locate(analysis.constants, compared),
-    isReachable: ({ slot }) => analysis.isReachable(slot),
+    dependsOnApplication: ({ slot }) => analysis.dependsOnApplication(slot),
     loading: analysis.loading,
     dependsOnPlan: hasFunctions(open.plan) || hasVariants,
     identitiesOf: (node) => analysis.roles[subjects.findIndex((one) => one.node.compilerNode === node)]?.identities,

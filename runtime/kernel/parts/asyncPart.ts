@@ -96,7 +96,7 @@ export interface Scheduler {
   follow(result: Thenable): void;
   /** Lists the unanswered requests of this host, and the timers of its open handlers. */
   awaited(): Iterable<AwaitedEvent>;
-  /** Tests for an unanswered request, or for a timeout that would keep a plain process alive. */
+  /** Tests for an unanswered request, or for a timer that would keep a plain process alive. */
   hasUnfinishedWork(): boolean;
   /** Registers a request of the running activation, and returns its id with the promise of its reply. */
   beginRequest(ask: DeployedAsk, asked: LogicalAddress, request?: Outgoing): readonly [id: string, reply: Thenable];

@@ -70,17 +70,11 @@ describe("a service on threads", () => {
     expect(() => (LIMITS.overdraft = 100)).toThrow(TypeError);
   });
 
-  it("gives its threads the settings that the application had when it imported the class", async () => {
-    process.env["FIRST_TICKET"] = "100";
-    const tickets = await openTickets().finally(() => delete process.env["FIRST_TICKET"]);
-    expect(await tickets.next("ada")).toBe(1);
-  });
-
   it("says that stopping has cancelled a timeout", async () => {
     const bank = await openBank();
     await bank.depositSoon("ada");
     await stop(bank);
-    expect(lines.at(-1)).toBe("Bank has stopped, and has cancelled its pending timeouts and requests.");
+    expect(lines.at(-1)).toBe("Bank has stopped, and has cancelled its pending timers and requests.");
   });
 
   it("handles a burst far beyond its queues in order, without a deadline, and finishes it before it stops", async () => {
@@ -137,6 +131,12 @@ describe("a service does not start", () => {
     await expect(service(Tickets, { args: [settings], log })).rejects.toThrow(
       /argument settings of Tickets cannot be copied/,
     );
+  });
+
+  it("if the environment has changed since the application read a setting", async () => {
+    process.env["FIRST_TICKET"] = "100";
+    const failure = await failureOf(openTickets()).finally(() => delete process.env["FIRST_TICKET"]);
+    expect(String(failure)).toContain("The threads of Tickets differ in FIRST_TICKET of");
   });
 
   it("for a subclass without a decorator of its own", async () => {

@@ -3,7 +3,7 @@ import { createHmac } from "node:crypto";
 import { Ask, Durable, Service, port, pure, sink } from "riven";
 
 export const LIMITS = { overdraft: 0 };
-const FIRST_TICKET = Number(process.env["FIRST_TICKET"] ?? 1);
+export const FIRST_TICKET = Number(process.env["FIRST_TICKET"] ?? 1);
 
 export class Overdrawn extends Error {
   constructor(readonly missing: number) {

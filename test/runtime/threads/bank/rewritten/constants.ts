@@ -5,13 +5,11 @@
  * The constants and classes on which the rewrite relies. A process freezes them before it runs a role.
  */
 import type { RewrittenSystem } from "riven/runtime";
-import { LIMITS, Overdrawn } from "../services.ts";
-import { TicketsMain } from "./tickets.main.ts";
+import { FIRST_TICKET, LIMITS, Overdrawn } from "../services.ts";
 
 export const constants: RewrittenSystem["constants"] = [
   { name: "LIMITS", file: "test/runtime/threads/bank/services.ts", value: LIMITS },
-  { name: "FIRST_TICKET", file: "test/runtime/threads/bank/services.ts", beside: Overdrawn },
+  { name: "FIRST_TICKET", file: "test/runtime/threads/bank/services.ts", value: FIRST_TICKET },
   { name: "Overdrawn", file: "test/runtime/threads/bank/services.ts", value: Overdrawn, isAsWritten: true },
-  { name: "FIRST_TICKET", file: "test/runtime/threads/bank/rewritten/tickets.main.ts", beside: TicketsMain },
 ];
-// riven checksum 930fafdc
+// riven checksum 29bd8e90

@@ -25,11 +25,11 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "test/runtime/threads/bank/services.ts": "c71b852914180ea7",
+      "test/runtime/threads/bank/services.ts": "309d97824821326c",
     },
   },
 };
 
 export { schema };
 export default rewritten;
-// riven checksum 5a83887c
+// riven checksum 7091227f

@@ -5,7 +5,7 @@
  * What `service()` needs in order to call the partitions.
  */
 import type { BuiltServices } from "riven/runtime";
-import { Bank, LIMITS, Overdrawn, Tickets } from "../services.ts";
+import { Bank, FIRST_TICKET, LIMITS, Overdrawn, Tickets } from "../services.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
 
@@ -14,6 +14,7 @@ const services: BuiltServices = {
   errors: { Overdrawn },
   constants: [
     { name: "LIMITS", file: "test/runtime/threads/bank/services.ts", value: LIMITS },
+    { name: "FIRST_TICKET", file: "test/runtime/threads/bank/services.ts", value: FIRST_TICKET },
     { name: "Overdrawn", file: "test/runtime/threads/bank/services.ts", value: Overdrawn, isAsWritten: true },
   ],
   uses: ["promises"],
@@ -22,10 +23,10 @@ const services: BuiltServices = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "test/runtime/threads/bank/services.ts": "c71b852914180ea7",
+      "test/runtime/threads/bank/services.ts": "309d97824821326c",
     },
   },
 };
 
 export default services;
-// riven checksum 7eb8a50d
+// riven checksum 898934f5

@@ -10,10 +10,9 @@
  */
 import { createHmac } from "node:crypto";
 import { Ask, port, pure } from "riven";
+import { FIRST_TICKET } from "../services.ts";
 
 // Copied from the source, which does not export these declarations.
-
-const FIRST_TICKET = Number(process.env["FIRST_TICKET"] ?? 1);
 
 interface Clerk {
   approve(name: string): Promise<string>;
@@ -49,5 +48,5 @@ export class TicketsMain {
     return `${await this.clerk.approve(name)} ${String(count)}`;
   }
 }
-// riven checksum db23c870
+// riven checksum 074db347
 //# sourceMappingURL=tickets.main.ts.map

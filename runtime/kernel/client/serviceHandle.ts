@@ -1,5 +1,5 @@
 /** The object through which an application calls a service, and the functions that end it. */
-import type { Remote } from "../kernel/client/client.ts";
+import type { Remote } from "./client.ts";
 
 /**
  * A running service. It has the `@Ask` methods of the class `R`, each of which returns a promise. With `await using`,

@@ -1,0 +1,55 @@
+import { describeServices } from "../../../plugin/describe/describeServices.ts";
+import { compileProject } from "../../../plugin/pipeline.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
+
+/** Returns the sentence about the key, or the errors. */
+function check(top: string, step = "1", members = "", others: { readonly [path: string]: string } = {}): string {
+  const source = `import { Ask, On, peer, Role, Service } from "riven";
+    declare const process: { readonly env: { readonly [name: string]: string | undefined } };
+    ${top}
+    @Service() export class Visits {
+      private readonly counts = new Map<string, number>();
+      @Ask() count(page: string, times: number): void { this.counts.set(page, (this.counts.get(page) ?? 0) + times * ${step}); }
+      ${members}
+    }`;
+  const open = openInMemory({ "visits.ts": source, ...others });
+  const { protocol, rewrite, diagnostics } = compileProject(open, { typeCheckOutput: false });
+  const errors = diagnostics.filter(({ severity }) => severity === "error");
+  const lines = errors.map(({ code, message }) => `${code} ${message}`);
+  return (errors.length > 0 ? lines : describeServices(protocol, rewrite)).join("\n");
+}
+
+const ACCEPTED = "Visits is partitioned by page.";
+
+it("partitions a service without a plan, a client or a list of parameters", () => {
+  expect(check("")).toBe(ACCEPTED);
+});
+
+it("refuses a service that has no key", () => {
+  expect(check("", "++this.total", "private total = 0;")).toMatch(/^RVN301/);
+});
+
+it.each([
+  ["", "@On() reset(page: string): void { this.counts.delete(page); }", "`reset` of a service must reply"],
+  ["", "private readonly other = peer(() => Visits);", "cannot send messages to other nodes"],
+  ["@Role({ external: true }) export abstract class App {}", "", "`App` cannot share a folder with a service"],
+])("refuses what only a protocol can have: %s%s", (top, members, message) => {
+  expect(check(top, "1", members)).toMatch(new RegExp(`^RVN196 .*${message}`, "m"));
+});
+
+describe("a constant that the application may influence", () => {
+  const constants = [
+    ["const STEP = Number(process.env.STEP ?? 1);", "STEP"],
+    ["const STEP = { size: Number(process.env.STEP ?? 1) };", "STEP.size"],
+    ["const STEP = { size: 1 }; export const step = () => STEP;", "STEP.size"],
+  ];
+
+  it.each(constants)("must be exported: %s", (top, step) => {
+    expect(check(top, step)).toBe("RVN431 the service cannot check that its threads have the application's `STEP`");
+    expect(check(`export ${top}`, step)).toBe(ACCEPTED);
+  });
+
+  it("is not one that exported code only reads", () => {
+    expect(check("const STEP = { size: 1 }; export const step = () => STEP.size;", "STEP.size")).toBe(ACCEPTED);
+  });
+});

@@ -5,7 +5,6 @@ import { openInMemory } from "../../support/openInMemory.ts";
 /** Returns the sentence about the key, or the errors. */
 function check(top: string, step = "1", members = "", others: { readonly [path: string]: string } = {}): string {
   const source = `import { Ask, On, peer, Role, Service } from "riven";
-    declare const process: { readonly env: { readonly [name: string]: string | undefined } };
     ${top}
     @Service() export class Visits {
       private readonly counts = new Map<string, number>();

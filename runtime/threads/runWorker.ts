@@ -56,7 +56,10 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
   const hasUnfinishedWork = (): boolean => runtime.depth > 0 || runtime.hosts.some((host) => host.hasUnfinishedWork);
   const actions: { readonly [C in Command]: () => Answers[C] | Promise<Answers[C]> } = {
     describe: () => describe(deployment, instances),
-    start: () => void runtime.start(),
+    start() {
+      runtime.start();
+      return undefined;
+    },
     finish: () => runtime.finish().then(() => undefined),
     settle: () => runtime.settle().then(() => undefined),
     async stop() {

@@ -1,6 +1,7 @@
 /** Loads the part of a service's build that the application's thread needs. */
 import { existsSync } from "node:fs";
-import { createRequire } from "node:module";
+// The usual banner of an esbuild bundle declares the name `createRequire` itself.
+import { Module } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
@@ -45,7 +46,7 @@ async function importBeside(role: RoleClass): Promise<BuiltServices> {
   if (path === undefined) throw new Error(describeMissingBuild(module));
   if (moduleOfRole(role)?.startsWith("file:") !== true) {
     try {
-      return (createRequire(module)(path) as { readonly default: BuiltServices }).default;
+      return (Module.createRequire(module)(path) as { readonly default: BuiltServices }).default;
     } catch (error) {
       // Jest names its ES modules by their paths too.
       if ((error as NodeJS.ErrnoException).code !== "ERR_REQUIRE_ESM") throw error;

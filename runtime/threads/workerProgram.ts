@@ -17,7 +17,8 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { createRequire } from "node:module";
+// The usual banner of an esbuild bundle declares the name `createRequire` itself.
+import { Module } from "node:module";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { text as readText } from "node:stream/consumers";
@@ -161,7 +162,7 @@ async function runJob(job: ProgramJob, role: RoleClass, log: Log): Promise<void>
   const isSource = own.endsWith(".ts");
   const main = join(dirname(own), "..", "..", "tools", "cli", isSource ? "prepareWorker.ts" : "prepareWorker.js");
   if (!existsSync(main)) throw new Error(`The threads of ${role.name} have no program to run. ${BUNDLER_HELP}`);
-  const loader = isSource ? ["--import", pathToFileURL(createRequire(own).resolve("tsx")).href] : [];
+  const loader = isSource ? ["--import", pathToFileURL(Module.createRequire(own).resolve("tsx")).href] : [];
   const child = spawn(process.execPath, [...loader, main, JSON.stringify(job)], { stdio: ["ignore", "pipe", "pipe"] });
   createInterface({ input: child.stderr }).on("line", (line) => log(line, "info"));
   const [problem, [code]] = await Promise.all([readText(child.stdout), once(child, "close") as Promise<unknown[]>]);

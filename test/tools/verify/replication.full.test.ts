@@ -225,5 +225,6 @@ describe("catches a bug in replication, coordination or merging", () => {
 
 it("orders a repeated round before the messages whose records a crash has lost together with its first run", async () => {
   const fixture = readFixture("recovery-raises-epochs");
-  expectRefinement(verifySystem({ ...(await loadBoth(fixture, checkFixture(fixture))), firstSeed: 17, seeds: 1 }));
+  const both = await loadBoth(fixture, checkFixture(fixture));
+  expect(verifySystem({ ...both, firstSeed: 17, seeds: 1 }).violations).toEqual([]);
 });

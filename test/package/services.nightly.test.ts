@@ -121,7 +121,11 @@ describe("under tsx", () => {
   });
 
   it("shows the refusal after an unsafe edit, and runs the new code after a safe one", () => {
-    writeFiles(cwd, { "src/counter.ts": counter("++this.total") });
+    writeFiles(cwd, {
+      "src/counter.ts": counter("++this.total")
+        .replace('{ borrows: ["copy"] }', "")
+        .replace(/@Ask\(\) copy/, "copy"),
+    });
     expect(node(cwd, TSX, "src/main.ts")).toMatch(/^failed[^]*error RVN301[^]*src\/counter\.ts:8/);
     writeFiles(cwd, { "src/counter.ts": counter("STEP.size * (name === 'a' ? 2 : 1)") });
     expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n2 2 true/);

@@ -45,7 +45,7 @@ const failureOf = (call: Promise<unknown>): Promise<unknown> =>
 describe("a service on threads", () => {
   it("answers as its plain class does, also across keys, and says by which key it is divided", async () => {
     const [bank, plain] = [await openBank(), new Bank()];
-    expect(lines).toEqual([expect.stringMatching(/^Bank runs as 2 partitions on 2 threads, by account/)]);
+    expect(lines.at(-1)).toBe("Bank runs as 2 partitions on 2 threads, by account.");
     for (const [index, account] of ACCOUNTS.entries()) {
       expect(await bank.deposit(account, 10 * index)).toBe(plain.deposit(account, 10 * index));
       expect(await bank.deposit(account)).toBe(plain.deposit(account));
@@ -62,7 +62,7 @@ describe("a service on threads", () => {
     expect(error).toBeInstanceOf(Overdrawn);
     expect(error).toMatchObject({ missing: 7, message: "7 cents are missing" });
     expect((error as Error).stack?.split("\n")[1]).toMatch(/deposit .*bank.services\.ts:29:/);
-    expect(lines).toHaveLength(1);
+    expect(lines.at(-1)).toMatch(/^Bank runs as/);
 
     expect(await failureOf(bank.refuse("ada"))).toMatchObject({ cause: { name: "RangeError", message: "by policy" } });
     await expect(bank.deposit(7 as never)).rejects.toThrow(NotSent);

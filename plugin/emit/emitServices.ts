@@ -39,7 +39,8 @@ export function emitServices(
     const file = node.getSourceFile();
     const exported = sources.exportName(sources.checker.getTypeAtLocation(node).symbol, file);
     const local = exported && imports.add(sources.pathOf(file), exported, name);
-    return local === undefined ? [] : [local === name ? name : `${printTableKey(name)}: ${local}`];
+    if (local === undefined) return [];
+    return [local === name ? name : `${printTableKey(name)}: ${local}`];
   });
   const constantEntries = printOriginals(constants, imports, context);
   const uses = listUses(protocol, sources);

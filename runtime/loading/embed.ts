@@ -1,4 +1,4 @@
-/** What all embedded systems share, wherever their servers run: the layout, the data directory, the clients and the end. */
+/** The layout, data directory, clients and shutdown of an embedded system, wherever its servers run. */
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { DataDirectory } from "../durable/durability/dataDirectory.ts";
 import { ApplicationClient, type Client } from "../kernel/client/client.ts";

@@ -1,4 +1,4 @@
-/** What the process that compiles a program for workers needs. It starts sooner without the rest of the runtime. */
+/** The entry file for the process that compiles the workers' program. It starts sooner without the rest of the runtime. */
 export { temporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
 export { findChangedSource, findSourceRoot, withAncestors } from "../kernel/system/requireCurrent.ts";
 export { describeMissingBuild, findGenerated } from "./builtServices.ts";

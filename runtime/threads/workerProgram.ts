@@ -33,7 +33,7 @@ import type { Log } from "../kernel/wire/transport.ts";
 import { exportConditions } from "./exportConditions.ts";
 import { attachedBuilds } from "../loading/attachBuild.ts";
 
-/** What the child process is asked to write. */
+/** The request to the child process that compiles the workers' program. */
 export interface ProgramJob {
   /** The paths of the modules that declare the roles. */
   readonly modules: readonly string[];

@@ -1,4 +1,4 @@
-/** What the main thread and its workers tell each other, apart from the messages of the system. */
+/** The setup, commands and reports between the main thread and its workers. */
 import type { MessagePort } from "node:worker_threads";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { StartingValue } from "../kernel/constants/digests.ts";
@@ -29,7 +29,7 @@ export interface WorkerSetup {
   readonly backlogs: SharedArrayBuffer;
 }
 
-/** What a worker has loaded, for the comparison with the other threads. */
+/** The digests of a worker's rewrite and values, for the comparison with the other threads. */
 export interface WorkerDescription {
   /** See `Deployment.version`. */
   readonly version: string;

@@ -59,8 +59,9 @@ async function writeProgram(
   if (content !== "roles" && index === undefined) throw new Error(describeMissingBuild(first));
   // An edit of a module that only declares types changes the schema, and so needs a build too.
   const analysed = isTypeScript(first) && index !== undefined ? sourcesOf(index) : [];
-  const isUnanalysed = (path: string): boolean =>
-    isTypeScript(path) && !isRivenFile(path) && !analysed.includes(path) && dirname(path) !== dirname(index ?? "");
+  const isGenerated = (path: string): boolean => dirname(path) === dirname(index ?? "");
+  const isAuthorsSource = (path: string): boolean => isTypeScript(path) && !isRivenFile(path) && !isGenerated(path);
+  const isUnanalysed = (path: string): boolean => isAuthorsSource(path) && !analysed.includes(path);
 
   // Another process may be loading the present files. The draft is as deep as they are, so its source map fits.
   const draft = mkdtempSync(`${directory}-`);

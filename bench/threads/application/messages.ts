@@ -1,4 +1,4 @@
-/** What the benchmark and the process of a contender exchange. */
+/** The messages between the benchmark and the process of a contender. */
 
 export type Kind = "plain" | "piscina" | "riven";
 

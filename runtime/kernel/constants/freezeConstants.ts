@@ -41,7 +41,9 @@ export function freezeConstants(constants: readonly ModuleConstant[]): void {
 export function freezeExported(constant: ModuleConstant, root: unknown): void {
   const paths = new Map<unknown, readonly string[]>([[root, []]]);
   for (const [object, path] of paths) {
-    if (!hasIdentity(object) || frozen.has(object) || mayChange(constant, path) || !isFreezable(object, path)) continue;
+    if (!hasIdentity(object) || frozen.has(object)) continue;
+    const staysMutable = mayChange(constant, path) || !isFreezable(object, path);
+    if (staysMutable) continue;
     for (const [name, part] of partsOf(object)) if (!paths.has(part)) paths.set(part, [...path, name]);
     freeze(constant, { object, path }, { refusals: new WeakMap() });
   }

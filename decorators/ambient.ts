@@ -10,6 +10,26 @@ export type PureFunction = (...operands: never) => unknown;
 /** Returns the result of a pure call, which `compute` makes. */
 export type CallPure = (declared: PureFunction, operands: readonly unknown[], compute: () => unknown) => unknown;
 
+/** Identifies a declaration in terms that survive compilation, which moves files and may join them. */
+export interface BoundDeclaration {
+  /** The name of its file, without the extension. */
+  readonly module: string;
+  /** Absent unless the top level of the module names it. */
+  readonly name?: string;
+  /** Absent for the role's own package. */
+  readonly package?: string;
+}
+
+/** What a loader records of a module, in the terms of {@link BoundDeclaration}. */
+export interface BoundModuleRecord {
+  readonly module: string;
+  /** The names that its top level declares. */
+  readonly names: readonly string[];
+  readonly package?: string | undefined;
+  /** True for JavaScript, which may be a bundle of several sources. */
+  readonly isCompiled: boolean;
+}
+
 export interface Ambient {
   /** The global object or, during an activation, the host's replacements for some of its members. */
   scope: object;
@@ -17,8 +37,10 @@ export interface Ambient {
   callPure?: CallPure | undefined;
   /** True once a loader has bound a module. */
   isLoaded?: true;
-  /** The names of the packages of which a loader has bound a module. */
-  packages?: Set<string>;
+  /** The modules that a loader has bound, among them all that use promises or timers. */
+  boundModules?: BoundModuleRecord[];
+  /** The classes of all bound modules. */
+  boundClasses?: WeakSet<object>;
   /** Absent until a loader has bound a module. */
   modules?: LoadedModules;
   /** The classes whose `#` members a loader has lowered, with the name of the property that holds their fields. */

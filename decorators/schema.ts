@@ -2,6 +2,7 @@
  * Plain-data descriptions of a protocol's types. The compiler derives them, and the runtime and the verifier read them,
  * so the definitions live below both. Every value here survives `JSON.stringify`.
  */
+import type { BoundDeclaration } from "./ambient.ts";
 
 /** Describes the values of one TypeScript type. */
 export type Schema =
@@ -97,8 +98,8 @@ export interface RoleSchema {
   readonly intervals?: number;
   /** The role uses promises or timers, possibly in a helper, and so cannot start without a loader. */
   readonly needsLoader?: true;
-  /** The other packages in which the role's code uses promises or timers. A loader must have bound each of them. */
-  readonly boundPackages?: readonly string[];
+  /** The declarations in which the role's code uses promises or timers. A loader must have bound each of them. */
+  readonly boundDeclarations?: readonly BoundDeclaration[];
   /** The classes that no argument may hold, because their constructors start timers, which a copy would lack. */
   readonly uncopyable?: readonly string[];
   /**

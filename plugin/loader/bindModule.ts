@@ -9,7 +9,7 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type * as esbuild from "esbuild";
-import { SCHEDULERS } from "../../decorators/ambient.ts";
+import { SCHEDULERS, type BoundModuleRecord } from "../../decorators/ambient.ts";
 import { bindReferences } from "./binding/bindReferences.ts";
 import { Edits, identityMap } from "./binding/edits.ts";
 import { HELPERS } from "./binding/helpers.ts";
@@ -19,7 +19,7 @@ import { recordConstants } from "./binding/recordConstants.ts";
 import { writtenNames } from "./binding/renamedVariables.ts";
 import { parseModule } from "./binding/syntax.ts";
 import { exposeState } from "./binding/exposeState.ts";
-import { packageOf } from "./packageOf.ts";
+import { moduleNameOf, packageOf } from "./packageOf.ts";
 import { traceToProtocol } from "./sourceMaps.ts";
 
 export { withCheapNames };
@@ -118,7 +118,7 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   }
   if (edits.count === separators && !constants.hasObjects) return undefined;
   for (const path of paths) keepClassName(path, edits);
-  const epilogue = constants.finish() + state.finish() + recordPackage(file, edits.source);
+  const epilogue = constants.finish() + state.finish() + recordModule(file, edits.source, constants.names);
   const map = mapOf(edits, file, url);
   return {
     code: `${edits.apply()}\n${HELPERS} ${epilogue}\n`,
@@ -129,10 +129,20 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
 
 const MAY_SCHEDULE = new RegExp(["async", "timers", ...SCHEDULERS].join("|"));
 
-/** Returns the statement by which the runtime knows that a helper's timers are bound; see `RoleSchema.boundPackages`. */
-function recordPackage(file: string, source: string): string {
-  const name = MAY_SCHEDULE.test(source) ? packageOf(file) : undefined;
-  return name === undefined ? "" : `;$riven().packages.add(${JSON.stringify(name)});`;
+/**
+ * Returns the function by which the runtime knows that a module's timers are bound; see `RoleSchema.boundDeclarations`.
+ * It is hoisted, because a bundle may start its system before its end.
+ */
+function recordModule(file: string, source: string, names: readonly string[]): string {
+  const isCompiled = !/\.[cm]?tsx?$/.test(file);
+  const describe = (): BoundModuleRecord => ({
+    module: moduleNameOf(file),
+    names,
+    package: packageOf(file),
+    isCompiled,
+  });
+  const records = MAY_SCHEDULE.test(source) ? [describe()] : [];
+  return `;function $rivenRecords() { return ${JSON.stringify(records)}; }`;
 }
 
 /** Returns JavaScript with an inline source map, which is empty for a module with errors. */

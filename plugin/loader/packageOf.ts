@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 
 /**
  * Names the package that contains a file. A source and its compiled form have the same package, so the compiler and
@@ -9,6 +9,11 @@ export function packageOf(file: string): string | undefined {
   const folder = dirname(file);
   if (folder === file) return undefined;
   return nameIn(join(folder, "package.json")) ?? packageOf(folder);
+}
+
+/** Names a module as its source and its compiled form have in common. tsx may append a query to the extension. */
+export function moduleNameOf(file: string): string {
+  return basename(file.replace(/\.[cm]?[jt]sx?(?:(?:\?|%3F).*)?$/, ""));
 }
 
 function nameIn(manifest: string): string | undefined {

@@ -26,7 +26,7 @@ import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
 import { isFollowed, payloadFacts } from "./payloadFacts.ts";
 import { derivePlanRules } from "./planRules.ts";
 import { permittedSenders } from "./senders.ts";
-import { timerPackages } from "./timerPackages.ts";
+import { timerDeclarations } from "./timerDeclarations.ts";
 import { messageOf } from "../../model/variants.ts";
 import { errorClassesOf } from "../read/classesOf.ts";
 
@@ -124,7 +124,7 @@ export function deriveSchema(
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
     const needsLoader =
       !role.external && role.handlers.some(({ name, body }) => isInitialTimer(name) || usesScheduler(body));
-    const boundPackages = role.external ? [] : timerPackages(open, declaration);
+    const boundDeclarations = role.external ? [] : timerDeclarations(open, declaration);
     const uncopyable = role.external ? [] : [...new Set(injectedTimers(open, node).map((one) => one.class))];
     return {
       external: role.external,
@@ -133,7 +133,7 @@ export function deriveSchema(
       ...(role.omitted && { omitted: role.omitted }),
       ...(role.keyProperties && { keyProperties: role.keyProperties }),
       ...(needsLoader && { needsLoader }),
-      ...(boundPackages.length > 0 && { boundPackages }),
+      ...(boundDeclarations.length > 0 && { boundDeclarations }),
       ...(intervals > 0 && { intervals }),
       ...(uncopyable.length > 0 && { uncopyable }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),

@@ -122,13 +122,15 @@ ambient.wrap = (value, name) => {
 
 export const HELPERS = `
 var $rivenAmbient, $rivenBodies;
-function $riven() { return ($rivenAmbient ??= $rivenInstall()); }
+function $riven() { return ($rivenAmbient ??= $rivenEnter()); }
+function $rivenEnter() { const ambient = $rivenInstall(); ambient.boundModules.push(...$rivenRecords()); return ambient; }
 function $rivenInstall() {
   const { Function, Map, Object, Proxy, Reflect, String, Symbol, TypeError, WeakMap } = globalThis;
   const ambient = (globalThis[Symbol.for("riven.ambient")] ??= { scope: globalThis });
   if (ambient.wrap) return ambient;
   ambient.isLoaded = true;
-  ambient.packages = new globalThis.Set();
+  ambient.boundModules = [];
+  ambient.boundClasses = new globalThis.WeakSet();
   ambient.name = (target, value) => ${SET_NAME};
   ambient.capture = (callback, captures) => (ambient.scope.rivenCaptures?.set(callback, captures), callback);
   ${ASYNC} ${LOOP} ${WRAP} ${LOADED_MODULES} ${EXPOSED_STATE}

@@ -7,7 +7,17 @@
 import type { Node } from "@babel/types";
 import type { Edits } from "./edits.ts";
 import type { WrittenName } from "./renamedVariables.ts";
-import { closest, endOf, isFunction, isVariable, isWritten, resolverOf, startOf, type Path } from "./syntax.ts";
+import {
+  closest,
+  endOf,
+  isFunction,
+  isVariable,
+  isWritten,
+  keyName,
+  resolverOf,
+  startOf,
+  type Path,
+} from "./syntax.ts";
 import { HIDDEN } from "../../../decorators/ambient.ts";
 
 /**
@@ -63,13 +73,15 @@ const record = (variables) => {
 };
 ambient.modules = { defined, loaded, scopes, refusals, errors, contentOf };
 ambient.end = (variables) => void (types && record(variables));
-ambient.define = (target) => { if (types) for (const owner of [target, target.prototype]) defined.set(owner, contentOf(owner)); };
+ambient.define = (target) => { ambient.boundClasses.add(target); if (types) for (const owner of [target, target.prototype]) defined.set(owner, contentOf(owner)); };
 ambient.writable = (object) => (refusals.get(object)?.(), object);`;
 
 const DEFAULT_EXPORT = "$rivenDefault";
 
 export interface ConstantsPass {
   readonly edit: (path: Path) => void;
+  /** The names that the top level declares, without those that it only imports or exports again. */
+  readonly names: readonly string[];
   /** False if the module declares nothing but primitives and functions. */
   readonly hasObjects: boolean;
   /** Adds the statements with which the module ends, or returns them if they must follow its text. */
@@ -105,6 +117,10 @@ export function recordConstants(
       // V8's own error for `LIMITS.perUser = 0` would not name the constant, and sloppy code would get none.
       else if (isWrittenConstant(path, isTopLevel)) edits.wrap(path, "$riven().writable((", "))");
     },
+    names: [
+      ...declared.flatMap(({ node }) => (node.type === "Identifier" ? writtenName(node) : [])),
+      ...paths.flatMap(({ node }) => definedExport(node) ?? []),
+    ],
     hasObjects: usesExports || declared.some(mayHoldObject),
     finish() {
       const epilogue = `;var ${DEFAULT_EXPORT}; $riven().end([${readers.join(", ")}]);`;
@@ -113,6 +129,15 @@ export function recordConstants(
       return "";
     },
   };
+}
+
+/** Returns `save` for `exports.save = debounce(…)`, but nothing for `exports.save = other.save` or `= void 0`. */
+function definedExport(node: Node): string | undefined {
+  if (node.type !== "AssignmentExpression" || node.left.type !== "MemberExpression") return undefined;
+  const { object, property, computed } = node.left;
+  const isExport = object.type === "Identifier" && object.name === "exports";
+  const isDefinition = !["MemberExpression", "UnaryExpression", "AssignmentExpression"].includes(node.right.type);
+  return isExport && isDefinition ? keyName(property, computed) : undefined;
 }
 
 function variableAt(path: Path): string | undefined {

@@ -1,5 +1,5 @@
 /** Finds roles that cannot run because no loader has bound their modules to the host. */
-import { ambient } from "../../../decorators/ambient.ts";
+import { ambient, type BoundDeclaration, type BoundModuleRecord } from "../../../decorators/ambient.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { ancestorsOf } from "../../../decorators/metadata.ts";
 import type { RoleSchema } from "../../../decorators/schema.ts";
@@ -23,7 +23,7 @@ interface Usage {
 const usages = new WeakMap<RoleClass, Usage>();
 
 /**
- * Checks a class before it is constructed. Only its own text is visible here, so the schema names the other packages
+ * Checks a class before it is constructed. Only its own text is visible here, so the schema names the declarations
  * that need the loader.
  *
  * @param continues What the routing table says, if the compiler has analysed the role.
@@ -48,15 +48,39 @@ export function requireLoader(
         "node --import riven/register, or load it through the riven command, riven/transformer or riven/unplugin.",
     );
   }
-  const unbound = schema?.boundPackages?.find((name) => ambient.packages?.has(name) !== true);
-  if (unbound !== undefined) {
-    throw new Error(
-      `${role} uses promises or timers of the package ${unbound}, which was loaded without Riven's loader. Let ` +
-        "your bundler, riven/transformer or Jest process that package too. If it is installed in node_modules, " +
-        "it must list riven among its peerDependencies.",
-    );
-  }
+  requireBound(role, target, schema?.boundDeclarations ?? []);
   return continues !== false || usage.continues;
+}
+
+function requireBound(role: string, target: RoleClass, declarations: readonly BoundDeclaration[]): void {
+  if (declarations.length === 0) return;
+  const modules = ambient.boundModules ?? [];
+  const missed = declarations.find((declaration) => !modules.some((module) => declares(module, declaration)));
+  if (missed !== undefined) throw missedByLoader(role, describeDeclaration(missed));
+  // The module of a component holds copies of the helpers that the author's module does not export.
+  if (ambient.boundClasses?.has(target) !== true) throw missedByLoader(role, `the class ${target.name}`);
+}
+
+function declares(record: BoundModuleRecord, declaration: BoundDeclaration): boolean {
+  if (declaration.package !== undefined && declaration.package !== record.package) return false;
+  const isSameModule = record.module === declaration.module;
+  if (declaration.name === undefined) return isSameModule;
+  if (isSameModule && record.names.includes(declaration.name)) return true;
+  // A bundler renames the second `save` of a bundle to `save2` or `save$1`.
+  const isNamed = (name: string): boolean => [name, name.replace(/\$?\d+$/, "")].includes(declaration.name ?? "");
+  return record.isCompiled && record.names.some(isNamed);
+}
+
+function describeDeclaration({ module, name = "code", package: itsPackage }: BoundDeclaration): string {
+  return `${name} of the module ${module}${itsPackage === undefined ? "" : ` in the package ${itsPackage}`}`;
+}
+
+function missedByLoader(role: string, place: string): Error {
+  return new Error(
+    `${role} uses promises or timers in ${place}, which was loaded without Riven's loader. Let your bundler, ` +
+      "riven/transformer or Jest process that module too, before it is minified. In esbuild, no other plugin may " +
+      "load it. A package in node_modules must list riven among its peerDependencies.",
+  );
 }
 
 function usageOf(target: RoleClass): Usage {

@@ -95,6 +95,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "needsLoader": true,
+      "boundDeclarations": [{"module": "protocol", "name": "Proposer"}],
       "durable": {"highest": {"kind": "number"}},
       "durablePrimitives": ["highest"],
       "handlers": {
@@ -122,4 +123,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Acceptor": [["accepted", {"each": "value"}, "slot"]]}
   }
 };
-// riven checksum 2ea3b2db
+// riven checksum 1b5ff5d3

@@ -30,6 +30,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "needsLoader": true,
+      "boundDeclarations": [{"module": "protocol", "name": "Server"}],
       "durable": {
         "term": {"kind": "number"},
         "votedFor": {"kind": "union", "members": [{"kind": "null"}, {"kind": "string"}]},
@@ -205,4 +206,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 34e7c7a5
+// riven checksum a3d5ae0c

@@ -96,6 +96,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "needsLoader": true,
+      "boundDeclarations": [{"module": "protocol", "name": "Agency"}, {"module": "protocol", "name": "retry"}],
       "durable": {
         "trips": {
           "kind": "map",
@@ -173,4 +174,4 @@ export const schema: ProtocolSchema = {
   },
   "plan": {"payloads": {"Agency.book": ["frozen", "closed"], "Agency.status": ["frozen"]}}
 };
-// riven checksum af348937
+// riven checksum bd9b989c

@@ -14,6 +14,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "needsLoader": true,
+      "boundDeclarations": [{"module": "protocol", "name": "Coordinator"}],
       "durable": {
         "transfers": {
           "kind": "map",
@@ -72,6 +73,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "needsLoader": true,
+      "boundDeclarations": [{"module": "protocol", "name": "Bank"}],
       "durable": {},
       "handlers": {
         "prepare": {
@@ -171,4 +173,4 @@ export const schema: ProtocolSchema = {
     "Bank.finish": ["frozen"]
   }
 };
-// riven checksum 8cb74e9e
+// riven checksum 6ab68a21

@@ -13,6 +13,7 @@ export const schema: ProtocolSchema = {
     "Limiter": {
       "external": false,
       "parameters": [],
+      "boundDeclarations": [{"module": "protocol", "name": "Limiter"}],
       "durable": {},
       "handlers": {
         "take": {
@@ -38,6 +39,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "needsLoader": true,
+      "boundDeclarations": [{"module": "protocol", "name": "ExpiringLimiter"}],
       "durable": {},
       "handlers": {
         "take": {
@@ -63,4 +65,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Limiter.take": ["frozen"], "ExpiringLimiter.take": ["frozen"]}
 };
-// riven checksum e6f36ede
+// riven checksum 863ec48b

@@ -14,6 +14,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "needsLoader": true,
+      "boundDeclarations": [{"module": "protocol", "name": "LeaseTable"}],
       "durable": {"tokens": {"kind": "map", "key": {"kind": "string"}, "value": {"kind": "number"}}},
       "durablePrimitives": ["tokens"],
       "handlers": {
@@ -34,6 +35,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "needsLoader": true,
+      "boundDeclarations": [{"module": "protocol", "name": "LeaseTable"}],
       "durable": {"tokens": {"kind": "map", "key": {"kind": "string"}, "value": {"kind": "number"}}},
       "durablePrimitives": ["tokens"],
       "handlers": {
@@ -72,4 +74,4 @@ export const schema: ProtocolSchema = {
     "Stopwatch.lap": ["frozen"]
   }
 };
-// riven checksum 4952db95
+// riven checksum 0e2bc944

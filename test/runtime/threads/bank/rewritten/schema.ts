@@ -13,6 +13,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "needsLoader": true,
+      "boundDeclarations": [{"module": "services", "name": "Bank"}],
       "durable": {"balances": {"kind": "map", "key": {"kind": "string"}, "value": {"kind": "number"}}},
       "durablePrimitives": ["balances"],
       "handlers": {
@@ -90,6 +91,7 @@ export const schema: ProtocolSchema = {
         }
       ],
       "needsLoader": true,
+      "boundDeclarations": [{"module": "services", "name": "Tickets"}],
       "durable": {},
       "handlers": {
         "next": {
@@ -151,4 +153,4 @@ export const schema: ProtocolSchema = {
     "payloads": {"Bank.depositSoon": ["closed"], "Tickets.approved": ["closed"], "Tickets.approvedAtOnce": ["closed"]}
   }
 };
-// riven checksum 814f8768
+// riven checksum e76e71f9

@@ -34,6 +34,7 @@ export { PLAN_FILE, findModule, hasService, isNamed } from "./frontend/config/pr
 export { type NamedImport, findImport, hasDecorator } from "./frontend/project/scanModule.ts";
 export { changesBetween } from "./frontend/project/diskChanges.ts";
 export { type InputFiles, hashFiles, readImportedFiles, readInputFiles } from "./frontend/project/inputFiles.ts";
+export { requireSharedSettings } from "./frontend/project/packageSettings.ts";
 export { compilerOptionsIn, openProject } from "./frontend/project/openProject.ts";
 export { deriveSchema, schemaOfFolder } from "./frontend/schema/deriveSchema.ts";
 export { deriveWorkload, roleModules } from "./frontend/schema/deriveWorkload.ts";

@@ -1,4 +1,5 @@
 /** The functions of `riven/runtime` whose code is imported by their first call. */
+import { callerFile } from "../../decorators/callerFile.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { Client } from "../kernel/client/client.ts";
 import type { NodeClass } from "../kernel/system/system.ts";
@@ -39,10 +40,11 @@ export async function service<R extends object, Arguments extends readonly unkno
   role: new (...args: Arguments) => R,
   ...[options = {}]: OptionsOfService<Arguments>
 ): Promise<RunningService<R>> {
+  const caller = callerFile(service);
   const { startService, connectToService } = await DEFERRED.service.load();
   const target = role as unknown as NodeClass;
   const isRemote = "cluster" in options && (options.cluster as unknown) !== undefined;
-  return isRemote ? connectToService(target, options, connect) : startService(target, options as ThreadOptions);
+  return isRemote ? connectToService(target, options, connect) : startService(target, options as ThreadOptions, caller);
 }
 
 /** Makes `args` required if the constructor has a required parameter. */
@@ -67,7 +69,8 @@ type OptionsOfService<Arguments extends readonly unknown[]> = [] extends Argumen
  */
 export async function start(options: StartOptions): Promise<EmbeddedSystem> {
   if (options.threads === undefined) return startOnThisThread(options);
-  return (await DEFERRED.threads.load()).startThreads(options);
+  const caller = callerFile(start);
+  return (await DEFERRED.threads.load()).startThreads(options, caller);
 }
 
 /**

@@ -2,4 +2,12 @@
 export { temporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
 export { findChangedSource, findSourceRoot, withAncestors } from "../kernel/system/requireCurrent.ts";
 export { describeMissingBuild, findGenerated } from "./builtServices.ts";
-export { INPUTS_FILE, PROGRAM_FILE, stampOf, statOf, type ProgramJob } from "./workerProgram.ts";
+export {
+  applicationFile,
+  INPUTS_FILE,
+  MODULES_FILE,
+  PROGRAM_FILE,
+  stampOf,
+  statOf,
+  type ProgramJob,
+} from "./workerProgram.ts";

@@ -12,6 +12,7 @@ import {
   existsSync,
   mkdirSync,
   readFileSync,
+  realpathSync,
   statSync,
   type Stats,
   symlinkSync,
@@ -43,11 +44,23 @@ export interface ProgramJob {
   readonly conditions: readonly string[];
   /** Receives {@link PROGRAM_FILE} and {@link INPUTS_FILE}. */
   readonly directory: string;
+  /** True if the directory has a current program, so that only the application must be checked. */
+  readonly isCompiled: boolean;
+  /** The paths of the modules from which the application's others are reached. They must not configure the threads' packages. */
+  readonly application: readonly string[];
 }
 
 export const PROGRAM_FILE = "worker.mjs";
 /** Holds the result of {@link stampOf} for each input of the program, by path. */
 export const INPUTS_FILE = "inputs.json";
+
+/** Lists the author's modules in the program. It is empty if they load no package. */
+export const MODULES_FILE = "modules.json";
+
+/** Names the file that is like {@link INPUTS_FILE} for the check of one application, such as one file of tests. */
+export function applicationFile(application: readonly string[]): string {
+  return `application-${createHash("sha256").update(application.join("\n")).digest("hex").slice(0, 16)}.json`;
+}
 
 export interface WorkerProgram {
   readonly path: string;
@@ -62,23 +75,30 @@ const BUNDLER_HELP =
 /** With `Promise.all([service(A), service(B)])`, two jobs would otherwise build one folder at the same time. */
 let previousJob: Promise<void> = Promise.resolve();
 
-/** @throws Error with the compiler's diagnostics, or when the program is a bundle without Riven's plugin. */
+/**
+ * @param caller The module that starts the threads.
+ * @throws Error with the compiler's diagnostics, when the application configures a package of the threads, or when the
+ *   program is a bundle without Riven's plugin.
+ */
 export async function prepareProgram(
   roles: readonly RoleClass[],
   content: ProgramJob["content"],
   log: Log,
+  caller: string | undefined,
 ): Promise<WorkerProgram> {
   const [first] = roles as readonly [RoleClass];
   const embedded = attachedBuilds.get(first)?.program;
   if (embedded !== undefined) return unpack(embedded, first);
   const modules = [...new Set(roles.map(pathOfRole))];
   const cached = cacheFor(modules, content);
-  if (cached !== undefined && isCurrent(cached)) return { path: join(cached, PROGRAM_FILE), release: () => undefined };
+  const application = rootsOfApplication(caller);
+  const isCompiled = cached !== undefined && isCurrent(join(cached, INPUTS_FILE));
+  if (isCompiled && isChecked(cached, application))
+    return { path: join(cached, PROGRAM_FILE), release: () => undefined };
   const directory = cached === undefined ? temporaryDirectory("riven-threads-") : { path: cached, release() {} };
   try {
-    const job = previousJob.then(() =>
-      runJob({ modules, content, conditions: exportConditions(), directory: directory.path }, first, log),
-    );
+    const request = { modules, content, conditions: exportConditions(), isCompiled, application };
+    const job = previousJob.then(() => runJob({ ...request, directory: directory.path }, first, log));
     previousJob = job.catch(() => undefined);
     await job;
   } catch (error) {
@@ -115,9 +135,26 @@ export function statOf(path: string): Stats | undefined {
   }
 }
 
-function isCurrent(directory: string): boolean {
+/** Lists the program's entry, the modules that Node has loaded before it, and the caller, which may be a test. */
+function rootsOfApplication(caller: string | undefined): readonly string[] {
+  const options = [...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(" ")];
+  const preloaded = options.map((option) => option.replace(/^--(?:import|require)=/, ""));
+  const entries = [process.argv[1], process.env["pm_exec_path"]].flatMap((entry) => entry ?? []);
+  // `node dist/main` omits the extension.
+  const completed = entries.flatMap((entry) => ["", ".js", ".ts", "/index.js", "/index.ts"].map((end) => entry + end));
+  const paths = [...preloaded, ...completed, caller ?? ""].map(pathOf);
+  return [...new Set(paths.filter((path) => statOf(path)?.isFile() === true).map((path) => realpathSync(path)))];
+}
+
+function isChecked(directory: string, application: readonly string[]): boolean {
+  const list = join(directory, MODULES_FILE);
+  const loadsNoPackage = existsSync(list) && readFileSync(list, "utf8") === "[]";
+  return loadsNoPackage || isCurrent(join(directory, applicationFile(application)));
+}
+
+function isCurrent(stamps: string): boolean {
   try {
-    const inputs = JSON.parse(readFileSync(join(directory, INPUTS_FILE), "utf8")) as {
+    const inputs = JSON.parse(readFileSync(stamps, "utf8")) as {
       readonly [path: string]: string;
     };
     return Object.entries(inputs).every(([path, stamp]) => stampOf(path) === stamp);

@@ -310,3 +310,43 @@ describe("in a bundle", () => {
     expect(runElsewhere(cwd, "main.cjs")).toBe("passed\nfalse true\n");
   });
 });
+
+describe("with a package that only the application configures", () => {
+  const files: Files = {
+    "node_modules/money/package.json": { name: "money", main: "index.js" },
+    "node_modules/money/index.js": "let step = 1; exports.set = (to) => { step = to; }; exports.step = () => step;",
+    "node_modules/money/index.d.ts": "export function set(to: number): void; export function step(): number;",
+    "src/counter.ts": counter("step()").replace(
+      '"riven";',
+      '"riven"; import { pure } from "riven"; import * as money from "money"; const step = pure(() => money.step());',
+    ),
+  };
+  const main = (setting: string): Files => ({
+    "src/main.ts": `import { set } from "money"; import { count } from "./count"; ${setting} void count(false).then(console.log);`,
+  });
+  const REFUSAL = /^failed\n[^]*main\.[jt]s:\d+ may configure the package money/;
+  let cwd: string;
+  beforeAll(() => {
+    cwd = createApplication("configured", "commonjs", {}, { ...files, ...main("") });
+  });
+
+  it("starts under tsx until the application gains the setting", () => {
+    expect(node(cwd, TSX, "src/main.ts")).toContain(`passed\n${EXPECTED}`);
+    writeFiles(cwd, main("set(2);"));
+    expect(node(cwd, TSX, "src/main.ts")).toMatch(REFUSAL);
+    expect(node(cwd, TSX, "src/main.ts")).toMatch(REFUSAL);
+  });
+
+  it("does not start after tsc", () => {
+    expect(node(cwd, TSC)).toBe("passed\n");
+    expect(node(cwd, "dist/main")).toMatch(REFUSAL);
+  });
+
+  it("fails the build of a bundle", () => {
+    writeFiles(cwd, {
+      "bundle.mjs": `import { build } from "esbuild"; import riven from "riven/unplugin";
+        await build({ entryPoints: ["src/main.ts"], bundle: true, platform: "node", outfile: "out.cjs", plugins: [riven.esbuild()] });`,
+    });
+    expect(node(cwd, "bundle.mjs")).toMatch(REFUSAL);
+  });
+});

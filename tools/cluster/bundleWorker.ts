@@ -36,21 +36,31 @@ export function bundleWorker(
   return bundleModules({ ...options, entry, rewrite, tsconfig: undefined, withRiven: true });
 }
 
+interface PackedWorker {
+  /** In the form that `attachBuild` takes. */
+  readonly program: string;
+  readonly inputs: readonly string[];
+}
+
 /**
- * Returns a program that needs no other file, in the form that `attachBuild` takes.
+ * Returns a program that needs no other file.
  *
  * @param root The folder to which the paths in its stack traces are relative.
  * @param external The packages that it loads from `node_modules` instead.
  */
-export async function packWorker(modules: WorkerModules, root: string, external: readonly string[]): Promise<string> {
+export async function packWorker(
+  modules: WorkerModules,
+  root: string,
+  external: readonly string[],
+): Promise<PackedWorker> {
   const directory = temporaryDirectory("riven-worker-");
   try {
     const outfile = join(directory.path, "worker.mjs");
-    await bundleWorker(modules, { outfile, standaloneRoot: root, external });
+    const inputs = await bundleWorker(modules, { outfile, standaloneRoot: root, external });
     const map = JSON.parse(readFileSync(`${outfile}.map`, "utf8")) as { readonly sources: readonly string[] };
     const sources = map.sources.map((source) => `bundle:${relative(root, resolve(dirname(outfile), source))}`);
     const text = withInlineMap({ code: readFileSync(outfile, "utf8"), map: JSON.stringify({ ...map, sources }) });
-    return gzipSync(text).toString("base64");
+    return { program: gzipSync(text).toString("base64"), inputs };
   } finally {
     directory.release();
   }

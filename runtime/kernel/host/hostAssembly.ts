@@ -9,6 +9,7 @@ import type { ActivationLog } from "../parts/durablePart.ts";
 import { missingPart, requirePart } from "../parts/parts.ts";
 import { HostScope } from "../scope/hostScope.ts";
 import { KERNEL_GLOBALS } from "../scope/hostedGlobals.ts";
+import { CoordinatorOfPartitions } from "../system/coordinationLayout.ts";
 import { requireSameInitialState } from "../system/initialState.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { Activations, type Entry } from "./activations.ts";
@@ -199,7 +200,8 @@ export class HostAssembly {
     const { role, deployed } = this.routes;
     protectBuiltIns();
     freezeConstants(deployment.constants);
-    const schema = deployment.schema?.roles[role.name];
+    const hasCode = deployed.componentClass !== CoordinatorOfPartitions;
+    const schema = hasCode ? deployment.schema?.roles[role.name] : undefined;
     const continues = requireLoader(role.name, deployed.componentClass, deployed.route.continues ?? false, schema);
     if (continues) requirePart(parts, "async", this.instance);
     return continues;

@@ -108,6 +108,21 @@ export interface ComponentStep<R = object> {
    */
   readonly borrows?: readonly string[];
   /**
+   * Declares that each entry of these volatile Maps shares no mutable state with another entry or with the role. The
+   * compiler then does not read the code of the entries, which may be objects of a package or of your own classes.
+   *
+   * This is an assumption: if the entries do share state, as through a table in their module, the partitions give
+   * wrong results. The compiler checks what the role passes to an entry and takes from it (RVN370, RVN371).
+   *
+   * @example
+   * ```ts
+   * plan(Search, { main: { by: "workspace", into: 4, isolated: ["indexes"] } });
+   * ```
+   *
+   * @defaultValue All code that the handlers run is analysed.
+   */
+  readonly isolated?: readonly string[];
+  /**
    * Gives up the insertion order of the partitioned Maps and Sets. This changes what clients can observe: a listing
    * may come in any order, and `keys().next()` no longer finds the oldest entry.
    *

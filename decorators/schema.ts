@@ -107,6 +107,11 @@ export interface RoleSchema {
    * rewritten system checks them.
    */
   readonly keyProperties?: { readonly [field: string]: readonly string[] };
+  /**
+   * The volatile Maps whose entries the author has declared to be isolated. The compiler has not looked into them, and
+   * they may be any objects.
+   */
+  readonly isolated?: readonly string[];
   /** The `@Durable()` fields. */
   readonly durable: { readonly [field: string]: Schema };
   /**

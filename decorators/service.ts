@@ -6,7 +6,7 @@ import type { ComponentStep } from "./plan.ts";
 type Columns = string | readonly string[];
 
 /** The options of {@link Service}, which are those of a plan's component. Their values must be literals. */
-export interface ServiceOptions extends Pick<ComponentStep, "borrows" | "order" | "restart"> {
+export interface ServiceOptions extends Pick<ComponentStep, "borrows" | "isolated" | "order" | "restart"> {
   /**
    * The key that selects the partition of a call. If the methods name it differently, give one for each method.
    *

@@ -243,6 +243,12 @@ export interface Role {
    * together.
    */
   readonly observesRestart?: RestartObservation;
+  /** Present if the author has declared the entries of some fields to be isolated. */
+  readonly isolated?: {
+    readonly fields: readonly string[];
+    /** The durable fields that may share a changing object with an entry, which no plan permits. */
+    readonly sharedWith: readonly string[];
+  };
   /** Present if a message handler reaches a pure function. */
   readonly predictions?: Predictions;
   /** Has an element for each pure function that the role may call. */

@@ -39,6 +39,8 @@ export interface RequestedComponent {
   readonly borrows?: readonly RequestedMove[] | undefined;
   /** The place of that list. */
   readonly borrowsSpan?: Span | undefined;
+  /** The fields whose entries are isolated. They count for the whole role; see `Role.isolated`. */
+  readonly isolated?: readonly RequestedMove[] | undefined;
   /** The place of `order: "any"`. */
   readonly order?: Span | undefined;
   /** The place of `restart: "alone"`. */

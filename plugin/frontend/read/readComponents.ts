@@ -13,7 +13,7 @@ import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 
-const STEP_PROPERTIES = ["moves", "ahead", "by", "into", "hold", "borrows", "order", "restart"];
+const STEP_PROPERTIES = ["moves", "ahead", "by", "into", "hold", "borrows", "isolated", "order", "restart"];
 
 /** A component's name becomes part of a file name and of a class name. */
 const COMPONENT_NAME = /^[a-z][A-Za-z0-9]*$/;
@@ -62,7 +62,7 @@ export function readComponent(
       help: suggestName(unknown.name, known) ?? `use ${names(known, "or")}, or remove the property.`,
     });
   }
-  const { moves, ahead, by, hold, into, borrows, order, restart } = Object.fromEntries(
+  const { moves, ahead, by, hold, into, borrows, isolated, order, restart } = Object.fromEntries(
     properties.filter((property) => known.includes(property.name)).map((property) => [property.name, property]),
   );
   return {
@@ -74,7 +74,8 @@ export function readComponent(
     by: by && readBy(by.value, open, report),
     hold: hold && readHold(hold.value, root, report),
     into: into && readInto(into.value, root, report),
-    borrows: borrows && readBorrows(borrows.value, root, report),
+    borrows: borrows && readNames(borrows, "handlers", "transfer", root, report),
+    isolated: isolated && readNames(isolated, "fields", "indexes", root, report),
     borrowsSpan: borrows && spanOf(borrows.value, root),
     order: order && readChoice(order, "any", root, report),
     restart: restart && readChoice(restart, "alone", root, report),
@@ -176,14 +177,20 @@ function readHold(value: Expression, root: string, report: Report): RequestedCom
   return literal.value ? spanOf(value, root) : undefined;
 }
 
-function readBorrows(value: Expression, root: string, report: Report): RequestedComponent["borrows"] {
+function readNames(
+  { name: option, value }: NamedValue,
+  subjects: string,
+  example: string,
+  root: string,
+  report: Report,
+): readonly RequestedMove[] | undefined {
   const literal = literalOf(value);
   const given = literal.kind === "literal" ? literal.value : undefined;
   if (Array.isArray(given) && given.every((name) => typeof name === "string"))
     return given.map((text) => ({ text, span: spanOf(value, root) }));
-  report("RVN410", "`borrows` must be a list of handlers", value, {
+  report("RVN410", `\`${option}\` must be a list of ${subjects}`, value, {
     label: "expected string literals in an array",
-    help: 'write a list such as `["transfer"]`.',
+    help: `write a list such as \`["${example}"]\`.`,
   });
   return undefined;
 }

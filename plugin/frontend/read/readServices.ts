@@ -9,7 +9,7 @@ import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { readComponent } from "./readComponents.ts";
 
-const OPTIONS = ["by", "borrows", "order", "restart"];
+const OPTIONS = ["by", "borrows", "isolated", "order", "restart"];
 
 /** The number with which a service is verified, and deployed by default. On threads it follows the cores. */
 const PARTITIONS = 2;

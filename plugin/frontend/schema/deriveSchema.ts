@@ -132,6 +132,7 @@ export function deriveSchema(
       ...(rest && { rest }),
       ...(role.omitted && { omitted: role.omitted }),
       ...(role.keyProperties && { keyProperties: role.keyProperties }),
+      ...(role.isolated && { isolated: role.isolated.fields }),
       ...(needsLoader && { needsLoader }),
       ...(boundDeclarations.length > 0 && { boundDeclarations }),
       ...(intervals > 0 && { intervals }),

@@ -29,6 +29,7 @@ import { holdsCode } from "../../types/typeKinds.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
+import { isolatedFields } from "../../read/readIsolated.ts";
 import { declaredFields } from "../../read/readFields.ts";
 
 /**
@@ -162,9 +163,10 @@ function checkDecoratedReplies({ roles, ask, report, checker }: Check): void {
 }
 
 function checkFields({ role, classes }: RoleCode, check: Check): void {
+  const isolated = isolatedFields(check.open, role);
   for (const field of classes.flatMap(declaredFields)) {
     const holdsState = Node.isParameterDeclaration(field) || !isBound(field);
-    if (holdsState) checkField(field, role.name, check);
+    if (holdsState && !isolated.includes(field.getName())) checkField(field, role.name, check);
   }
 }
 

@@ -1,0 +1,72 @@
+/**
+ * Reads the option `isolated`. It changes the analysis, on which the rest of a plan depends, so it is read first and by
+ * itself. `readPlans` reports its errors.
+ */
+import { Node, SyntaxKind, ts, type CallExpression } from "ts-morph";
+import type { OpenProject } from "../project/project.ts";
+import { globalType, symbolOf } from "../syntax/declarationOf.ts";
+import { literalOf } from "../syntax/literalOf.ts";
+import { rivenName } from "../syntax/riven/rivenName.ts";
+import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import { propertiesOf, type NamedValue } from "./planProperties.ts";
+
+/** Lists the fields that the plan of a role, or its `@Service`, declares to be isolated. */
+export function isolatedFields({ plan }: OpenProject, role: RoleDeclaration): readonly string[] {
+  const components = role.isService ? role.decorator.node.getArguments() : componentsOf(plan, role);
+  const lists = components
+    .flatMap(propertiesIn)
+    .filter(({ name }) => name === "isolated")
+    .map(({ value }) => literalOf(value));
+  const names = lists.flatMap((list) => (list.kind === "literal" && Array.isArray(list.value) ? list.value : []));
+  return [...new Set(names.filter((name) => typeof name === "string"))];
+}
+
+function componentsOf(plan: OpenProject["plan"], role: RoleDeclaration): readonly Node[] {
+  const exported = plan?.getExportAssignment((assignment) => !assignment.isExportEquals());
+  return (exported?.getDescendantsOfKind(SyntaxKind.CallExpression) ?? [])
+    .filter((call) => isPlanOf(call, role))
+    .flatMap((call) => call.getArguments().slice(1, 2))
+    .flatMap(propertiesIn)
+    .map(({ value }) => value);
+}
+
+function isPlanOf(call: CallExpression, role: RoleDeclaration): boolean {
+  const [subject] = call.getArguments();
+  const name = Node.isPropertyAccessExpression(subject) ? subject.getNameNode() : subject;
+  if (rivenName(call.getExpression()) !== "plan" || !Node.isIdentifier(name)) return false;
+  return symbolOf(name)?.getDeclarations().includes(role.node) === true;
+}
+
+function propertiesIn(object: Node): readonly NamedValue[] {
+  return propertiesOf(object, "", () => undefined) ?? [];
+}
+
+/** A generic type may unfold without end. */
+const MAX_TYPES = 1000;
+
+/**
+ * Lists the outermost classes in the values of a `Map`, such as `MagicString` in
+ * `Map<string, { text: MagicString; revision: number }>`. The type decides only which code is left unread.
+ */
+export function entryClasses(map: ts.Type, checker: ts.TypeChecker): readonly ts.ClassDeclaration[] {
+  const isGlobal = (type: ts.Type, name: string): boolean => type.getSymbol() === globalType(name, checker);
+  const argumentsOf = (type: ts.Type): readonly ts.Type[] => checker.getTypeArguments(type as ts.TypeReference);
+  const types = new Set(isGlobal(map, "Map") ? argumentsOf(map).slice(1) : []);
+  const classes = new Set<ts.ClassDeclaration>();
+
+  function partsOf(type: ts.Type): readonly ts.Type[] {
+    if (type.isUnionOrIntersection()) return type.types;
+    const isList = checker.isArrayType(type) || checker.isTupleType(type);
+    if (isList || isGlobal(type, "Map") || isGlobal(type, "Set")) return argumentsOf(type);
+    if ((type.flags & ts.TypeFlags.Object) === 0) return [];
+    const properties = type.getProperties().map((property) => checker.getTypeOfSymbol(property));
+    return [...properties, ...checker.getIndexInfosOfType(type).map((index) => index.type)];
+  }
+
+  for (const type of types) {
+    const declaration = type.getSymbol()?.valueDeclaration;
+    if (declaration !== undefined && ts.isClassDeclaration(declaration)) classes.add(declaration);
+    else if (types.size < MAX_TYPES) for (const part of partsOf(type)) types.add(part);
+  }
+  return [...classes];
+}

@@ -9,7 +9,6 @@ import type { ActivationLog } from "../parts/durablePart.ts";
 import { missingPart, requirePart } from "../parts/parts.ts";
 import { HostScope } from "../scope/hostScope.ts";
 import { KERNEL_GLOBALS } from "../scope/hostedGlobals.ts";
-import { CoordinatorOfPartitions } from "../system/coordinationLayout.ts";
 import { requireSameInitialState } from "../system/initialState.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { Activations, type Entry } from "./activations.ts";
@@ -18,7 +17,7 @@ import type { LenderStorage, LoanInput, LoanSteps, Participant, CoordinationCont
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import type { DeployedAsk, DeployedComponent } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
-import { sealedReplies } from "../system/coordinationLayout.ts";
+import { CoordinatorOfPartitions, sealedReplies } from "../system/coordinationLayout.ts";
 import { initialTrimmer } from "../system/ownership.ts";
 import { requestMethodOf } from "../routing/roleHandlers.ts";
 import {

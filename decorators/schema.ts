@@ -112,6 +112,8 @@ export interface RoleSchema {
    * they may be any objects.
    */
   readonly isolated?: readonly string[];
+  /** Those of them whose entries get a listener that sends, or uses the role's state. No package's timer may call it. */
+  readonly listened?: readonly string[];
   /** The `@Durable()` fields. */
   readonly durable: { readonly [field: string]: Schema };
   /**

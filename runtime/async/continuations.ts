@@ -19,6 +19,7 @@ export class Origin implements Holder {
   revival: Holder["revival"];
   held: Holder["held"] = [];
   idle: Holder["idle"];
+  entries: Holder["entries"];
   taken: Holder["taken"];
   leader: Holder["leader"];
   followers: Holder["followers"];

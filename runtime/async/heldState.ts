@@ -87,6 +87,7 @@ export class HeldState {
     (this.#turns ??= this.#startTurns(previous)).switchTo(holder);
     this.#revived = holder.revival === undefined ? undefined : holder;
     if (resumes) this.#tracker.opensRecords = false; // a timer that scans a collection would otherwise hold all of its entries
+    if (resumes) for (const entry of holder.entries ?? []) this.#tracker.useEntry(entry);
     if (resumes && holder.revival !== undefined) this.#revive(holder);
     if (!this.#shared.takeBack(holder) && !resumes) return;
     this.#idle.resume(leaderOf(holder), this.#hasRevived);
@@ -292,6 +293,9 @@ export class HeldState {
     this.#hasIdle = false;
     tracker.lent.forEach(pin);
     for (const bytes of tracker.bytes.keys()) pin(bytes, bytes);
+    // A timer of an entry changes it without passing its Map. A fault there is fatal anyway, so only an observer cares.
+    if (tracker.entries !== undefined && tracker.observer !== undefined)
+      for (const holder of ran) holder.entries = [...tracker.entries.used];
     if (tracker.hasStoredCode) for (const one of ran) one.storesCode = true;
     tracker.hasStoredCode = false;
   }

@@ -1,5 +1,6 @@
 /** The activations whose locals outlive them, and what they can hold. */
 import { isBound } from "../../decorators/binding.ts";
+import { isEntry } from "../kernel/state/isolatedEntries.ts";
 import { rawOf } from "../kernel/state/membraneViews.ts";
 import { isInstance, kindOf, isObject } from "../kernel/wire/codec/plainData.ts";
 import { isDate } from "../kernel/wire/codec/dates.ts";
@@ -39,6 +40,8 @@ export interface Holder {
   /** The containers of the state that its locals may refer to without views. */
   held: Reference[];
   idle?: Idle[] | undefined;
+  /** The isolated entries that its locals may refer to. */
+  entries?: readonly object[] | undefined;
   /** The containers outside the state that it may know, and that another holder has taken since it last ran. */
   taken?: Reference[] | undefined;
   /** The holder that stands for this one since a {@link merge}. */
@@ -86,7 +89,7 @@ export function merge(one: Holder, other: Holder): void {
 
 /** Tests for an object whose content the membrane tracks, as opposed to its view. */
 export function isContainer(value: unknown): value is object {
-  if (!isObject(value) || rawOf(value) !== undefined) return false;
+  if (!isObject(value) || rawOf(value) !== undefined || isEntry(value)) return false;
   return (
     !isBound(value) && (kindOf(value) !== "other" || isInstance(value) || ArrayBuffer.isView(value) || isDate(value))
   );

@@ -1,5 +1,6 @@
 /** Decides which optional parts the hosts of a process need, and imports those. */
 import type { Parts } from "../kernel/parts/parts.ts";
+import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
 import { sealedReplies } from "../kernel/system/coordinationLayout.ts";
 import type { DeployedRole, Deployment } from "../kernel/system/deployment.ts";
 import { mayCapture, walkReferences } from "../kernel/state/walkReferences.ts";
@@ -22,7 +23,9 @@ export async function loadParts(deployment: Deployment, only?: string): Promise<
   const roles = [...deployment.roles.values()].filter(({ name }) => only === undefined || name === only);
   const servers = roles.filter(({ external }) => !external);
   const { uses = ["promises", "journals"] } = deployment;
-  const continues = servers.some((role) => uses.includes("promises") || mayContinue(role));
+  // The compiler has not read the author's classes inside an isolated entry, which may start timers.
+  const hasEntries = servers.some(({ name }) => roleSchemaOf(deployment.schema, name)?.isolated !== undefined);
+  const continues = hasEntries || servers.some((role) => uses.includes("promises") || mayContinue(role));
   const stores = servers.some((role) => uses.includes("journals") || hasLog(role));
   const hasFences = deployment.handlers.includes(FENCE);
   const coordinates = hasFences || roles.some(holdsMessages) || sealedReplies(deployment.table) !== undefined;

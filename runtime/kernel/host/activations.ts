@@ -131,7 +131,7 @@ export class Activations {
     } catch (error) {
       scope.leave();
       if (this.#isAbandoned(entry)) return this.#abandon();
-      this.#abort(entry.name, error, !membrane.canUndo || (hasEnded && continuations?.hasResumed === true), request);
+      this.#abort(entry.name, error, !this.#canUndo() || (hasEnded && continuations?.hasResumed === true), request);
       return undefined;
     }
     scope.leave();
@@ -227,11 +227,11 @@ export class Activations {
       if (isPromise(result)) throw new TypeError(NATIVE_PROMISE);
       if (request === undefined) return result;
       // No rollback would withdraw the reply.
-      if (isServer && !membrane.canUndo && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
+      if (isServer && !this.#canUndo() && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
       outbox.reply(request, { value: result });
     } catch (error) {
       // Replicas and replays overflow at different depths. An input may cause that, so it never stops the instance.
-      if (membrane.canUndo && isStackOverflow(error)) throw error;
+      if (this.#canUndo() && isStackOverflow(error)) throw error;
       this.#reject(entry.name, error, request);
     }
     return undefined;
@@ -267,18 +267,24 @@ export class Activations {
     }
   }
 
+  /** Tests whether a rollback would restore the state that the running activation has used so far. */
+  #canUndo(): boolean {
+    const { membrane } = this.#parts;
+    return membrane.canUndo && !membrane.hasUsedEntry();
+  }
+
   /** A client can cause this with the key "constructor", so it is a fault only where that stops no instance. */
   #refuseReplacedBuiltIn({ name }: Entry): void {
-    const { membrane, continuations } = this.#parts;
     const error = new TypeError(CHANGED_BUILT_IN);
-    if (membrane.canUndo && continuations?.hasResumed !== true) throw error;
+    if (this.#canUndo() && this.#parts.continuations?.hasResumed !== true) throw error;
     this.#reject(name, error, undefined);
   }
 
   /**
    * Undoes an activation after a fault, and rejects its request.
    *
-   * @param isFatal True if the activation has used untracked state or has run continuations. Neither can be undone.
+   * @param isFatal True if the activation has used untracked state or an isolated entry, or has run continuations. None
+   * of these can be undone.
    */
   #abort(handler: string, error: unknown, isFatal: boolean, request: Request | undefined): void {
     const { counters, durability, channels, ownership } = this.#parts;

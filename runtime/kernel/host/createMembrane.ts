@@ -10,6 +10,8 @@
  * If nothing needs to know its writes, the volatile state is *untracked*: handlers and their continuations use it
  * directly. Only the fields, the durable collections and the partitioned containers then pass the membrane.
  *
+ * The entries of an isolated field never get views; see isolatedEntries.ts.
+ *
  * A Uint8Array cannot be wrapped, so its contents are copied when an activation first accesses it.
  */
 import { BOUND, type RoleClass } from "../../../decorators/binding.ts";
@@ -18,6 +20,7 @@ import { describeDurableClasses } from "../../../decorators/markers.ts";
 import type { Scheduler } from "../parts/asyncPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
 import { inspectState } from "./inspectState.ts";
+import { IsolatedEntries } from "../state/isolatedEntries.ts";
 import { installDormantField, installField, installLateFields } from "../state/membraneFields.ts";
 import { isBound, StateTracker } from "../state/membraneTracker.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
@@ -41,6 +44,8 @@ export interface MembraneOptions {
   readonly primitives?: readonly string[];
   /** See `RoleSchema.durableFrozen`. */
   readonly frozen?: readonly string[] | undefined;
+  /** See `RoleSchema.isolated`. */
+  readonly isolated?: readonly string[] | undefined;
   /** Tracks state that a deployment would not. */
   readonly tracksAll?: boolean | undefined;
   readonly undoesFaults?: boolean;
@@ -56,7 +61,7 @@ export interface MembraneOptions {
  * it could not be undone.
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
-  const { observer, guard, durable } = options;
+  const { observer, guard, durable, isolated = [] } = options;
   const tracker = new StateTracker(observer, durable?.dependencies, guard);
   const initial = new Map<string, unknown>(
     Reflect.ownKeys(instance).map((name) => [String(name), Object.getOwnPropertyDescriptor(instance, name)?.value]),
@@ -94,6 +99,12 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     durable?.state.adopt(installField(instance, name, undefined, tracker));
   }
   tracker.primitiveSlots = primitives?.flatMap((name) => tracker.slots.get(name) ?? []) ?? [];
+  if (isTracked && isolated.length > 0) {
+    const slots = isolated.flatMap((name) => tracker.slots.get(name) ?? []);
+    tracker.entries = new IsolatedEntries(slots, (container) => durable?.state.has(container) === true);
+    // An entry may keep what a handler has read from a durable field, and no change in the undo log would show that.
+    if (durable !== undefined) durable.dependencies.areUnknown = true;
+  }
   // A helper object may refer back to its role, which needs no view.
   Object.defineProperty(instance, BOUND, { value: true });
   durable?.state.learnClasses(restorable);
@@ -102,7 +113,8 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
   durable?.state.guardAliases(instance.constructor.name, initial, options.continuations?.wasSuspended);
   if (hasClosures) {
-    const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
+    const unanchored = [...isolated, ...(durable?.state.names ?? [])];
+    const slots = [...tracker.slots.values()].filter(({ name }) => !unanchored.includes(name));
     anchorInitial(slots, isTracked ? tracker : undefined);
     for (const { name, value } of slots) restrictHelpers(value, guard?.field(name));
   }
@@ -127,8 +139,9 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
       guard?.conclude(tracker);
     },
     peek: (field) => containerOf(partOf(tracker.slots.get(memberOf(field))?.value, field)),
-    inspect: (id) => inspectState(instance, tracker.slots, id),
+    inspect: (id) => inspectState(instance, tracker.slots, id, isolated),
     canUndo: isTracked,
+    hasUsedEntry: () => tracker.entries !== undefined && tracker.entries.used.size > 0,
     closeRecords: () => tracker.closeRecords(),
     fields: () => tracker.slots.values(),
   };

@@ -69,6 +69,7 @@ function unwatched(instance: object): StateMembrane {
     peek: noop,
     inspect: () => instance,
     canUndo: true,
+    hasUsedEntry: () => false,
     closeRecords: noop,
     fields: () => stateOf(instance).map(([name, value]) => new FieldSlot(name, value)),
   };
@@ -251,7 +252,9 @@ export class HostAssembly {
       object,
       [...Object.keys(route?.state ?? {}), ...(route?.replicates ?? []), ...(route?.lent ?? [])].map(memberOf),
     );
-    if (route?.state !== undefined) requireSameInitialState(this.instance.node, object, route.mayDiffer ?? []);
+    const isolated = roleSchemaOf(this.options.deployment.schema, role.name)?.isolated;
+    if (route?.state !== undefined)
+      requireSameInitialState(this.instance.node, object, route.mayDiffer ?? [], isolated);
     for (const [field, merge] of Object.entries(route?.merges ?? {})) {
       const place = locateField(object, field);
       Reflect.set(...place, shareOf(merge, Reflect.get(...place), this.instance.partition));
@@ -358,12 +361,12 @@ export class HostAssembly {
     const { role, deployed } = this.routes;
     if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
     const primitives = this.#durablePrimitives();
-    const frozen = roleSchemaOf(this.options.deployment.schema, role.name)?.durableFrozen;
+    const { durableFrozen: frozen, isolated } = roleSchemaOf(this.options.deployment.schema, role.name) ?? {};
     const own = this.coordination?.own ?? [];
     // A restart would repeat the fault of a logged round, so an instance with those must be able to undo it.
     const undoesFaults = own.length > 0;
     const watchers = { guard: this.ownership, durable: this.durability, continuations: this.continuations };
-    return createMembrane(object, { ...watchers, observer, primitives, frozen, tracksAll, undoesFaults });
+    return createMembrane(object, { ...watchers, observer, primitives, frozen, isolated, tracksAll, undoesFaults });
   }
 
   /** Restores the durable state, and checks what the rewrite assumes about it. Returns whether a log had records. */

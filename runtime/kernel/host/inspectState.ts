@@ -4,20 +4,26 @@
  *
  * Each field is copied into frozen containers on its first read, so an invariant pays only for the fields that it uses.
  * Bytes and dates cannot be frozen and are only copied. Memberships and references are shared with the node, because
- * they cannot send outside a handler.
+ * they cannot send outside a handler. So are isolated entries, which cannot be copied.
  */
 import { contentOf, isLattice, latticeOver, type LatticeContent } from "../../../decorators/lattice.ts";
 import { frozenMap, frozenSet } from "../wire/codec/frozenCollections.ts";
-import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
+import { classOf, isInstance, isMap, kindOf } from "../wire/codec/plainData.ts";
 import type { FieldSlot } from "../state/changes.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import { isDate } from "../wire/codec/dates.ts";
+import { isEntry } from "../state/isolatedEntries.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { define, type RawRecord } from "../state/trackedRecord.ts";
 import { forwardPrivateFields, isHidden, stateKeys } from "../state/hiddenProperties.ts";
 
 /** @param slots The instance's state fields. */
-export function inspectState(instance: object, slots: ReadonlyMap<string, FieldSlot>, id: string): object {
+export function inspectState(
+  instance: object,
+  slots: ReadonlyMap<string, FieldSlot>,
+  id: string,
+  isolated: readonly string[],
+): object {
   const { constructor } = instance;
   const className = constructor.name;
   const view = Object.create(constructor.prototype as object) as object; // bypasses the late-field prototype
@@ -26,7 +32,8 @@ export function inspectState(instance: object, slots: ReadonlyMap<string, FieldS
     const held: unknown = slot === undefined ? Reflect.get(instance, name) : slot.value;
     const set = (): never => refuse(`${className}.${name} was assigned by an invariant, but invariants are read-only.`);
     if (slot !== undefined && typeof held !== "function") {
-      Object.defineProperty(view, name, { enumerable: true, get: onFirstUse(() => copy(slot.value)), set });
+      const read = (): unknown => (isolated.includes(name) && isMap(held) ? frozenMap([...held]) : copy(slot.value));
+      Object.defineProperty(view, name, { enumerable: true, get: onFirstUse(read), set });
     } else if (typeof held === "function") {
       // The closure has captured the real, mutable node.
       const get = (): never =>
@@ -56,7 +63,8 @@ function onFirstUse<T>(make: () => T): () => T {
 
 /** @param copies The instances and records that have been copied, which may refer to each other in cycles. */
 function copy(value: unknown, copies = new Map<object, object>()): unknown {
-  if (typeof value !== "object" || value === null || isBound(value)) return value;
+  if (typeof value !== "object" || value === null) return value;
+  if (isBound(value) || isEntry(value)) return value;
   const inner = (part: unknown): unknown => copy(part, copies);
   if (isLattice(value)) return Object.freeze(latticeOver(value, inner(contentOf(value)) as LatticeContent));
   switch (isInstance(value) ? "record" : kindOf(value)) {

@@ -3,6 +3,7 @@ import { lastRead } from "../wire/codec/lastRead.ts";
 import type { CellStep } from "./stateObserver.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import { isMap, isSet, VIEWED, isObject } from "../wire/codec/plainData.ts";
+import { isEntry } from "./isolatedEntries.ts";
 import { keyOf } from "./membraneViews.ts";
 import { stateKeys } from "./hiddenProperties.ts";
 
@@ -39,7 +40,7 @@ const FEW_ENTRIES = 128;
 function settleOne(container: object, state: Settler, pending: object[]): number {
   if (lastRead.indexOf(container) >= 0 || ArrayBuffer.isView(container) || Object.isFrozen(container)) return 0;
   // A cycle may have led to the instance, and anchored it, since it was stored.
-  if (VIEWED in container || isBound(container)) return 0;
+  if (VIEWED in container || isBound(container) || isEntry(container)) return 0;
   if (isMap(container)) {
     for (const [key, value] of container as Map<CellStep, unknown>) {
       const raw = settleValue(value, container, key, state, pending);

@@ -7,6 +7,7 @@ import { bytesOf } from "../wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
 import { type Change, FieldSlot, type OverlaidCollection, type RawCollection, type StateActivity } from "./changes.ts";
+import type { IsolatedEntries } from "./isolatedEntries.ts";
 import type { DeletionChecks, Place, StateGuard } from "./membrane.ts";
 import { pathsTo, replaceIn, stillHolds, type Holder } from "./membranePaths.ts";
 import { settle, settleKeys } from "./membraneSettle.ts";
@@ -81,6 +82,8 @@ export class StateTracker implements StateActivity {
   primitiveSlots: readonly FieldSlot[] = [];
   /** Knows the durable containers, if their data is frozen. */
   frozen: { has(container: object): boolean } | undefined = undefined;
+  /** Present if the state is tracked, and has isolated fields. */
+  entries: IsolatedEntries | undefined = undefined;
   /** The role or component whose state this is. */
   instance: object | undefined = undefined;
   readonly overlaid: OverlaidCollection[] = [];
@@ -178,12 +181,20 @@ export class StateTracker implements StateActivity {
     if (typeof value !== "object" || value === null) return value;
     if (!this.isTracked) return this.lendUntracked(value, holder, place);
     if (this.observer !== undefined) this.noteHolder(value, holder, key);
+    if (this.entries?.claim(value, holder) === true) return this.useEntry(value);
     if (this.fresh.size !== 0 && this.fresh.has(value)) return this.lendFresh(value);
     if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
     const held = this.held?.lend(value);
     if (held !== undefined) return held;
     if (place?.holds(value) === true) return this.lendAt(value, holder, place);
     return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder, key);
+  }
+
+  /** Records that the running code may change an isolated entry. */
+  useEntry(entry: object): object {
+    this.entries?.used.add(entry);
+    if (this.observer !== undefined) this.noteWriteOf(entry, "value", entry, false);
+    return entry;
   }
 
   /** Returns the handler's view of a container of the state that it has not reached through a holder. */
@@ -267,6 +278,7 @@ export class StateTracker implements StateActivity {
     if (!this.isTracked) return this.adoptUntracked(value, holder);
     const raw = this.reclaim(value, holder, key);
     if (raw !== undefined) return raw;
+    if (this.entries?.isIsolated(holder) === true) return this.adoptIsolated(value, holder, key);
     if (isLattice(value)) {
       this.checkPlacement(value, holder);
       return value;
@@ -276,6 +288,13 @@ export class StateTracker implements StateActivity {
     this.fresh.add(this.lendFresh(value));
     if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
       this.storedInstances.push({ holder, key, value });
+    return value;
+  }
+
+  /** Stores an entry, or a new Map of entries. Neither counts as fresh, because the commit must not search it. */
+  private adoptIsolated(value: object, holder: object, key: CellStep): object {
+    this.noteHolder(value, holder, key);
+    if (this.entries?.claim(value, holder) === true) this.entries.used.add(value);
     return value;
   }
 
@@ -374,7 +393,7 @@ export class StateTracker implements StateActivity {
 
   /** Anchors a new instance if it has arrow members, and returns what must replace it. */
   anchorNew(value: object, holder: object, key: CellStep): object | undefined {
-    if (!needsAnchor(value)) return undefined;
+    if (this.entries?.claim(value, holder) === true || !needsAnchor(value)) return undefined;
     const raw = anchor(value, this);
     this.noteHolder(raw, holder, key);
     return raw;
@@ -412,6 +431,7 @@ export class StateTracker implements StateActivity {
     if (this.fresh.size !== 0) this.fresh.clear();
     if (this.storedInstances.length !== 0) this.storedInstances.length = 0;
     this.lent.clear();
+    this.entries?.used.clear();
     if (this.usedHolders.size !== 0) this.usedHolders.clear();
     this.opensRecords = true;
     this.patterns = undefined;

@@ -8,6 +8,7 @@ import { ownProperty } from "../../../decorators/constants.ts";
 import { digestsOf, findDifference, type StartingValue } from "../constants/digests.ts";
 import { hasIdentity } from "../constants/moduleConstant.ts";
 import { printLogical, type DeployedNode } from "../wire/address.ts";
+import { isMap } from "../wire/codec/plainData.ts";
 import { stateKeys } from "../state/hiddenProperties.ts";
 
 /** For each node, the digests of each field in the first instance of this process that had the field. */
@@ -17,9 +18,15 @@ const firstStates = new WeakMap<DeployedNode, Map<string, readonly StartingValue
  * Compares a newly constructed component with the earlier ones of its node, before it is trimmed or recovered.
  *
  * @param mayDiffer The fields on whose equality no proof relies.
+ * @param isolated The fields of which only the keys are compared. One partition keeps each entry, with its random ids.
  * @throws Error when another field differs.
  */
-export function requireSameInitialState(node: DeployedNode, component: object, mayDiffer: readonly string[]): void {
+export function requireSameInitialState(
+  node: DeployedNode,
+  component: object,
+  mayDiffer: readonly string[],
+  isolated: readonly string[] = [],
+): void {
   const first = firstStates.get(node) ?? new Map<string, readonly StartingValue[]>();
   firstStates.set(node, first);
   // A helper may refer back to its component, and each host has references, timers and promises of its own.
@@ -28,7 +35,8 @@ export function requireSameInitialState(node: DeployedNode, component: object, m
   for (const field of stateKeys(component).filter((name) => !mayDiffer.includes(name))) {
     const nameOf = (path: readonly string[]): string =>
       `the initial value of ${[field, ...path].join(".")} in ${printLogical(node)}`;
-    const digests = digestsOf(ownProperty(component, field)?.value, nameOf, isExempt);
+    const value: unknown = ownProperty(component, field)?.value;
+    const digests = digestsOf(isolated.includes(field) && isMap(value) ? [...value.keys()] : value, nameOf, isExempt);
     if (!first.has(field)) first.set(field, digests);
     const different = findDifference(digests, first.get(field) ?? []);
     if (different === undefined) continue;

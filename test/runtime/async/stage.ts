@@ -78,6 +78,7 @@ interface StageOptions extends Partial<ComponentHostOptions> {
   /** A subclass that is also named `Actor`. */
   readonly role?: typeof Actor;
   readonly routes?: RoleRoutes;
+  readonly isolated?: readonly string[];
   readonly onConstruct?: (node: Actor) => void;
   readonly disk?: SimulatedStorage<undefined>;
   /** Leaves the syncs to the test. */
@@ -101,6 +102,7 @@ export class Stage {
   constructor({
     role = Actor,
     routes,
+    isolated,
     onConstruct,
     disk = new SimulatedStorage(undefined),
     isSlow,
@@ -112,6 +114,8 @@ export class Stage {
     const deployment = deploy(system({ name: "stage", roles, clients: { driver: Idle, nodes: ["audience"] } }), {
       rewritten,
     });
+    const schema = { external: false, parameters: [], durable: {}, handlers: {}, isolated };
+    if (isolated !== undefined) Object.assign(deployment, { schema: { roles: { Actor: schema }, definitions: {} } });
     if (isVolatile === true) Object.assign(deployment.roles.get("Actor")?.components[0] ?? {}, { durable: [] });
     this.disk = disk;
     this.#role = role;

@@ -38,7 +38,7 @@ export {
   type Reply,
 } from "./references.ts";
 export { journal, timers, type Journal, type Timer, type Timers } from "./effects.ts";
-export { plan, type Plan, type ComponentStep, type Key } from "./plan.ts";
+export { plan, type Plan, type ComponentStep, type Key, type Predictors } from "./plan.ts";
 export { inert, injective, pure } from "./pure.ts";
 export { port, type Port } from "./port.ts";
 export { sink, type Sink } from "./sink.ts";

@@ -60,8 +60,22 @@ export type Key<R = object> =
       readonly [H in keyof R]?: KeyOf<WithListed<[Listing<R[H]>] extends [never] ? Messages<R>[H] : unknown, R[H]>>;
     } & { readonly [handlerOrForward: string]: unknown });
 
-/** One component of a role. */
-export interface ComponentStep<R = object> {
+/**
+ * A predictor for each of some messages. It takes the parameters of the handler, and makes the `pure` calls that the
+ * handler is likely to make. It may also use local variables, loops, constants, and functions that only compute.
+ *
+ * @typeParam R The role.
+ */
+export type Predictors<R = object> = {
+  readonly [H in keyof R]?: R[H] extends (...parameters: infer P) => unknown ? (...parameters: P) => unknown : never;
+};
+
+/**
+ * One component of a role.
+ *
+ * @typeParam A The arguments of the role's constructor.
+ */
+export interface ComponentStep<R = object, A extends readonly unknown[] = never[]> {
   /**
    * The code to move into this component: handlers (`"voted"`), fields (`"votes"`) or single sends
    * (`"propose -> Participant.vote"`). The suffix `#2` selects the handler's second send of that message.
@@ -70,10 +84,19 @@ export interface ComponentStep<R = object> {
    */
   readonly moves?: readonly string[];
   /**
-   * Makes this component a stateless front of the role, instead of moving code to it. It calls these `pure` functions
-   * for each arriving message, and the handler takes the results. Without `by`, its partitions take turns.
+   * Makes this component a stateless front of the role, instead of moving code to it. It runs a predictor on a copy of
+   * each arriving message, and the handler takes the results of the `pure` calls whose operands equal its own. A wrong
+   * prediction or an exception costs only time. Without `by`, the partitions take turns.
+   *
+   * Predictors that need the arguments of the role's constructor are the result of a function of those.
+   *
+   * @example
+   * ```ts
+   * plan(Relay, { front: { into: 3, ahead: { publish: (m) => m.events.forEach((event) => verify(event)) } } });
+   * plan(Replica, { front: { ahead: (keys) => ({ vote: (m, from) => verify(keys[from.id], m) }) } });
+   * ```
    */
-  readonly ahead?: readonly string[];
+  readonly ahead?: Predictors<R> | ((...configuration: A) => Predictors<R>);
   /**
    * Holds the outgoing messages of the rest of the role until this component has applied the preceding forwards, so
    * that no node can query it about an update that it has not yet received. This costs one internal round trip per
@@ -156,9 +179,9 @@ export interface Plan<R = object> {
  * });
  * ```
  */
-export function plan<R>(
-  role: RoleClass<R>,
-  components: { readonly [component: string]: ComponentStep<NoInfer<R>> },
+export function plan<R, A extends readonly unknown[] = never[]>(
+  role: abstract new (...configuration: A) => R,
+  components: { readonly [component: string]: ComponentStep<NoInfer<R>, NoInfer<A>> },
 ): Plan<R> {
-  return { role, components };
+  return { role, components } as unknown as Plan<R>;
 }

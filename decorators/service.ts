@@ -1,12 +1,18 @@
 import { callerFile } from "./callerFile.ts";
-import { markRole, type ClassMarker } from "./markers.ts";
+import { markRole } from "./markers.ts";
 import type { ComponentStep } from "./plan.ts";
 
 /** The name of a parameter, a path such as `"order.sku"`, or a list of those. */
 type Columns = string | readonly string[];
 
-/** The options of {@link Service}, which are those of a plan's component. Their values must be literals. */
-export interface ServiceOptions extends Pick<ComponentStep, "borrows" | "isolated" | "order" | "restart"> {
+/**
+ * The options of {@link Service}, which are those of a plan's component. Their values must be literals,
+ * or predictors. With `ahead` alone, the class is not partitioned, and only gets a front.
+ */
+export interface ServiceOptions<R = object, A extends readonly unknown[] = never[]> extends Pick<
+  ComponentStep<R, A>,
+  "ahead" | "borrows" | "isolated" | "order" | "restart"
+> {
   /**
    * The key that selects the partition of a call. If the methods name it differently, give one for each method.
    *
@@ -35,6 +41,8 @@ export interface ServiceOptions extends Pick<ComponentStep, "borrows" | "isolate
  * }
  * ```
  */
-export function Service(_options: ServiceOptions = {}): ClassMarker {
-  return markRole("@Service", { external: false, isService: true }, callerFile(Service));
+export function Service<R, A extends readonly unknown[]>(
+  _options: ServiceOptions<NoInfer<R>, NoInfer<A>> = {},
+): (target: abstract new (...configuration: A) => R, context?: ClassDecoratorContext) => void {
+  return markRole("@Service", { external: false, isService: true }, callerFile(Service)) as () => void;
 }

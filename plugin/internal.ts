@@ -73,6 +73,7 @@ export type { OpenProject } from "./frontend/project/project.ts";
 export { type Fragment, describeFragments } from "./planner/describeFragments.ts";
 export { enumeratePlans, type Guide, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
+export { aheadSteps } from "./planner/steps.ts";
 export { type ComponentRequest, type Trial, keepingOrder, ordersOnlyByKey, tryPlan } from "./planner/trial.ts";
 export {
   type PlanFile,

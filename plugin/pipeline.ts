@@ -45,6 +45,7 @@ import type { Rewrite } from "./model/component.ts";
 import type { Handler, Protocol, Role } from "./model/protocol.ts";
 import { contains } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
+import { withWrittenPredictors } from "./planner/addFronts.ts";
 import { applyWrittenPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfSplitWrites, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
 import { warnOfComputedNaN } from "./rules/computedNaN.ts";
@@ -240,7 +241,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const read = timed("readProtocol", () => readProtocol(open, { beforeHandler, precision }));
   const language = timed("validateLanguage", () => validateLanguage(open));
   const requested = timed("readPlans", () => readPlans(open, roleDeclarations(open.sources)));
-  const protocol = dropSinks(read, requested.plans);
+  const protocol = withWrittenPredictors(dropSinks(read, requested.plans), requested.plans);
   const exploration = options.explore === true ? timed("inferRewrites", () => inferRewrites(protocol)) : [];
   const applied = timed("applyPlans", () => applyWrittenPlans(protocol, requested.plans, isForced(options)));
   const unreadable = unreadableCode(open, language);

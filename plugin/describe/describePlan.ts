@@ -1,4 +1,5 @@
 /** Describes the components that a plan produces, and their proofs, as plain JSON. */
+import { predictedFunctions } from "../model/predictor.ts";
 import { list } from "../analysis/quote.ts";
 import {
   rotates,
@@ -70,7 +71,10 @@ function describeComponent(component: Component): PlannedComponent {
   return {
     name,
     handlers,
-    forwards: [...forwards.map(describeForward), ...(component.ahead?.functions ?? []).map((one) => `${one} (ahead)`)],
+    forwards: [
+      ...forwards.map(describeForward),
+      ...predictedFunctions(component.ahead?.predictors ?? []).map((one) => `${one} (ahead)`),
+    ],
     partitions: partitioning?.partitions ?? 1,
     keys: Object.entries(partitioning?.keys ?? {}).map(
       ([message, key]) => `${message} by ${printKey(key, rotates(component, message))}`,

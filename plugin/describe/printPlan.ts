@@ -2,6 +2,7 @@
 import { wrap } from "../diagnostics/renderText.ts";
 import { checksumOf } from "../emit/output/ownFiles.ts";
 import { specifierOf, type ImportEnding } from "../emit/text/specifiers.ts";
+import { declarationsIn, printPredictors, type TopLevelName } from "../model/predictor.ts";
 import { printImportOf, type Role } from "../model/protocol.ts";
 import { UNORDERED } from "../model/requestedPlan.ts";
 import type { ComponentRequest } from "../planner/trial.ts";
@@ -19,9 +20,14 @@ const MARK = /^\/\/ Written by `riven plan` \(([\da-f]{8})\)\..*\r?\n/;
 
 /** @param folder The folder of the plan, relative to the project's root. */
 export function printPlan({ summary, roles }: PlanText, folder: string, ending: ImportEnding): string {
-  const imports = [...new Set(roles.map(({ role }) => role.file))].map((file) => {
-    const names = roles.filter(({ role }) => role.file === file).map(({ role }) => printImportOf(role));
-    return `import { ${names.sort().join(", ")} } from ${JSON.stringify(specifierOf(file, folder, ending))};`;
+  const predictors = roles.flatMap(({ components }) => components.flatMap(({ ahead = [] }) => ahead));
+  const imported = [
+    ...roles.map(({ role }) => ({ file: role.file, clause: printImportOf(role) })),
+    ...declarationsIn(predictors).map((used) => ({ file: used.file, clause: printClause(used) })),
+  ];
+  const imports = [...new Set(imported.map(({ file }) => file))].map((file) => {
+    const clauses = [...new Set(imported.filter((name) => name.file === file).map(({ clause }) => clause))];
+    return `import { ${clauses.sort().join(", ")} } from ${JSON.stringify(specifierOf(file, folder, ending))};`;
   });
   const plans = roles.flatMap(({ role, components }) => [
     `  plan(${role.name}, {`,
@@ -44,11 +50,16 @@ export function printPlan({ summary, roles }: PlanText, folder: string, ending: 
   return `// Written by \`riven plan\` (${checksum(body)}). You may edit this file; replacing it then takes --force.\n${body}`;
 }
 
+/** Prints the part of an import statement that gives an exported declaration its own name. */
+export function printClause({ name, exportName }: TopLevelName): string {
+  return name === exportName ? name : `${exportName} as ${name}`;
+}
+
 /** Prints the properties of a component, without braces. */
 export function printOptions({ moves, ahead, hold, by, into, borrows, order }: ComponentRequest): string {
   const options = [
     ...(moves === undefined ? [] : [`moves: [${moves.map((move) => JSON.stringify(move)).join(", ")}]`]),
-    ...(ahead === undefined ? [] : [`ahead: [${ahead.map((name) => JSON.stringify(name)).join(", ")}]`]),
+    ...(ahead === undefined ? [] : [`ahead: ${printPredictors(ahead)}`]),
     ...(hold === undefined ? [] : ["hold: true"]),
     ...(by === undefined ? [] : [`by: ${JSON.stringify(by)}`]),
     ...(into === undefined ? [] : [`into: ${String(into)}`]),

@@ -552,13 +552,13 @@ const entries = {
     name: "call-stays-upstream",
     severity: "warning",
     label: "only the result of this call moves",
-    help: "put the whole body of the `pure` function in a `try` whose `catch` returns a constant, or name the function in `ahead`.",
+    help: "put the whole body of the `pure` function in a `try` whose `catch` returns a constant, or compute the function `ahead`.",
   },
   RVN260: {
     name: "cannot-compute-ahead",
     severity: "error",
     label: "a front cannot make this call",
-    help: "remove the function from `ahead`.",
+    help: "remove the call from the predictor.",
   },
   RVN261: {
     name: "cannot-pass-front",
@@ -577,6 +577,12 @@ const entries = {
     severity: "error",
     label: "each process may get its own value here",
     help: "pass the value to the role's constructor. One that is equal everywhere can be a top-level constant of its own.",
+  },
+  RVN264: {
+    name: "predictor-never-hits",
+    severity: "warning",
+    label: "the handler takes no result from this predictor",
+    help: "call the function with the operands that the handler gives it.",
   },
   RVN265: {
     name: "no-hand-off",

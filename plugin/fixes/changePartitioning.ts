@@ -2,6 +2,7 @@
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
+import { printPredictors } from "../model/predictor.ts";
 import { findRole } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { contains } from "../model/span.ts";
@@ -60,7 +61,7 @@ function printOptions(
 ): string {
   const options = [
     ...(moves === undefined ? [] : [`moves: [${moves.map(({ span }) => textOf(context, span)).join(", ")}]`]),
-    ...(ahead === undefined ? [] : [`ahead: [${ahead.map(({ span }) => textOf(context, span)).join(", ")}]`]),
+    ...(ahead === undefined ? [] : [`ahead: ${printPredictors(ahead)}`]),
     ...(hold === undefined ? [] : ["hold: true"]),
     ...(isPartitioned && into !== undefined ? [`into: ${String(into.partitions)}`] : []),
     ...(isPartitioned && order !== undefined ? ['order: "any"'] : []),

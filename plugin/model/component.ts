@@ -1,4 +1,5 @@
 /** The result of applying a plan: which code runs in which component, by which rule, and how messages are routed. */
+import type { Predictor } from "./predictor.ts";
 import type { Access, Answer, LocalUse, Operand } from "./effect.ts";
 import type { Span } from "./span.ts";
 import type { Term } from "./term.ts";
@@ -276,10 +277,10 @@ export interface Component {
   /** Handlers whose messages are parked until another component supplies an entry. @defaultValue none */
   readonly parks?: { readonly [handler: string]: AwaitedEntry };
   /**
-   * Marks a front, which runs no handler and no fragment. The messages of `handlers` pass through it, and it computes
-   * their calls of `functions`. An empty key takes its partitions in turn.
+   * Marks a front, which runs no handler and no fragment. The messages of `handlers` pass through it, with or without a
+   * predictor. An empty key takes its partitions in turn.
    */
-  readonly ahead?: { readonly functions: readonly string[]; readonly handlers: readonly string[] };
+  readonly ahead?: { readonly predictors: readonly Predictor[]; readonly handlers: readonly string[] };
   /** The plan allows a crash to lose the volatile state of only one partition. */
   readonly restartsAlone?: true;
   readonly proofs: readonly Proof[];

@@ -5,4 +5,4 @@ export type { SendEffect } from "./effect.ts";
 export { type Field, type Protocol, type Role, findHandler } from "./protocol.ts";
 export { type Span, contains, isSpan, printPlace } from "./span.ts";
 export { messageOf, receiversOf } from "./variants.ts";
-export { predictedFunctions } from "./predictor.ts";
+export { type Predictor, predictedFunctions } from "./predictor.ts";

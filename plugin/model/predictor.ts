@@ -1,11 +1,11 @@
 /**
- * A predictor is the part of a handler that leads to its pure calls, with helpers inlined and tests of the state
- * omitted. It is a guess: no proof relies on it, because the runtime compares the operands.
+ * A predictor makes the pure calls that a handler is likely to make for a message. It is a guess: no proof relies on it,
+ * because the runtime compares the operands.
  */
 import type { Span } from "./span.ts";
 
-/** Source text, in which a number stands for the name of the line with that index. */
-export type Text = readonly (string | number)[];
+/** Source text, in which each use of a top-level declaration is kept apart, so that another module can import it. */
+export type Text = readonly (string | TopLevelName)[];
 
 /** A top-level declaration, as generated code reaches it. */
 export interface TopLevelName {
@@ -15,20 +15,6 @@ export interface TopLevelName {
   /** The export that is the declaration or, if `isExported` is false, by which the loader finds its module. */
   readonly exportName: string;
   readonly isExported: boolean;
-}
-
-export interface Line {
-  /** `node` is `this`, `input` is a parameter of the handler, and `parameter` is one of a callback. */
-  readonly kind: "node" | "input" | "parameter" | "import" | "const" | "if" | "for";
-  /** The preferred name of the variable that the line declares. */
-  readonly name: string;
-  /** The value of a constant, or the text in the parentheses of `if` and `for`. */
-  readonly text: Text;
-  /** The index of the enclosing `if` or `for`. */
-  readonly within?: number | undefined;
-  readonly imported?: TopLevelName;
-  /** The pure functions that the line calls on operands from the message. */
-  readonly calls?: readonly string[];
 }
 
 /** A top-level constant that `pure` or `injective` initialises. */
@@ -48,24 +34,42 @@ export interface PureInputs {
   readonly differsAt?: Span;
 }
 
-export interface Predictions {
-  /** The pure functions that the role's message handlers reach, whether or not their operands can be predicted. */
+export interface Predictor {
+  readonly message: string;
+  /** The name of the message in the plan, or that of the handler if the compiler has written the predictor. */
+  readonly span: Span;
+  /** An arrow function with the parameters of the handler. */
+  readonly text: Text;
+  /** The parameters of the function around it, if it uses the arguments of the role's constructor. */
+  readonly configuration?: Text | undefined;
+  /** The pure functions that it may call. */
   readonly functions: readonly PureDeclaration[];
-  readonly predictors: readonly { readonly message: string; readonly lines: readonly Line[] }[];
 }
 
-/** Lists the indexes of the lines that the calls of some functions need, in order. */
-export function linesFor(lines: readonly Line[], functions: readonly string[]): readonly number[] {
-  const needed = new Set(lines.flatMap(({ calls = [] }, i) => (calls.some((one) => functions.includes(one)) ? i : [])));
-  for (const index of needed) {
-    const { text = [], within } = lines[index] ?? {};
-    for (const piece of [...text, within]) if (typeof piece === "number") needed.add(piece);
-  }
-  return [...needed].sort((a, b) => a - b);
+/** Lists the names of the pure functions that some predictors call. */
+export function predictedFunctions(predictors: readonly Predictor[]): readonly string[] {
+  return [...new Set(predictors.flatMap(({ functions }) => functions.map(({ name }) => name)))];
 }
 
-/** Lists the functions of which a call can be predicted, for one message or for any. */
-export function predictedFunctions(predictions: Predictions | undefined, only?: string): readonly string[] {
-  const predictors = predictions?.predictors.filter(({ message }) => message === (only ?? message)) ?? [];
-  return [...new Set(predictors.flatMap(({ lines }) => lines.flatMap(({ calls = [] }) => calls)))];
+/** Lists the top-level declarations that the text of some predictors names. */
+export function declarationsIn(predictors: readonly Predictor[]): readonly TopLevelName[] {
+  const pieces = predictors.flatMap(({ configuration = [], text }) => [...configuration, ...text]);
+  return pieces.filter((piece) => typeof piece !== "string");
+}
+
+/** Lists the words of a text, which include the names of all of its variables. */
+export function wordsIn(text: Text): readonly string[] {
+  return text.flatMap((piece) => (typeof piece === "string" ? (piece.match(/[\p{IDC}$]+/gu) ?? []) : []));
+}
+
+export function printText(text: Text, nameOf = ({ name }: TopLevelName): string => name): string {
+  return text.map((piece) => (typeof piece === "string" ? piece : nameOf(piece))).join("");
+}
+
+/** Prints the value of the option `ahead`. */
+export function printPredictors(predictors: readonly Predictor[]): string {
+  const properties = predictors.map(({ message, text }) => `${message}: ${printText(text)}`);
+  const configuration = predictors[0]?.configuration;
+  const object = `{ ${properties.join(", ")} }`;
+  return configuration === undefined ? object : `(${printText(configuration)}) => (${object})`;
 }

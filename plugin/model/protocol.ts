@@ -5,7 +5,7 @@ import { beginsWith } from "./lists.ts";
 import type { Reason } from "./reason.ts";
 import { contains, type Span } from "./span.ts";
 import { memoise, type Primitive, type Term } from "./term.ts";
-import type { Predictions, PureInputs } from "./predictor.ts";
+import type { Predictor, PureInputs } from "./predictor.ts";
 
 /** The lattices of the library. */
 export type Lattice = "GrowSet" | "MaxReg" | "GrowMap" | "Counter" | "Tally" | "Once";
@@ -249,8 +249,8 @@ export interface Role {
     /** The durable fields that may share a changing object with an entry, which no plan permits. */
     readonly sharedWith: readonly string[];
   };
-  /** Present if a message handler reaches a pure function. */
-  readonly predictions?: Predictions;
+  /** The predictors that a tool may propose: those of the plan, or else those that the compiler can write. */
+  readonly predictors?: readonly Predictor[];
   /** Has an element for each pure function that the role may call. */
   readonly pureInputs?: readonly PureInputs[];
   /** The fields that may start with another value in each instance. The runtime compares the others. */

@@ -1,4 +1,5 @@
 /** A plan as the author wrote it, with source spans. Its names have not been resolved yet. */
+import type { Predictor } from "./predictor.ts";
 import type { Handler } from "./protocol.ts";
 import type { Span } from "./span.ts";
 import type { Term } from "./term.ts";
@@ -26,8 +27,8 @@ export interface RequestedComponent {
   readonly span?: Span | undefined;
   /** Undefined for the component that remains at the role's address. */
   readonly moves: readonly RequestedMove[] | undefined;
-  /** The pure functions of a front, which has no `moves` either. */
-  readonly ahead?: readonly RequestedMove[] | undefined;
+  /** The predictors of a front, which has no `moves` either. */
+  readonly ahead?: readonly Predictor[] | undefined;
   readonly by:
     | { readonly kind: "everywhere"; readonly key: RequestedKey; readonly span: Span }
     | { readonly kind: "perHandler"; readonly keys: { readonly [handler: string]: RequestedKey }; readonly span: Span }

@@ -1,9 +1,9 @@
 /** Adds the components that compute ahead. They only delay messages, so the other steps are decided without them. */
 import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { isError, type Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Rewrite, RewrittenRole } from "../model/component.ts";
-import { predictedFunctions } from "../model/predictor.ts";
+import { predictedFunctions, printPredictors } from "../model/predictor.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { computeAhead } from "../rules/computeAhead.ts";
@@ -28,7 +28,9 @@ export function addFronts(
     const isUnordered = plans.some((plan) => plan.isUnordered);
     const { front, refusals } = computeAhead({ protocol, isUnordered, role, request, roles: decided });
     diagnostics.push(...validateComponent(protocol, role, request), ...refusals);
-    return refusals.length > 0 && !force ? rewritten : { ...rewritten, components: [...rewritten.components, front] };
+    return refusals.some(isError) && !force
+      ? rewritten
+      : { ...rewritten, components: [...rewritten.components, front] };
   });
   return { rewrite: { roles }, diagnostics };
 }
@@ -45,14 +47,25 @@ export function asFront(
   const [request, ...others] = plan.components;
   if (request?.moves === undefined || request.into === undefined || request.hold || others.length > 0) return undefined;
   const { name, nameSpan, moves } = request;
-  const calls = moves.map(({ text }) => predictedFunctions(role.predictions, text.trim()));
-  if (calls.length === 0 || calls.some(({ length }) => length === 0)) return undefined;
-  const functions = [...new Set(calls.flat())];
-  const ahead = functions.map((text) => ({ text, span: nameSpan }));
+  const ahead = moves.flatMap(({ text }) => role.predictors?.find(({ message }) => message === text.trim()) ?? []);
+  if (ahead.length === 0 || ahead.length < moves.length) return undefined;
+  const functions = predictedFunctions(ahead);
   const message = headline(`\`${name}\` only computes ${names(functions)} ahead`, "this component only computes ahead");
   const warning = createDiagnostic("RVN262", message, nameSpan, {
     scenario: [`${refusal.message} (${refusal.code}).`],
-    help: `replace \`moves\` with \`ahead: [${functions.map((one) => JSON.stringify(one)).join(", ")}]\`.`,
+    help: `replace \`moves\` with \`ahead: ${printPredictors(ahead)}\`.`,
   });
   return { plan: { ...plan, components: [{ ...request, moves: undefined, ahead }] }, warning };
+}
+
+/** Lets the tools that propose plans use the author's predictors in place of the compiler's. */
+export function withWrittenPredictors(protocol: Protocol, plans: readonly RequestedPlan[]): Protocol {
+  const writtenFor = ({ name }: Role): Role["predictors"] =>
+    plans.find(({ role }) => role === name)?.components.find(({ ahead = [] }) => ahead.length > 0)?.ahead;
+  if (!protocol.roles.some(writtenFor)) return protocol;
+  const roles = protocol.roles.map((role) => {
+    const predictors = writtenFor(role);
+    return predictors === undefined ? role : { ...role, predictors };
+  });
+  return { ...protocol, roles };
 }

@@ -72,7 +72,7 @@ export function applyWrittenPlans(
   const plans = written.map((plan) => {
     const role = protocol.roles.find(({ name }) => name === plan.role);
     // The precise analysis may yet prove the plan as it is written.
-    if (role?.predictions === undefined || role.isSummary === true) return plan;
+    if (role?.predictors === undefined || role.isSummary === true) return plan;
     const refusal = refusalOf(plan);
     const reread = refusal && asFront(role, plan, refusal);
     if (reread === undefined || refusalOf(reread.plan) !== undefined) return plan;

@@ -130,9 +130,9 @@ function withFronts(role: Role, plans: readonly Trial[], { isCostly }: Guide, at
   const front = { name: "front", into: INTO };
   const ahead = aheadSteps(role)
     .flatMap((step) => step.ahead)
-    .filter((name) => {
-      if (isCostly?.(name) !== true) return false;
-      const alone = attempt([{ ...front, ahead: [name] }]);
+    .filter((predictor) => {
+      if (!predictor.functions.some(({ name }) => isCostly?.(name))) return false;
+      const alone = attempt([{ ...front, ahead: [predictor] }]);
       return isLegal(alone) || alone.onlyReorders;
     });
   if (ahead.length === 0) return [];

@@ -3,6 +3,7 @@
  * and key to the rules, and records the proof or the refusal.
  */
 import { usedFields } from "../analysis/footprints/inferFootprints.ts";
+import { predictedFunctions } from "../model/predictor.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { distinctBy } from "../model/lists.ts";
 import { lookUp } from "../model/lookUp.ts";
@@ -131,7 +132,8 @@ function inferRewritesOf(protocol: Protocol, role: Role): RoleRewrites {
     role: role.name,
     groups,
     ahead: [...trials.of(aheadSteps(role))].flatMap(
-      ({ step, component }) => component?.proofs.map((proof) => ({ name: step.ahead.join(), proof })) ?? [],
+      ({ step, component }) =>
+        component?.proofs.map((proof) => ({ name: predictedFunctions(step.ahead).join(", "), proof })) ?? [],
     ),
     handlers: tryEach(sharing).flatMap((tried) => describeHandler(role, tried) ?? []),
     sets: distinctBy(tryAll(sets).filter(isLegal), divisionOf).flatMap(({ step: { moves }, component }) => {

@@ -10,7 +10,7 @@ import { sendsIn, type Handler, type Protocol, type Role } from "../model/protoc
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, overlap, type Span } from "../model/span.ts";
 import { decidePlan, toRequestedPlan, type Decision } from "./trial.ts";
-import { predictedFunctions } from "../model/predictor.ts";
+import { declarationsIn, type Predictor } from "../model/predictor.ts";
 import { refuseReordering } from "../rules/messageOrder.ts";
 
 /** The number of partitions that a step requests. The choice does not affect its safety. */
@@ -44,7 +44,7 @@ interface Ahead {
   readonly kind: "ahead";
   readonly subject: "";
   readonly component: string;
-  readonly ahead: readonly string[];
+  readonly ahead: readonly Predictor[];
 }
 
 export interface TriedStep<Tried extends Step = Step> extends Decision {
@@ -115,15 +115,18 @@ export function moveOf(moves: readonly string[], subject = moves[0] ?? "", compo
   return { kind: "move", subject, component, moves };
 }
 
-/** Lists a step for each pure function whose calls can be predicted. */
-export function aheadSteps({ predictions }: Role, component = TRIAL_NAME): readonly Ahead[] {
-  return predictedFunctions(predictions).map((name) => ({ kind: "ahead", subject: "", component, ahead: [name] }));
+/** Returns the step that adds a front, if the role has predictors that its plan or its decorator could hold. */
+export function aheadSteps({ predictors = [], file, isService }: Role, component = TRIAL_NAME): readonly Ahead[] {
+  const ahead = predictors.filter((predictor) =>
+    declarationsIn([predictor]).every((used) => used.isExported || (isService === true && used.file === file)),
+  );
+  return ahead.length === 0 ? [] : [{ kind: "ahead", subject: "", component, ahead }];
 }
 
 /** The name of a new component does not affect the verdict. */
 function identify(step: Step): string {
   if (step.kind === "partition") return JSON.stringify({ partition: step.component, by: step.by });
-  if (step.kind === "ahead") return JSON.stringify(step.ahead);
+  if (step.kind === "ahead") return step.kind;
   return JSON.stringify([step.kind === "add" && step.component, step.moves.toSorted(), step.hold]);
 }
 

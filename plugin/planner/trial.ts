@@ -1,6 +1,7 @@
 /** A trial submits a plan that no author has written to `applyPlans`, which alone decides whether it is legal. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component } from "../model/component.ts";
+import type { Predictor } from "../model/predictor.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import { requestedColumn, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
@@ -12,7 +13,7 @@ export interface ComponentRequest {
   readonly name: string;
   /** Absent for the component that remains at the role's address. */
   readonly moves?: readonly string[];
-  readonly ahead?: readonly string[];
+  readonly ahead?: readonly Predictor[];
   readonly hold?: true;
   /** A column or `from.id`. If it is absent, the compiler chooses the key. */
   readonly by?: string;
@@ -77,7 +78,7 @@ export function toRequestedPlan(
     name,
     nameSpan: span,
     moves: moves?.map((text) => ({ text, span })),
-    ahead: ahead?.map((text) => ({ text, span })),
+    ahead,
     hold: hold && span,
     by: by === undefined ? undefined : { kind: "everywhere", key: [requestedColumn(by)], span },
     into: into === undefined ? undefined : { partitions: into, span },

@@ -1,12 +1,13 @@
 /**
- * Computing ahead: messages pass through a stateless front, which makes the pure calls that it predicts for them. The
+ * Computing ahead: messages pass through a stateless front, whose predictors make pure calls for them. The
  * handler runs unchanged, and a call takes the front's result if the function and the operands are equal.
  *
  * The rule assumes nothing about the handlers, which may be inexact or opaque, or about the prediction. It relies on
  * `pure`, and on what the runtime enforces: only a sibling can supply a result, the operands and the constants that the
  * function captures are equal, and nothing else refers to the result. The compiler admits only captures
  * that can be compared (frontend/ahead/capturedValues.ts). A result serves only the message that brought it, so a call
- * that has thrown on the front is repeated by the handler.
+ * that has thrown on the front is repeated by the handler. A predictor gets a copy of the message, and can reach nothing
+ * else that a handler sees (frontend/ahead/copyCode.ts).
  *
  * τ(a) is the instant that the rest of the plan gives a; without other steps, that is when the handler ran.
  *
@@ -19,7 +20,8 @@
  */
 import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { isError, type Diagnostic } from "../diagnostics/diagnostic.ts";
+import { suggestName } from "../diagnostics/nearestName.ts";
 import {
   isRewritten,
   type Component,
@@ -28,9 +30,9 @@ import {
   type RoutingKey,
 } from "../model/component.ts";
 import { lookUp } from "../model/lookUp.ts";
-import { predictedFunctions } from "../model/predictor.ts";
+import { predictedFunctions, type Predictor } from "../model/predictor.ts";
 import { findColumn, isFifo, type Handler, type Protocol, type Role } from "../model/protocol.ts";
-import type { RequestedComponent, RequestedKey, RequestedMove } from "../model/requestedPlan.ts";
+import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
 import { messageOf } from "../model/variants.ts";
 import { mustShareFront } from "./messageOrder.ts";
 import { headline } from "./wording.ts";
@@ -44,18 +46,17 @@ interface Step {
   readonly roles: readonly RewrittenRole[];
 }
 
-/** Returns the front, which is safe only if there are no refusals. */
+/** Returns the front, which is safe only if no refusal is an error. */
 export function computeAhead(step: Step): { readonly front: Component; readonly refusals: readonly Diagnostic[] } {
   const { role, request } = step;
   const { name, ahead = [], into } = request;
-  const functions = [...new Set(ahead.map(({ text }) => text))];
   const calledBy = (handler: Handler): readonly string[] =>
-    predictedFunctions(role.predictions, messageOf(handler)).filter((one) => functions.includes(one));
+    predictedFunctions(ahead.filter(({ message }) => message === messageOf(handler)));
   const calling = role.handlers.filter((handler) => calledBy(handler).length > 0);
   const ordered = calling.some(isFifo) ? role.handlers.filter(isFifo) : [];
   const passing = withOvertaking(step, [...calling, ...ordered]);
   const refusals = [
-    ...ahead.flatMap((one) => refuseFunction(step, one)),
+    ...ahead.flatMap((predictor) => checkPredictor(step, predictor)),
     ...passing.flatMap((handler) => [...refuseKey(request, handler), ...refuseWaiting(step, handler)]),
   ];
   const proof = {
@@ -72,9 +73,9 @@ export function computeAhead(step: Step): { readonly front: Component; readonly 
     name,
     handlers: [],
     forwards: [],
-    ahead: { functions, handlers: Object.keys(keys) },
+    ahead: { predictors: ahead, handlers: Object.keys(keys) },
     partitioning: into && { partitions: into.partitions, keys, positions: {} },
-    proofs: refusals.length === 0 ? [proof] : [],
+    proofs: refusals.some(isError) ? [] : [proof],
   };
   return { front, refusals };
 }
@@ -102,37 +103,30 @@ function withOvertaking(step: Step, handlers: readonly Handler[]): readonly Hand
   return [...passing];
 }
 
-function refuseFunction({ role, roles }: Step, { text, span }: RequestedMove): readonly Diagnostic[] {
-  const refuse = (label: string, help: string, at = span): readonly Diagnostic[] => {
-    const related = at === span ? [] : [{ message: "the plan names the function here", span }];
-    const message = headline(`cannot compute \`${text}\` ahead`, "cannot compute this function ahead");
-    return [createDiagnostic("RVN260", message, at, { label, help, related })];
-  };
-  const declarations = role.predictions?.functions.filter(({ name }) => name === text) ?? [];
-  const predicted = predictedFunctions(role.predictions);
-  if (declarations.length === 0) {
-    const others = predicted.length === 0 ? "" : `name ${names(predicted, "or")}, or `;
-    return refuse(
-      "no message handler calls a pure function of this name",
-      `${others}declare the computation at the top of a module, as \`const ${text} = pure(…)\`.`,
-    );
+function checkPredictor({ role, roles }: Step, { message, span, functions }: Predictor): readonly Diagnostic[] {
+  const messages = role.handlers.filter(({ trigger }) => trigger.kind === "message").map(messageOf);
+  if (!messages.includes(message)) {
+    const details = { label: "unknown message", help: suggestName(message, messages) ?? "remove this predictor." };
+    return [createDiagnostic("RVN450", `\`${role.name}\` has no message handler \`${message}\``, span, details)];
   }
-  const unstableAt = declarations.find((one) => one.unstableAt !== undefined)?.unstableAt;
-  if (unstableAt !== undefined)
-    return refuse(
-      "the function depends on this, which two processes cannot compare",
-      "keep the data in a top-level constant of plain data, or pass it as an operand. Create other objects inside the function.",
-      unstableAt,
-    );
-  if (!predicted.includes(text))
-    return refuse(
-      "no call of it has operands that the compiler can predict",
-      "take the operands from the message, `from.id` and constant fields, and wrap a package's parser in `pure`.",
-    );
-  const usesCopy =
-    declarations.some(({ isExported }) => !isExported) &&
-    roles.some((one) => one.role === role.name && isRewritten(one));
-  return usesCopy ? refuse("the other components would call copies of this function", `export \`${text}\`.`) : [];
+  const usesCopies = roles.some((rewritten) => rewritten.role === role.name && isRewritten(rewritten));
+  return functions.flatMap(({ name, unstableAt, isExported }) => {
+    const refusal = headline(`cannot compute \`${name}\` ahead`, "cannot compute this function ahead");
+    if (unstableAt !== undefined) {
+      return createDiagnostic("RVN260", refusal, unstableAt, {
+        label: "the function depends on this, which two processes cannot compare",
+        help: "keep the data in a top-level constant of plain data, or pass it as an operand. Create other objects inside the function.",
+        related: [{ message: "this predictor calls the function", span }],
+      });
+    }
+    if (usesCopies && !isExported) {
+      const label = "the other components would call copies of this function";
+      return createDiagnostic("RVN260", refusal, span, { label, help: `export \`${name}\`.` });
+    }
+    if (role.pureInputs?.some((used) => used.name === name) === true) return [];
+    const warning = headline(`\`${role.name}\` never calls \`${name}\``, "the role never calls this function");
+    return createDiagnostic("RVN264", warning, span, { help: "call the `pure` function that the handler calls." });
+  });
 }
 
 function requestedKey({ by }: RequestedComponent, handler: Handler): RequestedKey | undefined {

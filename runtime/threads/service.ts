@@ -75,7 +75,8 @@ export async function startService<R extends object>(
   try {
     const built = await loadBuiltServices(role);
     if (data === undefined && built.uses?.includes("journals") === true) throw needsDirectory(name);
-    const partitions = (await storedPartitions(name, data)) ?? threads;
+    const isPartitioned = built.routing.roles[name]?.components["main"]?.partitioned === true;
+    const partitions = (isPartitioned ? await storedPartitions(name, data) : undefined) ?? threads;
     if (options.checkSources !== false) requireCurrent(built, WITHOUT_SOURCES);
     const rewritten = withRoutesOf(asRewrite(built), [name]);
     const system = { name, roles: [{ role, ids: defaultIds(name, 1), configuration: args }] };
@@ -129,10 +130,10 @@ function needsDirectory(name: string): Error {
   return new Error(`${name} has durable state, and needs a directory for it: service(${name}, { data: "data" }).`);
 }
 
-/** This thread constructs no partition, so each class can stand for its own component. A cluster compares the types itself. */
+/** This thread constructs no partition, so each class can stand for its own components. A cluster compares the types itself. */
 function asRewrite(built: BuiltServices): RewrittenSystem {
   const components = (built.roles as readonly NodeClass[]).map(
-    (role) => [nameOfService(role), { main: role }] as const,
+    (role) => [nameOfService(role), { main: role, front: role }] as const,
   );
   return { ...built, components: Object.fromEntries(components), sources: undefined };
 }
@@ -150,6 +151,8 @@ function describeLayout(name: string, { routing }: RewrittenSystem, partitions: 
   const keys = new Set(routes.flatMap(({ by }) => by?.replaceAll(/\bm\./g, "") ?? []));
   const count = (number: number, noun: string): string => `${String(number)} ${noun}${number === 1 ? "" : "s"}`;
   const layout = `${count(partitions, "partition")} on ${count(Math.min(threads, partitions), "thread")}`;
+  if (routing.roles[name]?.components["main"]?.partitioned !== true)
+    return `${name} runs on one thread, behind a front of ${layout}.`;
   return `${name} runs as ${layout}${keys.size === 0 ? "" : `, by ${[...keys].join(" and ")}`}.`;
 }
 

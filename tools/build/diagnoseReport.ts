@@ -1,6 +1,6 @@
 /** Converts the verifier's report to diagnostics, which every integration can display. */
 import { createDiagnostic, type Diagnostic } from "../../plugin/diagnostics/index.ts";
-import type { Span } from "../../plugin/model/index.ts";
+import { messageOf, type Span } from "../../plugin/model/index.ts";
 import type { CompileResult } from "../../plugin/internal.ts";
 import type { FoundCounterexample, VerificationReport } from "../verify/worker/job.ts";
 
@@ -66,10 +66,33 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
   return [
     ...errors,
     ...runaways,
+    ...warnOfMisses(report, compiled),
     ...[...skipped, ...hostCalls, ...unverified].map((cause) =>
       createDiagnostic("RVN435", "verification of the rewrite is incomplete", plan, { scenario: [asNote(cause)] }),
     ),
   ];
+}
+
+/** Warns of each predictor whose handler has called the functions of the front, but never with the predicted operands. */
+function warnOfMisses({ reach }: VerificationReport, { protocol, plans }: Compiled): readonly Diagnostic[] {
+  return plans.flatMap(({ role, components }) => {
+    const handlers = protocol.roles.find(({ name }) => name === role)?.handlers ?? [];
+    return components
+      .flatMap(({ ahead = [] }) => ahead)
+      .filter(({ message }) => {
+        const variants = handlers.filter((handler) => messageOf(handler) === message).map(({ name }) => name);
+        const outcomes = [message, ...variants].map((name) => reach?.predictions?.[`${role}.${name}`]);
+        return outcomes.includes(false) && !outcomes.includes(true);
+      })
+      .map(({ message, span }) =>
+        createDiagnostic("RVN264", `the predictor of \`${message}\` never hit in the simulated runs`, span, {
+          scenario: [
+            "the handler computed every result itself, so the front only adds a hop.",
+            "the predictor skips these calls, throws or passes other operands, or an operand or the result is not plain data.",
+          ],
+        }),
+      );
+  });
 }
 
 /** Reports that the verifier's process gave no verdict. The build fails, because the output itself may be the cause. */

@@ -131,7 +131,7 @@ export class SimulatedCluster<Owner> {
     storage.owner = owner;
     const before = storage.length;
     const { counters } = current.host;
-    const { sent: sentBefore, activations, abandoned, rounds } = counters;
+    const { sent: sentBefore, activations, abandoned, rounds, predicted, unpredicted } = counters;
     const isRound = command.kind === "deliver" && command.incoming.round !== undefined;
     const orders = isRound ? permutableOrders(this.#deployment, current.host) : undefined;
     if (command.kind === "expire") this.#expire(instance, current.clock, command.timer);
@@ -162,6 +162,7 @@ export class SimulatedCluster<Owner> {
     // A replicated round that is rolled back still logs its number, but none of its writes.
     const kept = failure?.isRolledBack !== true ? accesses : accesses.filter(({ kind }) => kind === "read");
     const position = positionOf(kept, durable, wroteRecord ? storage.length : undefined, hasChanges);
+    const hasPureCalls = counters.predicted + counters.unpredicted > predicted + unpredicted;
     return {
       accesses: [...firing, ...kept],
       sent,
@@ -170,6 +171,7 @@ export class SimulatedCluster<Owner> {
       inputs: isAbandoned ? [] : this.#inputs.drawn,
       outcome: isAbandoned ? "abandoned" : hasDecided ? "decided" : undefined,
       orders,
+      wasPredicted: hasPureCalls ? counters.predicted > predicted : undefined,
       returned,
       failure,
       position: hasDecided ? current.lastDecision : position,

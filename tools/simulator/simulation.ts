@@ -441,6 +441,7 @@ class Simulation {
       outcome: step.outcome,
       round: step.outcome === "decided" ? progress.decided + 1 : undefined,
       orders: step.orders,
+      wasPredicted: step.wasPredicted,
       durability: this.#ledger.open(step),
     };
     if (coordinationKind(handler) === "escalate") this.#rounds.noteBegun(instance);

@@ -24,6 +24,8 @@ export interface Reach {
   readonly handlers: readonly HandlerCount[];
   /** The messages that input validation rejected, and the first reason. Absent when there were none. */
   readonly rejected?: Rejected | undefined;
+  /** The handlers that have called a function that a front computes, and whether they have ever taken its result. */
+  readonly predictions?: { readonly [handler: string]: boolean };
 }
 
 export interface Rejected {
@@ -74,6 +76,7 @@ export class ReachCounter {
   readonly #ran = new Set<string>();
   readonly #instances = new Set<number>();
   readonly #handlers = new Map<string, { activations: number; failures: number; example?: string }>();
+  readonly #predictions: Record<string, boolean> = {};
 
   #rejected: Rejected | undefined;
 
@@ -96,6 +99,9 @@ export class ReachCounter {
       const resumption = resumptionOf(handler);
       if (resumption?.kind === "timer") this.#ran.add(`${node.role}.${resumption.handler}`);
       count.activations++;
+      for (const { wasPredicted } of fragments)
+        if (wasPredicted !== undefined)
+          this.#predictions[`${node.role}.${resumption?.handler ?? handler}`] ||= wasPredicted;
       const failure = fragments.find((fragment) => fragment.failure !== undefined)?.failure;
       if (failure !== undefined) {
         const failed = this.#handlers.get(`${node.role}.${failure.request ?? handler}`) ?? count;
@@ -122,13 +128,14 @@ export class ReachCounter {
       unreachedPartitions: partitions.filter(({ number }) => !this.#instances.has(number)).map(printInstance),
       handlers: [...this.#handlers].map(([handler, count]) => ({ handler, ...count })),
       rejected: this.#rejected,
+      ...(Object.keys(this.#predictions).length > 0 && { predictions: this.#predictions }),
     };
   }
 }
 
 /** Combines the reach of two verifications of the same nodes. */
 export function mergeReach(a: Reach, b: Reach): Reach {
-  const inBoth = (key: Exclude<keyof Reach, "handlers" | "rejected" | "branches">): readonly string[] =>
+  const inBoth = (key: Exclude<keyof Reach, "handlers" | "rejected" | "branches" | "predictions">): readonly string[] =>
     a[key].filter((name) => b[key].includes(name));
   const handlers = new Map(a.handlers.map((count) => [count.handler, count]));
   for (const count of b.handlers) {
@@ -136,7 +143,10 @@ export function mergeReach(a: Reach, b: Reach): Reach {
     const activations = count.activations + (known?.activations ?? 0);
     handlers.set(count.handler, { ...count, ...known, activations, failures: count.failures + (known?.failures ?? 0) });
   }
+  const predictions = { ...a.predictions };
+  for (const [handler, hasHit] of Object.entries(b.predictions ?? {})) predictions[handler] ||= hasHit;
   return {
+    ...(Object.keys(predictions).length > 0 && { predictions }),
     unreachedHandlers: inBoth("unreachedHandlers"),
     unreachedForwards: inBoth("unreachedForwards"),
     unreachedPartitions: inBoth("unreachedPartitions"),

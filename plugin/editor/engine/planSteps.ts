@@ -10,13 +10,14 @@ import type { OpenProject } from "../../frontend/project/project.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { spanOf, startOfFile, spanAfter, spanBetween } from "../../frontend/syntax/source/spanOf.ts";
 import { textsOf, withEdits } from "../../frontend/project/withEdits.ts";
+import { declarationsIn, predictedFunctions } from "../../model/predictor.ts";
 import { printImportOf, type Role } from "../../model/protocol.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
 import { compileProject, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
 import { isOpen, STEP_PARTITIONS, type Step } from "../../planner/steps.ts";
 import { planOf, tryNextSteps } from "./nextSteps.ts";
-import { printOptions } from "../../describe/printPlan.ts";
+import { printClause, printOptions } from "../../describe/printPlan.ts";
 
 /** Each refactoring costs a compilation. */
 const MAX_OFFERED = 4;
@@ -74,7 +75,7 @@ export function describeStep(role: Role, step: Step): string {
     const subject = step.component === "main" ? role.name : step.component;
     return `split ${subject} into ${String(STEP_PARTITIONS)} partitions${step.by === undefined ? "" : ` by ${step.by}`}`;
   }
-  if (step.kind === "ahead") return `compute ${step.ahead.join(", ")} in front of ${role.name}`;
+  if (step.kind === "ahead") return `compute ${predictedFunctions(step.ahead).join(", ")} in front of ${role.name}`;
   const place = step.kind === "add" ? step.component : "a separate component";
   return `move ${step.moves.join(", ")} to ${place}${step.hold === true ? ", with hold" : ""}`;
 }
@@ -116,14 +117,28 @@ function editsFor(open: OpenProject, role: Role, plan: RequestedPlan | undefined
   }
   if (open.plan === undefined) {
     const start = startOfFile(relativePath(open.root, `${open.folder}/${PLAN_FILE}`));
-    const from = `import { ${printImportOf(role)} } from ${JSON.stringify(specifierOfRole(open, role))};`;
+    const own = `import { ${printImportOf(role)} } from ${JSON.stringify(specifierOfFile(open, role.file))};`;
+    const from = [own, ...importsFor(open, step)].join("\n");
     return [
       { span: start, newText: `import { plan } from "riven";\n${from}\n\nexport default ${planCall(role, entry)};\n` },
     ];
   }
-  if (plan === undefined) return addPlan(open, open.plan, role, entry);
+  const start = open.plan.getImportDeclarations().at(-1)?.getStart() ?? 0;
+  const lines = importsFor(open, step).map((line) => `${line}\n`);
+  const place = spanBetween(open.plan, start, start, open.root);
+  const imports = lines.length === 0 ? [] : [{ span: place, newText: lines.join("") }];
+  if (plan === undefined) return [...imports, ...addPlan(open, open.plan, role, entry)];
   const call = open.plan.getDescendantAtStartWithWidth(plan.span.start, plan.span.end - plan.span.start);
-  return Node.isCallExpression(call) ? addProperty(open, call.getArguments()[1], entry) : [];
+  return Node.isCallExpression(call) ? [...imports, ...addProperty(open, call.getArguments()[1], entry)] : [];
+}
+
+/** Lists the import statements that the predictors of a step need, and that the plan lacks. */
+function importsFor(open: OpenProject, step: Step): readonly string[] {
+  const used = step.kind === "ahead" ? declarationsIn(step.ahead) : [];
+  const lines = used
+    .filter(({ name }) => open.plan?.getLocal(name) === undefined)
+    .map((name) => `import { ${printClause(name)} } from ${JSON.stringify(specifierOfFile(open, name.file))};`);
+  return [...new Set(lines)];
 }
 
 function planCall({ name }: Role, entry: string): string {
@@ -160,7 +175,7 @@ function placed(exported: Node, text: string, root: string): readonly Edit[] {
 
 /** Imports the role's class into the plan file, unless it is already imported. */
 function importRole(open: OpenProject, file: SourceFile, role: Role): readonly Edit[] {
-  const specifier = specifierOfRole(open, role);
+  const specifier = specifierOfFile(open, role.file);
   const imports = file.getImportDeclarations();
   const locals = imports.flatMap((one) => [
     one.getDefaultImport()?.getText(),
@@ -176,10 +191,10 @@ function importRole(open: OpenProject, file: SourceFile, role: Role): readonly E
   return [{ span: spanAfter(before, open.root), newText: `\n${line}` }];
 }
 
-/** Returns the import specifier of a role's module, with an extension that the project's compiler accepts. */
-function specifierOfRole(open: OpenProject, role: Role): string {
+/** Returns the import specifier of a module, with an extension that the project's compiler accepts. */
+function specifierOfFile(open: OpenProject, file: string): string {
   const ending = defaultEnding(open.program.getCompilerOptions(), open.plan);
-  return specifierOf(`${open.root}/${role.file}`, open.folder, ending);
+  return specifierOf(file, relativePath(open.root, open.folder), ending);
 }
 
 function endOfSpan({ end, endLine, endColumn, ...rest }: Span): Span {

@@ -40,6 +40,7 @@ export function endingOf(specifier: string): ImportEnding {
 
 /** Returns the specifier by which a file in `folder` imports a TypeScript file of the project. */
 export function specifierOf(file: string, folder: string, ending: ImportEnding): string {
+  if (file.startsWith("node:")) return file;
   // TypeScript finds `.mts` and `.cts` files only by an extension, and declarations only by that of their JavaScript.
   const named = file.replace(/(\.d)?\.([cm]?)ts$/, (whole, declaration: string | undefined, format: string) => {
     if (ending === ".ts" && declaration === undefined) return whole;

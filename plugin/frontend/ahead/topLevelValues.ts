@@ -58,6 +58,11 @@ const PRIMITIVE =
   ts.TypeFlags.Undefined |
   ts.TypeFlags.Never;
 
+export function isPrimitive(type: ts.Type): boolean {
+  if (type.isUnion()) return type.types.every(isPrimitive);
+  return type.isIntersection() ? type.types.some(isPrimitive) : (type.flags & PRIMITIVE) !== 0;
+}
+
 /** The classes of the library whose content a digest covers; see runtime/kernel/constants/digests.ts. */
 const COLLECTIONS = /^(?:Readonly)?(?:Array|Map|Set)$/;
 const VALUES = /^(?:Date|RegExp|KeyObject|Buffer|(?:Big)?(?:Int|Uint|Float)\d+(?:Clamped)?Array)$/;

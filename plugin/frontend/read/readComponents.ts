@@ -5,6 +5,7 @@ import { names } from "../../analysis/quote.ts";
 import { suggestName } from "../../diagnostics/nearestName.ts";
 import type { RequestedComponent, RequestedMove } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
+import { readPredictors } from "../ahead/readPredictors.ts";
 import { propertiesOf, type NamedValue } from "./planProperties.ts";
 import type { OpenProject } from "../project/project.ts";
 import { readBy } from "./readKeys.ts";
@@ -70,7 +71,7 @@ export function readComponent(
     nameSpan: spanOf(nameNode, root),
     span: spanOf(withoutAssertions(value), root),
     moves: moves && readMoves(moves.value, name, root, report),
-    ahead: ahead && readAhead(ahead.value, root, report),
+    ahead: ahead && readPredictors(ahead.value, open, report),
     by: by && readBy(by.value, open, report),
     hold: hold && readHold(hold.value, root, report),
     into: into && readInto(into.value, root, report),
@@ -127,19 +128,6 @@ function readChoice({ name, value }: NamedValue, only: string, root: string, rep
     help: `write \`${name}: "${only}"\`, or remove \`${name}\`.`,
   });
   return undefined;
-}
-
-function readAhead(value: Expression, root: string, report: Report): readonly RequestedMove[] {
-  const bare = withoutAssertions(value);
-  const elements = Node.isArrayLiteralExpression(bare) ? bare.getElements() : [];
-  const names = elements.filter(Node.isStringLiteral);
-  if (names.length === 0 || names.length < elements.length) {
-    report("RVN410", "`ahead` must be an array of string literals", bare, {
-      label: "expected the names of pure functions",
-      help: 'write a list such as `["verify"]`.',
-    });
-  }
-  return names.map((name) => ({ text: name.getLiteralText(), span: spanOf(name, root) }));
 }
 
 function readInto(value: Expression, root: string, report: Report): RequestedComponent["into"] {
@@ -223,7 +211,7 @@ function checkFronts(components: readonly RequestedComponent[], report: Report):
     if (component === first && !isReserved && (component.moves ?? component.hold) === undefined) continue;
     report("RVN410", "`ahead` needs one component of its own", nameSpan, {
       label: "this component cannot be the role's front",
-      help: 'list all functions in one component, as in `checker: { ahead: ["verify"], into: 3 }`.',
+      help: "put all predictors in one component without `moves`, as in `front: { into: 3, ahead: { … } }`.",
     });
   }
 }

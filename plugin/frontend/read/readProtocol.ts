@@ -31,7 +31,8 @@ import { readModule } from "./readModules.ts";
 import { readDependency } from "./readDependency.ts";
 import { readServiceClient } from "./readServices.ts";
 import { readPorts } from "./readPorts.ts";
-import { predictCalls, readCallGraph } from "../ahead/predictCalls.ts";
+import { readCallGraph } from "../ahead/readCallGraph.ts";
+import { suggestPredictors } from "../ahead/suggestPredictors.ts";
 import { readPureInputs } from "../ahead/readPureInputs.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
@@ -48,9 +49,9 @@ export function readProtocol(open: OpenProject, options?: ProjectOptions): Proto
     const methods = handlerMethods(declaration, open.root)
       .filter(({ trigger }) => trigger.kind === "message")
       .map(({ method }) => method.compilerNode);
-    const predictions = predictCalls(graph, open.root, role, declaration.node.compilerNode, methods);
+    const predictors = suggestPredictors(graph, open.root, methods);
     const pureInputs = readPureInputs(graph, open.root, declaration.node.compilerNode, roleClasses);
-    return { ...role, ...(predictions && { predictions }), ...(pureInputs.length > 0 && { pureInputs }) };
+    return { ...role, ...(predictors.length > 0 && { predictors }), ...(pureInputs.length > 0 && { pureInputs }) };
   });
   const declaring = new Set([...files].map(({ compilerNode }) => compilerNode));
   const helpers = [...(graph?.files ?? [])].filter((file) => !declaring.has(file));

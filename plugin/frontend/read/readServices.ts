@@ -1,15 +1,16 @@
 /** Reads what `@Service` implies: a plan that partitions the class, and a client that calls it. */
-import type { Expression } from "ts-morph";
+import { SyntaxKind, type Expression } from "ts-morph";
 import { SERVICE_CLIENT } from "../../../decorators/schema.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";
 import type { Report } from "../reporter.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import { withoutAssertions } from "../syntax/literalOf.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { readComponent } from "./readComponents.ts";
 
-const OPTIONS = ["by", "borrows", "isolated", "order", "restart"];
+const OPTIONS = ["ahead", "by", "borrows", "isolated", "order", "restart"];
 
 /** The number with which a service is verified, and deployed by default. On threads it follows the cores. */
 const PARTITIONS = 2;
@@ -27,7 +28,19 @@ export function readServicePlan(
       ? { name: "main", nameSpan: span, moves: undefined, by: undefined, into: undefined }
       : readComponent({ name: "main", nameNode: decorator.node, value: options }, OPTIONS, open, report);
   // A refusal points at `into`, and concerns the component whose span contains that.
-  return { role: name, span, components: [{ ...written, span, into: { partitions: PARTITIONS, span } }] };
+  const { ahead, ...partitioning } = written;
+  const into = { partitions: PARTITIONS, span };
+  const main = { ...partitioning, span, into };
+  if (ahead === undefined) return { role: name, span, components: [main] };
+  const front = { name: "front", nameSpan: span, moves: undefined, by: undefined, into, ahead };
+  return { role: name, span, components: hasOnlyFront(decorator) ? [front] : [main, front] };
+}
+
+/** Tests whether `ahead` is the only option of a service. Each of the others concerns a partitioning. */
+export function hasOnlyFront({ node }: RoleDeclaration["decorator"]): boolean {
+  const [options] = node.getArguments() as Expression[];
+  const object = options && withoutAssertions(options).asKind(SyntaxKind.ObjectLiteralExpression);
+  return object?.getProperties().length === 1 && object.getProperty("ahead") !== undefined;
 }
 
 /** Models the application as an external role that receives only replies, so that no rule needs to know about services. */

@@ -9,8 +9,12 @@ export type LiteralResult =
   /** `node` is the innermost expression that is not a literal. */
   | { readonly kind: "computed"; readonly node: Node };
 
-/** Evaluates an expression that consists only of literals, ignoring `as const`, `satisfies` and parentheses. */
-export function literalOf(expression: Expression): LiteralResult {
+/**
+ * Evaluates an expression that consists only of literals, ignoring `as const`, `satisfies` and parentheses.
+ *
+ * @param skipped A property of an object that is left out.
+ */
+export function literalOf(expression: Expression, skipped?: string): LiteralResult {
   const bare = withoutAssertions(expression);
   if (Node.isStringLiteral(bare) || Node.isNoSubstitutionTemplateLiteral(bare)) return literal(bare.getLiteralText());
   // ts-morph's `getLiteralValue` stops at the exponent, and reads `1e21` as 1.
@@ -25,12 +29,12 @@ export function literalOf(expression: Expression): LiteralResult {
   // Durations are commonly written as products, such as `60 * 1000`.
   if (Node.isBinaryExpression(bare) && bare.getOperatorToken().isKind(SyntaxKind.AsteriskToken)) {
     const [left, right] = [bare.getLeft(), bare.getRight()]
-      .map(literalOf)
+      .map((operand) => literalOf(operand))
       .map((one) => one.kind === "literal" && one.value);
     return typeof left === "number" && typeof right === "number" ? literal(left * right) : computed(bare);
   }
   if (Node.isArrayLiteralExpression(bare)) return literalArray(bare.getElements());
-  if (Node.isObjectLiteralExpression(bare)) return literalObject(bare.getProperties());
+  if (Node.isObjectLiteralExpression(bare)) return literalObject(bare.getProperties(), skipped);
   return computed(bare);
 }
 
@@ -50,12 +54,13 @@ function literalArray(elements: readonly Expression[]): LiteralResult {
   return literal(values);
 }
 
-function literalObject(properties: readonly Node[]): LiteralResult {
+function literalObject(properties: readonly Node[], skipped: string | undefined): LiteralResult {
   const values: { [name: string]: Literal } = {};
   for (const property of properties) {
     if (!Node.isPropertyAssignment(property)) return computed(property);
     const name = literalName(property.getNameNode());
     if (name === undefined) return computed(property.getNameNode());
+    if (name === skipped) continue;
     const result = literalOf(property.getInitializerOrThrow());
     if (result.kind === "computed") return result;
     values[name] = result.value;

@@ -26,7 +26,7 @@ export function expand(
 @Role() export class Node {
       private readonly clients = peers(() => Client);${fill(members)}
 }`,
-    "riven.plan.ts": `import { plan } from "riven";\nimport { Node } from "./protocol.ts";\nexport default plan(Node, ${fill(plan)});`,
+    "riven.plan.ts": `import { plan } from "riven";\nimport * as protocol from "./protocol.ts";\nexport default plan(protocol.Node, ${fill(plan)});`,
   };
 }
 

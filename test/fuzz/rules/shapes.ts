@@ -38,7 +38,7 @@ export const SHAPES: { readonly [name: string]: Shape } = {
     rule: "computing ahead",
     declarations: `
       const NONE = { n: 0 };
-      «export ¦»const weigh = pure((item: { n: number }, id: string): { n: number } => {
+      export const weigh = pure((item: { n: number }, id: string): { n: number } => {
         «¦if (id === "a") return item;¦if (id === "a") return NONE;¦if (item.n === 1) throw new Error(id);»
         return { n: item.n + id.length };
       });`,
@@ -55,7 +55,7 @@ export const SHAPES: { readonly [name: string]: Shape } = {
         from.told({ id: m.id, value: this.total });
         this.total = 0;
       }`,
-    plan: `{ front: { ahead: ["weigh"]«, into: 2¦¦, by: "id", into: 2¦, by: "from.id", into: 2» } }`,
+    plan: `{ front: { ahead: { add: (m, from) => { «¦m.item.n += 1;» protocol.weigh(m.item, m.id); protocol.weigh(m.item, from.id); } }«, into: 2¦¦, by: "id", into: 2¦, by: "from.id", into: 2» } }`,
   },
   "an executor that replies": {
     rule: "ordered partitioning",

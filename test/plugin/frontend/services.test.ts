@@ -52,3 +52,33 @@ describe("a constant that the application may influence", () => {
     expect(check("const STEP = { size: 1 }; export const step = () => STEP.size;", "STEP.size")).toBe(ACCEPTED);
   });
 });
+
+describe("a service with predictors", () => {
+  function checkFront(options: string, state = "this.total++"): string {
+    const source = `import { Ask, pure, Service } from "riven";
+      export const weigh = pure((page: string): number => page.length);
+      @Service({ ${options} }) export class Visits {
+        private readonly seen = new Set<string>();
+        private total = 0;
+        @Ask() count(page: string): number { return weigh(page) + ${state}; }
+      }`;
+    const { protocol, rewrite, diagnostics } = compileProject(openInMemory({ "visits.ts": source }));
+    const problems = diagnostics.map(({ code }) => code);
+    return (problems.length > 0 ? problems : describeServices(protocol, rewrite)).join(" ");
+  }
+
+  const AHEAD = "ahead: { count: (page) => weigh(page) }";
+  const FRONT = "Visits has a front, which computes weigh.";
+
+  it("needs no key", () => {
+    expect(checkFront(AHEAD)).toBe(FRONT);
+  });
+
+  it("is also partitioned if it names a key", () => {
+    expect(checkFront(`by: "page", ${AHEAD}`, "Number(this.seen.delete(page))")).toBe(`${ACCEPTED} ${FRONT}`);
+  });
+
+  it("gives them the types of its methods", () => {
+    expect(checkFront("ahead: { count: (page) => weigh(page.length) }")).toBe("RVN100");
+  });
+});

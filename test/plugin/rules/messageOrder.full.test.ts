@@ -46,7 +46,7 @@ export interface Row { key: number; value: number }
   ${server}
 }`;
 const planWith = (components: string): string =>
-  `import { plan } from "riven"; import { Server } from "./protocol.ts";\nexport default plan(Server, { ${components} });\n`;
+  `import { plan } from "riven"; import { check, Server } from "./protocol.ts";\nexport default plan(Server, { ${components} });\n`;
 
 function errorsOf(members: Members, plan: string, options: CompileOptions = {}) {
   const open = openInMemory({ "protocol.ts": protocolWith(members), "riven.plan.ts": plan });
@@ -56,7 +56,7 @@ function errorsOf(members: Members, plan: string, options: CompileOptions = {}) 
 const BY_KEY = 'main: { by: "key", into: 3 }';
 const ANY_ORDER = 'main: { by: "key", into: 3, order: "any" }';
 const LOAN = 'main: { by: "key", into: 3, borrows: ["dump"] }';
-const FRONT = 'front: { ahead: ["check"], into: 2 }';
+const FRONT = "front: { ahead: { act: (m) => check(m.value) }, into: 2 }";
 const PROXY = 'proxy: { moves: ["act -> Mirror.swap"], into: 2 }';
 const moving = (send: string): string => `out: { moves: ["act -> ${send}"] }`;
 
@@ -298,7 +298,7 @@ it.each([
   [UNORDERED, ["act"]],
 ])("leads through an ordered front the messages that must not overtake it: %j", (declaration, passing) => {
   const protocol = protocolWith({ server: `${act(CHECKED)} @Ask() version(): number { return 1; }` });
-  const plan = planWith('front: { ahead: ["check"], by: "from.id", into: 2 }') + declaration;
+  const plan = planWith('front: { ahead: { act: (m) => check(m.value) }, by: "from.id", into: 2 }') + declaration;
   const { rewrite } = compileProject(openInMemory({ "protocol.ts": protocol, "riven.plan.ts": plan }), { emit: false });
   const components = rewrite.roles.flatMap((role) => role.components);
   expect(components.flatMap(({ ahead }) => ahead?.handlers ?? [])).toEqual(passing);

@@ -3,6 +3,7 @@ import { basename } from "node:path";
 import { catalog, wrap } from "../../../plugin/diagnostics/index.ts";
 import type { CompileResult, OpenProject } from "../../../plugin/internal.ts";
 import { availableCores } from "../../../runtime/index.ts";
+import { askForPredictors } from "../../performance/optimizer/askForPredictors.ts";
 import { caveatsOf, profiledRoles } from "../../performance/optimizer/optimize.ts";
 import { predictService, type ServicePrediction } from "../../performance/optimizer/predictService.ts";
 import { profile, programOf } from "../../performance/optimizer/profile.ts";
@@ -41,6 +42,9 @@ export async function planServices(
   const services = roles.map((role) => predictService(role, compiled, measured, cores));
   const workload = measured.hasGeneratedClients ? null : basename(program.workload.systemModule ?? "");
   const caveats = [...caveatsOf(roles, measured, program.workload.generated?.spec.rare)];
+  const lacksKey = (_: unknown, i: number): boolean =>
+    typeof (services[i]?.better ?? services[i]?.existing)?.by !== "string";
+  caveats.push(...roles.filter(lacksKey).flatMap(askForPredictors));
   const notes = [`${describeWorkload(workload)} ${METHOD}`, ...caveats].map((line) => colours.dim(wrap(line)));
   const text = [...services.map((service) => renderService(service, cores, colours)), notes.join("\n")].join("\n\n");
   const isBehind = ({ existing, better }: ServicePrediction): boolean =>

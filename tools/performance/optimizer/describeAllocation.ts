@@ -7,7 +7,7 @@ import {
   type PredictedPlan,
   printKey,
 } from "../../../plugin/internal.ts";
-import { rotates, type Component, type Protocol } from "../../../plugin/model/index.ts";
+import { predictedFunctions, rotates, type Component, type Protocol } from "../../../plugin/model/index.ts";
 import type { Allocation, Choice } from "./allocate.ts";
 import { hotKeyOf, imbalanceOf, pauseCost } from "./price.ts";
 import type { Profile } from "../measure/measurements.ts";
@@ -27,7 +27,7 @@ export function describeAllocation(allocation: Allocation, original: Allocation,
       role: load.role,
       nodes: option?.nodes ?? 1,
       name,
-      moves: request?.moves ?? built.find((one) => one.name === name)?.ahead?.functions ?? [],
+      moves: request?.moves ?? predictedFunctions(built.find((one) => one.name === name)?.ahead?.predictors ?? []),
       by:
         partitions === 1
           ? null

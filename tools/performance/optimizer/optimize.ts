@@ -16,7 +16,8 @@ import {
   type PlanFile,
   type Prediction,
 } from "../../../plugin/internal.ts";
-import type { Protocol } from "../../../plugin/model/index.ts";
+import { predictedFunctions, type Protocol } from "../../../plugin/model/index.ts";
+import { askForPredictors } from "./askForPredictors.ts";
 import { total } from "../../collections.ts";
 import { UsageError } from "../../usageError.ts";
 import {
@@ -137,6 +138,8 @@ export async function optimize(request: Request): Promise<Optimized> {
     caveats.push(
       "The few keys of the generated clients cannot load this many partitions evenly. Describe the real keys.",
     );
+  const isWhole = (_: unknown, i: number): boolean => winner.choices[i]?.partitions.every((n) => n === 1) === true;
+  caveats.push(...profiled.filter(isWhole).flatMap(askForPredictors));
   if (winner === found) caveats.push(...caveatsOfOrder(found, profiled));
   const suggestions = suggest({ roles, best: found, speedup: speedupOf(found), budget, conditions, fix });
   const prediction: Prediction = {
@@ -261,7 +264,7 @@ function signatureOf({ choices }: Allocation): string {
         .map(({ name, handlers, forwards, ahead, partitioning }, i) =>
           JSON.stringify([
             name,
-            ahead ?? handlers,
+            ahead === undefined ? handlers : [ahead.handlers, predictedFunctions(ahead.predictors)],
             forwards.map(({ handler, effects }) => [handler, effects]),
             partitions[i],
             partitions[i] !== 1 && partitioning?.keys,

@@ -17,7 +17,8 @@ export interface ServicePrediction {
 }
 
 export interface PredictedService {
-  readonly by: string;
+  /** Null if the class only has a front. */
+  readonly by: string | null;
   /** The throughput on threads, relative to that of the plain class. */
   readonly gain: number;
   readonly imbalance: Imbalance | null;
@@ -48,10 +49,12 @@ export function predictService(
   const hasAnyOrder = written?.order !== undefined;
   let found = findOptions(profiled, hasAnyOrder);
   if (existing === null) found ??= findOptions(profiled, true);
+  if (existing === null) found ??= findFront(profiled);
   if (found === undefined) return prediction;
   const predicted = describeOption(found, profile, cores);
   if (existing !== null && predicted.gain < CLEARLY_FASTER * existing.gain) return prediction;
-  const [{ into: _into, ...request } = { name: "main" }] = requestsOf({ option: found, partitions: [2] });
+  const requests = requestsOf({ option: found, partitions: found.loads.map(() => 2) });
+  const { into: _into, ...request } = requests.at(-1) ?? { name: "main" };
   const options = [printOptions(request), written?.restart && 'restart: "alone"'].filter(Boolean).join(", ");
   const decorator = options === "" ? "@Service()" : `@Service({ ${options} })`;
   return {
@@ -60,7 +63,7 @@ export function predictService(
   };
 }
 
-/** A service has one component, so the search has no candidates to move, and no front. */
+/** A service has one component, so the search has no candidates to move. */
 function findOptions(profiled: ProfiledRole, mayGiveUpOrder: boolean): RoleOption | undefined {
   const guide = guideOf(profiled);
   const { plans } = enumeratePlans(profiled.protocol, profiled.role, [], {
@@ -74,14 +77,21 @@ function findOptions(profiled: ProfiledRole, mayGiveUpOrder: boolean): RoleOptio
   return partitioned && optionOf(profiled, partitioned);
 }
 
+/** Finds a front for a class that has no key. */
+function findFront(profiled: ProfiledRole): RoleOption | undefined {
+  const { plans } = enumeratePlans(profiled.protocol, profiled.role, [], guideOf(profiled));
+  const fronted = plans.find(({ components }) => components.some(({ ahead }) => ahead !== undefined));
+  return fronted && optionOf(profiled, fronted);
+}
+
 function describeOption({ trial, loads }: RoleOption, profile: Profile, cores: number): PredictedService {
   const { calibration } = profile;
   const [load] = loads as readonly [ComponentLoad];
   const { microseconds } = busiestPartition(load, cores, calibration);
   const pauses = cores === 1 ? [] : (load.coordinator?.pauses.filter(({ rounds }) => rounds > 0) ?? []);
   return {
-    by: keyText(trial.components[0], undefined),
-    gain: gainOnThreads(load, profile, cores),
+    by: trial.components[0]?.partitioning === undefined ? null : keyText(trial.components[0], undefined),
+    gain: gainOnThreads(loads, profile, cores),
     imbalance: imbalanceOf(load, cores) ?? null,
     pauses: pauses.map((pause) => ({
       handler: pause.handler,

@@ -314,9 +314,8 @@ function withFront(
   const declared = entry && findHandler(role, entry.fragment.handler);
   if (entry === undefined || declared === undefined) return [];
   const { activations, bytes, pure = {} } = entry.handler;
-  const computed = predictedFunctions(role.predictions, messageOf(declared))
-    .filter((name) => front.ahead?.functions.includes(name))
-    .flatMap((name) => pure[name] ?? []);
+  const predictors = front.ahead?.predictors.filter(({ message }) => message === messageOf(declared)) ?? [];
+  const computed = predictedFunctions(predictors).flatMap((name) => pure[name] ?? []);
   // The front also computes for the messages that the handler discards first, such as the votes after a quorum.
   const work = total(
     computed,

@@ -26,20 +26,22 @@ export interface CheapHandlers {
   readonly breakEven: number;
 }
 
-/** Returns the throughput of a component with a partition for each core, relative to that of the plain class. */
-export function gainOnThreads(load: ComponentLoad, measured: Measured, cores: number): number {
+/** Returns the throughput of a role whose components have a partition for each core, relative to that of the plain class. */
+export function gainOnThreads(loads: readonly ComponentLoad[], measured: Measured, cores: number): number {
   const { calibration } = measured;
-  const handlers = handlersOf(load.role, measured);
+  const role = loads[0]?.role ?? "";
+  const handlers = handlersOf(role, measured);
   const main = total(handlers, ([, handler]) => onMainThread(handler, calibration));
   // The load has the price of a message in a cluster, which that on threads replaces.
   const surcharge =
     (THREAD_PRICES.worker * calibration.message) / 2 - cost({ message: 1, transportedMessage: 1 }, calibration);
-  const onWorker = (partitions: number): number => {
+  const onWorker = (load: ComponentLoad, partitions: number): number => {
     const { microseconds, messages } = busiestPartition(load, partitions, calibration);
     return microseconds + surcharge * messages;
   };
-  const onThreads = Math.max(main, onWorker(load.isDivisible ? cores : 1), (main + onWorker(1)) / cores);
-  return total(handlers, ([name, handler]) => inPlainClass(`${load.role}.${name}`, handler, measured)) / onThreads;
+  const busiest = Math.max(...loads.map((load) => onWorker(load, load.isDivisible ? cores : 1)));
+  const onThreads = Math.max(main, busiest, (main + total(loads, (load) => onWorker(load, 1))) / cores);
+  return total(handlers, ([name, handler]) => inPlainClass(`${role}.${name}`, handler, measured)) / onThreads;
 }
 
 /** Returns undefined if each handler that clients call gains, or if there is only one core, on which none can. */

@@ -99,6 +99,8 @@ export interface Fragment {
   readonly round?: number | undefined;
   /** The order in which the fragment of a round found its partition's keys, if the original may permute them. */
   readonly orders?: KeyOrders | undefined;
+  /** Whether the fragment has taken a result from a front. Absent unless it has called a function that one computes. */
+  readonly wasPredicted?: boolean | undefined;
 }
 
 /** The keys of some Maps and Sets, by field. */
@@ -274,7 +276,10 @@ export interface SimulatedRun {
 }
 
 /** The effects of one step. */
-export interface Step extends Pick<Fragment, "accesses" | "inputs" | "failure" | "outcome" | "orders"> {
+export interface Step extends Pick<
+  Fragment,
+  "accesses" | "inputs" | "failure" | "outcome" | "orders" | "wasPredicted"
+> {
   /** The messages released immediately. `SimulatedCluster.sync` and `acknowledge` release the others. */
   readonly sent: readonly Outgoing[];
   /** The number of messages not yet released. */

@@ -22,7 +22,7 @@ export function rivenDecorators(declaration: Decorated): readonly RivenDecorator
   return declaration.getDecorators().flatMap((node) => {
     const call = node.getCallExpression();
     const name = rivenName(call?.getExpression() ?? node.getExpression());
-    return name === undefined || !DECORATORS.has(name) ? [] : [{ name, node, ...readArguments(node) }];
+    return name === undefined || !DECORATORS.has(name) ? [] : [{ name, node, ...readArguments(node, name) }];
   });
 }
 
@@ -30,11 +30,12 @@ export function decoratorOf(declaration: Decorated, name: string): RivenDecorato
   return rivenDecorators(declaration).find((decorator) => decorator.name === name);
 }
 
-function readArguments(decorator: Decorator): Pick<RivenDecorator, "arguments" | "computed"> {
+function readArguments(decorator: Decorator, name: string): Pick<RivenDecorator, "arguments" | "computed"> {
   const values: Literal[] = [];
   for (const argument of decorator.getArguments()) {
     const expression = argument as Expression; // a decorator's arguments are expressions; ts-morph types them as nodes
-    const result = literalOf(expression);
+    // The predictors of a service are code, which the reader of plans examines.
+    const result = literalOf(expression, name === "Service" ? "ahead" : undefined);
     if (result.kind === "computed") return { arguments: values, computed: expression };
     values.push(result.value);
   }

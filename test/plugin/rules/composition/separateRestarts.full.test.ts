@@ -56,7 +56,7 @@ function build(members: string, components = ALONE, forceUnsafe = false) {
         }
         ${members}
       }`,
-    "riven.plan.ts": `import { plan } from "riven"; import { Leases } from "./protocol.ts";
+    "riven.plan.ts": `import { plan } from "riven"; import { Leases, weigh } from "./protocol.ts";
       export default plan(Leases, { ${components} });`,
   };
   const result = compileInAnyOrder(openInMemory(files), { forceUnsafe, typeCheckOutput: false });
@@ -88,7 +88,7 @@ it.each([
   [
     "a front",
     "@Ask() price(m: { name: string }): number { return weigh(m.name) + Number(this.held.has(m.name)); }",
-    `${ALONE}, scale: { ahead: ["weigh"], into: 2 }`,
+    `${ALONE}, scale: { ahead: { price: (m) => weigh(m.name) }, into: 2 }`,
   ],
 ])("accepts and verifies partitions with %s", async (_, members, components) => {
   const built = build(members, components);

@@ -57,7 +57,7 @@ const PROTOCOL = `import { Ask, Durable, Fifo, On, peer, peers, pure, Role } fro
 const PLANS = {
   partitions: `{ main: { by: "id", into: 2 } }`,
   handOff: `{ proxy: { moves: ["donate -> Client.charge"] } }`,
-  front: `{ front: { ahead: ["shout"] } }`,
+  front: `{ front: { ahead: { mark: (m) => shout(m.id), read: (m) => shout(m.id) } } }`,
 };
 
 type Name = "buy" | "order" | "donate" | "mark" | "read" | "status" | "append" | "charge";
@@ -76,7 +76,7 @@ let charges: (() => void)[] | undefined;
 let transports: Set<TcpTransport>;
 
 async function up(name: keyof typeof PLANS): Promise<void> {
-  const plan = `import { plan } from "riven"; import { Shop } from "./protocol.ts"; export default plan(Shop, ${PLANS[name]}); export const network = "unordered";`;
+  const plan = `import { plan } from "riven"; import { Shop, shout } from "./protocol.ts"; export default plan(Shop, ${PLANS[name]}); export const network = "unordered";`;
   const protocol =
     loaded.get(name) ?? loadProtocol({ name, files: { "protocol.ts": PROTOCOL, "riven.plan.ts": plan } });
   loaded.set(name, protocol);

@@ -2,6 +2,7 @@ import { coloursFor } from "../../../../plugin/diagnostics/index.ts";
 import { compileProject } from "../../../../plugin/internal.ts";
 import { renderService } from "../../../../tools/cli/plan/renderThreads.ts";
 import type { HandlerProfile, Profile } from "../../../../tools/performance/measure/measurements.ts";
+import { askForPredictors } from "../../../../tools/performance/optimizer/askForPredictors.ts";
 import { profiledRoles } from "../../../../tools/performance/optimizer/optimize.ts";
 import { predictService } from "../../../../tools/performance/optimizer/predictService.ts";
 import { findCheapRoles, THREAD_PRICES } from "../../../../tools/performance/optimizer/threadPrices.ts";
@@ -106,4 +107,34 @@ it("compares no role with a plain class that talks to other roles", () => {
   const sends = { "Backup.store": { messages: 1, bytes: 0, nodes: 1, copies: [] } };
   expect(findCheapRoles(visits.protocol, profileOf({ count: handler(5) }), 2)).toHaveLength(1);
   expect(findCheapRoles(visits.protocol, profileOf({ count: handler(5, { sends }) }), 2)).toEqual([]);
+});
+
+describe("a service without a key", () => {
+  const pure = { weigh: { calls: 1, evaluations: 1, usable: 1, bytes: 10, microseconds: 4900 } };
+  const profile = profileOf({ count: handler(5000, { pure }) });
+
+  function compileWith(options: string, operand: string) {
+    const source = `import { Ask, pure, Service } from "riven";
+      const weigh = pure((page: string): number => page.length);
+      @Service(${options}) export class Visits {
+        private total = 0;
+        @Ask() count(site: string, page: string): number { return weigh(${operand}) + this.total++; }
+      }`;
+    return compileProject(openInMemory({ "protocol.ts": source }), { emit: false, precise: true });
+  }
+
+  it("gets the predictor that the compiler can write", () => {
+    const { better } = predict(compileWith("", "site"), profile);
+    expect(better?.decorator).toBe("@Service({ ahead: { count: (site) => { weigh(site); } } })");
+    const { text } = predict(compileWith(better?.decorator.slice("@Service(".length, -1) ?? "", "site"), profile, 4);
+    expect(text).toMatch(/^Visits, behind a front on 4 threads: (3\.9|4\.0) times/);
+  });
+
+  it("otherwise learns which function takes the time", () => {
+    const { protocol } = compileWith("", "page + this.total");
+    const roles = profiledRoles(protocol, profile, { oneAddress: false, isUnordered: false });
+    expect(roles.flatMap(askForPredictors)).toEqual([
+      expect.stringMatching(/^`weigh` takes 98 % of the time of Visits, in `count`\. .* write a predictor/),
+    ]);
+  });
 });

@@ -70,7 +70,7 @@ const layers = {
   ],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
   "plugin/emit": ["text", "source", "component", "output", "routing"],
-  runtime: ["kernel", "async", "coordination", "durable", "loading", "network", "threads"],
+  runtime: ["kernel", "async", "membrane", "coordination", "durable", "loading", "network", "threads"],
   "runtime/kernel": ["routing", "wire", "constants", "state", "schema", "system", "scope", "parts", "host", "client"],
   "runtime/coordination": ["ahead", "loans", "barriers", "channels"],
   "runtime/durable": ["storage", "durability"],
@@ -139,6 +139,12 @@ module.exports = {
       "A protocol that needs one optional part must not load another. The parts meet in runtime/kernel/parts.",
       { path: "^runtime/(async|coordination|durable|network)/" },
       { path: "^runtime/(async|coordination)/", pathNot: "^runtime/$1/" },
+    ),
+    forbid(
+      "volatile-state-loads-no-membrane",
+      "Only a log always needs the membrane. Other code gets it through runtime/kernel/parts.",
+      { path: "^runtime/(coordination|network|threads)/" },
+      { path: "^runtime/membrane/" },
     ),
     forbid(
       "compiler-stands-alone",

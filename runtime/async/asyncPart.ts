@@ -1,14 +1,11 @@
 /** Connects the continuations of a host with its promises, its held state and its requests. */
 import type { AsyncPart, AwaitedEvent, Scheduler } from "../kernel/parts/asyncPart.ts";
-import type { ContainerLog } from "../kernel/parts/durablePart.ts";
-import type { StateTracker } from "../kernel/state/membraneTracker.ts";
 import type { DeployedAsk } from "../kernel/system/deployment.ts";
 import { OutcomeUnknown, readReply, type Outcome } from "../kernel/system/replies.ts";
 import { printLogical, type LogicalAddress } from "../kernel/wire/address.ts";
 import type { Incoming, Outgoing } from "../kernel/wire/message.ts";
 import { deadlineHandler } from "../kernel/wire/reservedHandlers.ts";
 import { Continuations, type Alarm } from "./continuations.ts";
-import { HeldState } from "./heldState.ts";
 import { HostedPromise } from "./hostedPromise.ts";
 import { ASYNC_GLOBALS } from "./hostedTimers.ts";
 import { bindPort, openPorts } from "./ports.ts";
@@ -21,10 +18,6 @@ interface Pending extends Alarm, Pick<AwaitedEvent, "destination" | "explain"> {
 }
 
 class HostScheduler extends Continuations implements Scheduler {
-  hold(tracker: StateTracker, log: ContainerLog | undefined): HeldState {
-    return (this.held = new HeldState(tracker, log));
-  }
-
   isHosted(value: unknown): value is HostedPromise {
     return value instanceof HostedPromise;
   }

@@ -2,11 +2,10 @@
  * Runs the promise reactions and timer callbacks of one host. An activation is one message, reply or timer, plus every
  * reaction that follows, so the host drains the queue of reactions before it commits.
  */
-import type { SchedulerOptions, TimerClock } from "../kernel/parts/asyncPart.ts";
+import type { HeldValues, SchedulerOptions, TimerClock } from "../kernel/parts/asyncPart.ts";
 import { runningScope, type HostScope, type Inherited } from "../kernel/scope/hostScope.ts";
 import { rawOf } from "../kernel/state/membraneViews.ts";
 import type { Captures } from "./captures.ts";
-import type { HeldState } from "./heldState.ts";
 import type { Holder } from "./holders.ts";
 import type { InitialTimers } from "../kernel/scope/initialTimers.ts";
 import type { Inputs } from "../kernel/scope/inputs.ts";
@@ -88,8 +87,8 @@ export function running(): Continuations {
 
 export class Continuations {
   readonly inputs: Inputs;
-  /** Undefined during construction, and for a host without a membrane. */
-  held: HeldState | undefined;
+  /** Undefined during construction, and for untracked state. */
+  held: HeldValues | undefined;
   initial: InitialTimers | undefined;
   isUsed = false;
   wasUsed = false;

@@ -2,15 +2,18 @@
 import * as coordination from "../coordination/channels/coordinationPart.ts";
 import * as continuations from "../async/asyncPart.ts";
 import * as durable from "../durable/durability/durablePart.ts";
+import * as membrane from "../membrane/membranePart.ts";
 import type { Parts } from "../kernel/parts/parts.ts";
 import { PART_MODULES } from "./loadParts.ts";
 
 PART_MODULES.async.module = continuations;
+PART_MODULES.membrane.module = membrane;
 PART_MODULES.durable.module = durable;
 PART_MODULES.coordination.module = coordination;
 
 export const ALL_PARTS: Parts = {
   async: continuations.asyncPart,
+  membrane: membrane.membranePart,
   durable: durable.durablePart,
   coordination: coordination.coordinationPart,
 };

@@ -10,6 +10,7 @@ import { OnDemand } from "./onDemand.ts";
 
 export const PART_MODULES = {
   async: new OnDemand(() => import("../async/asyncPart.ts")),
+  membrane: new OnDemand(() => import("../membrane/membranePart.ts")),
   durable: new OnDemand(() => import("../durable/durability/durablePart.ts")),
   coordination: new OnDemand(() => import("../coordination/channels/coordinationPart.ts")),
 };
@@ -27,10 +28,12 @@ export async function loadParts(deployment: Deployment, only?: string): Promise<
   const hasEntries = servers.some(({ name }) => roleSchemaOf(deployment.schema, name)?.isolated !== undefined);
   const continues = hasEntries || servers.some((role) => uses.includes("promises") || mayContinue(role));
   const stores = servers.some((role) => uses.includes("journals") || hasLog(role));
+  const lends = servers.some(({ components }) => components.some(({ loans }) => loans.size > 0));
   const hasFences = deployment.handlers.includes(FENCE);
   const coordinates = hasFences || roles.some(holdsMessages) || sealedReplies(deployment.table) !== undefined;
   return {
     ...(continues && { async: (await PART_MODULES.async.load()).asyncPart }),
+    ...((stores || lends) && { membrane: (await PART_MODULES.membrane.load()).membranePart }),
     ...(stores && { durable: (await PART_MODULES.durable.load()).durablePart }),
     ...(coordinates && { coordination: (await PART_MODULES.coordination.load()).coordinationPart }),
   };

@@ -3,7 +3,8 @@ import * as testing from "riven/testing";
 import { withMutedSinks } from "../../decorators/sink.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
-import { REFUSING_TRAPS, TrackedRecord, type RawRecord } from "../../runtime/kernel/state/trackedRecord.ts";
+import { REFUSING_TRAPS, TrackedRecord } from "../../runtime/membrane/trackedRecord.ts";
+import type { RawRecord } from "../../runtime/kernel/state/properties.ts";
 import { deploy, type Deployment } from "../../runtime/kernel/system/deployment.ts";
 import {
   instances,

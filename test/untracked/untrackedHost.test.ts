@@ -173,11 +173,11 @@ it("still checks the keys of a partitioned container", () => {
 });
 
 it.each([
-  ["readonly banned = new Set<string>();", "this.banned.add(m.name);", false],
-  ["readonly banned = new Map<string, number>();", "this.banned.clear(); this.banned.set(m.name, 1);", false],
-  ["readonly banned = new Map<string, { n: number }>();", "this.banned.set(m.name, { n: 1 });", true],
-  ["banned = new Set<string>();", "this.banned = new Set([m.name]);", true],
-])("with the replica %s, tracks only if one view cannot see its writes", (field, write, isTracked) => {
+  ["readonly banned = new Set<string>();", "this.banned.add(m.name);"],
+  ["readonly banned = new Map<string, number>();", "this.banned.clear(); this.banned.set(m.name, 1);"],
+  ["readonly banned = new Map<string, { n: number }>();", "this.banned.set(m.name, { n: 1 });"],
+  ["banned = new Set<string>();", "this.banned = new Set([m.name]);"],
+])("finds a write to the replica %s without views", (field, write) => {
   const { host, deliver, problems } = hostOf(
     `${field} readonly rows = new Map<string, number>();
      @On() ban(m: { name: string }): void { ${write} }
@@ -187,7 +187,7 @@ it.each([
     (text) => text.replace("this.rows.set(", `${write} $&`),
   );
   deliver("put", { key: ["a", "b", "c", "d"].find((key) => partitionOf(key, 2) === 0) });
-  expect([host.isTracked, problems]).toEqual([isTracked, [expect.stringContaining("wrote to the replica of banned")]]);
+  expect([host.isTracked, problems]).toEqual([false, [expect.stringContaining("wrote to the replica of banned")]]);
 });
 
 it("logs a write to an index that is no element, through a view and through a local", () => {

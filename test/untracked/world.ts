@@ -103,7 +103,11 @@ export class World {
     for (const done of this.#syncs) done();
     this.#syncs = [];
     if (this.deployment.roles.get(instance.role)?.external === true) return;
-    const fields = host.fields.map(({ name, value }) => [name, value]);
+    // A tracked instance lists its fields in another order, and also those that have been deleted or hold a function.
+    const fields = host.fields
+      .filter(({ value }) => value !== undefined && typeof value !== "function" && !isBound(Object(value) as object))
+      .sort((a, b) => (a.name < b.name ? -1 : 1))
+      .map(({ name, value }) => [name, value]);
     // An untracked instance cannot undo the activation that has stopped it, but nothing reads its memory again.
     if (!this.#stopped.has(host)) this.trace.push(`${printInstance(instance)} holds ${print(fields)}`);
     // Either side may log a write that changes nothing, so the records themselves are not compared.

@@ -172,7 +172,7 @@ function printComponent(
     ...(component.restartsAlone ? ['restart: "alone"'] : []),
     ...(continues === false ? [] : [`continues: ${continues}`]),
     ...printOwners(role, component, fields, names),
-    ...printReplication(role, partitioning?.replication),
+    ...printReplication(partitioning?.replication),
     ...printLending(role, component, names),
     ...shares,
   ]);

@@ -1,33 +1,19 @@
 /** Prints the routing entries of partially partitioned components: their coordinators and their replicated handlers. */
 import type { Component, ReplicatedHandler, Replication, SealedColumn } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
-import { findStateField, writesIn, type Role } from "../../model/protocol.ts";
 import { printList, printObject, printStrings } from "../text/objects.ts";
 import { printTableKey } from "../text/names.ts";
 
 /** Prints properties such as `coordinator: "acceptorCoordinator", replicates: ["ballot"]`. */
-export function printReplication(role: Role, replication: Replication | undefined): readonly string[] {
+export function printReplication(replication: Replication | undefined): readonly string[] {
   if (replication === undefined) return [];
   const { coordinator, fields, startsEmpty, anyOrder } = replication;
-  const flat = fields.filter((field) => isFlatCollection(role, field));
   return [
     `coordinator: ${JSON.stringify(coordinator)}`,
     `replicates: ${printStrings(fields)}`,
-    ...(flat.length === 0 ? [] : [`flat: ${printStrings(flat)}`]),
     ...(startsEmpty === undefined ? [] : [`startsEmpty: ${printStrings(startsEmpty)}`]),
     ...(anyOrder === undefined ? [] : ['order: "any"']),
   ];
-}
-
-/** Tests for a Map or Set of primitives that no handler replaces. */
-function isFlatCollection(role: Role, name: string): boolean {
-  const field = findStateField(role, name);
-  if (field?.is.kind !== "state" || field.is.hasObjectKeys || field.copying?.isMapOrSet !== true) return false;
-  const { shape } = field.is;
-  const isReplaced = role.handlers
-    .flatMap(writesIn)
-    .some(({ cell, operation }) => cell.field === name && cell.keys.length === 0 && operation !== "clear");
-  return !isReplaced && (shape.kind === "set" || (shape.kind === "map" && shape.value.kind === "scalar"));
 }
 
 /** Prints the coordinator as an additional component of the role, if any state is replicated. */

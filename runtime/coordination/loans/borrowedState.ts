@@ -1,10 +1,10 @@
 /** The state on which a borrowing handler runs once. It notices when the handler reaches beyond the loan. */
-import type { LenderStorage } from "../../kernel/parts/participant.ts";
+import type { LoanViews } from "../../kernel/parts/membranePart.ts";
+import type { BorrowingHost, LenderStorage } from "../../kernel/parts/participant.ts";
 import { mergeShares, shareOf } from "../../kernel/routing/shares.ts";
 import type { ComponentRoute } from "../../kernel/routing/routingTable.ts";
 import { FieldSlot } from "../../kernel/state/changes.ts";
 import type { Place } from "../../kernel/state/membrane.ts";
-import { StateTracker } from "../../kernel/state/membraneTracker.ts";
 import { isMutable, walkReferences } from "../../kernel/state/walkReferences.ts";
 import { depthOf, type Extent, type Lent, type LoanChanges } from "./messages.ts";
 import { Copy, Withheld, type Names } from "./objectGraph.ts";
@@ -40,9 +40,11 @@ export class BorrowedState {
   readonly #partitions: readonly Copy[];
   readonly #replicas: Copy;
   readonly #fields = new Map<string, BorrowedField>();
-  readonly #tracker = Object.assign(new StateTracker(undefined, undefined), { isTracked: false });
+  readonly #views: LoanViews;
 
-  constructor(lending: Lending, extents: readonly Extent[], lent: readonly Lent[], storage: LenderStorage | undefined) {
+  constructor(lending: Lending, extents: readonly Extent[], lent: readonly Lent[], host: BorrowingHost) {
+    const { storage } = host;
+    this.#views = host.createViews();
     this.#lending = lending;
     this.#storage = storage;
     this.#partitions = lent.map(({ own }) => new Copy(own, lending.names));
@@ -53,8 +55,8 @@ export class BorrowedState {
       // As in the original, `quotas.set(team, JSON.parse(text))` throws at once if the field takes only primitives.
       const slot = new FieldSlot(extent.field, value);
       if (storage?.primitives.includes(slot.name) === true)
-        this.#tracker.primitiveSlots = [...this.#tracker.primitiveSlots, slot];
-      const shown = this.#tracker.lend(value, place === undefined ? slot : this, undefined, place);
+        this.#views.primitiveSlots = [...this.#views.primitiveSlots, slot];
+      const shown = this.#views.lend(value, slot, undefined, place);
       this.#fields.set(extent.field, { extent, slot, lent: value, shown, value: shown });
     }
   }
@@ -66,7 +68,7 @@ export class BorrowedState {
   write(field: string, value: unknown): void {
     const borrowed = this.#require(field);
     if (borrowed.extent.others !== "all" && value !== borrowed.shown) this.#lack({ field, others: "all" });
-    borrowed.value = this.#tracker.adopt(value, borrowed.slot, undefined);
+    borrowed.value = this.#views.adopt(value, borrowed.slot, undefined);
   }
 
   /**
@@ -75,7 +77,7 @@ export class BorrowedState {
    * @throws TypeError when the partitions could not hold the new state.
    */
   packChanges(): readonly LoanChanges[] | undefined {
-    this.#tracker.commit();
+    this.#views.commit();
     const divided = new Set<object>();
     for (const borrowed of this.#fields.values()) {
       this.#divide(borrowed, (container) => {

@@ -143,10 +143,11 @@ export class Borrower {
     const isBorrowed = (field: string): boolean => loan.extents.some((extent) => extent.field === field);
     const extents = round.extents.filter(({ field }) => isBorrowed(field));
     this.#unchecked = (this.#component.route.unchecked?.[input.handler] ?? []).filter((field) => !isBorrowed(field));
-    this.#host?.run(input, {
+    const host = this.#host;
+    host?.run(input, {
       prepare: () =>
         this.#explaining(input, () => {
-          this.#state = new BorrowedState(this.#lending, extents, round.copies(), this.#host?.storage);
+          this.#state = new BorrowedState(this.#lending, extents, round.copies(), host);
         }),
       isAbandoned: () => this.#state?.need !== undefined,
       conclude: (isSuspended) => this.#explaining(input, () => this.#conclude(round, loan, isSuspended)),

@@ -2,7 +2,7 @@
 import { isView } from "../../kernel/state/membraneViews.ts";
 import { isMap, isSet, isCollection } from "../../kernel/wire/codec/plainData.ts";
 import { removeEntry } from "../../kernel/system/ownership.ts";
-import { indexOf } from "../../kernel/state/trackedRecord.ts";
+import { indexOf } from "../../kernel/state/properties.ts";
 
 type Pair = readonly [key: unknown, value: unknown];
 /** Sets an entry or, without a value, deletes it. */

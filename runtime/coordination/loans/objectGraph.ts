@@ -12,7 +12,7 @@ import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { classNameOf, classOf, kindOf, isObject } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../../kernel/wire/codec/typedArrays.ts";
 import { applyEdit, editsSince, itemsOf, keysOf, put, valueAt, type Edit } from "./containers.ts";
-import { isNumeral } from "../../kernel/state/trackedRecord.ts";
+import { isNumeral } from "../../kernel/state/properties.ts";
 
 /** The objects of a value, beginning with the value itself. In `items`, `[i]` stands for the object at index i. */
 export type Graph = readonly Vertex[];

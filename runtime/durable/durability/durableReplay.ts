@@ -1,5 +1,5 @@
 /** Rebuilds durable state straight from the bytes of log records, one record at a time. */
-import { define, type RawRecord } from "../../kernel/state/trackedRecord.ts";
+import { define, type RawRecord } from "../../kernel/state/properties.ts";
 import { isDate } from "../../kernel/wire/codec/dates.ts";
 import { compile, encodedName, LearnedShapes } from "../../kernel/wire/codec/learnedShapes.ts";
 import { reading } from "../../kernel/wire/codec/payloadDecoder.ts";

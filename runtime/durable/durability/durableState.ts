@@ -12,8 +12,14 @@ import { LargeRecords } from "./largeRecords.ts";
 import type { JournalEntry } from "../../kernel/state/journals.ts";
 import { OverlappingBytes } from "./overlappingBytes.ts";
 import { RecordWriter, type Draft, type LoggedState } from "./recordWriter.ts";
-import { type Change, type FieldSlot, type StateActivity, listenToTargets } from "../../kernel/state/changes.ts";
-import type { StateTracker } from "../../kernel/state/membraneTracker.ts";
+import {
+  type Change,
+  type FieldSlot,
+  type StateActivity,
+  listenToTargets,
+  NO_ACTIVITY,
+} from "../../kernel/state/changes.ts";
+import type { TrackedState } from "../../kernel/state/membrane.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { findRestorableClasses } from "./storageCheck.ts";
 import { ANY_CLASS } from "./storedClasses.ts";
@@ -41,7 +47,7 @@ export class DurableState implements DurableFields {
   readonly #slots = new Map<string, FieldSlot>();
   #numbers = new ContainerNumbers();
   #draft: Draft | undefined;
-  #activity: StateTracker | undefined;
+  #activity: TrackedState | undefined;
   readonly #limits: SizeLimits;
   #logged: LoggedState = { slots: this.#slots, classes: ANY_CLASS, largeRecords: new LargeRecords() };
   /** The containers that the running activation has stored. Defined after recovery, if the data is frozen. */
@@ -109,19 +115,19 @@ export class DurableState implements DurableFields {
     guardAliases(className, fields, this, hasContinuations, this.#logged.isFrozen);
   }
 
-  watch(tracker: StateTracker, dependencies: FieldDependencies): OverlappingBytes {
+  watch(tracker: TrackedState, dependencies: FieldDependencies): OverlappingBytes {
     this.#activity = tracker;
     return new OverlappingBytes(tracker, this.names, dependencies);
   }
 
   /** True when the running activation has changed any state, durable or not. */
   get wrote(): boolean {
-    const { changes, overlaid, bytes } = this.#activity ?? NOTHING;
+    const { changes, overlaid, bytes } = this.#activity ?? NO_ACTIVITY;
     return changes.length > 0 || overlaid.length > 0 || bytes.size > 0;
   }
 
   get isChangedFromOutside(): boolean {
-    const { changes, overlaid, bytes } = this.#activity ?? NOTHING;
+    const { changes, overlaid, bytes } = this.#activity ?? NO_ACTIVITY;
     if (changes.length === 0 && overlaid.length === 0 && bytes.size === 0) return false;
     return (
       this.#hasDurable(changes) ||
@@ -137,12 +143,12 @@ export class DurableState implements DurableFields {
    * @throws TypeError when a durable field would hold a value that cannot be stored.
    */
   encodeChanges(journals: readonly JournalEntry[], limit?: number): Uint8Array | undefined {
-    return this.#encode(this.#activity ?? NOTHING, journals, limit);
+    return this.#encode(this.#activity ?? NO_ACTIVITY, journals, limit);
   }
 
   /** Encodes the changes to the runtime's own entries, if any. These are logged even when the activation fails. */
   encodeOwn(): Uint8Array | undefined {
-    return this.#encode(NOTHING, []);
+    return this.#encode(NO_ACTIVITY, []);
   }
 
   #encode(
@@ -212,7 +218,9 @@ export class DurableState implements DurableFields {
   encodeMissing(stored: ReadonlyMap<string, unknown>): Uint8Array {
     const missing = [...this.#slots.values()].filter(({ name }) => !stored.has(name));
     const changes = missing.map((slot): Change => ({ undo: () => undefined, report: (to) => to.field(slot) }));
-    return this.#encode({ ...NOTHING, changes }, []) ?? encodeRecord({ kind: "changes", changes: [], journals: [] });
+    return (
+      this.#encode({ ...NO_ACTIVITY, changes }, []) ?? encodeRecord({ kind: "changes", changes: [], journals: [] })
+    );
   }
 
   /** Replaces the value of every durable field with a deep copy. */
@@ -280,7 +288,6 @@ export class DurableState implements DurableFields {
 }
 
 const NO_CONTAINERS: readonly object[] = [];
-const NOTHING: StateActivity = { changes: [], overlaid: [], bytes: new Map() };
 
 function tooLarge(bytes: number, limit: number): RangeError {
   return new RangeError(

@@ -4,9 +4,9 @@
  */
 import { isBound } from "../../../decorators/binding.ts";
 import type { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
-import type { StateTracker } from "../../kernel/state/membraneTracker.ts";
+import type { TrackedState } from "../../kernel/state/membrane.ts";
 import { rawOf, viewOf } from "../../kernel/state/membraneViews.ts";
-import { TrackedMap } from "../../kernel/state/trackedMap.ts";
+import { TrackedMap } from "../../membrane/trackedMap.ts";
 import { childrenOf } from "../../kernel/state/walkReferences.ts";
 import { bytesOf, anyOverlap, overlap } from "../../kernel/wire/codec/typedArrays.ts";
 
@@ -18,7 +18,7 @@ export class OverlappingBytes {
 
   /** @param durable The names of the durable fields. */
   constructor(
-    private readonly tracker: StateTracker,
+    private readonly tracker: TrackedState,
     private readonly durable: readonly string[],
     private readonly dependencies: FieldDependencies,
   ) {}

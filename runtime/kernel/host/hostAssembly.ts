@@ -31,8 +31,7 @@ import { createCounters, type ComponentHostOptions, type HostTimer } from "./hos
 import { roleSchemaOf } from "../schema/inputRules.ts";
 import { checkComparable, checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
 import { Journals } from "../state/journals.ts";
-import { createMembrane, stateOf } from "./createMembrane.ts";
-import { FieldSlot } from "../state/changes.ts";
+import { plainState, stateOf } from "./plainState.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import type { Emit } from "../wire/message.ts";
 import {
@@ -71,7 +70,7 @@ function unwatched(instance: object): StateMembrane {
     canUndo: true,
     hasUsedEntry: () => false,
     closeRecords: noop,
-    fields: () => stateOf(instance).map(([name, value]) => new FieldSlot(name, value)),
+    fields: () => stateOf(instance),
   };
 }
 
@@ -313,6 +312,7 @@ export class HostAssembly {
     this.coordination?.attach?.({
       object,
       storage: this.#describeStorage(coordinated, object),
+      createViews: () => requirePart(this.options.parts, "membrane", this.instance).createLoanViews(),
       run: (input, steps) => this.#runLoan(input, steps, (methods.get(input.handler) ?? noop).bind(object)),
     });
   }
@@ -357,23 +357,35 @@ export class HostAssembly {
   }
 
   #wrapState(object: object): StateMembrane {
-    const { observer, tracksAll } = this.options;
+    const { observer, tracksAll, parts } = this.options;
     const { role, deployed } = this.routes;
     if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
-    const primitives = this.#durablePrimitives();
     const { durableFrozen: frozen, isolated } = roleSchemaOf(this.options.deployment.schema, role.name) ?? {};
+    const loansNeedViews = this.ownership?.needsViews(object) === true;
+    const isWatched = this.durability !== undefined || observer !== undefined || tracksAll === true;
+    if (!isWatched && !loansNeedViews) return plainState(object, { guard: this.ownership, isolated });
+    const primitives = this.#durablePrimitives();
     const own = this.coordination?.own ?? [];
     // A restart would repeat the fault of a logged round, so an instance with those must be able to undo it.
-    const undoesFaults = own.length > 0;
+    const undoesFaults = own.length > 0 || loansNeedViews;
     const watchers = { guard: this.ownership, durable: this.durability, continuations: this.continuations };
-    return createMembrane(object, { ...watchers, observer, primitives, frozen, isolated, tracksAll, undoesFaults });
+    const membrane = requirePart(parts, "membrane", this.instance);
+    return membrane.createMembrane(object, {
+      ...watchers,
+      observer,
+      primitives,
+      frozen,
+      isolated,
+      tracksAll,
+      undoesFaults,
+    });
   }
 
   /** Restores the durable state, and checks what the rewrite assumes about it. Returns whether a log had records. */
   #recover(): boolean {
     const { deployment, instance } = this.options;
-    const { fields } = this.membrane;
-    this.ownership?.protectShared(fields());
+    const { fields, canUndo } = this.membrane;
+    if (canUndo) this.ownership?.protectShared(fields());
     checkEmpty(instance, fields(), this.routes.route?.startsEmpty ?? []);
     const trim = initialTrimmer(deployment.table, instance);
     const recovered = this.durability?.recover(trim, thawsPayloads(this.routes.role)) ?? false;
@@ -383,7 +395,7 @@ export class HostAssembly {
     // Every partition has run the same initialiser, but must lend only its own entries.
     if (this.routes.deployed.loans.size > 0)
       for (const { name, value } of fields()) if (!this.routes.deployed.durable.includes(name)) trim?.(name, value);
-    this.ownership?.protect(fields());
+    if (canUndo) this.ownership?.protect(fields());
     this.coordination?.recover?.();
     return recovered;
   }

@@ -14,7 +14,7 @@ import { isBound } from "../../../decorators/binding.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isEntry } from "../state/isolatedEntries.ts";
 import { rawOf } from "../state/membraneViews.ts";
-import { define, type RawRecord } from "../state/trackedRecord.ts";
+import { define, type RawRecord } from "../state/properties.ts";
 import { forwardPrivateFields, isHidden, stateKeys } from "../state/hiddenProperties.ts";
 
 /** @param slots The instance's state fields. */

@@ -5,7 +5,7 @@ import type { ComponentRoute } from "../routing/routingTable.ts";
 import type { DeployedComponent, DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
-import { stateOf } from "./createMembrane.ts";
+import { stateOf } from "./plainState.ts";
 
 export interface InstanceRoutes {
   readonly role: DeployedRole;
@@ -59,7 +59,7 @@ export function isEndOfChannels({ role, component }: InstanceRoutes, to: Readonl
 export function losesStateInCrash(routes: InstanceRoutes, object: object): boolean {
   const { deployed, route } = routes;
   // A field that starts with a binding is state only if a handler assigns it, which the compiler knows.
-  const fields = [...stateOf(object).map(([name]) => name), ...Object.keys(route?.state ?? {}).map(memberOf)];
+  const fields = [...stateOf(object).map(({ name }) => name), ...Object.keys(route?.state ?? {}).map(memberOf)];
   const hasVolatileField =
     fields.some((name) => !deployed.durable.includes(name)) ||
     Object.values(Object.getOwnPropertyDescriptors(object)).some(({ value }) => typeof value === "function");

@@ -4,21 +4,23 @@
  *
  * Fields, and containers above the routing key, have a {@link Place} that sees each access before it happens. The
  * entries below the key have none, and cost nothing. A constant container may be stored anywhere, so writes to those
- * are found by identity, in the undo log.
+ * are found by identity, in the undo log, which only a tracked instance has.
  */
+import { isBound } from "../../../decorators/binding.ts";
 import { containerOf, contentOf, isLattice } from "../../../decorators/lattice.ts";
+import { locateField } from "../routing/fieldPaths.ts";
 import { ownerOf } from "../routing/ownerOf.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import type { KeyedState, KeyFunction, KeyValue, RoleRoutes, StateShare } from "../routing/routingTable.ts";
 import { type StateActivity, listenToTargets } from "../state/changes.ts";
+import { hasVisibleKeys, isOrdinaryProperty } from "../state/checkedFields.ts";
 import type { Field, Place, StateGuard } from "../state/membrane.ts";
-import { isBound } from "../state/membraneTracker.ts";
 import { rawOf } from "../state/membraneViews.ts";
-import { shareContainers, walkReferences } from "../state/walkReferences.ts";
+import { isDeletedByClass } from "../state/properties.ts";
+import { walkReferences } from "../state/walkReferences.ts";
 import type { DeployedRole } from "../system/deployment.ts";
 import { entriesOf, isContainer } from "../system/ownership.ts";
 import type { DeployedInstance } from "../wire/address.ts";
-import { isMap, isSet } from "../wire/codec/plainData.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import { isPausedInDebugger } from "./debugger.ts";
 import { OwnershipError, printKey } from "./ownershipError.ts";
@@ -43,6 +45,7 @@ export class OwnershipCheck implements StateGuard {
   /** The first violation. Only an escalation resets it, so it outlasts any `catch` in the handler. */
   violation: OwnershipError | undefined;
   followsReplicas = false;
+  isIdle = false;
   /** Changes whenever a key that was approved earlier must be checked again. */
   epoch = 0;
   scope: Scope;
@@ -108,18 +111,25 @@ export class OwnershipCheck implements StateGuard {
     };
   }
 
-  needsViews(fields: readonly Field[]): boolean {
-    const undoesWrites = Object.values(this.#routes.handlers).some(
-      ({ component, escalates }) => component === this.instance.component && escalates === "anywhere",
-    );
-    if (undoesWrites) return true;
-    const replicas = fields.filter(({ name, value }) => this.#rules.get(name) === "replica" && Object(value) === value);
-    const isFlat = ({ name, value }: Field): boolean =>
-      this.field(name) instanceof FlatReplicaPlace && (isMap(value) || isSet(value));
-    // Another field that holds the collection would bypass its view.
-    const hasReplicatedObject =
-      replicas.length > 0 && (!replicas.every(isFlat) || shareContainers(fields.map(({ value }) => value)));
-    return [...this.#rules].some(reachesBelowKeys) || hasReplicatedObject || this.#findShared(fields).size > 0;
+  /** Elsewhere the check only repeats a proof, but for these messages it decides which ones escalate. */
+  needsViews(instance: object): boolean {
+    return Object.values(this.#routes.handlers).some(({ component, escalates, borrows = {} }) => {
+      if (component !== this.instance.component || escalates === undefined) return false;
+      return escalates === "anywhere" || !Object.keys(borrows).every((path) => this.#seesWithoutViews(instance, path));
+    });
+  }
+
+  /** Tests whether untracked state reports each access that may escalate to a field, before it happens. */
+  #seesWithoutViews(instance: object, path: string): boolean {
+    const rule = this.#rules.get(path);
+    if (rule === "whole") return true;
+    const [holder, name] = locateField(instance, path);
+    const hasParts = [...this.#rules.keys()].some((other) => other.startsWith(`${path}.`));
+    if (hasParts || !isOrdinaryProperty(holder, name) || isDeletedByClass(holder, name)) return false;
+    const isKeyed = typeof rule === "object" && "at" in rule;
+    // Any code may delete an optional property of a helper object.
+    if (!isKeyed) return holder === instance;
+    return Math.max(...rule.at) === 0 && hasVisibleKeys(Reflect.get(holder, name));
   }
 
   /** Registers the containers that the constant fields hold. It must be called before the first activation. */
@@ -135,12 +145,6 @@ export class OwnershipCheck implements StateGuard {
    * present.
    */
   protectShared(fields: Iterable<Field>): void {
-    for (const [object, field] of this.#findShared(fields)) this.#markReadOnly(object, new SharedPlace(this, field));
-  }
-
-  /** Maps each object that several partitioned entries share to the field of one of them. */
-  #findShared(fields: Iterable<Field>): ReadonlyMap<object, string> {
-    const shared = new Map<object, string>();
     const roots = [...fields].flatMap(({ name, value }) => withParts(this.field(name), value));
     // The value of a field has the rules of that field.
     const [seen, values] = [new Set<object>(), new Set(roots.map(([, value]) => value))];
@@ -150,12 +154,11 @@ export class OwnershipCheck implements StateGuard {
         const own = new Set<object>();
         walkReferences(entry, (object) => own.add(object), values);
         for (const object of own) {
-          if (seen.has(object) && !values.has(object)) shared.set(object, place.field);
+          if (seen.has(object) && !values.has(object)) this.#markReadOnly(object, new SharedPlace(this, place.field));
           seen.add(object);
         }
       }
     }
-    return shared;
   }
 
   begin(scope: Scope, payload: unknown, from: { readonly id: string } | undefined): void {
@@ -254,9 +257,13 @@ export class OwnershipCheck implements StateGuard {
    * @param did The predicate of a sentence about the handler.
    */
   refuse(field: string, keys: readonly unknown[], did: string): void {
-    const { handler, unchecked } = this.scope;
-    if (unchecked.includes(field) || isPausedInDebugger()) return;
+    const { handler } = this.scope;
+    if (this.exempts(field) || isPausedInDebugger()) return;
     throw (this.violation ??= new OwnershipError({ instance: this.instance, handler, field, keys }, did));
+  }
+
+  exempts(field: string): boolean {
+    return this.isIdle || this.scope.unchecked.includes(field);
   }
 
   /** Builds the place of a field or of a property below it. A rule also covers what lies below its path. */
@@ -271,14 +278,13 @@ export class OwnershipCheck implements StateGuard {
   }
 
   #placeFor(path: string, rule: Rule): Place | undefined {
-    const { flat = [] } = this.#routes.components[this.instance.component] ?? {};
     switch (rule) {
       case "whole":
         return undefined;
       case "first":
         return new FirstPartitionPlace(this, path);
       case "replica":
-        return flat.includes(path) ? new FlatReplicaPlace(this, path) : new ReplicaPlace(this, path);
+        return new ReplicaPlace(this, path);
       case "lent":
         return new LentPlace(this, path);
       case "constant":
@@ -304,12 +310,6 @@ export class OwnershipCheck implements StateGuard {
       if (isContainer(value)) for (const [, inner] of entriesOf(value)) pending.push(inner);
     }
   }
-}
-
-/** Tests for a rule that a field's accessor and the view of its own container cannot enforce alone. */
-function reachesBelowKeys([path, rule]: readonly [string, Rule]): boolean {
-  const hasInnerKey = typeof rule === "object" && "at" in rule && Math.max(...rule.at) > 0;
-  return path.includes(".") || hasInnerKey || rule === "first";
 }
 
 /** Lists a value with its place, and likewise the properties of a record whose properties have rules of their own. */
@@ -356,6 +356,8 @@ class SharedPlace extends UniformPlace {
 }
 
 class ReplicaPlace extends UniformPlace {
+  readonly restricts = "writes";
+
   override write(previous?: unknown, next?: unknown): void {
     const { isReplicated, escalatesAt } = this.check.scope;
     if (isReplicated) return;
@@ -370,23 +372,17 @@ class ReplicaPlace extends UniformPlace {
   }
 }
 
-/** Has a view even in an untracked instance, so that its writes appear in the undo log. */
-class FlatReplicaPlace extends ReplicaPlace {
-  override holds(container: object): boolean {
-    super.holds(container);
-    return true;
-  }
-
-  override entry(): undefined {
-    return undefined;
-  }
-}
-
 /**
  * A place that restricts reads too. Code may fetch its container without using it, as `const { a, b } = this.tables`
  * does, because the compiler counts that as no access. Bytes are an exception, because no view would see their use.
  */
 abstract class ExclusivePlace extends UniformPlace {
+  readonly restricts = "uses";
+
+  permitsAll(): boolean {
+    return this.check.exempts(this.field);
+  }
+
   read(value?: unknown): void {
     if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) this.write();
   }
@@ -406,9 +402,14 @@ abstract class ExclusivePlace extends UniformPlace {
 }
 
 class FirstPartitionPlace extends ExclusivePlace {
-  override write(): void {
+  override permitsAll(): boolean {
     const { scope, instance } = this.check;
-    if (!scope.isMessage && !scope.isReplicated && instance.partition === 0) return;
+    const isFirstTimer = !scope.isMessage && !scope.isReplicated && instance.partition === 0;
+    return isFirstTimer || super.permitsAll();
+  }
+
+  override write(): void {
+    if (this.permitsAll()) return;
     const did = `accessed ${this.field}, which is not partitioned by a key and belongs to the timers of the first partition`;
     this.check.refuse(this.field, [], did);
   }
@@ -464,6 +465,7 @@ class RecordPlace implements Place {
 
 /** A partitioned container, or a container inside it that lies above the last key that determines the owner. */
 class KeyedPlace implements Place {
+  readonly restricts = "uses";
   readonly #depth: number;
   /** True if the key in this container is the routing key itself. */
   readonly #isDirect: boolean;
@@ -493,9 +495,13 @@ class KeyedPlace implements Place {
     } else this.check.noteInsertion(this, next);
   }
 
+  permitsAll(): boolean {
+    return this.check.scope.iterates.includes(this.field) || this.check.exempts(this.field);
+  }
+
   whole(): void {
     const { check, field, outer } = this;
-    if (check.scope.iterates.includes(field)) return;
+    if (this.permitsAll()) return;
     check.refuse(
       field,
       outer,

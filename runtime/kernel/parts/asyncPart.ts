@@ -1,13 +1,11 @@
 /** The interface to the optional part that runs the promises, timers and requests of handlers. */
 import type { HostScope } from "../scope/hostScope.ts";
 import type { InitialTimers } from "../scope/initialTimers.ts";
-import type { StateTracker } from "../state/membraneTracker.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 import type { DeployedAsk, Deployment } from "../system/deployment.ts";
 import type { Outbox } from "../system/references.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
-import type { ContainerLog } from "./durablePart.ts";
 
 export interface AsyncPart {
   /** The replacements for all globals that loaders bind, including `Promise` and the timers. */
@@ -56,8 +54,24 @@ export interface OpenHandlers {
   delete(handler: object): void;
 }
 
+/** Tracks the state that the locals of continuations hold. Each holder is an activation that has suspended. */
+export interface HeldValues {
+  /** The most containers that an activation has compared since this was reset. */
+  work: number;
+  /** @param resumes False if the holder has run in this activation already. */
+  switchTo(holder: object, resumes: boolean, previous?: object): void;
+  /** Returns what one holder receives for a value of another's promise. */
+  receive(value: object, giver: object, receiver: object): unknown;
+  /** Learns which holders have run in an activation that commits. */
+  keepFor(ran: readonly object[]): void;
+  /** Tests whether a timer with these captured variables holds nothing. */
+  mayDetach(creator: object, captures: object): boolean;
+}
+
 /** Runs the continuations of one host. */
 export interface Scheduler {
+  /** Set by the membrane of a tracked instance, after construction. */
+  held: HeldValues | undefined;
   /** Defined only during construction. */
   initial: InitialTimers | undefined;
   /** True if the running activation has used a promise or a timer. Otherwise it needs none of the closing steps. */
@@ -87,8 +101,6 @@ export interface Scheduler {
   rollback(): void;
   /** Takes the timers out of the next commit, and returns the function that starts them. */
   postponeTimers(): () => void;
-  /** Begins to track the state that continuations hold. `close` reports their changes to the tracker. */
-  hold(tracker: StateTracker, log: ContainerLog | undefined): { close(): void };
   isHosted(value: unknown): value is Thenable;
   /** Tests a promise without handling it. */
   isRejected(promise: Thenable): boolean;

@@ -2,7 +2,7 @@
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import type { Journals } from "../state/journals.ts";
 import type { FieldSlot } from "../state/changes.ts";
-import type { StateTracker } from "../state/membraneTracker.ts";
+import type { TrackedState } from "../state/membrane.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import type { InstanceAddress } from "../wire/address.ts";
 import type { Emit, Outgoing } from "../wire/message.ts";
@@ -106,7 +106,7 @@ export interface DurableFields extends ContainerLog {
   /** Refuses or revokes the second names that a constructor has given to durable containers. */
   guardAliases(className: string, fields: ReadonlyMap<string, unknown>, hasContinuations?: boolean): void;
   /** Takes all further changes from `tracker`. Returns the check for writes through overlapping byte arrays. */
-  watch(tracker: StateTracker, dependencies: FieldDependencies): { check(): void; rollback(): void };
+  watch(tracker: TrackedState, dependencies: FieldDependencies): { check(): void; rollback(): void };
 }
 
 /**

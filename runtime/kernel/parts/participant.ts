@@ -2,6 +2,7 @@
 import type { DeployedRole } from "../system/deployment.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
+import type { LoanViews } from "./membranePart.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/address.ts";
 import type { NodeReference } from "../system/references.ts";
@@ -74,6 +75,7 @@ export interface BorrowingHost {
   readonly object: object;
   /** Undefined if the component has no durable state. */
   readonly storage: LenderStorage | undefined;
+  createViews(): LoanViews;
   /** Runs a handler on that object, as an activation. */
   run(input: LoanInput, steps: LoanSteps): void;
 }

@@ -3,15 +3,18 @@ import { printInstance, type InstanceAddress } from "../wire/address.ts";
 import type { AsyncPart } from "./asyncPart.ts";
 import type { CoordinationPart } from "./coordinationPart.ts";
 import type { DurablePart } from "./durablePart.ts";
+import type { MembranePart } from "./membranePart.ts";
 
 export interface Parts {
   readonly async?: AsyncPart;
+  readonly membrane?: MembranePart;
   readonly durable?: DurablePart;
   readonly coordination?: CoordinationPart;
 }
 
 const FEATURES = {
   async: "promises, timers or requests",
+  membrane: "a log or loans",
   durable: "durable state",
   coordination: "channels or barriers",
 };

@@ -208,8 +208,6 @@ export interface ComponentRoute {
   readonly ahead?: { readonly [handler: string]: Pick<HandlerRoute, "key" | "by"> };
   /** The fields that are replicated on every partition. All other fields are partitioned by key. */
   readonly replicates?: readonly string[];
-  /** The replicated Maps and Sets of primitives. One view sees all writes to each, so they need no tracked instance. */
-  readonly flat?: readonly string[];
   /** Weakens the specification: between activations, the original may permute the partitioned Maps and Sets. */
   readonly order?: "any";
   /** The protocol tolerates reordering, so senders place no fences around the messages that may escalate. */

@@ -4,6 +4,7 @@ import { isProxy } from "node:util/types";
 import { ENTRIES, SCHEDULERS } from "../../../decorators/ambient.ts";
 import { isView, rawOf } from "../state/membraneViews.ts";
 import { unobservedView } from "../state/plainView.ts";
+import { CHECKED } from "../wire/codec/plainData.ts";
 import { runningScope } from "./hostScope.ts";
 
 type Callback = (...args: unknown[]) => unknown;
@@ -68,7 +69,8 @@ function methodsOf({ prototype }: MapConstructor | SetConstructor): { readonly p
         const result = method.apply(entries, args);
         return result === entries ? this : result;
       }
-      const isViewed = Object.prototype.isPrototypeOf.call(prototype, this as object) && isView(this as object);
+      const isOfKind = Object.prototype.isPrototypeOf.call(prototype, this as object);
+      const isViewed = isOfKind && (isView(this as object) || CHECKED in (this as object));
       return Reflect.apply(Reflect.get(isViewed ? (this as object) : prototype, name) as Callback, this, args);
     }
     return [name, method] as const;

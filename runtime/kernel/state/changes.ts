@@ -66,6 +66,8 @@ export interface StateActivity {
   readonly bytes: ReadonlyMap<Uint8Array, Uint8Array>;
 }
 
+export const NO_ACTIVITY: StateActivity = { changes: [], overlaid: [], bytes: new Map() };
+
 /** The view of a Map or a Set, which defers removals until the commit. */
 export interface OverlaidCollection {
   readonly raw: RawCollection;

@@ -7,8 +7,7 @@
  */
 import { ambient } from "../../../decorators/ambient.ts";
 import { isBound } from "../../../decorators/binding.ts";
-import { classOf } from "../wire/codec/plainData.ts";
-import { isOfClass } from "./anchoredInstance.ts";
+import { classOf, isOfClass } from "../wire/codec/plainData.ts";
 import { FieldSlot } from "./changes.ts";
 import { rawOf } from "./membraneViews.ts";
 

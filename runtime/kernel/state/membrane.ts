@@ -3,6 +3,7 @@ import type { CellAspect, CellStep, StateObserver } from "./stateObserver.ts";
 
 export type Field = Readonly<Pick<FieldSlot, "name" | "value">>;
 
+/** The state of an instance as its host sees it, whether it is tracked or not. */
 export interface StateMembrane {
   /** The `this` of handlers. */
   readonly view: object;
@@ -36,8 +37,8 @@ export interface StateGuard {
   field(name: string): Place | undefined;
   /** True if {@link follow} must be called for every container that a handler receives. */
   readonly followsReplicas: boolean;
-  /** Tests whether the rules reach below the keys of these initial fields, where untracked state has no views. */
-  needsViews(fields: readonly Field[]): boolean;
+  /** Permits everything. Untracked state sets it between activations, where the runtime reads the same objects. */
+  isIdle: boolean;
   follow(container: object, holder: object): void;
   /** Checks the changes of a handler that has returned. */
   conclude(activity: StateActivity): void;
@@ -47,6 +48,10 @@ export interface StateGuard {
 export interface Place {
   /** The places of the properties that have rules of their own. */
   readonly parts?: ReadonlyMap<unknown, Place | undefined>;
+  /** What untracked state must report about the container at this place. By default it reports only assignments. */
+  readonly restricts?: "writes" | "uses";
+  /** Tests whether the running code may use the whole container. */
+  permitsAll?(): boolean;
   /** Absent if any handler may read the place. */
   read?(value?: unknown): void;
   /** Checks an assignment or, without `next`, a deletion. */
@@ -61,6 +66,17 @@ export interface Place {
    * @param isName True if the container has converted the key to a string.
    */
   entry(key: unknown, isName: boolean): Place | undefined;
+}
+
+/** The part of `StateTracker` that the log reads. */
+export interface TrackedState extends StateActivity {
+  readonly bytes: Map<Uint8Array, Uint8Array>;
+  readonly slots: ReadonlyMap<string, FieldSlot>;
+  /** The containers that the running activation has created and stored. */
+  readonly fresh: Iterable<object>;
+  /** The views that it has received. */
+  readonly lent: { get(container: object): object | undefined };
+  closeRecords(): void;
 }
 
 /** By property of one instance, a function that logs its deletion if there was one; see deletableProperties.ts. */

@@ -5,7 +5,16 @@
 import { inspect, types } from "node:util";
 import { isFrozenDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
-import { isInstance, isMap, isSet, kindOf, isCollection } from "../wire/codec/plainData.ts";
+import {
+  CHECKED,
+  declaredProperty,
+  isInstance,
+  isMap,
+  isSet,
+  kindOf,
+  isCollection,
+  uncheckedEntries,
+} from "../wire/codec/plainData.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import { isLattice } from "../../../decorators/lattice.ts";
 import { rawOf, viewOf } from "./membraneViews.ts";
@@ -57,7 +66,7 @@ export function clone<T>(value: T, options?: Parameters<typeof structuredClone>[
 /** Lets `inspect` print what a view stands for, even in code that no loader has bound. */
 export function printable<T extends object>(target: T): T {
   function value(this: object): unknown {
-    return rawOf(this) === undefined ? this : unobservedView(this);
+    return rawOf(this) === undefined && !(CHECKED in this) ? this : unobservedView(this);
   }
   return Object.defineProperty(target, inspect.custom, { value, configurable: true });
 }
@@ -70,10 +79,9 @@ function copyAltered(root: unknown, isObserved: boolean): unknown {
   const pending: (readonly [value: object, holder?: object])[] = [[root]];
   for (const [value, holder] of pending) {
     const raw = rawOf(value) ?? value;
-    if (raw !== value || ENTRIES in raw || viewOf(raw) !== undefined || isFrozenCollection(raw) || isFrozenDate(raw))
-      altered.add(raw);
+    if (raw !== value || isAltered(raw)) altered.add(raw);
     const known = parts.get(raw);
-    const part = known ?? { content: contentOf(raw, isObserved ? value : raw), holders: [] };
+    const part = known ?? { content: contentOf(raw, isObserved ? value : undefined), holders: [] };
     if (holder !== undefined) part.holders.push(holder);
     if (known !== undefined) continue;
     parts.set(raw, part);
@@ -98,6 +106,11 @@ function copyAltered(root: unknown, isObserved: boolean): unknown {
   return copyOf(root);
 }
 
+function isAltered(raw: object): boolean {
+  const hasOtherPrototype = CHECKED in raw || isFrozenCollection(raw) || isFrozenDate(raw);
+  return hasOtherPrototype || ENTRIES in raw || viewOf(raw) !== undefined;
+}
+
 /** Puts the entries of an instance of a subclass where Node's functions look for them. */
 function fillNatively(copy: object): void {
   for (const [key, value] of (Reflect.get(copy, ENTRIES) as RawCollection).entries()) {
@@ -112,17 +125,20 @@ function isCopyable(value: unknown): value is object {
   return kind === "other" ? isInstance(value) || isFrozenDate(value) : kind !== "bytes";
 }
 
-/** @param source The object through which the values are read: `raw`, or its view. */
-function contentOf(raw: object, source: object): Part["content"] {
+/** @param observed The object through which the values are read, if that counts as a read: `raw`, or its view. */
+function contentOf(raw: object, observed: object | undefined): Part["content"] {
+  const source = observed ?? raw;
   if (isCollection(raw)) {
     const view = viewOf(raw) as OverlaidCollection | undefined;
-    return source === raw && view !== undefined ? view.currentEntries() : [...(source as typeof raw).entries()];
+    if (source === raw && view !== undefined) return view.currentEntries();
+    return [...(observed === undefined ? uncheckedEntries(raw) : (source as typeof raw).entries())];
   }
   Reflect.ownKeys(source); // a view reports this as a read of the order
   return Reflect.ownKeys(raw).flatMap((name) => {
-    const property = Object.getOwnPropertyDescriptor(raw, name) ?? {};
+    const property = declaredProperty(raw, name) ?? {};
     if (isStack(raw, name)) return [[name, { value: (raw as Error).stack, writable: true, configurable: true }]];
-    return [[name, "value" in property ? { ...property, value: Reflect.get(source, name) as unknown } : property]];
+    const isRead = observed !== undefined && "value" in property;
+    return [[name, isRead ? { ...property, value: Reflect.get(source, name) as unknown } : property]];
   });
 }
 

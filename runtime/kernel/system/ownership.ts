@@ -1,5 +1,5 @@
 /** Finds the partition that owns each entry of a partitioned durable field, by the routing table's `owners`. */
-import { kindOf } from "../wire/codec/plainData.ts";
+import { kindOf, uncheckedEntries } from "../wire/codec/plainData.ts";
 import type { InstanceAddress } from "../wire/address.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import type { ComponentRoute, KeyValue, RoutingTable } from "../routing/routingTable.ts";
@@ -106,7 +106,7 @@ export function isContainer(value: unknown): value is object {
 
 /** Lists keys with their values. A member of a set is its own key; the indexes of an array are property names. */
 export function entriesOf(container: object): Iterable<readonly [key: unknown, value: unknown]> {
-  return container instanceof Map || container instanceof Set ? container.entries() : dataEntries(container);
+  return container instanceof Map || container instanceof Set ? uncheckedEntries(container) : dataEntries(container);
 }
 
 /** Wraps the keys in an unbounded list that throws {@link DeeperKeyNeeded} when an unknown key is read. */

@@ -10,7 +10,7 @@ import { isCopyable } from "../../kernel/schema/isCopyable.ts";
 import type { DeployedRole, Deployment } from "../../kernel/system/deployment.ts";
 import { initialStateOf } from "../../kernel/system/initialState.ts";
 import { printLogical, type DeployedNode } from "../../kernel/wire/address.ts";
-import { isOfClass } from "../../kernel/state/anchoredInstance.ts";
+import { isOfClass } from "../../kernel/wire/codec/plainData.ts";
 
 /** The process must have constructed each component of the node, as `nodeShapeOf` does. */
 export function startingValuesOf(deployment: Deployment, node: DeployedNode): readonly StartingValue[] {

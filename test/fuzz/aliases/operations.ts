@@ -1,6 +1,6 @@
 /** Defines the operations of a generated handler on its locals and the state. The same code runs in a host and on plain objects. */
 import { boundGlobals } from "../../../decorators/ambient.ts";
-import { FEW_HELD } from "../../../runtime/async/heldState.ts";
+import { FEW_HELD } from "../../../runtime/membrane/heldState.ts";
 import { Gauge } from "../../runtime/async/stage.ts";
 
 export interface Step {

@@ -1,8 +1,8 @@
 /** Locals and promises that hold parts of the state. test/fuzz/aliases generates further histories. */
 import { GrowMap, GrowSet } from "../../../decorators/index.ts";
-import { FEW_HELD } from "../../../runtime/async/heldState.ts";
+import { FEW_HELD } from "../../../runtime/membrane/heldState.ts";
 import { FEW_SHARED } from "../../../runtime/async/holders.ts";
-import { MAX_GROWTHS } from "../../../runtime/async/sharedValues.ts";
+import { MAX_GROWTHS } from "../../../runtime/membrane/sharedValues.ts";
 import { fault } from "../../support/fault.ts";
 import { Stage, type Actor, type Entry } from "./stage.ts";
 

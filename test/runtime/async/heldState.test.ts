@@ -1,6 +1,6 @@
-import { HeldState } from "../../../runtime/async/heldState.ts";
+import { HeldState } from "../../../runtime/membrane/heldState.ts";
 import type { Holder } from "../../../runtime/async/holders.ts";
-import type { StateTracker } from "../../../runtime/kernel/state/membraneTracker.ts";
+import type { StateTracker } from "../../../runtime/membrane/membraneTracker.ts";
 
 /** Creates the state of a node whose activations all receive one record without a view. */
 function holding(record: object): HeldState {

@@ -54,14 +54,17 @@ test("runs a simple protocol without loading an optional part or a tool", () => 
 test("loads the parts that the routing table and the build ask for", async () => {
   const plain = built(Server);
   expect(await partsOf(plain)).toEqual([]);
-  expect(await partsOf(built(Counter))).toEqual(["durable"]);
+  expect(await partsOf(built(Counter))).toEqual(["membrane", "durable"]);
   expect(await partsOf({ ...plain, rewritten: { ...plain.rewritten, uses: ["promises"] } })).toEqual(["async"]);
-  expect(await partsOf({ ...plain, rewritten: { ...plain.rewritten, uses: ["journals"] } })).toEqual(["durable"]);
+  expect(await partsOf({ ...plain, rewritten: { ...plain.rewritten, uses: ["journals"] } })).toEqual([
+    "membrane",
+    "durable",
+  ]);
   expect(await partsOf({ system: hub, rewritten: rewrittenHub })).toContain("coordination");
 });
 
 test("loads what unanalysed code could need, but not in a client", async () => {
-  expect(await partsOf({ system: hub })).toEqual(["async", "durable"]);
+  expect(await partsOf({ system: hub })).toEqual(["async", "membrane", "durable"]);
   expect(await partsOf({ system: hub }, "Writer")).toEqual([]);
   expect(await partsOf(built(Server, () => 1))).toEqual(["async"]);
 });

@@ -1,7 +1,7 @@
 /** The verification of a build, with generated clients alone, catches a value that only one of the two systems handles. */
 import { Lender } from "../../../runtime/coordination/loans/lender.ts";
 import { joinPieces } from "../../../runtime/coordination/loans/pieces.ts";
-import { StateTracker } from "../../../runtime/kernel/state/membraneTracker.ts";
+import { StateTracker } from "../../../runtime/membrane/membraneTracker.ts";
 import { decodeMessage } from "../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import type { RewrittenSystem } from "../../../runtime/index.ts";
 import { buildBudget } from "../../../tools/build/verificationJob.ts";

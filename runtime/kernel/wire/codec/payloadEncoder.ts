@@ -7,7 +7,7 @@
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { explainRefusal } from "./payloadError.ts";
-import { DEEP_NESTING, kindOf, MAX_NESTING, VIEWED } from "./plainData.ts";
+import { declaredProperty, DEEP_NESTING, kindOf, MAX_NESTING, VIEWED } from "./plainData.ts";
 import { holdsNaN, typedArrayTag } from "./typedArrays.ts";
 import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
 import { isDate, TAG_DATE } from "./dates.ts";
@@ -260,7 +260,7 @@ function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, si
   if (site?.codeFor(names.length)?.(value, names, depth) === true) return;
   // The accessors of an instance in the state may be those of the membrane.
   const declared = (value as { readonly [VIEWED]?: object })[VIEWED] ?? value;
-  for (const name of names) if (Object.getOwnPropertyDescriptor(declared, name)?.get !== undefined) throw REFUSED;
+  for (const name of names) if (declaredProperty(declared, name)?.get !== undefined) throw REFUSED;
   site?.learn(names);
   writeHead(0xa0, names.length);
   for (const name of names) {

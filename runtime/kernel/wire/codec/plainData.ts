@@ -22,6 +22,20 @@ export const DEEP_NESTING = MAX_NESTING / 3;
 /** The key under which a membrane view exposes its raw container. Views count as plain data. */
 export const VIEWED = Symbol("riven.viewed");
 
+/** Marks the prototype that a Map or a Set of untracked state has while its keys are checked. */
+export const CHECKED = Symbol("riven.checked");
+
+/** The values behind the getters with which the ownership check has replaced data properties. */
+export const checkedValues = new WeakMap<object, { readonly value: unknown }>();
+
+/** Describes an own property as it would be without the ownership check. */
+export function declaredProperty(object: object, name: string | symbol): PropertyDescriptor | undefined {
+  const property: TypedPropertyDescriptor<unknown> | undefined = Object.getOwnPropertyDescriptor(object, name);
+  const slot = property?.get && checkedValues.get(property.get);
+  if (slot === undefined) return property;
+  return { value: slot.value, writable: true, enumerable: property?.enumerable === true, configurable: true };
+}
+
 /** Excludes the subclasses that keep their entries in a hidden property. The state treats those as any other class. */
 export function isMap(value: unknown): value is Map<unknown, unknown> {
   return value instanceof Map && !(WRAPS_ENTRIES in value);
@@ -40,17 +54,26 @@ export function isCollection(value: unknown): value is Map<unknown, unknown> | S
   return isMap(value) || isSet(value);
 }
 
+/** Iterates over a collection without asking the ownership check of untracked state. */
+export function uncheckedEntries(collection: Map<unknown, unknown> | Set<unknown>): Iterable<[unknown, unknown]> {
+  if (!(CHECKED in collection)) return collection.entries();
+  return collection instanceof Map ? Map.prototype.entries.call(collection) : Set.prototype.entries.call(collection);
+}
+
 /** Classifies an object. An instance of a class without methods and accessors is a record. */
 export function kindOf(value: object): ObjectKind {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return "record";
   if (value instanceof Uint8Array) return "bytes";
   if (Array.isArray(value)) return prototype === Array.prototype || rootDistance(prototype) === 1 ? "array" : "other";
-  if (isMap(value))
-    return prototype === Map.prototype || isFrozenCollection(value) || VIEWED in value ? "map" : "other";
-  if (isSet(value))
-    return prototype === Set.prototype || isFrozenCollection(value) || VIEWED in value ? "set" : "other";
+  if (isMap(value)) return prototype === Map.prototype || isRuntimeCollection(value) ? "map" : "other";
+  if (isSet(value)) return prototype === Set.prototype || isRuntimeCollection(value) ? "set" : "other";
   return rootDistance(prototype) === 0 || isDataClass(prototype as object) ? "record" : "other";
+}
+
+/** Tests for a collection whose prototype is the runtime's, and not that of an author's subclass. */
+function isRuntimeCollection(value: object): boolean {
+  return isFrozenCollection(value) || VIEWED in value || CHECKED in value;
 }
 
 const dataClasses = new WeakMap<object, boolean>();
@@ -71,6 +94,10 @@ export function isInstance(value: object): boolean {
   if (WRAPS_ENTRIES in value) return ENTRIES in value;
   const tag = Object.prototype.toString.call(value);
   return tag === "[object Object]" || tag === "[object Error]";
+}
+
+export function isOfClass(value: object): boolean {
+  return isInstance(value) || (kindOf(value) === "record" && classOf(value) !== undefined);
 }
 
 /** Returns the prototype of an instance of a class, and undefined for a literal or a record without a prototype. */

@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import fc from "fast-check";
 import { applyChanges, Copy, pack, type Graph } from "../../../../runtime/coordination/loans/objectGraph.ts";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import { copyPayload } from "../../../../runtime/kernel/wire/codec/messageShapes.ts";
 
 const NAMES = { classes: new Map(), findNode: undefined };

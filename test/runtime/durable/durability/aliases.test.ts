@@ -1,6 +1,6 @@
 import { GrowSet } from "../../../../decorators/index.ts";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 
 function start<T extends object>(instance: T, durable: readonly string[] = ["state"]): T {

@@ -1,7 +1,7 @@
 /** Every value that an activation stores can be snapshotted and recovered. */
 import { DurableState, SIZE_LIMITS, type SizeLimits } from "../../../../runtime/durable/durability/durableState.ts";
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 
 interface Incarnation<T> {
   readonly object: { value: T };

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";
 import { activations, copyOf, dump, perform, Sample } from "../../kernel/state/stateSteps.ts";
 

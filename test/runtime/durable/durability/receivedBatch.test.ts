@@ -1,7 +1,7 @@
 /** The encoder and the log copy the bytes of an array of small records that has just arrived. */
 import fc from "fast-check";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import { lastRead } from "../../../../runtime/kernel/wire/codec/lastRead.ts";
 import { decodePayload, DecodingSite } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";

@@ -5,7 +5,7 @@ import type { RuntimeState } from "../../../../runtime/kernel/state/runtimeState
 import { Durability } from "../../../../runtime/durable/durability/durability.ts";
 import { replayFields } from "../../../../runtime/durable/durability/durableReplay.ts";
 import { SIZE_LIMITS } from "../../../../runtime/durable/durability/durableState.ts";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import { Journals } from "../../../../runtime/kernel/state/journals.ts";
 import { activations, copyOf, dump, perform, Sample } from "../../kernel/state/stateSteps.ts";
 import { MemoryLog } from "../storage/memoryLog.ts";

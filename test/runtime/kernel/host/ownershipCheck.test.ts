@@ -1,7 +1,9 @@
+import { inspect, types } from "node:util";
+import { clone } from "../../../../runtime/kernel/state/plainView.ts";
 import { OwnershipError } from "../../../../runtime/kernel/host/ownershipError.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import type { ComponentRoute, KeyValue, RoleRoutes } from "../../../../runtime/kernel/routing/routingTable.ts";
-import { Stage, type Action } from "./probe.ts";
+import { Stage, type Action, type Probe } from "./probe.ts";
 
 const BY_KEY = { at: [0] };
 
@@ -76,13 +78,20 @@ const KEYED: readonly (readonly [string, string, (key: string) => Action])[] = [
   ],
 ];
 
-describe.each([false, true])("with comparesRoutingKeys %s", (comparesRoutingKeys) => {
+const VOLATILE = { durable: [] };
+
+describe.each([
+  ["tracked state", {}, false],
+  ["tracked state that compares routing keys", {}, true],
+  ["untracked state", VOLATILE, false],
+])("with %s", (_, main, comparesRoutingKeys) => {
   it.each(KEYED)("%s is allowed for an own key, and stops the instance for another", (_, field, act) => {
-    const stage = new Stage(routes(), { comparesRoutingKeys });
+    const stage = new Stage(routes(main), { comparesRoutingKeys });
+    expect(stage.host.isTracked).toBe(main !== VOLATILE);
     stage.ask(act(MINE), MINE);
     expect(stage).toMatchObject({ violations: [], failures: [], answers: { length: 2 } });
     // The second stage has no entries yet, and the first has.
-    for (const one of [new Stage(routes(), { comparesRoutingKeys }), ...(field === "nested" ? [] : [stage])]) {
+    for (const one of [new Stage(routes(main), { comparesRoutingKeys }), ...(field === "nested" ? [] : [stage])]) {
       one.ask(act(THEIRS), MINE);
       expect(one).toMatchObject({ violations: [{ access: { handler: "keyed", field } }], failures: [], answers: [] });
       expect(String(one.violations[0]?.access.keys.at(-1))).toContain(THEIRS);
@@ -90,7 +99,7 @@ describe.each([false, true])("with comparesRoutingKeys %s", (comparesRoutingKeys
   });
 
   it("accepts a number as an index and as a property name", () => {
-    const stage = new Stage(routes(), { comparesRoutingKeys });
+    const stage = new Stage(routes(main), { comparesRoutingKeys });
     stage.ask((node) => [(node.array[MY_NUMBER] = 1), (node.record[MY_NUMBER] = {})], MY_NUMBER);
     expect(stage.violations).toEqual([]);
     stage.ask((node) => node.array[THEIR_NUMBER], MY_NUMBER);
@@ -109,7 +118,7 @@ it("finds another key of the same partition only by comparing routing keys", () 
   expect(exact).toEqual([expect.stringContaining(`although its message is routed by the key "${MINE}"`)]);
 });
 
-it.each<readonly [string, string, Action]>([
+const VIOLATIONS: readonly (readonly [string, string, Action])[] = [
   ["size", "map as a whole", (node) => node.map.size],
   ["iteration", "set as a whole", (node) => [...node.set]],
   ["clear", "map as a whole", (node) => node.map.clear()],
@@ -123,15 +132,6 @@ it.each<readonly [string, string, Action]>([
   ["replacing an inner container", 'nested["x"] as a whole', (node) => void node.nested.set("x", new Map())],
   ["an object as a key", "which no routing key owns", (node) => node.map.get({})],
   ["assigning a constant", "wrote to limit, which is constant", (node) => node.limit++],
-  ["a constant array", "wrote to settings, which is constant", (node) => node.settings.tags.push("b")],
-  ["constant bytes", "wrote to settings, which is constant", (node) => (node.settings.bytes[0] = 1)],
-  ["a removal from a constant", "wrote to settings, which is constant", (node) => node.settings.known.delete("a")],
-  ["a constant property", "wrote to rack, which is constant", (node) => (node.rack.label = "")],
-  [
-    "a constant that is stored in an own entry",
-    "wrote to settings, which is constant",
-    (node) => (node.record[MINE]?.["tags"] as string[]).push("b"),
-  ],
   ["assigning a replica", "wrote to the replica of epoch", (node) => node.epoch++],
   ["an entry of a replica", "wrote to the replica of members", (node) => void node.members.set(MINE, { weight: 1 })],
   ["the state of timers", "ticks, which is not partitioned by a key", (node) => node.ticks],
@@ -142,8 +142,25 @@ it.each<readonly [string, string, Action]>([
     "timer other, which belongs to the component side",
     (node) => node.timers.other.clear(),
   ],
-])("%s is a violation, even inside try", (_, message, act) => {
-  const stage = new Stage(routes());
+];
+
+const WRITES_INSIDE_CONSTANTS: typeof VIOLATIONS = [
+  ["a constant array", "wrote to settings, which is constant", (node) => node.settings.tags.push("b")],
+  ["constant bytes", "wrote to settings, which is constant", (node) => (node.settings.bytes[0] = 1)],
+  ["a removal from a constant", "wrote to settings, which is constant", (node) => node.settings.known.delete("a")],
+  ["a constant property", "wrote to rack, which is constant", (node) => (node.rack.label = "")],
+  [
+    "a constant that is stored in an own entry",
+    "wrote to settings, which is constant",
+    (node) => (node.record[MINE]?.["tags"] as string[]).push("b"),
+  ],
+];
+
+it.each([
+  ...[...VIOLATIONS, ...WRITES_INSIDE_CONSTANTS].map((violation) => ["tracked", ...violation] as const),
+  ...VIOLATIONS.map((violation) => ["untracked", ...violation] as const),
+])("in %s state, %s is a violation, even inside try", (mode, _, message, act) => {
+  const stage = new Stage(routes(mode === "tracked" ? {} : VOLATILE));
   stage.ask((node) => {
     node.record[MINE] = { tags: node.settings.tags };
     node.nested.set("x", new Map([[MINE, node.limit + node.epoch + node.members.size]]));
@@ -192,17 +209,17 @@ it("throws if the host has no listener", () => {
   expect(() => stage.ask((node) => node.map.size)).toThrow(OwnershipError);
 });
 
-it("reserves unpartitioned state for the timers of the first partition", () => {
+it.each([{}, VOLATILE])("reserves unpartitioned state for the timers of the first partition (%j)", (main) => {
   const violations = [0, 1].map((partition) => {
-    const stage = new Stage(routes(), { partition });
+    const stage = new Stage(routes(main), { partition });
     stage.tick((node) => node.ticks++);
     return stage.violations.length;
   });
   expect(violations).toEqual([0, 1]);
 });
 
-it("exempts only the listed handlers and fields, and still checks the keys of a handler that iterates", () => {
-  const table = routes({ iterates: { tick: ["map"] }, unchecked: { keyed: ["set"] } });
+it.each([{}, VOLATILE])("exempts only the listed handlers and fields, and still checks their keys (%j)", (main) => {
+  const table = routes({ ...main, iterates: { tick: ["map"] }, unchecked: { keyed: ["set"] } });
   const violates = (run: (stage: Stage) => unknown): boolean => {
     const stage = new Stage(table);
     stage.ask((node) => void node.map.set(MINE, { n: 1 }));
@@ -214,6 +231,51 @@ it("exempts only the listed handlers and fields, and still checks the keys of a 
   expect(violates((stage) => stage.tick((node) => node.map.get(THEIRS)))).toBe(true);
   expect(violates((stage) => stage.tick((node) => node.set.size))).toBe(true);
   expect(violates((stage) => stage.ask((node) => node.map.size))).toBe(true);
+});
+
+describe("a partitioned Map of untracked state", () => {
+  const create = (main: Partial<ComponentRoute> = {}): Stage => new Stage(routes({ ...VOLATILE, ...main }));
+
+  it("is the object that the class has created, and so are its entries and its helper", () => {
+    const stage = create({ iterates: { tick: ["map", "rack.coats"] } });
+    const entry = { n: 1 };
+    stage.ask((node) => void [node.map.set(MINE, entry), node.rack.coats.set(MINE, 1)]);
+    let seen: readonly unknown[] = [];
+    stage.tick((node) => {
+      seen = [Map.prototype.get.call(node.map, MINE), types.isProxy(node.rack), clone(node.rack.coats)];
+    });
+    expect(seen[0]).toBe(entry);
+    expect([seen.slice(1), stage.violations, stage.failures]).toEqual([[false, new Map([[MINE, 1]])], [], []]);
+  });
+
+  it("is checked under a name that has not passed its field", () => {
+    const stage = create();
+    const { coats } = stage.host.fields.find(({ name }) => name === "rack")?.value as Probe["rack"];
+    expect(coats.size).toBe(0);
+    stage.ask(() => coats.get(THEIRS));
+    expect(stage.violations).toMatchObject([{ access: { field: "rack.coats", keys: [THEIRS] } }]);
+  });
+
+  it("passes the check on to its replacement, also in a helper", () => {
+    const stage = create({ iterates: { tick: ["rack.coats"] } });
+    let former = new Map<string, number>();
+    stage.tick((node) => ([former, node.rack.coats] = [node.rack.coats, new Map([[THEIRS, 1]])]));
+    expect([stage.ask(() => former.size), stage.violations]).toEqual([0, []]);
+    stage.ask((node) => node.rack.coats.get(THEIRS));
+    expect(stage.violations).toHaveLength(1);
+  });
+
+  it("finds the use of another partition's entry that an exempt handler has inserted", () => {
+    const stage = create({ unchecked: { tick: ["map"] } });
+    stage.tick((node) => node.map.set(THEIRS, { n: 1 }));
+    stage.ask((node) => node.map.get(THEIRS));
+    expect(stage.violations).toMatchObject([{ access: { handler: "keyed", field: "map" } }]);
+  });
+
+  it("can be printed without a violation", () => {
+    const stage = create();
+    expect(stage.ask((node) => inspect(node.map.set(MINE, { n: 1 })))).toBe(inspect(new Map([[MINE, { n: 1 }]])));
+  });
 });
 
 it("follows the objects that are added to a replica", () => {

@@ -1,7 +1,7 @@
 import { Durable } from "../../../../decorators/index.ts";
 import { replayFields } from "../../../../runtime/durable/durability/durableReplay.ts";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";
 import type { CellPath } from "../../../../runtime/kernel/state/stateObserver.ts";

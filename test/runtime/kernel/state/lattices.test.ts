@@ -3,7 +3,7 @@ import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "../../../../deco
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";
 import { contentsOf, latticeActivations, Ledger, applyStep } from "../../../decorators/latticeSteps.ts";
 

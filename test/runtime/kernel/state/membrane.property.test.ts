@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import type { StateObserver } from "../../../../runtime/kernel/state/stateObserver.ts";
 import { activations, copyOf, dump, perform, Sample } from "./stateSteps.ts";
 

@@ -1,6 +1,6 @@
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import type { StateObserver } from "../../../../runtime/kernel/state/stateObserver.ts";
 
 class Leader {

@@ -1,4 +1,4 @@
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 
 interface Peer {
   seen: number;

@@ -1,5 +1,5 @@
 /** An observer must not change what code does to state that a deployment leaves untracked. */
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 
 interface Order {
   items: string[];

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { SmallSet } from "../../../../runtime/kernel/state/smallSet.ts";
+import { SmallSet } from "../../../../runtime/membrane/smallSet.ts";
 
 // Includes the special cases of Set equality: NaN equals itself, and -0 equals 0.
 const member = fc.oneof(fc.integer({ min: 0, max: 30 }), fc.constantFrom(Number.NaN, -0, undefined, "0", null));

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 
 class Store {
   entries: Record<string, number> = {};

@@ -1,6 +1,6 @@
 /** State that starts or arrives without a view must still be rolled back, and must hold back the messages that reveal it. */
 import { BOUND } from "../../../../decorators/binding.ts";
-import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
+import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
 import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";

@@ -8,18 +8,19 @@
  * The invariant is that all running code knows a container in one form. For the values of promises, see
  * sharedValues.ts.
  */
+import type { HeldValues } from "../kernel/parts/asyncPart.ts";
 import type { ContainerLog } from "../kernel/parts/durablePart.ts";
-import type { StateTracker } from "../kernel/state/membraneTracker.ts";
-import { replaceKeys } from "../kernel/state/membraneSettle.ts";
+import type { StateTracker } from "./membraneTracker.ts";
+import { replaceKeys } from "./membraneSettle.ts";
 import { keyOf, rawOf, viewOf } from "../kernel/state/membraneViews.ts";
-import { forgetNameLists } from "../kernel/state/trackedRecord.ts";
+import { forgetNameLists } from "./trackedRecord.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
-import { needsAnchor } from "../kernel/state/anchoredInstance.ts";
+import { needsAnchor } from "./anchoredInstance.ts";
 import { childrenOf, mayCapture } from "../kernel/state/walkReferences.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
-import { holdsNothing, mayHideLocals, type Captures } from "./captures.ts";
+import { holdsNothing, mayHideLocals, type Captures } from "../async/captures.ts";
 import { contentOf, forEachEntry, put, Replaced, type Content } from "./heldContent.ts";
-import { FEW_SHARED, isAlive, isContainer, leaderOf, merge, type Holder } from "./holders.ts";
+import { FEW_SHARED, isAlive, isContainer, leaderOf, merge, type Holder } from "../async/holders.ts";
 import { IdleContainers } from "./idleContainers.ts";
 import { addHolders, list, MIN_LIMIT, retire, type Pin } from "./pins.ts";
 import { SharedValues } from "./sharedValues.ts";
@@ -31,7 +32,7 @@ export const FEW_HELD = 32;
 /** Comparing a lent container takes about as long as comparing this many idle ones. */
 const IDLE_PER_LENT = 20;
 
-export class HeldState {
+export class HeldState implements HeldValues {
   /** The most work of an activation since this was reset, in lent containers that it has compared. */
   work = 0;
   readonly #tracker: StateTracker;

@@ -1,10 +1,10 @@
 /** Locates containers in the state, so that accesses can be reported by path. */
-import { contentOf as contentOfLattice, isLattice } from "../../../decorators/lattice.ts";
-import { FieldSlot } from "./changes.ts";
-import type { CellPath, CellStep } from "./stateObserver.ts";
+import { contentOf as contentOfLattice, isLattice } from "../../decorators/lattice.ts";
+import { FieldSlot } from "../kernel/state/changes.ts";
+import type { CellPath, CellStep } from "../kernel/state/stateObserver.ts";
 import { TrackedMap } from "./trackedMap.ts";
-import { rawOf, viewOf } from "./membraneViews.ts";
-import { isMap } from "../wire/codec/plainData.ts";
+import { rawOf, viewOf } from "../kernel/state/membraneViews.ts";
+import { isMap } from "../kernel/wire/codec/plainData.ts";
 
 /** A current or former parent of a container. */
 export interface Holder {

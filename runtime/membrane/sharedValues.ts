@@ -7,10 +7,10 @@
  * parts, and leaves a note with the previous holder, which takes it back in the same way. Only the last holder can
  * therefore have changed a container, and nothing is searched while one holder runs alone.
  */
-import { replaceKeys } from "../kernel/state/membraneSettle.ts";
+import { replaceKeys } from "./membraneSettle.ts";
 import { childrenOf, isMutable } from "../kernel/state/walkReferences.ts";
 import { contentOf, put } from "./heldContent.ts";
-import { isAlive, isContainer, leaderOf, merge, Weak, type Holder, type Reference } from "./holders.ts";
+import { isAlive, isContainer, leaderOf, merge, Weak, type Holder, type Reference } from "../async/holders.ts";
 import { isCollection } from "../kernel/wire/codec/plainData.ts";
 
 /** The part of `HeldState` that shared values need. */

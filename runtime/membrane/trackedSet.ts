@@ -1,8 +1,8 @@
 /** The view of a Set in the state. */
 import { type CollectionIterator, TrackedCollection, impersonate } from "./trackedCollection.ts";
-import { keyOf } from "./membraneViews.ts";
-import type { CellStep } from "./stateObserver.ts";
-import { Inserted } from "./changes.ts";
+import { keyOf } from "../kernel/state/membraneViews.ts";
+import type { CellStep } from "../kernel/state/stateObserver.ts";
+import { Inserted } from "../kernel/state/changes.ts";
 
 type RawSet = Set<unknown>;
 

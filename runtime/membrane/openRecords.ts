@@ -2,17 +2,11 @@
  * A handler receives small records without a proxy. Their content is saved first and compared when the handler returns,
  * which is cheaper than a proxy trap on every property access.
  */
-import { isImmutable, rawOf } from "./membraneViews.ts";
-import {
-  CANNOT_FREEZE,
-  hasNameList,
-  Overwritten,
-  restoreRecord,
-  Restructured,
-  type RawRecord,
-} from "./trackedRecord.ts";
-import { isCollection } from "../wire/codec/plainData.ts";
-import type { ViewTracker } from "./membrane.ts";
+import { isImmutable, rawOf } from "../kernel/state/membraneViews.ts";
+import { CANNOT_FREEZE, hasNameList, Overwritten, restoreRecord, Restructured } from "./trackedRecord.ts";
+import type { RawRecord } from "../kernel/state/properties.ts";
+import { isCollection } from "../kernel/wire/codec/plainData.ts";
+import type { ViewTracker } from "../kernel/state/membrane.ts";
 
 /** Opening a record costs time for each property, however few the handler uses. */
 const MAX_PROPERTIES = 16;

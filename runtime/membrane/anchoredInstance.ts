@@ -3,18 +3,18 @@
  * *anchored*: its properties move to a copy that the state holds, and the instance itself becomes the permanent view of
  * that copy, with an accessor for each property.
  */
-import { isBound } from "../../../decorators/binding.ts";
-import { OPAQUE } from "../../../decorators/ambient.ts";
-import { sink } from "../../../decorators/sink.ts";
-import { classOf, isInstance, isMap, kindOf, VIEWED } from "../wire/codec/plainData.ts";
+import { isBound } from "../../decorators/binding.ts";
+import { OPAQUE } from "../../decorators/ambient.ts";
+import { isMap, isOfClass, VIEWED } from "../kernel/wire/codec/plainData.ts";
 import { declaredPrototypeOf, interceptLateProperties } from "./lateProperties.ts";
-import type { DeletionChecks, Place, ViewTracker } from "./membrane.ts";
-import { forgetView, inheritsFrom, originals, rawOf, rememberView } from "./membraneViews.ts";
-import { printable } from "./plainView.ts";
-import type { CellStep } from "./stateObserver.ts";
-import { TrackedRecord, type RawRecord } from "./trackedRecord.ts";
-import { dataEntries, reachesMutable } from "./walkReferences.ts";
-import { isHidden } from "./hiddenProperties.ts";
+import type { DeletionChecks, Place, ViewTracker } from "../kernel/state/membrane.ts";
+import { forgetView, inheritsFrom, originals, rawOf, rememberView } from "../kernel/state/membraneViews.ts";
+import { printable } from "../kernel/state/plainView.ts";
+import type { CellStep } from "../kernel/state/stateObserver.ts";
+import { TrackedRecord } from "./trackedRecord.ts";
+import type { RawRecord } from "../kernel/state/properties.ts";
+import { dataEntries, reachesMutable } from "../kernel/state/walkReferences.ts";
+import { isHidden } from "../kernel/state/hiddenProperties.ts";
 import { defineAccessor } from "./deletableProperties.ts";
 
 interface Anchor {
@@ -48,10 +48,6 @@ export function refuseUnanchorable(value: object): void {
     `The state holds a frozen or sealed ${value.constructor.name} with a function in a property, whose writes could not be ` +
       "rolled back. Declare the function as a method, or do not freeze the instance.",
   );
-}
-
-export function isOfClass(value: object): boolean {
-  return isInstance(value) || (kindOf(value) === "record" && classOf(value) !== undefined);
 }
 
 /** A role may hold the console as its logger. The whole process shares that object, so it is no state. */
@@ -107,23 +103,13 @@ export function restrictAnchored(view: object, place: Place): void {
 
 /**
  * Anchors the instances in the initial value of some fields, because a closure that the constructor has created may
- * have captured any of them. Turns the loggers of NestJS into sinks.
- *
- * @param tracker Undefined for untracked state, which needs only the sinks.
+ * have captured any of them.
  */
-export function anchorInitial(
-  slots: readonly { readonly name: string; value: unknown }[],
-  tracker: ViewTracker | undefined,
-): void {
+export function anchorInitial(slots: readonly { readonly name: string; value: unknown }[], tracker: ViewTracker): void {
   const seen = new Set<object>();
   const take = (value: unknown, holder: object, key: CellStep): unknown => {
     if (typeof value !== "object" || value === null || isBound(value) || ArrayBuffer.isView(value)) return value;
     if (isConsole(value)) return value;
-    if (isNestLogger(value)) return sink(value);
-    if (tracker === undefined) {
-      seen.add(value);
-      return value;
-    }
     refuseUnanchorable(value);
     const known = anchors.get(value);
     if (known !== undefined && known.tracker !== tracker) {
@@ -148,10 +134,4 @@ export function anchorInitial(
       else Reflect.set(holder, String(key), raw);
     }
   }
-}
-
-/** The compiler treats the `Logger` of `@nestjs/common` as a sink. This package does not depend on that one. */
-export function isNestLogger(value: object): boolean {
-  const { constructor } = (Object.getPrototypeOf(value) ?? {}) as { readonly constructor?: { readonly name: string } };
-  return constructor?.name === "Logger" && "overrideLogger" in constructor && "attachBuffer" in constructor;
 }

@@ -1,16 +1,14 @@
 /** The view of a record or of an instance of a class in the state. */
 import { isNativeError } from "node:util/types";
-import { ownProperty } from "../../../decorators/constants.ts";
-import { classOf, VIEWED } from "../wire/codec/plainData.ts";
-import { type Change, type ChangeListener, Inserted } from "./changes.ts";
-import type { Place, ViewTracker } from "./membrane.ts";
-import { inheritsFrom } from "./membraneViews.ts";
+import { ownProperty } from "../../decorators/constants.ts";
+import { classOf, VIEWED } from "../kernel/wire/codec/plainData.ts";
+import { type Change, type ChangeListener, Inserted } from "../kernel/state/changes.ts";
+import type { Place, ViewTracker } from "../kernel/state/membrane.ts";
+import { inheritsFrom } from "../kernel/state/membraneViews.ts";
 import { permissiveView } from "./permissiveView.ts";
-import { isStack, printable } from "./plainView.ts";
-import { isOwnAccessor } from "./walkReferences.ts";
-import { isHidden } from "./hiddenProperties.ts";
-
-export type RawRecord = Record<string, unknown>;
+import { isStack, printable } from "../kernel/state/plainView.ts";
+import { isOwnAccessor } from "../kernel/state/walkReferences.ts";
+import { define, indexOf, type RawRecord } from "../kernel/state/properties.ts";
 
 export class Overwritten implements Change {
   constructor(
@@ -55,20 +53,6 @@ let lists: WeakMap<object, NameList> | undefined;
 /** Tests whether a record has a list. Code should then receive it with a view, which sees each insertion. */
 export function hasNameList(record: object): boolean {
   return lists?.has(record) === true;
-}
-
-/** Returns the array index that a property name denotes, or -1. */
-export function indexOf(property: string | symbol): number {
-  if (typeof property !== "string" || property.length > 10) return -1;
-  const first = property.charCodeAt(0);
-  if (!(first >= 0x30 && first <= 0x39)) return -1;
-  const index = Number(property);
-  return Number.isInteger(index) && index < 0xffff_ffff && String(index) === property ? index : -1;
-}
-
-/** Tests for a name that a computed index can be, such as `-1`, `0.5` or `NaN`. */
-export function isNumeral(name: string | symbol): name is string {
-  return typeof name === "string" && String(Number(name)) === name;
 }
 
 function listNames(record: object): NameList {
@@ -177,12 +161,6 @@ export function restoreRecord(record: RawRecord, content: readonly unknown[]): v
     if (property === undefined) define(record, name, value);
     else Reflect.defineProperty(record, name, "value" in property ? { ...property, value } : property);
   }
-}
-
-/** Defines an own property. An assignment to `__proto__` would set the prototype instead. */
-export function define(record: RawRecord, name: string, value: unknown): boolean {
-  const enumerable = !isHidden(record, name);
-  return Reflect.defineProperty(record, name, { value, writable: true, enumerable, configurable: true });
 }
 
 /** The getters that the membrane has put in place of methods. A copy of an instance may inherit them. */

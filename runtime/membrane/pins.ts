@@ -1,5 +1,5 @@
 /** A *pin* records the form in which continuations know a container of the state, and which of them may hold it. */
-import { isAlive, leaderOf, Weak, type Holder, type Reference } from "./holders.ts";
+import { isAlive, leaderOf, Weak, type Holder, type Reference } from "../async/holders.ts";
 import { isDate } from "../kernel/wire/codec/dates.ts";
 
 export interface Pin {

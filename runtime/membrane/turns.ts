@@ -5,7 +5,7 @@
  * As with shared values, a container is searched only when it passes from one holder to another.
  */
 import { childrenOf } from "../kernel/state/walkReferences.ts";
-import { FEW_SHARED, isContainer, leaderOf, merge, type Holder } from "./holders.ts";
+import { FEW_SHARED, isContainer, leaderOf, merge, type Holder } from "../async/holders.ts";
 
 interface Usage {
   readonly known: Set<object>;

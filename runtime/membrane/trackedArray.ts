@@ -1,11 +1,12 @@
 /** The view of an array in the state. Most Array methods run on it element by element. */
-import { VIEWED } from "../wire/codec/plainData.ts";
-import type { Change, ChangeListener } from "./changes.ts";
-import type { Place, ViewTracker } from "./membrane.ts";
-import { inheritsFrom } from "./membraneViews.ts";
+import { VIEWED } from "../kernel/wire/codec/plainData.ts";
+import type { Change, ChangeListener } from "../kernel/state/changes.ts";
+import type { Place, ViewTracker } from "../kernel/state/membrane.ts";
+import { inheritsFrom } from "../kernel/state/membraneViews.ts";
 import { permissiveView } from "./permissiveView.ts";
-import { printable } from "./plainView.ts";
-import { indexOf, isNumeral, REFUSING_TRAPS, TrackedRecord, type RawRecord } from "./trackedRecord.ts";
+import { printable } from "../kernel/state/plainView.ts";
+import { REFUSING_TRAPS, TrackedRecord } from "./trackedRecord.ts";
+import { indexOf, isNumeral, type RawRecord } from "../kernel/state/properties.ts";
 
 /** Saves a range of elements and the array's length. */
 export class RangeChange implements Change {

@@ -1,9 +1,9 @@
 /** Finds the changes to a container without a view, by comparing its content. */
 import type { Change, ChangeListener } from "../kernel/state/changes.ts";
-import type { StateTracker } from "../kernel/state/membraneTracker.ts";
+import type { StateTracker } from "./membraneTracker.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
-import { define, type RawRecord } from "../kernel/state/trackedRecord.ts";
+import { define, type RawRecord } from "../kernel/state/properties.ts";
 import { isMap, isSet, isCollection } from "../kernel/wire/codec/plainData.ts";
 import { isDate, TIME } from "../kernel/wire/codec/dates.ts";
 

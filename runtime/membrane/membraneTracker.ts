@@ -1,14 +1,14 @@
 /** Maintains the undo log and the container views of one instance, and reports accesses to its observer. */
 import { isProxy } from "node:util/types";
-import { BOUND } from "../../../decorators/binding.ts";
-import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../../decorators/lattice.ts";
-import { isCollection, isInstance, isMap, isSet, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
-import { bytesOf } from "../wire/codec/typedArrays.ts";
+import { isBound } from "../../decorators/binding.ts";
+import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
+import { isCollection, isInstance, kindOf, type ObjectKind, isOfClass } from "../kernel/wire/codec/plainData.ts";
+import { bytesOf } from "../kernel/wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
-import type { FieldDependencies } from "./fieldDependencies.ts";
-import { type Change, FieldSlot, type OverlaidCollection, type RawCollection, type StateActivity } from "./changes.ts";
-import type { IsolatedEntries } from "./isolatedEntries.ts";
-import type { DeletionChecks, Place, StateGuard } from "./membrane.ts";
+import type { FieldDependencies } from "../kernel/state/fieldDependencies.ts";
+import { type Change, FieldSlot, type OverlaidCollection, type RawCollection } from "../kernel/state/changes.ts";
+import type { IsolatedEntries } from "../kernel/state/isolatedEntries.ts";
+import type { DeletionChecks, Place, StateGuard, TrackedState } from "../kernel/state/membrane.ts";
 import { pathsTo, replaceIn, stillHolds, type Holder } from "./membranePaths.ts";
 import { settle, settleKeys } from "./membraneSettle.ts";
 import {
@@ -21,17 +21,17 @@ import {
   rememberLattice,
   rememberView,
   viewOf,
-} from "./membraneViews.ts";
+} from "../kernel/state/membraneViews.ts";
 import { OpenRecords } from "./openRecords.ts";
-import type { CellAspect, CellPath, CellStep, StateObserver } from "./stateObserver.ts";
+import type { CellAspect, CellPath, CellStep, StateObserver } from "../kernel/state/stateObserver.ts";
 import { TrackedArray } from "./trackedArray.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
-import { mayCapture, shareContainers } from "./walkReferences.ts";
-import { anchor, isConsole, isOfClass, needsAnchor, refuseUnanchorable, restrictAnchored } from "./anchoredInstance.ts";
-import { isDate, TIME } from "../wire/codec/dates.ts";
-import { OPAQUE } from "../../../decorators/ambient.ts";
+import { mayCapture, shareContainers } from "../kernel/state/walkReferences.ts";
+import { anchor, isConsole, needsAnchor, refuseUnanchorable, restrictAnchored } from "./anchoredInstance.ts";
+import { isDate, TIME } from "../kernel/wire/codec/dates.ts";
+import { OPAQUE } from "../../decorators/ambient.ts";
 
 const FEW_CHANGES = 16;
 
@@ -45,12 +45,7 @@ const COLLECTION_KINDS = new Map<unknown, ObjectKind>([
   [Array.prototype, "array"],
 ]);
 
-/** Tests whether a value came from the topology, and so is configuration instead of state. */
-export function isBound(value: unknown): boolean {
-  return typeof value === "object" && value !== null && BOUND in value;
-}
-
-export class StateTracker implements StateActivity {
+export class StateTracker implements TrackedState {
   /** The state fields by name, including those that a handler was the first to assign. */
   readonly slots = new Map<string, FieldSlot>();
   /** No function may be called between a write and the `push` of its change, because the stack could overflow there. */
@@ -73,8 +68,8 @@ export class StateTracker implements StateActivity {
   /** Learns of the new containers that code stores or receives, once the activation has resumed a continuation. */
   turns: { noteUse(container: object): void } | undefined = undefined;
   /**
-   * If false, handlers receive the volatile containers themselves, except for those whose keys the guard checks. The
-   * durable fields must then share no object with them.
+   * If false, only the durable collections and the containers with a place have views. The durable fields must then
+   * share no object with the other state.
    */
   isTracked = true;
   isOnlyObserved = false;
@@ -213,20 +208,10 @@ export class StateTracker implements StateActivity {
   private lendUntracked(value: object, holder: object, place: Place | undefined): object {
     // A lattice is a holder only while it is being wrapped.
     if (isLattice(holder)) return viewOf(value) ?? this.wrap(value, holder);
-    if (this.takesOnlyPrimitives(holder)) {
-      const isCollection = isMap(value) || isSet(value);
-      if (!(holder instanceof FieldSlot && isCollection)) throw new TypeError(ONLY_PRIMITIVES);
-      return viewOf(value) ?? this.wrap(value, holder);
-    }
-    return place?.holds(value) === true && !this.fresh.has(value) ? this.lendAt(value, holder, place) : value;
-  }
-
-  private adoptUntracked(value: object, holder: object): object {
-    if (!(holder instanceof FieldSlot) || this.guard?.field(holder.name) === undefined) return value;
-    if (rawOf(value) === holder.value) return rawOf(value) ?? value;
-    // After `this.rows = next`, the handler must not know one container both as `next` and by a view.
-    this.fresh.add(value);
-    return value;
+    const isPrimitiveField = this.takesOnlyPrimitives(holder);
+    if (isPrimitiveField && !(holder instanceof FieldSlot && isCollection(value))) throw new TypeError(ONLY_PRIMITIVES);
+    if (place?.holds(value) === true) return this.lendAt(value, holder, place);
+    return isPrimitiveField ? (viewOf(value) ?? this.wrap(value, holder)) : value;
   }
 
   private lendFresh(value: object): object {
@@ -274,8 +259,7 @@ export class StateTracker implements StateActivity {
     // A client can cause this: `QUOTAS[m.tier]` is a function for "constructor". In the log, it would be a fault.
     if (this.takesOnlyPrimitives(holder)) throw new TypeError(ONLY_PRIMITIVES);
     if (typeof value === "function") this.noteStoredCode();
-    if (typeof value !== "object") return value;
-    if (!this.isTracked) return this.adoptUntracked(value, holder);
+    if (typeof value !== "object" || !this.isTracked) return value;
     const raw = this.reclaim(value, holder, key);
     if (raw !== undefined) return raw;
     if (this.entries?.isIsolated(holder) === true) return this.adoptIsolated(value, holder, key);
@@ -368,7 +352,7 @@ export class StateTracker implements StateActivity {
   commit(): void {
     this.closeRecords();
     for (const collection of this.overlaid) collection.applyOverlay();
-    if (this.fresh.size !== 0 && this.isTracked) {
+    if (this.fresh.size !== 0) {
       this.noteNestedAliases();
       settle(this.fresh, this);
     }

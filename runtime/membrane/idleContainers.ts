@@ -6,7 +6,7 @@
 import { isImmutable, isPlainRecord } from "../kernel/state/membraneViews.ts";
 import { mayCapture } from "../kernel/state/walkReferences.ts";
 import { forEachEntry, put, type Content } from "./heldContent.ts";
-import { leaderOf, Weak, type Entries, type Holder, type Idle } from "./holders.ts";
+import { leaderOf, Weak, type Entries, type Holder, type Idle } from "../async/holders.ts";
 import { isObject } from "../kernel/wire/codec/plainData.ts";
 
 export class IdleContainers {

@@ -1,11 +1,11 @@
 /** Incorporates the containers that an activation created into the state. */
-import { lastRead } from "../wire/codec/lastRead.ts";
-import type { CellStep } from "./stateObserver.ts";
-import { isBound } from "../../../decorators/binding.ts";
-import { isMap, isSet, VIEWED, isObject } from "../wire/codec/plainData.ts";
-import { isEntry } from "./isolatedEntries.ts";
-import { keyOf } from "./membraneViews.ts";
-import { stateKeys } from "./hiddenProperties.ts";
+import { lastRead } from "../kernel/wire/codec/lastRead.ts";
+import type { CellStep } from "../kernel/state/stateObserver.ts";
+import { isBound } from "../../decorators/binding.ts";
+import { isMap, isSet, VIEWED, isObject } from "../kernel/wire/codec/plainData.ts";
+import { isEntry } from "../kernel/state/isolatedEntries.ts";
+import { keyOf } from "../kernel/state/membraneViews.ts";
+import { stateKeys } from "../kernel/state/hiddenProperties.ts";
 
 /** The subset of `StateTracker` that {@link settle} needs. */
 export interface Settler {

@@ -1,13 +1,13 @@
 /** The common base of the Map and Set views. */
 import { inspect } from "node:util";
-import { isFrozenCollection, frozenMap } from "../wire/codec/frozenCollections.ts";
-import { VIEWED } from "../wire/codec/plainData.ts";
+import { isFrozenCollection, frozenMap } from "../kernel/wire/codec/frozenCollections.ts";
+import { VIEWED } from "../kernel/wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
-import type { OverlaidCollection, RawCollection } from "./changes.ts";
-import type { Place, ViewTracker } from "./membrane.ts";
-import { keyOf } from "./membraneViews.ts";
-import { printable, unobservedView } from "./plainView.ts";
-import type { CellStep } from "./stateObserver.ts";
+import type { OverlaidCollection, RawCollection } from "../kernel/state/changes.ts";
+import type { Place, ViewTracker } from "../kernel/state/membrane.ts";
+import { keyOf } from "../kernel/state/membraneViews.ts";
+import { printable, unobservedView } from "../kernel/state/plainView.ts";
+import type { CellStep } from "../kernel/state/stateObserver.ts";
 
 /**
  * Buffers removals, and the insertions that follow them, until the activation commits. A Map cannot reinsert an entry

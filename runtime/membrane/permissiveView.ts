@@ -5,8 +5,8 @@
  * The engine lets a proxy report a fixed property, or refuse new ones, only if its target does. Each of these views
  * therefore has a target of its own, to which it copies such facts.
  */
-import type { ViewTracker } from "./membrane.ts";
-import { printable } from "./plainView.ts";
+import type { ViewTracker } from "../kernel/state/membrane.ts";
+import { printable } from "../kernel/state/plainView.ts";
 
 /** The traps that report accesses. They ignore their target. */
 type Traps<T extends object> = Required<

@@ -1,8 +1,8 @@
 /** The view of a Map in the state. */
-import { type Change, type ChangeListener, Inserted } from "./changes.ts";
+import { type Change, type ChangeListener, Inserted } from "../kernel/state/changes.ts";
 import { type CollectionIterator, type Overlay, TrackedCollection, impersonate } from "./trackedCollection.ts";
-import { keyOf } from "./membraneViews.ts";
-import type { CellStep } from "./stateObserver.ts";
+import { keyOf } from "../kernel/state/membraneViews.ts";
+import type { CellStep } from "../kernel/state/stateObserver.ts";
 
 type RawMap = Map<unknown, unknown>;
 

@@ -2,26 +2,9 @@
  * The properties of a role and of an anchored instance are accessors, and nothing intercepts the deletion of one. Most
  * are therefore fixed, so that `delete` throws. Those that their class deletes are checked after an activation instead.
  */
-import { classOf } from "../wire/codec/plainData.ts";
-import type { DeletionChecks, ViewTracker } from "./membrane.ts";
-import { inheritsFrom } from "./membraneViews.ts";
-
-/** Matches `delete this.leader` and `delete this[name]`, but not `delete this.votes[id]`. */
-const DELETION = /\bdelete[\s(]+this[\s)]*(?:\??\.([\p{ID_Continue}$]+)(?![\p{ID_Continue}$.[])|\[)/gu;
-
-/** The names that each class deletes. Undefined stands for a computed one. */
-const deletedNames = new WeakMap<object, readonly (string | undefined)[]>();
-
-function namesDeletedFrom(object: object): readonly (string | undefined)[] {
-  const prototype = classOf(object);
-  if (prototype === undefined) return [];
-  const names = deletedNames.get(prototype) ?? [
-    ...Array.from(String(prototype.constructor).matchAll(DELETION), (match) => match[1]),
-    ...namesDeletedFrom(prototype),
-  ];
-  deletedNames.set(prototype, names);
-  return names;
-}
+import { isDeletedByClass } from "../kernel/state/properties.ts";
+import type { DeletionChecks, ViewTracker } from "../kernel/state/membrane.ts";
+import { inheritsFrom } from "../kernel/state/membraneViews.ts";
 
 export interface Accessor {
   readonly get: () => unknown;
@@ -42,7 +25,7 @@ export function defineAccessor(
   checks: DeletionChecks,
   remove: () => void,
 ): void {
-  const configurable = namesDeletedFrom(instance).some((deleted) => (deleted ?? name) === name);
+  const configurable = isDeletedByClass(instance, name);
   const { enumerable = true } = Object.getOwnPropertyDescriptor(instance, name) ?? {};
   function set(this: object, value: unknown): void {
     if (!inheritsFrom(this, instance)) accessor.set(value);

@@ -1,8 +1,8 @@
 /** Turns the fields of a role into accessors, including fields that a handler is the first to assign. */
-import { isLattice } from "../../../decorators/lattice.ts";
-import { type Change, type ChangeListener, FieldSlot } from "./changes.ts";
+import { isLattice } from "../../decorators/lattice.ts";
+import { type Change, type ChangeListener, FieldSlot } from "../kernel/state/changes.ts";
 import type { StateTracker } from "./membraneTracker.ts";
-import { quickViewOf, rawOf } from "./membraneViews.ts";
+import { quickViewOf, rawOf } from "../kernel/state/membraneViews.ts";
 import { interceptLateProperties } from "./lateProperties.ts";
 import { defineAccessor, type Accessor } from "./deletableProperties.ts";
 
@@ -62,8 +62,7 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
   let view: unknown;
   const lend = (container: object): unknown => {
     const lent = tracker.lend(container, slot, undefined, place);
-    const isUntracked = !tracker.isTracked && !tracker.fresh.has(container);
-    const isPermanent = isUntracked || lent === quickViewOf(container) || isLattice(container);
+    const isPermanent = !tracker.isTracked || lent === quickViewOf(container) || isLattice(container);
     if (tracker.observer === undefined && isPermanent) [viewed, view] = [container, lent];
     return lent;
   };

@@ -1,0 +1,44 @@
+/** The interface to the optional part that gives handlers views of their state, for a log, an observer or a loan. */
+import type { FieldSlot } from "../state/changes.ts";
+import type { Place, StateGuard, StateMembrane } from "../state/membrane.ts";
+import type { StateObserver } from "../state/stateObserver.ts";
+import type { Scheduler } from "./asyncPart.ts";
+import type { ActivationLog } from "./durablePart.ts";
+
+export interface MembranePart {
+  createMembrane(instance: object, options: MembraneOptions): StateMembrane;
+  createLoanViews(): LoanViews;
+}
+
+export interface MembraneOptions {
+  readonly observer?: StateObserver | undefined;
+  readonly guard?: StateGuard | undefined;
+  /**
+   * Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance.
+   */
+  readonly continuations?: Pick<Scheduler, "held" | "wasUsed" | "wasSuspended"> | undefined;
+  /** The durable fields that hold only primitives. If there is another, or the list is absent, all state is tracked. */
+  readonly primitives?: readonly string[];
+  /** See `RoleSchema.durableFrozen`. */
+  readonly frozen?: readonly string[] | undefined;
+  /** See `RoleSchema.isolated`. */
+  readonly isolated?: readonly string[] | undefined;
+  /** Tracks state that a deployment would not. */
+  readonly tracksAll?: boolean | undefined;
+  /** Tracks all state, so that the host can undo any activation. */
+  readonly undoesFaults?: boolean;
+  /** Tracks the durable fields, if there are any. */
+  readonly durable?: Pick<ActivationLog, "state" | "dependencies"> | undefined;
+}
+
+/** Wraps the copies on which a coordinator runs one borrowing handler. */
+export interface LoanViews {
+  /** The fields that refuse to store an object. */
+  primitiveSlots: readonly FieldSlot[];
+  /** Returns a view if the place or the field restricts the value, and otherwise the value itself. */
+  lend(value: unknown, holder: object, key: undefined, place?: Place): unknown;
+  /** Checks a value that the handler assigns to a field, and returns it. */
+  adopt(value: unknown, field: FieldSlot, key: undefined): unknown;
+  /** Applies the removals that the views have deferred. */
+  commit(): void;
+}

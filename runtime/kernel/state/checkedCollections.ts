@@ -1,0 +1,159 @@
+/**
+ * Checks the uses of a Map or a Set of untracked state, on the collection itself. It keeps its entries and its identity,
+ * and gets a prototype whose methods ask its place first. Every name for it is therefore checked, such as that of a
+ * helper object or a closure, and its iterators are the engine's own.
+ */
+import { containerOf } from "../../../decorators/lattice.ts";
+import { CHECKED, isObject } from "../wire/codec/plainData.ts";
+import type { RawCollection } from "./changes.ts";
+import type { Place } from "./membrane.ts";
+import { Existing } from "./membraneViews.ts";
+import { printable } from "./plainView.ts";
+
+interface Check {
+  readonly place: Place;
+  /**
+   * True while the place has approved each present key for all handlers. Only absent keys then need to be hashed, so
+   * `for (const key of this.rows.keys()) this.rows.get(key)` costs what it does in a plain class.
+   */
+  areKeysApproved: boolean;
+}
+
+/** Stores the check in a private field of the collection. */
+class Checked extends Existing {
+  #check: Check;
+
+  constructor(collection: object, check: Check) {
+    super(collection);
+    this.#check = check;
+  }
+
+  static get(collection: object): Check {
+    return (collection as Checked).#check;
+  }
+
+  static set(collection: object, check: Check): void {
+    if (#check in collection) collection.#check = check;
+    else new Checked(collection, check);
+  }
+}
+
+/** Tests for a collection, or a lattice over one, that {@link checkCollection} accepts. */
+export function isCheckable(value: unknown): boolean {
+  const collection = containerOf(value);
+  if (!isObject(collection) || !Object.isExtensible(collection)) return false;
+  return CHECKED_PROTOTYPES.has(Object.getPrototypeOf(collection));
+}
+
+/** Makes a collection, or the one inside a lattice, report to a place. Any other value is left alone. */
+export function checkCollection(value: unknown, place: Place): void {
+  if (!isCheckable(value)) return;
+  const collection = containerOf(value) as RawCollection;
+  const isChecked = CHECKED in collection;
+  Checked.set(collection, { place, areKeysApproved: !isChecked && collection.size === 0 });
+  if (!isChecked) Object.setPrototypeOf(collection, CHECKED_PROTOTYPES.get(Object.getPrototypeOf(collection)) ?? null);
+}
+
+/** Ends the check of a collection that has left its place, unless another place has taken it. */
+export function releaseCollection(value: unknown, place: Place): void {
+  if (!isObject(value) || !(CHECKED in value) || Checked.get(value).place !== place) return;
+  Reflect.setPrototypeOf(value, value instanceof Map ? Map.prototype : Set.prototype);
+}
+
+/** @param value The entry, which needs a check of its own if the routing key is an inner one. */
+function checkRead(collection: object, key: unknown, isPresent: boolean, value?: unknown): void {
+  const { place, areKeysApproved } = Checked.get(collection);
+  if (isPresent && areKeysApproved) return;
+  const inner = place.entry(key, false);
+  if (inner?.restricts === "uses") checkCollection(value, inner);
+}
+
+function checkWrite(collection: object, key: unknown, isPresent: boolean, previous?: unknown, next?: unknown): void {
+  const check = Checked.get(collection);
+  if (isPresent && check.areKeysApproved) return;
+  const inner = check.place.entry(key, false);
+  inner?.write(previous, next);
+  if (inner !== undefined || check.place.permitsAll?.() === true) check.areKeysApproved = false;
+}
+
+function checkClearing(collection: object): void {
+  const { place } = Checked.get(collection);
+  if (place.restricts === "writes") place.write();
+  else place.whole();
+}
+
+class CheckedMap extends Map<unknown, unknown> {
+  override get(key: unknown): unknown {
+    const value = super.get(key);
+    checkRead(this, key, value !== undefined, value);
+    return value;
+  }
+
+  override has(key: unknown): boolean {
+    const isPresent = super.has(key);
+    checkRead(this, key, isPresent);
+    return isPresent;
+  }
+
+  override set(key: unknown, value: unknown): this {
+    const previous = super.get(key);
+    checkWrite(this, key, previous !== undefined, previous, value);
+    return super.set(key, value);
+  }
+
+  override delete(key: unknown): boolean {
+    checkWrite(this, key, super.has(key));
+    return super.delete(key);
+  }
+
+  override clear(): void {
+    checkClearing(this);
+    super.clear();
+  }
+}
+
+class CheckedSet extends Set<unknown> {
+  override has(member: unknown): boolean {
+    const isPresent = super.has(member);
+    checkRead(this, member, isPresent);
+    return isPresent;
+  }
+
+  override add(member: unknown): this {
+    checkWrite(this, member, super.has(member));
+    return super.add(member);
+  }
+
+  override delete(member: unknown): boolean {
+    checkWrite(this, member, super.has(member));
+    return super.delete(member);
+  }
+
+  override clear(): void {
+    checkClearing(this);
+    super.clear();
+  }
+}
+
+/** Makes each other member, including those of newer engines, count as a use of the whole collection. */
+function completePrototype(prototype: object, native: MapConstructor | SetConstructor): object {
+  for (const name of Reflect.ownKeys(native.prototype)) {
+    const property: TypedPropertyDescriptor<unknown> = Object.getOwnPropertyDescriptor(native.prototype, name) ?? {};
+    const member = property.get ?? property.value;
+    if (Object.hasOwn(prototype, name) || typeof member !== "function") continue;
+    const checked = function (this: object, ...args: unknown[]): unknown {
+      Checked.get(this).place.whole();
+      return Reflect.apply(member, this, args);
+    };
+    Object.defineProperty(prototype, name, { ...property, ["get" in property ? "get" : "value"]: checked });
+  }
+  // Printers and libraries for deep equality or cloning identify a collection by its constructor.
+  return Object.defineProperties(printable(prototype), { constructor: { value: native }, [CHECKED]: { value: true } });
+}
+
+const CHECKED_PROTOTYPES = new Map<unknown, object>([
+  [Map.prototype, completePrototype(CheckedMap.prototype, Map)],
+  [Set.prototype, completePrototype(CheckedSet.prototype, Set)],
+  [CheckedMap.prototype, CheckedMap.prototype],
+  [CheckedSet.prototype, CheckedSet.prototype],
+]);

@@ -1,0 +1,126 @@
+/**
+ * Lets the ownership check see the restricted fields of untracked state. Each becomes an accessor, and all that lies
+ * below its keys stays as it is. A field without restrictions remains an ordinary property.
+ */
+import toFastProperties from "to-fast-properties";
+import { OPAQUE } from "../../../decorators/ambient.ts";
+import { isBound } from "../../../decorators/binding.ts";
+import { checkedValues, isObject, kindOf, VIEWED } from "../wire/codec/plainData.ts";
+import { checkCollection, isCheckable, releaseCollection } from "./checkedCollections.ts";
+import type { Place } from "./membrane.ts";
+import { isDeletedByClass, isNumeral } from "./properties.ts";
+
+/** @param placeOf Returns undefined for a field that needs no check. */
+export function checkFields(instance: object, placeOf: (name: string) => Place | undefined): void {
+  for (const name of Object.getOwnPropertyNames(instance)) {
+    const place = placeOf(name);
+    // Nothing intercepts the deletion of an accessor.
+    if (place !== undefined) checkProperty(instance, name, place, isDeletedByClass(instance, name));
+  }
+  toFastProperties(instance); // Redefining properties put V8 in dictionary mode, which is five times slower.
+}
+
+/** Tests for a property that can become an accessor. */
+export function isOrdinaryProperty(holder: object, name: string): boolean {
+  const property = Object.getOwnPropertyDescriptor(holder, name);
+  return property?.writable === true && property.configurable === true;
+}
+
+/** Tests for a container whose keys can be checked. */
+export function hasVisibleKeys(value: unknown): boolean {
+  return isCheckable(value) || (isObject(value) && ["record", "array"].includes(kindOf(value)));
+}
+
+function checkProperty(holder: object, name: string, place: Place, configurable: boolean): void {
+  const property: TypedPropertyDescriptor<unknown> = Object.getOwnPropertyDescriptor(holder, name) ?? {};
+  const slot = { value: property.value };
+  if (!isOrdinaryProperty(holder, name)) return void checkValue(slot.value, place);
+  let view = checkValue(slot.value, place);
+  const get = (): unknown => {
+    place.read?.(slot.value);
+    return view === undefined || place.permitsAll?.() === true ? slot.value : view;
+  };
+  function set(this: object, next: unknown): void {
+    const isHeir = this !== holder && Object.prototype.isPrototypeOf.call(holder, this);
+    if (isHeir) return void Object.defineProperty(this, name, { ...property, value: next });
+    place.write(slot.value, next);
+    if (Object.is(next, slot.value) || (view !== undefined && next === view)) return;
+    releaseCollection(slot.value, place);
+    slot.value = next;
+    view = checkValue(next, place);
+  }
+  checkedValues.set(get, slot);
+  Object.defineProperty(holder, name, { get, set, configurable });
+}
+
+/** Returns the view through which code must use the value, if it cannot be checked in place. */
+function checkValue(value: unknown, place: Place): object | undefined {
+  if (!isObject(value) || isBound(value) || OPAQUE in value) return undefined;
+  if (place.parts !== undefined) return void checkHelper(value, place.parts);
+  if (place.restricts === undefined) return undefined;
+  if (isCheckable(value)) return void checkCollection(value, place);
+  const isExclusive = place.read !== undefined;
+  return isExclusive || (place.restricts === "uses" && hasVisibleKeys(value)) ? viewFor(value, place) : undefined;
+}
+
+function checkHelper(helper: object, parts: NonNullable<Place["parts"]>): void {
+  for (const [name, place] of parts) {
+    if (place?.parts !== undefined) checkValue(Object.getOwnPropertyDescriptor(helper, String(name))?.value, place);
+    else if (place?.restricts !== undefined) checkProperty(helper, String(name), place, true);
+  }
+  toFastProperties(helper);
+}
+
+/** Creates the view of a partitioned record or array, or of any object that the running code must not use. */
+function viewFor(raw: object, place: Place): object {
+  const isArray = Array.isArray(raw);
+  const entry = (name: string): Place | undefined => {
+    if (!isArray) return place.entry(name, true);
+    return isNumeral(name) ? place.entry(Number(name), false) : void place.whole();
+  };
+  const read = (name: string | symbol): Place | undefined => {
+    if (typeof name === "symbol") return undefined;
+    // An inherited member, such as `hasOwnProperty`, is not an entry.
+    const isMember = place.read === undefined && !Object.hasOwn(raw, name) && name in raw;
+    return isMember ? undefined : entry(name);
+  };
+  const write = (name: string | symbol, next?: unknown): void => {
+    if (typeof name === "string") entry(name)?.write(Object.getOwnPropertyDescriptor(raw, name)?.value, next);
+  };
+  const view: object = new Proxy(raw, {
+    get(_, name, receiver): unknown {
+      if (name === VIEWED) return receiver === view ? raw : undefined;
+      if (name === Symbol.iterator) place.whole();
+      const inner = read(name);
+      const value: unknown = Reflect.get(raw, name, receiver);
+      if (inner?.restricts === "uses") checkCollection(value, inner);
+      return value;
+    },
+    has(_, name) {
+      read(name);
+      return Reflect.has(raw, name);
+    },
+    getOwnPropertyDescriptor(_, name) {
+      read(name);
+      return Reflect.getOwnPropertyDescriptor(raw, name);
+    },
+    ownKeys() {
+      place.whole();
+      return Reflect.ownKeys(raw);
+    },
+    set(_, name, value, receiver) {
+      if (receiver !== view) return Reflect.set(raw, name, value, receiver);
+      write(name, value);
+      return Reflect.set(raw, name, value);
+    },
+    defineProperty(_, name, property) {
+      write(name, property.value);
+      return Reflect.defineProperty(raw, name, property);
+    },
+    deleteProperty(_, name) {
+      write(name);
+      return Reflect.deleteProperty(raw, name);
+    },
+  });
+  return view;
+}

@@ -11,10 +11,11 @@ import { primitive, STRING, UNDEFINED, union, type Type } from "./domain/types.t
 import type { Binding } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline } from "./interpreter/execute.ts";
+import { useEntry } from "./interpreter/isolatedEntries.ts";
 import { constantsUsed } from "./initialisation/constants.ts";
 import { initializeModules } from "./initialisation/initialHeap.ts";
 import { distrustLateChanges, type Loading } from "./initialisation/loading.ts";
-import { distrustModuleState, dependsOnApplication, modifiedAt } from "./initialisation/moduleState.ts";
+import { distrustModuleState, dependsOnApplication, freezeForEntry, modifiedAt } from "./initialisation/moduleState.ts";
 import type { Program } from "./ir/ir.ts";
 import type { World } from "./memory/activation.ts";
 import { effort } from "./memory/precision.ts";
@@ -134,7 +135,7 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
   const exposed = sharedObjects(world).flatMap(({ exposure, callee }) =>
     exposure !== undefined && callee?.kind === "closure" ? [callee.closure.code().span] : [],
   );
-  const alone = { ...coverageOf(world), constants, exposed };
+  const alone = { ...coverageOf(world), constants, exposed: [...exposed, ...world.entryCode] };
   return {
     role: declaration,
     result: role !== undefined && moduleChanges(world) === known ? { role, alone } : undefined,
@@ -294,6 +295,10 @@ function createWorld(
         ),
       ),
     call: (run, callee, receiver, args) => call(run, inline, callee, receiver, args),
+    useEntry,
+    declaredResult: declarations.declaredResult,
+    freezeForEntry: (objects) => freezeForEntry(world, declarations.topLevel, objects),
+    entryCode: new Set(),
   };
   return Object.assign(world, { loading: initializeModules(world, declarations.topLevel, span) });
 }

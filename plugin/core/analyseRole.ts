@@ -24,6 +24,7 @@ import {
   type TimerHandler,
 } from "./interpreter/initialTimers.ts";
 import { reply } from "./interpreter/asynchronous.ts";
+import { durableFieldsInEntries, refuseStrayObjects } from "./interpreter/isolatedEntries.ts";
 import { resultsOf } from "./interpreter/results.ts";
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
 import type { Code, Instruction } from "./ir/ir.ts";
@@ -133,6 +134,7 @@ export function prepare(
     input && construction.log.events.some(({ kind }) => kind === "touch") ? [{ why, span: input.span }] : [];
   instance.peers = new Set([...heap.all()].flatMap(({ handle }) => (handle && "role" in handle ? handle.role : [])));
   instance.precision = role.precision;
+  if (role.isolated !== undefined) instance.isolation = { ...role.isolated, joined: new Map(), sends: new Map() };
   const { root } = instance;
   const initialObjects = objectsByField(instance);
   const aliases = initialAliases(instance);
@@ -149,7 +151,9 @@ export function prepare(
       const type = root?.properties.get(name) ?? primitive(UNDEFINED);
       const isLattice = type.objects.some((object) => latticeOf(object) !== undefined);
       if (isLattice) instance.state.add(name);
-      const declared = type.objects.some(({ kind }) => kind === "handle") ? undefined : schema();
+      // The declared instances of an entry's class would be analysed like any others.
+      const isIsolated = role.isolated?.fields.includes(name) === true;
+      const declared = isIsolated || type.objects.some(({ kind }) => kind === "handle") ? undefined : schema();
       if (root === undefined || declared === undefined || !isPlainSchema(declared, known(), isDurable)) continue;
       const declaration = {
         heap,
@@ -289,6 +293,7 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
   return {
     ...(keyProperties && { keyProperties }),
     ...(instance.precision === "summary" && { isSummary: true }),
+    ...(role.isolated && { isolated: { fields: role.isolated.fields, sharedWith: durableFieldsInEntries(instance) } }),
     fields,
     handlers,
     // Bytes are never frozen.
@@ -483,6 +488,7 @@ function activate(
       "code that is nested more deeply than the analysis can follow",
     );
   }
+  refuseStrayObjects(run);
   run.entryLoops = run.loopWatch && describeLoops(run, run.loopWatch);
   for (const { value, span } of refutedMoves(run)) share(run, value, span);
   accountForUntracked(run);

@@ -10,7 +10,7 @@ import type { FrozenConstant, TopLevel } from "./initialisation/constants.ts";
 import type { Loading } from "./initialisation/loading.ts";
 import type { Analysed } from "./interpreter/results.ts";
 import type { Code, Slot } from "./ir/ir.ts";
-import type { World } from "./memory/activation.ts";
+import type { Isolation, World } from "./memory/activation.ts";
 import type { Precision } from "./memory/precision.ts";
 import type { HeldClass } from "./interpreter/instances.ts";
 
@@ -35,6 +35,7 @@ export interface Declarations {
   readonly hasUncheckedResult: (call: Span) => boolean;
   /** Lists the members of the type of that function's parameter at a position; see `admittedBy`. */
   readonly trustedParameter: (call: Span, position: number) => readonly Schema[];
+  readonly declaredResult: World["declaredResult"];
   /** Returns the variable of one of the author's classes. */
   readonly classNamed: (name: string) => Slot | undefined;
   readonly topLevel: TopLevel;
@@ -50,6 +51,7 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
   /** Set for a generated component: the names of its handlers. It runs no other timer of the constructor. */
   readonly runs?: readonly string[];
   readonly omitted?: Omitted | undefined;
+  readonly isolated?: Pick<Isolation, "fields" | "classes">;
   /** An earlier result for the same code. The role is then analysed only if the roles affect each other. */
   readonly known?: { readonly role: AnalysedRole; readonly alone: Alone };
 }
@@ -121,7 +123,7 @@ export interface Message {
 
 export interface AnalysedRole extends Pick<
   Role,
-  "isSummary" | "observesRestart" | "mayDiffer" | "keyProperties" | "omitted" | "opaque"
+  "isSummary" | "isolated" | "observesRestart" | "mayDiffer" | "keyProperties" | "omitted" | "opaque"
 > {
   /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
   readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "mayStartEmpty" | "copying">>;

@@ -807,6 +807,18 @@ const entries = {
     label: "this no longer visits the oldest entry first",
     help: "sort the entries if their order matters here.",
   },
+  RVN370: {
+    name: "shared-entry",
+    severity: "error",
+    label: "an isolated entry could share this",
+    help: "pass the entry a copy, and store only copies of its results in durable fields.",
+  },
+  RVN371: {
+    name: "unsupported-isolation",
+    severity: "error",
+    label: "isolated entries do not permit this",
+    help: "list only volatile Maps that start empty in `isolated`, and split off nothing but a front.",
+  },
   RVN380: {
     name: "messages-reordered",
     severity: "error",

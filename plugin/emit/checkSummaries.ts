@@ -48,7 +48,10 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
     const state = role.fields.filter(({ is }) => is.kind === "state").map(({ name }) => name);
     const precision = role.isSummary ? "summary" : "precise";
     const { omitted } = role;
-    return [{ name: output.name, node, methods, state, variants: component.handlers, precision, omitted, generated }];
+    const assumptions = { omitted, isolated: role.isolated?.fields };
+    return [
+      { name: output.name, node, methods, state, variants: component.handlers, precision, ...assumptions, generated },
+    ];
   });
   if (subjects.length === 0) return [];
   const analysis = analyseClasses(open, subjects, { areComponents: true });

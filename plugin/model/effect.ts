@@ -556,6 +556,8 @@ export interface HandlerBody {
   /** The first wait with durable writes on both sides. */
   readonly splitWrite?: { readonly before: Span; readonly wait: Span; readonly after: Span };
   readonly entryLoops?: EntryLoops;
+  /** Present if the handler uses an isolated entry. */
+  readonly entryUses?: EntryUses;
   readonly opaque: readonly OpaqueConstruct[];
   /**
    * The constructs that make this body only a summary, such as aliasing, recursion or `try`. A summary lists every
@@ -654,4 +656,15 @@ function printDestination(destination: Destination, print: TermPrinter): string 
 /** Tests whether a handler is known to use promises or timers with closures, which need a loader. */
 export function usesScheduler(body: HandlerBody | undefined): boolean {
   return body?.continues !== undefined && body.onlyStoresFunctions !== true;
+}
+
+/** What a handler does with isolated entries, besides writing their cells. */
+export interface EntryUses {
+  readonly first: Span;
+  /** The places where an entry could come to share a mutable object, or to run the role's code outside a handler. */
+  readonly misuses: readonly { readonly why: Reason; readonly span: Span }[];
+  /** The handler passes a function to an entry that sends or uses the state. */
+  readonly hasListener: boolean;
+  /** The accesses of those functions. */
+  readonly listened: readonly { readonly field: string; readonly span: Span }[];
 }

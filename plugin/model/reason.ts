@@ -18,6 +18,7 @@ export type ReasonKind =
   | "drawn"
   | "escaped-module-object"
   | "generic"
+  | "isolated"
   | "reply"
   | "stale-function"
   | "stored-call"

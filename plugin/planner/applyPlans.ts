@@ -14,6 +14,7 @@ import { refuseDrawnConstants } from "./drawnConstants.ts";
 import { refuseForeignDecorators } from "./foreignDecorators.ts";
 import { resolveMoves, type ResolvedComponent } from "./resolveMoves.ts";
 import { NOT_PARTITIONED, partitionComponent } from "./partitionComponent.ts";
+import { refuseIsolation } from "../rules/composition/isolatedEntries.ts";
 import { compositionRules } from "../rules/rules.ts";
 import { headline } from "../rules/wording.ts";
 import { decoupleComponent } from "./decoupleComponent.ts";
@@ -97,7 +98,11 @@ function applyPlan(
     ...refuseEmptyMain(role, resolved.components),
   ];
   const isMalformed = hasError(diagnostics);
-  diagnostics.push(...refuseForeignDecorators(role, plan), ...refuseDrawnConstants(role, plan));
+  diagnostics.push(
+    ...refuseForeignDecorators(role, plan),
+    ...refuseDrawnConstants(role, plan),
+    ...refuseIsolation(role, plan),
+  );
   if (isMalformed || (hasError(diagnostics) && !force)) return { role: unrewritten(role), diagnostics };
 
   const moving = resolved.components.filter(({ request }) => request.moves !== undefined);

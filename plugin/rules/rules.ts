@@ -21,6 +21,7 @@ import { handOff } from "./decoupling/handOff.ts";
 import { handOver } from "./decoupling/handOver.ts";
 import { sharedForwards } from "./composition/sharedForwards.ts";
 import { separateRestarts } from "./composition/separateRestarts.ts";
+import { isolatedListeners } from "./composition/isolatedEntries.ts";
 import { oneLog } from "./composition/oneLog.ts";
 
 /** Rules for the same obligation are tried in this order, and the first proof is used. */
@@ -55,4 +56,5 @@ export const compositionRules: readonly CompositionRule[] = [
   forwardedRecords,
   forwardedReads,
   separateRestarts,
+  isolatedListeners,
 ];

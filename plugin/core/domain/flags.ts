@@ -106,6 +106,17 @@ export type Flag =
   //   this.finish = () => { job.done = true; };
   | "assigned"
 
+  // It is an isolated entry, or any value that one has returned. Unmarked, each use would be opaque.
+  //   const index = new MiniSearch(OPTIONS); // with `isolated: ["indexes"]`
+  //   this.indexes.set(m.workspace, index);
+  | "isolated"
+  // An isolated entry has received it. Unmarked, a durable field could hold it, and the log would miss the changes.
+  //   index.add(m.doc);
+  | "kept"
+  // It is an export of a package. Unmarked, this call could not be told from that of any other unknown function.
+  //   applyUpdate(this.docs.get(m.id), m.update);
+  | "imported"
+
   // It is a prototype that some code tests for. Unmarked, a copy of the class or of the instance would fail the test.
   //   if (job instanceof Retry) this.retries++;
   | "tested"

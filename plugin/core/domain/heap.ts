@@ -252,6 +252,11 @@ export function isUndeclared({ flags }: HeapObject): boolean {
   return flags.has("undeclared");
 }
 
+/** Tests for an isolated entry, or a value that one has returned. */
+export function isIsolated({ flags }: HeapObject): boolean {
+  return flags.has("isolated");
+}
+
 /** Tests for an object of a message that no code changes, so that it holds what the codec has decoded. */
 export function isAsReceived(object: HeapObject): boolean {
   return object.origin === "message" && !isWritten(object);

@@ -21,7 +21,37 @@ import { freezableObjects, hasPrivateState, objectsIn, withParts, type TopLevel 
 
 /** Lets the variables and objects escape that the application may change. */
 export function distrustModuleState(world: World, topLevel: TopLevel): void {
-  const exported = exportedObjects(world, topLevel);
+  distrustBehind(world, topLevel, exportedObjects(world, topLevel));
+}
+
+/**
+ * Prepares the objects of modules that an isolated entry receives, such as its options or its own class. Their functions
+ * are not executed, so they count as exported. Returns the reason why one of them could share state between entries:
+ *
+ *     let nextId = 0;
+ *     class Book { add() { return nextId++; } }
+ */
+export function freezeForEntry(world: World, topLevel: TopLevel, objects: readonly HeapObject[]): Escape | undefined {
+  const functions = distrustBehind(world, topLevel, objects);
+  const reached = [...objects];
+  let cause: Escape | undefined;
+  for (const closure of functions) {
+    const { span, mentions } = closure.code();
+    world.entryCode.add(span);
+    for (const slot of mentions) {
+      const binding = bindingOf(world, closure, slot);
+      if (binding === undefined) continue;
+      world.readVariables.add(binding);
+      reached.push(...objectsIn(binding));
+      if (isAssignable(slot)) cause ??= binding.escape;
+    }
+  }
+  const unknown = [...withParts(reached)].find(({ escape, flags }) => escape !== undefined && !flags.has("imported"));
+  return cause ?? unknown?.escape;
+}
+
+/** Lets escape what code may change once it holds some objects. Returns the functions that it can run. */
+function distrustBehind(world: World, topLevel: TopLevel, exported: readonly HeapObject[]): readonly Closure[] {
   const functions = functionsBehind(world, exported, topLevel);
   for (const closure of functions) noteWrites(world, closure);
   for (const [subject, span] of world.violations.modified) {
@@ -34,6 +64,7 @@ export function distrustModuleState(world: World, topLevel: TopLevel): void {
   const freezable = freezableObjects(world, topLevel);
   for (const object of reached)
     if (hasState(object) && !freezable.has(object)) world.heap.markEscaped(object, unfrozen(world, object));
+  return functions;
 }
 
 /**

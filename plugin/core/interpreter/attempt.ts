@@ -89,10 +89,13 @@ function findForeignThrow({ span, phase }: Activation, events: readonly Event[])
   return throwsForeign(events) ? { why: FOREIGN_ERROR, span, reported: false } : undefined;
 }
 
-/** Leaves out the exceptions of `pure` functions, for code that only passes an error on. They reveal only arguments. */
+/**
+ * Leaves out the exceptions of `pure` functions and of isolated entries, for code that only passes an error on. They
+ * reveal only what the call has read.
+ */
 export function withoutForeignErrors(run: Activation, thrown: Value): Value {
-  const isForeignError = ({ kind, escape }: HeapObject): boolean =>
-    kind === "foreign" && isSameReason(escape?.why, FOREIGN_ERROR);
+  const isForeignError = ({ kind, escape, flags }: HeapObject): boolean =>
+    flags.has("isolated") || (kind === "foreign" && isSameReason(escape?.why, FOREIGN_ERROR));
   return mapLeaves(run.terms, thrown, (leaf) => {
     if (leaf.kind !== "data" || !leaf.objects.some(isForeignError)) return leaf;
     return { ...leaf, objects: leaf.objects.filter((object) => !isForeignError(object)) };

@@ -1,10 +1,10 @@
 /** Calls and `new`, by the kind of the callee. */
 import { reasonParts } from "../../model/reason.ts";
-import type { HeapObject } from "../domain/heap.ts";
-import { ARRAY, FUNCTION, NULLISH, PRIMITIVE, primitive, UNDEFINED } from "../domain/types.ts";
+import { isIsolated, type HeapObject } from "../domain/heap.ts";
+import { ARRAY, FUNCTION, NULLISH, PRIMITIVE, primitive, TYPEOF, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value, type Callee } from "../domain/values.ts";
 import { usesReceiver } from "../ir/uses.ts";
-import type { ModelRow, Row } from "../library/row.ts";
+import type { ModelRow, Result, Row } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
@@ -19,6 +19,7 @@ import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
 import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
 import { enter, type Inline } from "./enter.ts";
+import { callPackage, createEntry, holdsEntry, isEntryClass, useEntry } from "./isolatedEntries.ts";
 import { callNamed, callTrusted, isImmutable } from "./namedCalls.ts";
 import { callStored } from "./storedFunctions.ts";
 
@@ -34,12 +35,16 @@ function eachCallee(
   run: Activation,
   value: Value,
   operands: readonly Value[],
+  usage: Usage,
   apply: (callee: Callee, one: Case) => Value,
 ): Value {
   if ((bitsOf(run.refine(value)) & ~NULLISH) === 0) return unanalysed(run, UNKNOWN_FUNCTION, operands);
   let count = 0;
   return dispatch(run, required(run, value), (one) => {
     const [object] = one.kind === "data" ? one.objects : [];
+    if (object !== undefined && isIsolated(object)) return useEntry(run, [...operands, one], usage);
+    const ofPackage = object?.flags.has("imported") === true ? callPackage(run, object, operands) : undefined;
+    if (ofPackage !== undefined) return ofPackage;
     if (object?.escape !== undefined) {
       // The cause may lie in the function's own code, which no longer runs, or in another role. Then no handler reports
       // it.
@@ -91,7 +96,7 @@ export function call(
 }
 
 function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, args: Given, usage: Usage): Value {
-  return eachCallee(run, value, [receiver, ...allArguments(args)], (callee, one) => {
+  return eachCallee(run, value, [receiver, ...allArguments(args)], usage, (callee, one) => {
     const self = run.refine(receiver);
     const name = one.kind === "data" ? one.objects[0]?.name : undefined;
     switch (callee.kind) {
@@ -104,6 +109,8 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
       case "library":
         return callRow(run, inline, callee.name, callee.row, self, args, usage);
       case "trusted":
+        // The result could be a part of the entry, which the declared type would describe as immutable data.
+        if (holdsEntry(run, allArguments(args))) return call(run, inline, callee.inner, run.undefined, args, usage);
         // A term of the arguments describes neither a promise nor a function of the receiver.
         if (closuresOf(run, callee.inner).some(({ code }) => code().isAsync === true || usesReceiver(code())))
           return withoutTrust(run, () => call(run, inline, callee.inner, self, args, usage));
@@ -143,7 +150,9 @@ const WRAP_INSIDE =
   "apply `pure` only to a function that is not `async` and does not use `this`, because it has no effect on others";
 
 export function construct(run: Activation, inline: Inline, value: Value, args: Given, target?: Value): Value {
-  return eachCallee(run, value, [...allArguments(args), ...(target === undefined ? [] : [target])], (callee, one) => {
+  const received = [...allArguments(args), ...(target === undefined ? [] : [target])];
+  return eachCallee(run, value, received, ANY_USE, (callee, one) => {
+    if (target === undefined && isEntryClass(run, one)) return createEntry(run, [one, ...received]);
     const role = target?.kind === "data" && target.objects[0] === run.role?.target ? run.role?.class : undefined;
     const prototype = (): Value => load(run, role ?? target ?? one, run.constant("prototype"));
     const kind = callee.kind === "closure" ? callee.closure.code().kind : undefined;
@@ -181,6 +190,10 @@ function requiresArray({ callee }: HeapObject): boolean {
   return callee.name !== "Array.prototype.slice" && (callback === undefined || callback.isOptional === true);
 }
 
+function isPrimitiveResult(result: Result): boolean {
+  return result === "null" || (typeof result === "string" && TYPEOF.has(result));
+}
+
 const models = new Map<string, Closure>();
 
 function callRow(
@@ -208,6 +221,10 @@ function callRow(
       ? run.data(run.terms.opaque("a borrowed method", [peek(run, result)]), primitive(bitsOf(result)))
       : run.giveUp("a borrowed method that returns an object");
   }
+  // `Buffer.from(update)` may share the memory of its argument.
+  const mayAlias = row.class === "pure" && name !== "structuredClone" && !row.result.every(isPrimitiveResult);
+  if (mayAlias && allArguments(args).some((arg) => objectsOf(run, arg).some(isIsolated)))
+    return useEntry(run, [...(name.includes(".prototype.") ? [receiver] : []), ...allArguments(args)], usage);
   const hasCallback = allArguments(args).some((arg) => arg.kind !== "choice" && kindOf(arg) === "function");
   // Any other pattern may have a `Symbol.replace` of its own, which receives the function.
   const isOrdinary = ({ kind, escape }: HeapObject): boolean => kind === "regexp" && escape === undefined;

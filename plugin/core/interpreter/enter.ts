@@ -2,7 +2,7 @@
  * Enters functions. A function is inlined at each call. A recursive call, and a function that has been inlined very
  * often, use one generic execution instead, whose arguments cover those of all the calls.
  */
-import type { Reason } from "../../model/reason.ts";
+import { hasKind, type Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
@@ -37,7 +37,7 @@ export function isQuiet(events: readonly Event[], { born }: Pick<Mark, "born">):
     // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by
     // creating it.
     if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
-    if (event.kind === "inexact") return event.hidesAccesses !== true;
+    if (event.kind === "inexact") return event.hidesAccesses !== true && !hasKind(event.construct.why, "isolated");
     // A term gives the content of an argument, and not its identity.
     return !["effect", "read", "opaque", "input", "continues", "comparison", "zone"].includes(event.kind);
   });

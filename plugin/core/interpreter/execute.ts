@@ -47,6 +47,7 @@ import { attempt } from "./attempt.ts";
 import { call, construct } from "./calls.ts";
 import type { Inline } from "./enter.ts";
 import { noteIfInert, onlyCallsSink } from "./inertStatements.ts";
+import { mayUseEntries } from "./isolatedEntries.ts";
 import { superviseInstruction } from "./supervise.ts";
 import { type Frame, targetOf, use, bindingOf, read, write, isUnused, usesOf } from "./frame.ts";
 import { noteUse } from "../memory/entryLoops.ts";
@@ -382,6 +383,10 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         nameOf(key) === "call"
       )
         return libraryValue(run, "Function.prototype.call");
+      // `MiniSearch.loadJSON` belongs to the package as its class does. Any use but a call with an entry is still opaque.
+      const isOfPackage =
+        instruction.isPath === true && objectsOf(run, object).some(({ flags }) => flags.has("imported"));
+      if (isOfPackage && mayUseEntries(run)) return object;
       const found = load(run, object, key, receiver);
       const [path] =
         bitsOf(found) & FUNCTION ? objectsOf(run, found).flatMap((one) => boundByPath(run, one) ?? []) : [];

@@ -97,7 +97,11 @@ export function resultsOf(run: Activation): Analysed {
   const continues = events.find(({ kind }) => kind === "continues")?.span;
   const inert = events.flatMap((event) => (event.kind === "inert" ? [describeInert(event, traced)] : []));
   const sequence = sequenceOf(run, accesses);
+  const { first, misuses, listened, listenerSends } = run.entryUses;
+  const hasListener = listenerSends ?? listened.length > 0;
+  const firstUse = first ?? misuses[0]?.span;
   return {
+    ...(firstUse && { entryUses: { first: firstUse, misuses, hasListener, listened } }),
     ...(sequence && { sequence }),
     ...(continues && { continues, timedWrites: timedWrites(run) }),
     ...(continues && events.every((one) => one.kind !== "continues" || one.stored) && { onlyStoresFunctions: true }),

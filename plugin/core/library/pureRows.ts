@@ -181,7 +181,15 @@ const NUMBERS: Entries = [
 const CONTAINERS = ["array", "object", "bytes", "Buffer", "Date"];
 const JSON_TYPES = [...NUMERIC_TYPES, ...CONTAINERS, "error", "stack"];
 const CLONED_TYPES = [...PRIMITIVE_TYPES, ...CONTAINERS];
-const DESCRIBED_TYPES: ReadonlySet<string> = new Set([...CLONED_TYPES, "cycle", "stack", "Date", "Buffer", "bytes"]);
+const DESCRIBED_TYPES: ReadonlySet<string> = new Set([
+  ...CLONED_TYPES,
+  "cycle",
+  "stack",
+  "Date",
+  "Buffer",
+  "bytes",
+  "isolated",
+]);
 const PRIMITIVES: readonly Result[] = ["string", "number", "bigint", "boolean", "undefined", "null"];
 const array = is("array");
 const DATA: Entries = [

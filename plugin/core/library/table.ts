@@ -156,6 +156,14 @@ export function canonicalName(name: string): string {
   return `${specifier.replace("node:", "")}#${member === "default" ? "" : member}`.replace(GLOBAL_EXPORTS, "");
 }
 
+/** Tests whether a name is that of an export of a package other than Riven and Node's modules. */
+export function isOfPackage(name: string): boolean {
+  const [specifier = "", member] = name.split("#");
+  const isProvided =
+    isBuiltin(specifier) || isBuiltin(`node:${specifier}`) || /^(?:ambient$|riven(?:\/|$))/.test(specifier);
+  return member !== undefined && !isProvided && !specifier.endsWith(".json");
+}
+
 /** Returns the row of a member such as `Map.prototype.get`, or undefined if the member is opaque. */
 export function findRow(name: string): Row | undefined {
   return ROWS.get(name);

@@ -1,6 +1,13 @@
 /** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
 import { printReason, reasonParts, type Reason } from "../../model/reason.ts";
-import { causeOf, type EntryLoops, type OpaqueConstruct, type Reply, type ThrowSite } from "../../model/effect.ts";
+import {
+  causeOf,
+  type EntryLoops,
+  type EntryUses,
+  type OpaqueConstruct,
+  type Reply,
+  type ThrowSite,
+} from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { choose, refine, under } from "../domain/choices.ts";
@@ -67,7 +74,44 @@ export interface World {
   /** Tests whether the receivers of a message declare a type that its payload certainly has. */
   readonly conforms: (run: Activation, roles: readonly string[], message: string, payload: Value) => boolean;
   /** Calls a function. It is injected, because memory operations run accessors and the interpreter uses memory. */
-  readonly call: (run: Activation, callee: Value, receiver: Value, args: readonly Value[]) => Value;
+  readonly call: (
+    run: Activation,
+    callee: Value,
+    receiver: Value,
+    args: readonly Value[] | { readonly spread: Value },
+  ) => Value;
+  /** Runs the code of the isolated entries among some operands. It is injected, because that code may call back. */
+  readonly useEntry: (run: Activation, operands: readonly Value[]) => Data;
+  /** Classifies the declared type of an expression. It only ever narrows what an isolated entry may do. */
+  readonly declaredResult: (expression: Span) => "primitive" | "promise" | "object";
+  /** Has the runtime freeze all that an entry can reach from some objects of modules. Returns the reason if it cannot. */
+  readonly freezeForEntry: (objects: readonly HeapObject[]) => Escape | undefined;
+  /** The functions of modules that isolated entries may run. They have not been executed. */
+  readonly entryCode: Set<Span>;
+}
+
+/** What the handlers of a role share about its isolated entries; see isolatedEntries.ts. */
+export interface Isolation {
+  readonly fields: readonly string[];
+  /** The author's classes whose instances are entries. */
+  readonly classes: readonly Slot[];
+  /** For an object, those that have been operands of the same call. */
+  readonly joined: Map<HeapObject, ReadonlySet<HeapObject>>;
+  /** The messages of listeners, each with the field that holds its receivers. */
+  readonly sends: Map<string, { readonly send: Extract<Action, { kind: "send" }>; readonly field: string }>;
+}
+
+/** What one activation has done with isolated entries. */
+interface EntryLog {
+  first?: Span;
+  /** A function that an entry has received sends a message. */
+  listenerSends?: true;
+  readonly misuses: EntryUses["misuses"][number][];
+  readonly listened: EntryUses["listened"][number][];
+  /** The functions that entries have received. One that has returned leaves `undefined`. */
+  readonly listeners: (Local | HeapObject | undefined)[];
+  /** The objects that functions of packages have created. */
+  readonly created: { readonly part: HeapObject; readonly callee: HeapObject; readonly span: Span }[];
 }
 
 /** A store of the collection in the field `from` into the field `to`. */
@@ -88,6 +132,7 @@ export interface Instance {
   payloads?: Map<string, Type>;
   /** The collections that handlers move out of each field; see moves.ts. */
   moved?: Map<string, Move>;
+  isolation?: Isolation;
   /** The names of the durable fields. */
   durable?: readonly string[];
   /** The objects that a function has captured which a handler stores, each with the code of that function. */
@@ -186,6 +231,7 @@ export class Activation {
     readonly operands: readonly Value[];
     readonly span: Span;
   }[] = [];
+  readonly entryUses: EntryLog = { misuses: [], listened: [], listeners: [], created: [] };
   /** The activation runs the callback of a timer that the constructor has started. */
   isInitialTimer = false;
   /** Present in a handler without a message, whose loops may then be described by `entryLoops`. */
@@ -414,10 +460,12 @@ export class Activation {
     return this.foreign({ why, span: cause, reported: this.phase === "handler" });
   }
 
-  foreign(escape: Escape): Data {
+  /** @param isImported The value is an export of a package, as opposed to anything that the export has produced. */
+  foreign(escape: Escape, isImported = false): Data {
     const { span, why, reported } = escape;
-    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String([reported, escape.causedBy !== undefined])} ${printReason(why)}`;
+    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String([reported, escape.causedBy !== undefined, isImported])} ${printReason(why)}`;
     const object = this.heap.object(key, "foreign", this.phase, (created) => (created.escape = escape));
+    if (isImported) object.flags.add("imported");
     return this.data(this.terms.unknown(why), pointerTo(object));
   }
 

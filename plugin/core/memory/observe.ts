@@ -285,7 +285,9 @@ export interface Contents {
   readonly objects: ReadonlySet<HeapObject>;
   /** The kinds of the objects strictly inside. */
   readonly inner: readonly (Local | HeapObject)[];
-  /** The heap objects that have a place. */
+  /** The heap values that the value is, or that its local objects hold. */
+  readonly data: readonly Data[];
+  /** Those of them that have a place. */
   readonly placed: readonly Data[];
   readonly mayBeCyclic: boolean;
   readonly hasHoles: boolean;
@@ -343,6 +345,7 @@ export function contentsOf(run: Activation, value: Value): Contents {
     locals,
     objects,
     inner: [...inner],
+    data,
     placed: data.filter(({ place }) => place !== undefined),
     mayBeCyclic,
     hasHoles,

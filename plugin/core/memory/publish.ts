@@ -29,7 +29,7 @@ import { LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { noteMove } from "./moves.ts";
-import { isAt, losePlaces, noteUnkeyed, placeAt, UNSTABLE } from "./state.ts";
+import { entryPartsIn, fieldOf, isAt, isDurable, losePlaces, noteUnkeyed, placeAt, UNSTABLE } from "./state.ts";
 import { markReachable } from "./unanalysed/escape.ts";
 import { keptByModule } from "./unanalysed/nativeAliases.ts";
 import { demoteShared } from "./helpers.ts";
@@ -154,6 +154,11 @@ function keptInHeap({ heap }: Activation, object: HeapObject): HeapObject {
   return heap.object(`${String(id)} kept`, "handle", origin, (one) => (one.handle = { ...handle, isKept: true }));
 }
 
+const DURABLE_RESULT = {
+  what: "this may be an object of an entry, whose later changes the log would miss",
+  fix: "store a copy, made with `String`, `Number` or `structuredClone`",
+};
+
 function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): Type {
   const { run, mode, loops = [], draw } = walk;
   const isKept = mode === "store" || walk.loops !== undefined;
@@ -162,6 +167,9 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   if (path === undefined) losePlaces(run, value);
   if (mode !== "store") return type;
   noteUnkeyed(run, value);
+  const isLogged = path !== undefined && isDurable(run, fieldOf({ path }) ?? "");
+  if (isLogged && entryPartsIn(run, value.objects).length > 0)
+    run.entryUses.misuses.push({ why: DURABLE_RESULT, span: run.span });
   // After `this.jobs.set(m.id, m)`, the assignment `m.done = true` changes that entry.
   const isReceived = value.place === undefined && value.objects.some(({ origin }) => origin === "message");
   if (path !== undefined && isReceived && [...reachable(value.objects)].some((part) => isWritten(part)))

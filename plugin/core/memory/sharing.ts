@@ -44,9 +44,14 @@ export function visitLocals(
   }
 }
 
-/** Prepares for code that can reach these values, and may run at any later point of this activation or after it. */
-export function detach(run: Activation, values: readonly Value[]): void {
+/**
+ * Prepares for code that can reach these values, and may run at any later point of this activation or after it.
+ *
+ * @param selects Limits the objects to visit.
+ */
+export function detach(run: Activation, values: readonly Value[], selects?: (object: Local) => boolean): void {
   const enters = (object: Local): boolean => {
+    if (selects?.(object) === false) return false;
     const reference = { kind: "local", object } as const;
     const isData = [...contentsOf(run, reference).locals].every(
       ({ kind }) => kind !== "function" && kind !== "iterator",

@@ -13,6 +13,7 @@ import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from ".
 import { leavesOf, samePath } from "../domain/choices.ts";
 import { addFacts, beyond, conjunct, holds, type Guard } from "../domain/guard.ts";
 import {
+  isIsolated,
   isOfModule,
   holdsCode,
   isWritten,
@@ -33,6 +34,8 @@ import { demote, isHelperOrMissing, ownedBy, pathTo } from "./helpers.ts";
 
 const UNTRACKED: Reason = { kind: "untracked", what: "a mutable object whose place is not tracked" };
 const DETACHED: Reason = { kind: "untracked", what: "an object that is used after its entry may have been replaced" };
+
+const ENTRY_USE: Reason = { kind: "isolated", what: "a use of an isolated entry" };
 
 /** Returns the field that a place lies in, or undefined for `this`. */
 export function fieldOf({ path: [first] }: Pick<Place, "path">): string | undefined {
@@ -62,7 +65,7 @@ export function readCell(
   onlyLocates = false,
 ): Term {
   const isValue = cell.aspect === "value";
-  const isObject = isValue && type.objects.length > 0 && (type.bits & ~(NULLISH | ABSENT)) === 0;
+  const isObject = isValue && holdsOnlyObjects(type);
   const guardedBy = [...run.context.guardedBy, ...guardedLoops(run.scope)];
   const term = run.terms.read(cell, isValue ? primitiveOf(type) : undefined, isObject);
   run.record(
@@ -82,6 +85,11 @@ export function readCell(
     span,
   );
   return term;
+}
+
+/** The result of an isolated entry may be a primitive, so its truth does not tell whether it is present. */
+function holdsOnlyObjects({ bits, objects }: Type): boolean {
+  return objects.length > 0 && (bits & ~(NULLISH | ABSENT)) === 0 && !objects.some(isIsolated);
 }
 
 function guardedLoops(scope: Iteration | undefined): readonly Span[] {
@@ -129,6 +137,9 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   if (escaped !== undefined) return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
   const { place } = container;
   const result = loaded(type);
+  // Encoding or converting an entry runs its getters.
+  const readsEntry = deep === true && objects.some(isIsolated) && !isUntouchedPayload(run, container);
+  if (readsEntry) changeUnseen(run, { ...container, objects: objects.filter(isIsolated) });
   const [only, other] = mutable.length === 0 && aspect === "value" && run.phase !== "module" ? objects : [];
   const constant = other === undefined && name !== undefined ? only?.constants?.get(name) : undefined;
   if (place === undefined) {
@@ -137,7 +148,10 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
     if (mutable.length === 0 || isUntouchedPayload(run, container)) {
       if (fixed.length > 0)
         run.record({ kind: "touch", objects: fixed, writes: false, guard: run.control.guard }, span);
-      return run.data(constant ?? pure(container.term), result);
+      // A payload holds no part of an isolated entry before the entry has received it.
+      const isReceived = mutable.some(({ flags }) => flags.has("kept"));
+      const own = isReceived ? { ...result, objects: result.objects.filter((object) => !isIsolated(object)) } : result;
+      return run.data(constant ?? pure(container.term), own);
     }
     touch(run, mutable, false, span);
     return run.data(run.terms.opaque(UNTRACKED, [container.term, ...(key === undefined ? [] : [key])]), result);
@@ -194,9 +208,29 @@ function isUntouchedPayload(run: Activation, { term, objects }: Data): boolean {
   const isPayload = term.kind === "payload" && objects.every(({ origin }) => origin === "message");
   if (!isPayload || run.scope !== undefined || run.isSummary) return false;
   // An `async` function runs at once, up to its first `await`.
-  return run.log.events.every(
-    (event) => event.kind !== "opaque" && (event.kind !== "inexact" || event.sequential === "async"),
-  );
+  return run.log.events.every((event) => {
+    if (event.kind === "touch") return !event.writes || !event.objects.some((object) => objects.includes(object));
+    if (event.kind !== "inexact") return event.kind !== "opaque";
+    // An isolated entry changes only what it has received, which its `touch` lists.
+    return event.sequential === "async" || hasKind(event.construct.why, "isolated");
+  });
+}
+
+/** Records that the code of an isolated entry has read and changed a value, in a way that no term describes. */
+export function changeUnseen(run: Activation, value: Data): void {
+  const { place } = value;
+  run.entryUses.first ??= run.span;
+  if (place === undefined) return touch(run, value.objects, true, run.span, ENTRY_USE);
+  run.inexact(ENTRY_USE);
+  detachedAt(run, place, true);
+  readCell(run, cellAt(place.path, "value"), value);
+  writeCell(run, place.path, "set", run.terms.unknown(ENTRY_USE));
+}
+
+/** Lists the isolated entries and their results that some objects are or hold, apart from what an entry has received. */
+export function entryPartsIn({ instance }: Activation, objects: readonly HeapObject[]): readonly HeapObject[] {
+  const enters = (object: HeapObject): boolean => object !== instance.root && !object.flags.has("kept");
+  return instance.isolation === undefined ? [] : [...reachable(objects, enters)].filter(isIsolated);
 }
 
 /**
@@ -240,7 +274,8 @@ export function inspect(
     const mayBeDrawn =
       name === undefined ? drawn !== undefined : drawn?.has(name) === true || drawn?.has(EVERY_KEY) === true;
     if (run.phase === "handler" && mayBeDrawn) touch(run, [drawnFields(run)], true, span, DRAWN);
-    const escape = escapeOf(object, name);
+    // A test of the type or the identity of an entry does not look into it. `query` records all other reads.
+    const escape = isIsolated(object) && !run.speculates ? undefined : escapeOf(object, name);
     if (escape !== undefined) useEscaped(run, escape, isOfModule(object) && object.kind !== "foreign", span);
     if (isOfModule(object) && run.phase === "constructor" && !run.instance.moduleObjects.has(object))
       run.instance.moduleObjects.set(object, span);

@@ -4,12 +4,13 @@ import {
   assumeClosed,
   coinciding,
   isComputed,
+  isIsolated,
   isRepeated,
   isWritten,
   reachable,
   type HeapObject,
 } from "../domain/heap.ts";
-import { ABSENT, primitive, type Type } from "../domain/types.ts";
+import { ABSENT, primitive, union, type Type } from "../domain/types.ts";
 import { isPrimitive, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { summarise } from "../memory/publish.ts";
@@ -91,9 +92,12 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
       copy.flags.add("shared").add("cloned");
     });
   };
-  const copied = ({ bits, objects }: Type): Type => ({ bits, objects: [...new Set(objects.map(copyOf))] });
+  const copied = ({ bits, objects }: Type): Type => {
+    const known = { bits, objects: [...new Set(objects.filter((object) => !isIsolated(object)).map(copyOf))] };
+    return objects.some(isIsolated) ? union(known, cloneOfEntry(run)) : known;
+  };
   const repeated = hasAliases ? repeatedIn(type) : new Set<HeapObject>();
-  for (const object of reachable(type.objects)) {
+  for (const object of [...reachable(type.objects)].filter((part) => !isIsolated(part))) {
     const copy = copyOf(object);
     assumeClosed(object);
     if (mayBeCyclic) heap.flag(copy, "cyclic");
@@ -113,6 +117,14 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
       if (object.flags.has(flag)) heap.flag(copy, flag);
   }
   return copied(type);
+}
+
+/** The clone of an isolated entry's result is any data, and belongs to the role. */
+function cloneOfEntry(run: Activation): Type {
+  const type = run.heap.anyData(`clone ${String(run.site("record", "entry clone").id)}`, "handler");
+  for (const object of type.objects)
+    for (const flag of ["shared", "cloned", "cyclic", "deep"] as const) run.heap.flag(object, flag);
+  return type;
 }
 
 /**

@@ -6,7 +6,7 @@
 import { CONTINUATION } from "../../model/effect.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { reachable, type HeapObject } from "../domain/heap.ts";
+import { isIsolated, reachable, type HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, FUNCTION, isEmpty, NOTHING, pointerTo, primitive, union } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Data, type Value, type Callee } from "../domain/values.ts";
 import type { ContinuationPrimitive } from "../library/row.ts";
@@ -72,6 +72,8 @@ export function checkResolution(run: Activation, value: Value): void {
 function unlessThenable(run: Activation, one: Case): Value {
   const kind = kindOf(one);
   const [first] = one.kind === "data" ? one.objects : [];
+  // `useEntry` has refused a result that is declared to be a promise.
+  if (first !== undefined && isIsolated(first)) return one;
   if (kind === "foreign" && first?.escape !== undefined) return useEscaped(run, first.escape);
   if (kind !== "record" && kind !== "function") return one;
   const { steps } = run;

@@ -2,7 +2,7 @@
 import type { Reason } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
 import { computesText, hasComputedName, prototypesOf } from "../domain/classes.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import { isIsolated, type HeapObject } from "../domain/heap.ts";
 import { pointerTo, primitive, STRING, type Type } from "../domain/types.ts";
 import { isPrimitive, valuesOf, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -42,7 +42,8 @@ export function runConversions(
     return { converts: false, code: "a timer" };
   const all = [...contents.locals, ...contents.objects];
   // An unknown value may be a function, which then receives its holder as `this`.
-  if (all.some(({ kind }) => kind === "foreign") && all.some((one) => mayOwnMethod(one, names)))
+  const hasUnknown = [...contents.objects].some((object) => object.kind === "foreign" && !isIsolated(object));
+  if (hasUnknown && all.some((one) => mayOwnMethod(one, names)))
     return { converts: false, code: "an object that may have an unknown method" };
   if (all.some(hasComputedName)) return { converts: false, code: "an instance of a class whose `name` is an object" };
   const code = codeWithin(contents);

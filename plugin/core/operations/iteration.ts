@@ -8,7 +8,7 @@ import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { describeBuiltInMethod } from "../domain/classes.ts";
 import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
-import { GENERATOR, isAsReceived, isWritten, type HeapObject } from "../domain/heap.ts";
+import { GENERATOR, isAsReceived, isIsolated, isWritten, type HeapObject } from "../domain/heap.ts";
 import {
   ABSENT,
   isEmpty,
@@ -279,6 +279,7 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   const isText = one.kind === "data" && (one.bits & STRING) !== 0;
   const isTypedArray = kind === "bytes" || (kind === "instance" && first?.elements !== NOTHING);
   const hasElements = isText || kind === "array" || isTypedArray;
+  if (first !== undefined && isIsolated(first)) return entrySource(run, run.world.useEntry(run, [one]));
   if (first?.escape !== undefined && kind === "foreign") return unknownSource(useEscaped(run, first.escape));
   if (one.kind === "data" && first?.prototype === GENERATOR && view === undefined) return generatorSource(run, one);
   if (view?.mode === "own" && isError(one)) return unknownSource(unanalysed(run, "the properties of an error", [one]));
@@ -319,6 +320,12 @@ export function mayHaveOwnIterator(one: Case): boolean {
       ? one.object.log.map((entry) => (entry.kind === "put" ? nameOf(entry.key) : undefined))
       : one.objects.flatMap(({ properties }) => [...properties.keys()]);
   return names.some((name) => name?.startsWith(WELL_KNOWN) === true);
+}
+
+/** The items of an isolated entry differ from each other, so each needs a term of its own. */
+function entrySource(run: Activation, items: Data): Source {
+  const enter = (element: Term): Value => run.data(run.terms.opaque("some element", [element, items.term]), items);
+  return { ...unknownSource(items), enter };
 }
 
 function unknownSource(unknown: Data): Source {

@@ -12,7 +12,7 @@ import {
 import { NUMBER, pointerTo, primitive, STRING } from "../domain/types.ts";
 import type { Data, Local, Value, Callee, Handle } from "../domain/values.ts";
 import { DECORATORS } from "../library/decoratorRows.ts";
-import { canonicalName, findRow } from "../library/table.ts";
+import { canonicalName, findRow, isOfPackage } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { escape, addPrototype, describeAsEmpty, summarise } from "../memory/publish.ts";
 import type { Reason } from "../../model/reason.ts";
@@ -100,10 +100,7 @@ export function libraryValue(run: Activation, given: string): Data {
     storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });
   // A decorator that code calls by hand changes the class that it receives. Riven's other functions only inspect one.
   const inspects = /^riven[#/]/.test(name) && !DECORATORS.has(own);
-  return run.foreign({
-    ...cause,
-    ...(inspects && { keepsClasses: true, keepsRoles: true }),
-  });
+  return run.foreign({ ...cause, ...(inspects && { keepsClasses: true, keepsRoles: true }) }, isOfPackage(name));
 }
 
 const metadata = new WeakMap<

@@ -3,7 +3,7 @@ import { consequence } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { describeBuiltInMethod, hasComputedName, prototypesOf } from "../domain/classes.ts";
-import { INDEX, isWritten, type HeapObject, isUndeclared } from "../domain/heap.ts";
+import { INDEX, isIsolated, isWritten, type HeapObject, isUndeclared } from "../domain/heap.ts";
 import {
   ABSENT,
   BIGINT,
@@ -220,6 +220,8 @@ export function access(
     run,
     required(run, object),
     (given) => {
+      if (given.kind === "data" && given.objects.some(isIsolated))
+        return run.world.useEntry(run, [given, key, ...operands]);
       const one = located(run, given);
       // A key from outside the program, such as a symbol, is the cause of whatever becomes of the object.
       const outside = writes ? objectsOf(run, key).find(({ kind }) => kind === "foreign")?.escape : undefined;

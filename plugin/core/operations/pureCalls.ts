@@ -385,6 +385,7 @@ function isError({ prototype }: Local | HeapObject): boolean {
 /** Only plain data and the instances of plain classes count as `object`, which the rows accept. */
 function typeName(object: Local | HeapObject): string {
   const { kind, prototype } = object;
+  if ("flags" in object && object.flags.has("isolated")) return "isolated";
   if (typeof prototype === "string" && prototype !== defaultPrototype(kind))
     return prototype.endsWith("Error") ? "error" : prototype;
   if (kind === "record") return prototype === undefined || prototypesOf(object) !== undefined ? "object" : "error";

@@ -32,10 +32,11 @@ import { relativePath } from "../syntax/source/relativePath.ts";
 import { spanOf, startOfFile } from "../syntax/source/spanOf.ts";
 import { admittedBy } from "../types/admittedBy.ts";
 import { named } from "../types/describeType.ts";
-import { holdsCode } from "../types/typeKinds.ts";
+import { classifyResult, holdsCode } from "../types/typeKinds.ts";
 import { describePayload } from "../types/payloadType.ts";
 import { describeKeyInput } from "./keyInput.ts";
 import { listedClasses } from "./listedClasses.ts";
+import { entryClasses, isolatedFields } from "./readIsolated.ts";
 import { durableFields, fieldDeclarations, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
@@ -59,6 +60,8 @@ export interface Subject {
   readonly precision?: Precision;
   /** For a generated component, the arguments that its role's analysis has assumed to be omitted. */
   readonly omitted?: Omitted | undefined;
+  /** The fields whose entries are isolated. @defaultValue none */
+  readonly isolated?: readonly string[] | undefined;
 }
 
 export interface ProjectAnalysis extends Coverage {
@@ -106,7 +109,12 @@ export function analyseProject(
   if (known !== undefined && !isTooCoarse) return known;
   const subjects = roleDeclarations(open.sources)
     .filter(({ external }) => !external)
-    .map((declaration) => ({ ...declaration, methods: handlerMethods(declaration, open.root), precision }));
+    .map((declaration) => ({
+      ...declaration,
+      methods: handlerMethods(declaration, open.root),
+      precision,
+      isolated: isolatedFields(open, declaration),
+    }));
   const analysis = analyseClasses(open, subjects, { cache: open.cache, beforeHandler });
   analyses.set(open, analysis);
   return analysis;
@@ -119,8 +127,13 @@ export function analyseProject(
 export function reuseAnalysis(original: OpenProject, edited: OpenProject): void {
   const known = analyses.get(original);
   if (known === undefined || known.dependsOnPlan || hasFunctions(edited.plan)) return;
+  if (isolationIn(original) !== isolationIn(edited)) return;
   if (edited.sources.every(({ compilerNode }, i) => compilerNode === original.sources[i]?.compilerNode))
     analyses.set(edited, known);
+}
+
+function isolationIn(open: OpenProject): string {
+  return JSON.stringify(roleDeclarations(open.sources).map((role) => isolatedFields(open, role)));
 }
 
 function hasFunctions(plan: OpenProject["plan"]): boolean {
@@ -203,7 +216,7 @@ export function analyseClasses(
   }
 
   function declareRole(subject: Subject): RoleDeclaration {
-    const { name, node, methods, state, variants, precision = "precise", omitted } = subject;
+    const { name, node, methods, state, variants, precision = "precise", omitted, isolated = [] } = subject;
     const instance = checker.getTypeAtLocation(node.compilerNode);
     const [signature] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     // The runtime validates the arguments against one signature, which says nothing about the other overloads.
@@ -214,10 +227,16 @@ export function analyseClasses(
     });
     const durable = durableFields(node);
     const listed = parameters.filter(({ declaration }) => declaration.dotDotDotToken === undefined);
+    const classes = isolated
+      .flatMap((field) => memberType(node.compilerNode, field, checker) ?? [])
+      .flatMap((type) => entryClasses(type, checker))
+      .filter((declaration) => !declaration.getSourceFile().isDeclarationFile)
+      .map((declaration) => desugared.classSlot(declaration));
     return {
       name,
       precision,
       omitted,
+      ...(isolated.length > 0 && { isolated: { fields: isolated, classes } }),
       slot: desugared.classSlot(node.compilerNode),
       span: spanOf(node.getNameNode() ?? node, root),
       parameters: listed.map(({ symbol, declaration }) =>
@@ -270,6 +289,10 @@ export function analyseClasses(
       return node && desugared.classSlot(node);
     },
     topLevel,
+    declaredResult: (expression) => {
+      const node = desugared.nodeOf(expression);
+      return node === undefined ? "object" : classifyResult(checker, node);
+    },
     trustedResult: (call) => {
       const signature = signatureAt(call);
       return signature === undefined ? { kind: "unknown" } : describe(signature.getReturnType());

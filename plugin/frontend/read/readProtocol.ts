@@ -25,7 +25,6 @@ import { inheritanceBlockers } from "./inheritance.ts";
 import { readColumns } from "./readColumns.ts";
 import { durableFields, fieldDeclarations, type FieldDeclaration } from "./readFields.ts";
 import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts";
-import { isolatedFields } from "./readIsolated.ts";
 import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";
 import { readDependency } from "./readDependency.ts";
@@ -184,7 +183,6 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
   }
 
   const fields = fieldDeclarations(owner).flatMap((field) => readFields(field));
-  const isolated = isolatedFields(open, declaration);
   const declared = new Set([...members, ...fields].map(({ name }) => name));
   const undeclared = analysed?.properties.filter((name) => !declared.has(name)) ?? [];
   return {
@@ -212,7 +210,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
     ...(analysed?.keyProperties && { keyProperties: analysed.keyProperties }),
     ...(analysed?.mayDiffer && { mayDiffer: analysed.mayDiffer }),
     ...(analysed?.observesRestart && { observesRestart: analysed.observesRestart }),
-    ...(isolated.length > 0 && { isolated: { fields: isolated, sharedWith: [] } }),
+    ...(analysed?.isolated && { isolated: analysed.isolated }),
     ...(active.length > 0 && { wrappers: active.map((one) => one.span) }),
     opaque: [
       ...active.flatMap(({ why, span: at }) => (why === undefined ? [] : [{ why, span: at }])),

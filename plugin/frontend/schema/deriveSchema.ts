@@ -11,7 +11,7 @@ import {
 import { ts } from "ts-morph";
 import type { Reliance } from "../../model/component.ts";
 import { usesScheduler, type Effect } from "../../model/effect.ts";
-import { findRole, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { findRole, writesTo, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { durableMembers, mutableDurableFields } from "../checkDurableData.ts";
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -122,6 +122,7 @@ export function deriveSchema(
     const needsDefaults =
       omitsCode && holdsObjects && !freezesData(role) && constructor?.parameters.some(mayKeepObjects);
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
+    const listened = listenedFields(role);
     const needsLoader =
       !role.external && role.handlers.some(({ name, body }) => isInitialTimer(name) || usesScheduler(body));
     const boundDeclarations = role.external ? [] : timerDeclarations(open, declaration);
@@ -133,6 +134,7 @@ export function deriveSchema(
       ...(role.omitted && { omitted: role.omitted }),
       ...(role.keyProperties && { keyProperties: role.keyProperties }),
       ...(role.isolated && { isolated: role.isolated.fields }),
+      ...(listened.length > 0 && { listened }),
       ...(needsLoader && { needsLoader }),
       ...(boundDeclarations.length > 0 && { boundDeclarations }),
       ...(intervals > 0 && { intervals }),
@@ -155,6 +157,12 @@ export function deriveSchema(
   };
   const plan = reliance === undefined ? {} : derivePlanRules(protocol, original, reliance);
   return Object.keys(plan).length === 0 ? original : { ...original, plan };
+}
+
+/** Lists the isolated fields that a handler uses while it registers a listener. */
+function listenedFields({ isolated, handlers }: Role): readonly string[] {
+  const registering = handlers.filter(({ body }) => body?.entryUses?.hasListener === true);
+  return (isolated?.fields ?? []).filter((field) => registering.some((handler) => writesTo(handler, field).length > 0));
 }
 
 /** A collection must be `readonly`, because after `this.seen = next` the local `next` would be a second name for it. */

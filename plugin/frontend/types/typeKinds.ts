@@ -21,6 +21,15 @@ const DATA_CLASSES = ["Map", "ReadonlyMap", "Set", "ReadonlySet", "Date", "RegEx
 /** A generic type may unfold without end. */
 const MAX_TYPES = 1000;
 
+/** Classifies the value of an expression by its declared type. One that is awaited at once counts as a promise. */
+export function classifyResult(checker: ts.TypeChecker, node: ts.Node): "primitive" | "promise" | "object" {
+  if (!ts.isExpression(node)) return "object";
+  const type = checker.getTypeAtLocation(node);
+  const isThenable = membersOf(type).some((member) => member.getProperty("then") !== undefined);
+  if (isThenable || ts.isAwaitExpression(node.parent)) return "promise";
+  return isScalar(type) ? "primitive" : "object";
+}
+
 /** Tests whether a result may hold a function. If its type does not say, the arguments decide. */
 export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | ts.NewExpression): boolean {
   const receivesCode =

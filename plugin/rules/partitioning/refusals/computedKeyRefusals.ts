@@ -13,6 +13,9 @@ import { isQuotable, quoteKey, requestsTuple, type Refusal } from "./refusal.ts"
 
 type ComputedKey = Extract<Blocker, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
 
+const READ_KEY_FIRST =
+  "an isolated entry may change what it has received, so read the key into a constant at the start of the handler.";
+
 export function explainComputed(step: PartitioningStep, { kind, access, key, route: tried }: ComputedKey): Refusal {
   const { role, by } = step;
   // The search tries the sender if no column can be a key, which would only puzzle an author who has not named it.
@@ -27,6 +30,7 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
   switch (kind) {
     case "derived": {
       const columns = columnsBehind(key).map(quoteKey);
+      const isPassedToEntry = handler?.isPayloadChanged === true && handler.body?.entryUses !== undefined;
       return {
         ...common,
         code: "RVN306",
@@ -39,7 +43,7 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
             : [
                 `Riven cannot rule out that two messages that differ in ${route === undefined ? "their routing key" : routedBy} compute the same key. They would go to different partitions, and one entry of \`${field}\` would exist twice.`,
               ],
-        help: helpForDerivedKey(field, key, handler),
+        help: isPassedToEntry && key.kind === "opaque" ? READ_KEY_FIRST : helpForDerivedKey(field, key, handler),
       };
     }
     case "from-state":

@@ -26,6 +26,7 @@ export function refuseLoans(step: PartitioningStep, arranged: Arrangement, keyed
     const inAccess = (access: StateAccess): Blocker | undefined =>
       findUncopyable(step, arranged, keyed, access) ?? findHeldCollection(step, arranged, access);
     const blocker =
+      findEntryUse(step, handler) ??
       findMisplaced(step, handler) ??
       inferFootprint(step.role, handler).accesses.map(inAccess).find(Boolean) ??
       findAlias(step, arranged, handler) ??
@@ -53,6 +54,21 @@ export function refuseHiddenClasses(step: PartitioningStep, { borrowers }: Arran
 function refuseLoan(step: PartitioningStep, { name }: Handler, blocker: Blocker): Diagnostic {
   const summary = `\`${name}\` cannot borrow the state that it needs`;
   return refuse(step, { ...blocker, code: "RVN360", summary, scenario: [blocker.because] });
+}
+
+/** Finds a use of an isolated entry, or of the field that holds it, which a loan would copy. */
+function findEntryUse({ role }: PartitioningStep, handler: Handler): Blocker | undefined {
+  const { accesses } = inferFootprint(role, handler);
+  const ofField = accesses.find(({ cell }) => role.isolated?.fields.includes(cell.field) === true);
+  const span = handler.body?.entryUses?.first ?? ofField?.span;
+  return (
+    span && {
+      span,
+      label: "this uses isolated entries, which cannot be copied",
+      because: "the handler would run in another process, on copies.",
+      help: `let \`${handler.name}\` use the entry of one key only. For a total, keep a \`Map\` of numbers beside the entries.`,
+    }
+  );
 }
 
 function findMisplaced(step: PartitioningStep, handler: Handler): Blocker | undefined {

@@ -125,6 +125,8 @@ export interface RoleSchema {
    * role does not start unless that is all of them.
    */
   readonly durableFrozen?: readonly string[];
+  /** The volatile state may hold objects of packages or of Node, so it never gets views. The role is not rewritten. */
+  readonly foreign?: true;
   /** An omitted argument could keep a durable object, so the original system refuses those arguments too. */
   readonly needsDefaults?: true;
   /** The message handlers. */

@@ -31,6 +31,7 @@ import { warnOfOpaqueRoles } from "./frontend/warnOfOpaqueRoles.ts";
 import { findModule } from "./frontend/config/protocolFolder.ts";
 import { readPlans, type PlansRead } from "./frontend/read/readPlans.ts";
 import { analyseProject, reuseAnalysis } from "./frontend/read/analyseRoles.ts";
+import { requestedChange } from "./frontend/read/requestedChange.ts";
 import { readProtocol } from "./frontend/read/readProtocol.ts";
 import { deriveSchema } from "./frontend/schema/deriveSchema.ts";
 import { digestMessageTypes } from "./frontend/schema/digestMessageTypes.ts";
@@ -256,7 +257,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...warnOfLostTimers(protocol),
         ...warnOfSplitWrites(protocol),
         ...warnOfUnreachableRecovery(protocol),
-        ...warnOfOpaqueRoles(protocol, language, applied.diagnostics),
+        ...warnOfOpaqueRoles(protocol, language, applied.diagnostics, rolesWithOnlyFront(open)),
         ...hintAtClockSkew(protocol, applied.rewrite),
         ...hintAtLoggedState(protocol, applied.rewrite),
         ...requested.diagnostics,
@@ -282,6 +283,10 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   return options.emit === false ? result : withOutput(open, result, options);
 }
 
+function rolesWithOnlyFront(open: OpenProject): readonly string[] {
+  return roleDeclarations(open.sources).flatMap((role) => (requestedChange(open, role) === "front" ? role.name : []));
+}
+
 /** Checks the accepted steps of all roles together. The order of messages comes last, because a plan may give it up. */
 export function checkRewrite(
   protocol: Protocol,
@@ -296,6 +301,9 @@ export function hasSummaries({ protocol }: CompileResult): boolean {
   return protocol.roles.some(({ isSummary }) => isSummary);
 }
 
+/** The errors in types and in predictors. */
+const NEEDS_NO_ANALYSIS: ReadonlySet<Diagnostic["code"]> = new Set(["RVN100", "RVN112", "RVN121", "RVN126", "RVN260"]);
+
 /**
  * Tests whether a summary may cause an error, a loan or the warning that a role is opaque, or may hide a warning.
  */
@@ -308,7 +316,7 @@ function needsPrecision(result: CompileResult): boolean {
   const hasDoubts = ({ opaque, handlers }: Role): boolean =>
     (opaque.length > 0 || handlers.some(isDoubtful)) && !handlers.some(isTooLong);
   return (
-    result.diagnostics.some(isError) ||
+    result.diagnostics.some((diagnostic) => isError(diagnostic) && !NEEDS_NO_ANALYSIS.has(diagnostic.code)) ||
     result.protocol.roles.some((role) => role.isSummary === true && (hasDoubts(role) || borrows(result.rewrite, role)))
   );
 }

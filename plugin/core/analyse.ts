@@ -94,6 +94,9 @@ function chooseArguments(create: () => LoadedWorld, declared: RoleDeclaration, d
   const differ = (a: Omitted | undefined, b: Omitted): boolean =>
     remaining(declared, a, declarations) !== remaining(declared, b, declarations);
   let best = attempt(differ(undefined, "wrappers") ? { ...declared, omitted: "wrappers" } : declared);
+  // Omitting an argument would only make a system refuse it.
+  const isSkipped = (best.result?.role ?? best.execution?.results[0])?.isSkipped === true;
+  if (isSkipped) return best.role === declared ? best : attempt({ ...declared, precision: "skipped" });
   if (!isFollowed(best) && differ("wrappers", "code")) best = attempt({ ...declared, omitted: "code" });
   if (isFollowed(best) || !differ("code", "instances")) return best;
   const last = attempt({ ...declared, omitted: "instances" });

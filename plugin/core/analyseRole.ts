@@ -79,6 +79,12 @@ const COMPARED_UNDECLARED = {
   fix: "declare that property in the type of the payload or the result, which may be a union. If only some members of a union have it, give it the optional type `undefined` in the others",
 };
 
+const SKIPPED = {
+  kind: "too-long",
+  what: "a large role that no plan rewrites",
+  fix: "add a plan that moves or partitions it",
+} as const;
+
 /** A role after its constructor, with the facts about that moment that the handlers will blur in the heap. */
 interface Constructed {
   readonly world: World;
@@ -293,6 +299,7 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
   return {
     ...(keyProperties && { keyProperties }),
     ...(instance.precision === "summary" && { isSummary: true }),
+    ...(instance.precision === "skipped" && { isSummary: true, isSkipped: true }),
     ...(role.isolated && { isolated: { fields: role.isolated.fields, sharedWith: durableFieldsInEntries(instance) } }),
     fields,
     handlers,
@@ -462,6 +469,7 @@ function activate(
     };
     return abandon(run, role, why, span);
   }
+  if (instance.precision === "skipped") return abandon(run, role, SKIPPED);
   const self: Data = run.data(run.terms.pure("this", []), pointerTo(root), { path: [], after: 0, scope: undefined });
   const { timer } = handler;
   const method = timer ? run.undefined : load(run, self, run.constant(handler.variant?.message ?? handler.name));

@@ -123,7 +123,7 @@ export interface Message {
 
 export interface AnalysedRole extends Pick<
   Role,
-  "isSummary" | "isolated" | "observesRestart" | "mayDiffer" | "keyProperties" | "omitted" | "opaque"
+  "isSummary" | "isSkipped" | "isolated" | "observesRestart" | "mayDiffer" | "keyProperties" | "omitted" | "opaque"
 > {
   /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
   readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "mayStartEmpty" | "copying">>;

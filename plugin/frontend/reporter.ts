@@ -57,7 +57,7 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN110: ["the call would throw, because only handlers receive messages."],
   RVN111: ["a write from outside a handler would bypass the runtime and any rewrite."],
   RVN121: ["payloads are encoded and decoded on every transport, and only plain data is certain to survive that."],
-  RVN122: ["the runtime could not observe changes to this value, or restore it after a crash."],
+  RVN122: ["no rewrite or log sees changes to it, so it must be volatile, in a role with at most a front."],
   RVN125: ["a `Ref` cannot be restored, and two `Ref`s to the same node would count as different keys."],
   RVN126: ["equal objects from two messages are different keys, so lookups miss and duplicates count twice."],
   RVN128: ["the analysis would miss the state that this code uses and the messages that it sends."],

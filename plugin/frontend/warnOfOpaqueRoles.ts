@@ -8,20 +8,26 @@ import type { Protocol, Role } from "../model/protocol.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
 import { overlap } from "../model/span.ts";
 
-/** Gives one warning for each cause, at its first place, unless a violation of the language or a refusal reports it. */
+/**
+ * Gives one warning for each cause, at its first place, unless a violation of the language or a refusal reports it.
+ *
+ * @param withOnlyFront The roles whose plans need no analysis.
+ */
 export function warnOfOpaqueRoles(
   { roles }: Protocol,
   violations: readonly Diagnostic[],
   refusals: readonly Diagnostic[],
+  withOnlyFront: readonly string[],
 ): readonly Diagnostic[] {
   const reaches = violations.flatMap((violation) => reachOf(violation) ?? []);
-  if (reaches.includes("everything")) return [];
+  // A skipped role may change whatever it shares with the others, which makes those opaque too.
+  if (reaches.includes("everything") || roles.some(({ isSkipped }) => isSkipped)) return [];
   const mayBeConsequence = reaches.some((reach) => reach !== "itself");
   const errors = [...violations, ...refusals.filter((refusal) => !followsFrom(violations, refusal))]
     .filter((diagnostic) => reachOf(diagnostic) !== undefined)
     .map(({ span }) => span);
   const found = roles
-    .filter(({ external }) => !external)
+    .filter(({ name, external }) => !external && !withOnlyFront.includes(name))
     .flatMap((role) => opaqueCausesIn(role).map((construct) => ({ role: role.name, ...construct })))
     // A member that the library lacks is a cause of its own.
     .filter(({ why }) => !mayBeConsequence || hasKind(why, "unknown-member"));

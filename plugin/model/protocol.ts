@@ -231,6 +231,10 @@ export interface Role {
   readonly opaque: readonly { readonly why: Reason; readonly span: Span }[];
   /** The role is large, and its handlers are only summarised: they are inexact, and have no regions. */
   readonly isSummary?: true;
+  /** The role is large, and no plan needs its effects, so all of its handlers count as opaque. Implies `isSummary`. */
+  readonly isSkipped?: true;
+  /** The type of a volatile field has an object that the runtime cannot observe. Such a role is opaque. */
+  readonly hasForeignFields?: true;
   /** The optional arguments that the analysis has assumed to be omitted. Only a rewritten system enforces that. */
   readonly omitted?: Omitted;
   /**

@@ -10,6 +10,9 @@
  * If the durable fields can share no object with the volatile ones, and nothing else needs to know their writes, the
  * volatile state is *untracked*. Only the durable fields then pass the membrane; see kernel/host/plainState.ts.
  *
+ * Volatile state that may hold objects of packages is always untracked, because a view would break their `#` fields and
+ * native methods. The durable data of such a role is frozen, so no write through the volatile state can change it.
+ *
  * The entries of an isolated field never get views; see isolatedEntries.ts.
  *
  * A Uint8Array cannot be wrapped, so its contents are copied when an activation first accesses it.
@@ -34,6 +37,9 @@ import { installDormantField, installField, installLateFields } from "./membrane
 import { StateTracker } from "./membraneTracker.ts";
 import { hasFixedProperty } from "./trackedRecord.ts";
 
+/** The one cell that stands for untracked state. */
+const VOLATILE_STATE = { field: "(volatile state)", keys: [] };
+
 /**
  * Wraps the state of a constructed role or component. State is every own property, except for the functions and
  * topology bindings that no handler has replaced. Afterwards the instance must be accessed only through the membrane.
@@ -55,8 +61,9 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   tracker.isOnlyObserved = observer !== undefined && !needsViews;
   tracker.instance = instance;
   if (durable !== undefined && mayLogObjects === true) refuseNativePrivates(instance);
+  const tracksVolatile = tracker.isTracked && options.foreign !== true;
   for (const { name, value } of stateOf(instance))
-    if (tracker.isTracked || durable?.state.names.includes(name) === true) installField(instance, name, value, tracker);
+    if (tracksVolatile || durable?.state.names.includes(name) === true) installField(instance, name, value, tracker);
   if (durable !== undefined) connectLog(instance, tracker, durable, options.frozen);
   tracker.primitiveSlots = primitives?.flatMap((name) => tracker.slots.get(name) ?? []) ?? [];
   // A helper object may refer back to its role, which needs no view.
@@ -65,7 +72,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const hasClosures = options.continuations?.wasUsed === true || [...initial.values()].some(holdsFunction);
   if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
   durable?.state.guardAliases(instance.constructor.name, initial, options.continuations?.wasSuspended);
-  return tracker.isTracked
+  return tracksVolatile
     ? trackAllFields(instance, tracker, hasClosures, options)
     : trackDurableFields(instance, tracker, options);
 }
@@ -93,7 +100,7 @@ function connectLog(
 }
 
 function trackDurableFields(instance: object, tracker: StateTracker, options: MembraneOptions): StateMembrane {
-  const { guard, durable } = options;
+  const { guard, durable, observer } = options;
   durable?.state.watch(tracker, durable.dependencies);
   const plain = plainState(instance, options, tracker.slots);
   return {
@@ -101,6 +108,8 @@ function trackDurableFields(instance: object, tracker: StateTracker, options: Me
     begin: () => {
       tracker.begin();
       plain.begin();
+      // Any activation may change the volatile state, so the verifier must keep the order of all.
+      observer?.onWrite(VOLATILE_STATE, "value", undefined, false);
     },
     conclude: () => {
       tracker.conclude();

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { Engine } from "../../plugin/editor/engine/engine.ts";
-import { effort } from "../../plugin/core/memory/precision.ts";
+import { effort, LARGE_ACTIVATION } from "../../plugin/core/memory/precision.ts";
 import { compile, compileProject, type CompileOptions, type CompileResult } from "../../plugin/pipeline.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { serverFixture } from "../support/serverFixture.ts";
@@ -105,5 +105,26 @@ describe("a large role", () => {
 
   it("is analysed precisely in a search for rewrites", () => {
     expect(isSummarised(compileServer(large(), BY_KEY, { explore: true, emit: false }))).toBe(false);
+  });
+});
+
+describe("a large role that is not rewritten", () => {
+  function check(members: string) {
+    const { "protocol.ts": protocol = "" } = serverFixture(members, BY_KEY).files;
+    return measure(() => compileProject(openInMemory({ "protocol.ts": protocol })));
+  }
+
+  it("is not analysed, and may then send anything", () => {
+    const { diagnostics, steps, schema } = check(`${large()} @Durable() private count = 0;`);
+    expect(diagnostics).toEqual([]);
+    expect(steps).toBeLessThan(2 * LARGE_ACTIVATION);
+    expect(schema?.roles["Client"]?.handlers["got"]?.senders).toContain("Server");
+    expect(schema?.payloads).toEqual({});
+  });
+
+  it("is analysed if a durable field holds objects", () => {
+    const { diagnostics, protocol } = check(`${large()} @Durable() private rows: { n: number }[] = [];`);
+    expect(diagnostics).toEqual([]);
+    expect(protocol.roles.some(({ isSkipped }) => isSkipped)).toBe(false);
   });
 });

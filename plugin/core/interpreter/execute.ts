@@ -279,6 +279,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   run.steps += 1;
   effort.steps += 1;
   if (run.steps > LARGE_ACTIVATION && run.instance.precision === "automatic") run.summarise();
+  if (run.steps > LARGE_ACTIVATION && run.instance.precision === "optional") run.skip();
   const share = run.instance.isTooLong === true ? SHARE_WHEN_OPAQUE : 1;
   if (run.steps > MAX_STEPS * share || run.log.events.length > MAX_EVENTS * share) return stop(run);
   const { operands } = run.terms;

@@ -307,6 +307,14 @@ export class Activation {
     return this.phase === "handler" && this.instance.precision === "summary";
   }
 
+  /** Ends the analysis of this activation, and of all others of the role; see precision.ts. */
+  skip(): never {
+    this.instance.precision = "skipped";
+    // The earlier activations must run again, and be skipped too.
+    this.heap.version += 1;
+    throw new RangeError("The activation is too large.");
+  }
+
   /** Continues as a summary, as all later activations of the role will; see precision.ts. */
   summarise(): void {
     // The earlier activations must run again, because a role has regions for all of its handlers or for none.

@@ -10,10 +10,15 @@
  * - Opaque terms list no dependences, and a costly function is inlined once. Any activation that exhausts its
  *   `DependenceBudget` does the same, and is marked inexact, so no rule trusts its guards or its terms.
  * - The handlers have no regions, so nothing can be sliced from them.
+ *
+ * If no role is rewritten, a large role does not even get a summary. Each of its handlers is then opaque.
  */
 
-/** With `automatic`, a role is summarised once one of its activations has taken {@link LARGE_ACTIVATION} steps. */
-export type Precision = "precise" | "automatic" | "summary";
+/**
+ * Once an activation of a role has taken {@link LARGE_ACTIVATION} steps, `automatic` becomes `summary`, and `optional`
+ * becomes `skipped`.
+ */
+export type Precision = "precise" | "automatic" | "summary" | "optional" | "skipped";
 
 /** The largest activation of the PBFT sample takes 2,300 steps. Those of an order book with deep calls take 20,000. */
 export const LARGE_ACTIVATION = 3000;

@@ -35,6 +35,8 @@ import { named } from "../types/describeType.ts";
 import { classifyResult, holdsCode } from "../types/typeKinds.ts";
 import { describePayload } from "../types/payloadType.ts";
 import { describeKeyInput } from "./keyInput.ts";
+import { durableObjects } from "./durableObjects.ts";
+import { requestedChange } from "./requestedChange.ts";
 import { listedClasses } from "./listedClasses.ts";
 import { entryClasses, isolatedFields } from "./readIsolated.ts";
 import { durableFields, fieldDeclarations, timerNames } from "./readFields.ts";
@@ -107,14 +109,16 @@ export function analyseProject(
   const known = analyses.get(open);
   const isTooCoarse = precision === "precise" && known?.hasSummaries === true;
   if (known !== undefined && !isTooCoarse) return known;
-  const subjects = roleDeclarations(open.sources)
-    .filter(({ external }) => !external)
-    .map((declaration) => ({
-      ...declaration,
-      methods: handlerMethods(declaration, open.root),
-      precision,
-      isolated: isolatedFields(open, declaration),
-    }));
+  const servers = roleDeclarations(open.sources).filter(({ external }) => !external);
+  // The proofs of a rewritten role may use what any other role sends, or does to the modules.
+  const needsEffects = precision !== "automatic" || servers.some((role) => requestedChange(open, role) === "rewrite");
+  const subjects = servers.map((declaration): Subject => ({
+    ...declaration,
+    methods: handlerMethods(declaration, open.root),
+    isolated: isolatedFields(open, declaration),
+    // Only the analysis can tell whether durable objects must be frozen.
+    precision: needsEffects || durableObjects(open, declaration.node).length > 0 ? precision : "optional",
+  }));
   const analysis = analyseClasses(open, subjects, { cache: open.cache, beforeHandler });
   analyses.set(open, analysis);
   return analysis;

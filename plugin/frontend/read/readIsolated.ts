@@ -21,7 +21,8 @@ export function isolatedFields({ plan }: OpenProject, role: RoleDeclaration): re
   return [...new Set(names.filter((name) => typeof name === "string"))];
 }
 
-function componentsOf(plan: OpenProject["plan"], role: RoleDeclaration): readonly Node[] {
+/** Lists the values of the components in the plan of a role. */
+export function componentsOf(plan: OpenProject["plan"], role: RoleDeclaration): readonly Node[] {
   const exported = plan?.getExportAssignment((assignment) => !assignment.isExportEquals());
   return (exported?.getDescendantsOfKind(SyntaxKind.CallExpression) ?? [])
     .filter((call) => isPlanOf(call, role))

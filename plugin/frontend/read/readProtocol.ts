@@ -21,6 +21,7 @@ import { spanBetween, spanOf } from "../syntax/source/spanOf.ts";
 import { typeText } from "../types/typeText.ts";
 import { analyseProject, rolesOf, type ProjectAnalysis, type ProjectOptions } from "./analyseRoles.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
+import { foreignFields } from "./foreignState.ts";
 import { inheritanceBlockers } from "./inheritance.ts";
 import { readColumns } from "./readColumns.ts";
 import { durableFields, fieldDeclarations, type FieldDeclaration } from "./readFields.ts";
@@ -184,6 +185,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
 
   const fields = fieldDeclarations(owner).flatMap((field) => readFields(field));
   const declared = new Set([...members, ...fields].map(({ name }) => name));
+  const foreignState = foreignFields(open, declaration);
   const undeclared = analysed?.properties.filter((name) => !declared.has(name)) ?? [];
   return {
     name: declaration.name,
@@ -206,6 +208,8 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,
     ...(analysed?.isSummary && { isSummary: true }),
+    ...(analysed?.isSkipped && { isSkipped: true }),
+    ...(foreignState.length > 0 && { hasForeignFields: true }),
     ...(analysed?.omitted && { omitted: analysed.omitted }),
     ...(analysed?.keyProperties && { keyProperties: analysed.keyProperties }),
     ...(analysed?.mayDiffer && { mayDiffer: analysed.mayDiffer }),
@@ -215,6 +219,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
     opaque: [
       ...active.flatMap(({ why, span: at }) => (why === undefined ? [] : [{ why, span: at }])),
       ...inheritanceBlockers(owner, span),
+      ...foreignState,
       ...(analysed?.opaque ?? []),
     ],
   };

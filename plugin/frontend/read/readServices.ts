@@ -1,13 +1,13 @@
 /** Reads what `@Service` implies: a plan that partitions the class, and a client that calls it. */
-import { SyntaxKind, type Expression } from "ts-morph";
+import type { Expression } from "ts-morph";
 import { SERVICE_CLIENT } from "../../../decorators/schema.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";
 import type { Report } from "../reporter.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
-import { withoutAssertions } from "../syntax/literalOf.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
+import { requestedChange } from "./requestedChange.ts";
 import { readComponent } from "./readComponents.ts";
 
 const OPTIONS = ["ahead", "by", "borrows", "isolated", "order", "restart"];
@@ -15,11 +15,8 @@ const OPTIONS = ["ahead", "by", "borrows", "isolated", "order", "restart"];
 /** The number with which a service is verified, and deployed by default. On threads it follows the cores. */
 const PARTITIONS = 2;
 
-export function readServicePlan(
-  { name, decorator }: RoleDeclaration,
-  open: OpenProject,
-  report: Report,
-): RequestedPlan {
+export function readServicePlan(role: RoleDeclaration, open: OpenProject, report: Report): RequestedPlan {
+  const { name, decorator } = role;
   const span = spanOf(decorator.node, open.root);
   // RVN120 reports an argument that is no literal.
   const [options] = decorator.computed === undefined ? (decorator.node.getArguments() as Expression[]) : [];
@@ -33,14 +30,7 @@ export function readServicePlan(
   const main = { ...partitioning, span, into };
   if (ahead === undefined) return { role: name, span, components: [main] };
   const front = { name: "front", nameSpan: span, moves: undefined, by: undefined, into, ahead };
-  return { role: name, span, components: hasOnlyFront(decorator) ? [front] : [main, front] };
-}
-
-/** Tests whether `ahead` is the only option of a service. Each of the others concerns a partitioning. */
-export function hasOnlyFront({ node }: RoleDeclaration["decorator"]): boolean {
-  const [options] = node.getArguments() as Expression[];
-  const object = options && withoutAssertions(options).asKind(SyntaxKind.ObjectLiteralExpression);
-  return object?.getProperties().length === 1 && object.getProperty("ahead") !== undefined;
+  return { role: name, span, components: requestedChange(open, role) === "front" ? [front] : [main, front] };
 }
 
 /** Models the application as an external role that receives only replies, so that no rule needs to know about services. */

@@ -6,7 +6,6 @@ import {
   type NamedSchema,
   type ProtocolSchema,
   type RoleSchema,
-  type Schema,
 } from "../../../decorators/schema.ts";
 import { ts } from "ts-morph";
 import type { Reliance } from "../../model/component.ts";
@@ -15,14 +14,16 @@ import { findRole, writesTo, type Handler, type Protocol, type Role } from "../.
 import { durableMembers, mutableDurableFields } from "../checkDurableData.ts";
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
+import { durableObjects } from "../read/durableObjects.ts";
 import { injectedTimers } from "../read/injectedClasses.ts";
 import { readProtocol } from "../read/readProtocol.ts";
 import { readSignatures } from "../read/signatures.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { named } from "../types/describeType.ts";
-import { exchangesObjects, isReadonlyProperty } from "../types/frozenData.ts";
+import { exchangesObjects } from "../types/frozenData.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
+import { mayHoldForeignObjects } from "./foreignObjects.ts";
 import { isFollowed, payloadFacts } from "./payloadFacts.ts";
 import { derivePlanRules } from "./planRules.ts";
 import { permittedSenders } from "./senders.ts";
@@ -37,7 +38,7 @@ export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
   const { project } = opened;
   const protocol = readProtocol(project);
   // A summary may call a role opaque that the precise analysis follows.
-  const isDoubtful = protocol.roles.some((role) => role.isSummary === true && freezesData(role));
+  const isDoubtful = protocol.roles.some((role) => role.isSummary === true && !role.isSkipped && freezesData(role));
   return deriveSchema(project, isDoubtful ? readProtocol(project, { precision: "precise" }) : protocol);
 }
 
@@ -112,9 +113,8 @@ export function deriveSchema(
     const [constructor] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     const [rest] = constructor?.parameters.flatMap((parameter) => describeParameter(parameter, true)) ?? [];
     const durable = durableMembers(role);
-    const durablePrimitives = durable
-      .map(({ name }) => name)
-      .filter((name) => holdsOnlyPrimitives(describe(typeOf(name)), isReadonly(instance.getProperty(name))));
+    const withObjects = durableObjects(open, node);
+    const durablePrimitives = durable.map(({ name }) => name).filter((name) => !withObjects.includes(name));
     const omitsCode = role.omitted === "code" || role.omitted === "instances";
     const mayKeepObjects = (parameter: ts.Symbol): boolean =>
       exchangesObjects(checker.getTypeOfSymbol(parameter), checker);
@@ -142,6 +142,7 @@ export function deriveSchema(
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
       ...(durablePrimitives.length > 0 && { durablePrimitives }),
       ...(freezesData(role) && !isForced && { durableFrozen: listFrozen(role) }),
+      ...(mayHoldForeignObjects(open, role, declaration) && { foreign: true }),
       ...(needsDefaults === true && { needsDefaults }),
       handlers: describeHandlers(role),
     };
@@ -163,23 +164,6 @@ export function deriveSchema(
 function listenedFields({ isolated, handlers }: Role): readonly string[] {
   const registering = handlers.filter(({ body }) => body?.entryUses?.hasListener === true);
   return (isolated?.fields ?? []).filter((field) => registering.some((handler) => writesTo(handler, field).length > 0));
-}
-
-/** A collection must be `readonly`, because after `this.seen = next` the local `next` would be a second name for it. */
-function holdsOnlyPrimitives(schema: Schema, isFixed: boolean): boolean {
-  if (schema.kind === "map") return isFixed && isPrimitive(schema.value);
-  if (schema.kind === "set") return isFixed && isPrimitive(schema.element);
-  return isPrimitive(schema);
-}
-
-const PRIMITIVE_KINDS = ["string", "number", "boolean", "bigint", "null", "undefined", "literal"];
-
-function isPrimitive(schema: Schema): boolean {
-  return schema.kind === "union" ? schema.members.every(isPrimitive) : PRIMITIVE_KINDS.includes(schema.kind);
-}
-
-function isReadonly(field: ts.Symbol | undefined): boolean {
-  return field !== undefined && isReadonlyProperty(field);
 }
 
 /** Tests whether an internal role may send a payload that does not have the type that `receiver` declares. */

@@ -25,6 +25,8 @@ export interface NotPlain {
   readonly path: readonly string[];
   /** The declaration of the last property on the path, if it is in the project. */
   readonly declaration: Node | undefined;
+  /** The type of the keys, if the problem is their identity. */
+  readonly key?: Type;
 }
 
 const CONTAINERS = new Set(["Array", "ReadonlyArray", "Map", "ReadonlyMap", "Set", "ReadonlySet"]);
@@ -52,6 +54,20 @@ export function notPlain(
   return search(type, at, [], undefined, { seen: new Set(), checker, use, tested });
 }
 
+/**
+ * Finds a position in the type of a volatile field that is wrong even if the runtime does not observe the field: a
+ * reference, a lattice, or a key that is plain data and so may come from a message.
+ */
+export function notHoldable(type: Type, at: Node, checker: ts.TypeChecker): NotPlain | undefined {
+  return search(type, at, [], undefined, {
+    seen: new Set(),
+    checker,
+    use: "volatile",
+    tested: [],
+    admitsForeign: true,
+  });
+}
+
 /** Lists the author's classes that occur at any depth in the type of a message. */
 export function classesIn(type: Type, at: Node, checker: ts.TypeChecker): readonly ClassDeclaration[] {
   const classes: ClassDeclaration[] = [];
@@ -70,9 +86,18 @@ interface Walk {
   readonly use: Use;
   readonly tested: readonly string[];
   readonly classes?: ClassDeclaration[];
+  readonly admitsForeign?: boolean;
 }
 
-function search(
+function search(...position: Parameters<typeof examine>): NotPlain | undefined {
+  const [, at, , , { admitsForeign = false, checker }] = position;
+  const problem = examine(...position);
+  if (!admitsForeign || problem === undefined) return problem;
+  const isForeignKey = problem.key !== undefined && notPlain(problem.key, at, checker) !== undefined;
+  return problem.kind === "other" || isForeignKey ? undefined : problem;
+}
+
+function examine(
   type: Type,
   at: Node,
   path: readonly string[],
@@ -286,7 +311,7 @@ function container(
   if (key !== undefined && !name.endsWith("Array")) {
     const place = name.endsWith("Map") ? "a key" : "an element";
     if (isRef(key)) return found(`a Ref as ${place}`, "ref");
-    if (hasIdentity(key)) return found(`an object as ${place}`, "identity");
+    if (hasIdentity(key)) return { ...found(`an object as ${place}`, "identity"), key };
   }
   return first(args, (part) => inside(part, "[]"));
 }

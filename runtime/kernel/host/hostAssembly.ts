@@ -360,10 +360,10 @@ export class HostAssembly {
     const { observer, tracksAll, parts } = this.options;
     const { role, deployed } = this.routes;
     if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
-    const { durableFrozen: frozen, isolated } = roleSchemaOf(this.options.deployment.schema, role.name) ?? {};
+    const { durableFrozen: frozen, isolated, foreign } = roleSchemaOf(this.options.deployment.schema, role.name) ?? {};
     const loansNeedViews = this.ownership?.needsViews(object) === true;
     const isWatched = this.durability !== undefined || observer !== undefined || tracksAll === true;
-    if (!isWatched && !loansNeedViews) return plainState(object, { guard: this.ownership, isolated });
+    if (!isWatched && !loansNeedViews) return plainState(object, { guard: this.ownership, isolated, foreign });
     const primitives = this.#durablePrimitives();
     const own = this.coordination?.own ?? [];
     // A restart would repeat the fault of a logged round, so an instance with those must be able to undo it.
@@ -376,6 +376,7 @@ export class HostAssembly {
       primitives,
       frozen,
       isolated,
+      foreign,
       tracksAll,
       undoesFaults,
     });

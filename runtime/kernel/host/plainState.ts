@@ -26,7 +26,7 @@ export function stateOf(instance: object): readonly FieldSlot[] {
 /** @param tracked The fields that the membrane has taken, which are the durable ones. */
 export function plainState(
   instance: object,
-  { guard, isolated = [] }: Pick<MembraneOptions, "guard" | "isolated">,
+  { guard, isolated = [], foreign }: Pick<MembraneOptions, "guard" | "isolated" | "foreign">,
   tracked: ReadonlyMap<string, FieldSlot> = new Map(),
 ): StateMembrane {
   const setIdle = (isIdle: boolean): void => {
@@ -51,7 +51,11 @@ export function plainState(
       const slot = tracked.get(field);
       return containerOf(slot === undefined ? followPath(instance, field.split(".")) : slot.value);
     },
-    inspect: (id) => inspectState(instance, new Map(fields().map((slot) => [slot.name, slot])), id, isolated),
+    inspect: (id) => {
+      // An object of a package cannot be copied, so an invariant gets such fields as they are.
+      const copied = foreign === true ? [...tracked.values()] : fields();
+      return inspectState(instance, new Map(copied.map((slot) => [slot.name, slot])), id, isolated);
+    },
     canUndo: false,
     hasUsedEntry: () => false,
     closeRecords: () => undefined,

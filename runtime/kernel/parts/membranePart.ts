@@ -23,6 +23,8 @@ export interface MembraneOptions {
   readonly frozen?: readonly string[] | undefined;
   /** See `RoleSchema.isolated`. */
   readonly isolated?: readonly string[] | undefined;
+  /** See `RoleSchema.foreign`. */
+  readonly foreign?: boolean | undefined;
   /** Tracks state that a deployment would not. */
   readonly tracksAll?: boolean | undefined;
   /** Tracks all state, so that the host can undo any activation. */

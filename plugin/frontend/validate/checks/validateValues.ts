@@ -1,4 +1,3 @@
-import { isBuiltin } from "node:module";
 import {
   Node,
   SyntaxKind,
@@ -15,21 +14,21 @@ import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { contains } from "../../../model/span.ts";
 import { foreignDecorators } from "../../read/foreignDecorators.ts";
 import { externalName } from "../../syntax/externalName.ts";
-import { isAssigned } from "../../syntax/references.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
-import { isBinding } from "../../syntax/riven/rivenName.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { parameterNames, parametersOf } from "../../types/parameterNames.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { findLiveCode } from "../liveCode.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
-import { classesIn, comesFromSink, isBehaviour, notPlain, type NotPlain } from "../../syntax/plainData.ts";
+import { classesIn, comesFromSink, isBehaviour, notHoldable, notPlain, type NotPlain } from "../../syntax/plainData.ts";
 import { isMessage, type RoleCode } from "../roleCode.ts";
 import { holdsCode } from "../../types/typeKinds.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { isolatedFields } from "../../read/readIsolated.ts";
+import { isBound, isKeptInstance, mayBeForeign } from "../../read/foreignState.ts";
+import { requestedChange } from "../../read/requestedChange.ts";
 import { declaredFields } from "../../read/readFields.ts";
 
 /**
@@ -164,17 +163,19 @@ function checkDecoratedReplies({ roles, ask, report, checker }: Check): void {
 
 function checkFields({ role, classes }: RoleCode, check: Check): void {
   const isolated = isolatedFields(check.open, role);
+  const admitsForeign = requestedChange(check.open, role) !== "rewrite";
   for (const field of classes.flatMap(declaredFields)) {
     const holdsState = Node.isParameterDeclaration(field) || !isBound(field);
-    if (holdsState && !isolated.includes(field.getName())) checkField(field, role.name, check);
+    if (holdsState && !isolated.includes(field.getName())) checkField(field, role.name, admitsForeign, check);
   }
 }
 
 /**
- * Reports the instances of packages that the state holds behind a type that hides them, such as an interface or `any`.
+ * Reports the instances of packages that the state of a rewritten role holds behind a type that hides them, such as an interface or `any`.
  */
 function checkPackageInstances(check: Check): void {
-  const { roles, analysis, diagnostics, checker, open, report } = check;
+  const { analysis, diagnostics, checker, open, report } = check;
+  const roles = check.roles.filter(({ role }) => requestedChange(open, role) === "rewrite");
   if (diagnostics.some(({ code }) => code === "RVN122")) return;
   const held = roles
     .flatMap(({ role }) => analysis.role(role.node)?.classes ?? [])
@@ -192,34 +193,17 @@ function checkPackageInstances(check: Check): void {
   }
 }
 
-function isKeptInstance(node: Node): boolean {
-  const module = Node.isNewExpression(node) ? externalName(node.getExpression())?.module : undefined;
-  if (module === undefined || isBuiltin(module)) return false;
-  const holder = node.getParent();
-  if (Node.isPropertyDeclaration(holder)) return !holder.isStatic();
-  if (Node.isParameterDeclaration(holder)) return holder.isParameterProperty();
-  const target = Node.isBinaryExpression(holder) ? holder.getLeft() : undefined;
-  return (
-    Node.isPropertyAccessExpression(target) &&
-    Node.isThisExpression(target.getExpression()) &&
-    isAssigned(target.compilerNode)
-  );
-}
-
-/** Tests whether a field is bound to a runtime facility instead of holding state. */
-function isBound(field: PropertyDeclaration): boolean {
-  const written = field.getInitializer();
-  const isOthers = Node.isPropertyAccessExpression(written) && written.getName() === "others";
-  return isBinding(isOthers ? written.getExpression() : written);
-}
-
 function checkField(
   field: PropertyDeclaration | ParameterDeclaration,
   role: string,
+  admitsForeign: boolean,
   { ask, report, open, checker, diagnostics }: Check,
 ): void {
   const use = Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined ? "durable" : "volatile";
-  const problem = ask(field, "is plain data", () => notPlain(field.getType(), field, checker, use));
+  const problem =
+    admitsForeign && mayBeForeign(field)
+      ? ask(field, "can be held", () => notHoldable(field.getType(), field, checker))
+      : ask(field, "is plain data", () => notPlain(field.getType(), field, checker, use));
   if (problem === undefined) return;
   if (use === "volatile" && comesFromSink(field)) return;
   if (latticeOf(field.getType()) !== undefined) return; // see validateLattices

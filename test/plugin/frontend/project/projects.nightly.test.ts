@@ -383,6 +383,8 @@ test.each([
       export declare class Lazy { get x(): number }
       declare global { interface Errno extends Error { code?: string } interface HostException extends Error {} var HostException: new () => HostException; }`,
     "node_modules/cache/package.json": { types: "index.d.ts" },
+    "p/riven.plan.ts": `import { plan } from "riven"; import { Store } from "./protocol.js";
+      export default plan(Store, { main: { by: "id", into: 2 } });`,
     "p/protocol.ts": `import { On, Role } from "riven"; import { Cache, Lazy, Missing, Point } from "cache";
       interface Ids { add(id: string): void }
       class Cached { private cache = new Cache(); add(id: string): void { this.cache.add(id); } }

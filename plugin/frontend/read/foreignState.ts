@@ -1,0 +1,71 @@
+/**
+ * Finds the objects in volatile state that the runtime cannot observe, such as those of packages and of Node. A role may
+ * hold them if its own class runs: no proof then depends on its state.
+ */
+import { isBuiltin } from "node:module";
+import { Node, type ParameterDeclaration, type PropertyDeclaration } from "ts-morph";
+import type { OpaqueConstruct } from "../../model/effect.ts";
+import type { OpenProject } from "../project/project.ts";
+import { askAnew } from "../syntax/ask.ts";
+import { externalName } from "../syntax/externalName.ts";
+import { lineageOf } from "../syntax/lineage.ts";
+import { comesFromSink, notHoldable, notPlain } from "../syntax/plainData.ts";
+import { isAssigned } from "../syntax/references.ts";
+import { decoratorOf } from "../syntax/riven/decoratorOf.ts";
+import { isBinding } from "../syntax/riven/rivenName.ts";
+import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
+import { declaredFields } from "./readFields.ts";
+import { requestedChange } from "./requestedChange.ts";
+
+type Field = PropertyDeclaration | ParameterDeclaration;
+
+/** Lists the fields of a role that may hold such objects, and do. Each makes the role opaque. */
+export function foreignFields(open: OpenProject, role: RoleDeclaration): readonly OpaqueConstruct[] {
+  if (role.external || requestedChange(open, role) === "rewrite") return [];
+  const { checker, root, cache } = open;
+  const ask = cache?.ask ?? askAnew;
+  return lineageOf(role.node)
+    .classes.flatMap(declaredFields)
+    .filter((field) => mayBeForeign(field) && !isBound(field) && !comesFromSink(field))
+    .flatMap((field) => {
+      const problem = ask(field, "holds a foreign object", () => {
+        const found = notPlain(field.getType(), field, checker, "volatile");
+        return found && notHoldable(field.getType(), field, checker) === undefined ? found : undefined;
+      });
+      if (problem === undefined) return [];
+      const why = {
+        what: `the field \`${field.getName()}\`, which holds ${problem.what}`,
+        fix: "store only data and instances of your own classes, if the role is to be partitioned or decoupled",
+      };
+      return [{ why, span: spanOf(field.getNameNode(), root) }];
+    });
+}
+
+/** Each node and each restart needs state of its own, and an argument that is not plain data cannot be copied. */
+export function mayBeForeign(field: Field): boolean {
+  return Node.isParameterDeclaration(field) ? field.hasInitializer() : decoratorOf(field, "Durable") === undefined;
+}
+
+/** Tests whether a field is bound to a runtime facility instead of holding state. */
+export function isBound(field: Field): boolean {
+  if (Node.isParameterDeclaration(field)) return false;
+  const written = field.getInitializer();
+  const isOthers = Node.isPropertyAccessExpression(written) && written.getName() === "others";
+  return isBinding(isOthers ? written.getExpression() : written);
+}
+
+/** Tests for `this.cache = new Cache()`, where a package declares the class, whatever the type of the property. */
+export function isKeptInstance(node: Node): boolean {
+  const module = Node.isNewExpression(node) ? externalName(node.getExpression())?.module : undefined;
+  if (module === undefined || isBuiltin(module)) return false;
+  const holder = node.getParent();
+  if (Node.isPropertyDeclaration(holder)) return !holder.isStatic();
+  if (Node.isParameterDeclaration(holder)) return holder.isParameterProperty();
+  const target = Node.isBinaryExpression(holder) ? holder.getLeft() : undefined;
+  return (
+    Node.isPropertyAccessExpression(target) &&
+    Node.isThisExpression(target.getExpression()) &&
+    isAssigned(target.compilerNode)
+  );
+}

@@ -20,7 +20,7 @@ export {
 export { siblingDigest } from "./network/cluster/siblings.ts";
 export { type Contract, contractOf } from "./network/cluster/contract.ts";
 export { findConflicts, findLayoutDifference } from "./network/cluster/compatibility.ts";
-export { resetAmbient } from "./kernel/scope/hostScope.ts";
+export { resetAmbient, runningScope } from "./kernel/scope/hostScope.ts";
 export {
   declaredMembership,
   deployMembership,
@@ -43,7 +43,7 @@ export { type Guard, type DeadLetter, type HostCounters } from "./kernel/host/ho
 export { NodeRuntime } from "./kernel/host/nodeRuntime.ts";
 export { OutcomeUnknown } from "./kernel/system/replies.ts";
 export { CONTINUATIONS, INITIAL_PROMISES } from "./async/continuations.ts";
-export type { InputKind, InputSource, InputValues, Named } from "./kernel/scope/inputs.ts";
+export { type InputKind, Inputs, type InputSource, type InputValues, type Named } from "./kernel/scope/inputs.ts";
 export { OwnershipError } from "./kernel/host/ownershipError.ts";
 export { createTcpRuntime, type TcpRuntime } from "./network/process/tcpRuntime.ts";
 export { nodeShapeOf } from "./network/process/nodeProcess.ts";

@@ -2,6 +2,8 @@
 import { createDiagnostic, type Diagnostic } from "../../plugin/diagnostics/index.ts";
 import { messageOf, type Span } from "../../plugin/model/index.ts";
 import type { CompileResult } from "../../plugin/internal.ts";
+import { mayComeFromSharing } from "../verify/campaign/isolation.ts";
+import type { Problem } from "../verify/verdict.ts";
 import type { FoundCounterexample, VerificationReport } from "../verify/worker/job.ts";
 
 type Compiled = Pick<CompileResult, "protocol" | "plans">;
@@ -53,10 +55,25 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
   const hostCalls = caveats
     .filter(({ kind }) => kind === "host call")
     .map(({ summary }) => `runs were discarded, because ${summary}`);
+  const untested = caveats
+    .filter(({ kind }) => kind === "isolation")
+    .slice(0, 1)
+    .map(({ summary }) =>
+      createDiagnostic(
+        "RVN435",
+        "the isolation of the entries is untested",
+        isolatedSpan(compiled, undefined) ?? plan,
+        {
+          label: "the verifier could not test this declaration",
+          scenario: [asNote(summary)],
+          help: "check by hand that the code which the note names keeps nothing that two entries share.",
+        },
+      ),
+    );
   const reason =
     unfinishedRuns > 0
       ? "the runs did not become quiescent"
-      : caveats.length > 0
+      : caveats.some(({ kind }) => kind !== "isolation" && kind !== "unfired timer")
         ? "every run was discarded"
         : "no run reached it";
   const unverified =
@@ -67,6 +84,7 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
     ...errors,
     ...runaways,
     ...warnOfMisses(report, compiled),
+    ...untested,
     ...[...skipped, ...hostCalls, ...unverified].map((cause) =>
       createDiagnostic("RVN435", "verification of the rewrite is incomplete", plan, { scenario: [asNote(cause)] }),
     ),
@@ -109,7 +127,7 @@ function diagnoseCounterexample(
   const isProtocolsFault = problem.kind === "invariant" || problem.kind === "assumption";
   const headline = isProtocolsFault
     ? "the protocol violates one of its own declarations in a simulated run"
-    : problem.kind === "crash" || problem.kind === "ownership"
+    : ["crash", "ownership", "timer"].includes(problem.kind)
       ? "a simulated run of the rewritten protocol fails"
       : "the rewritten protocol behaves differently from the original";
   const omitted = history.length - LONGEST_HISTORY;
@@ -118,12 +136,14 @@ function diagnoseCounterexample(
     ...history.slice(-LONGEST_HISTORY),
   ];
   const replay = `riven verify --workload ${workload} --seed ${String(seed)} ${faults ? "--faults" : "--no-faults"}`;
+  const blamed = blameIsolation(problem, isolatedSpan(compiled, problem.handler ?? handlers.at(-1)));
   const help = isProtocolsFault
     ? "correct the protocol, its clients in `run.ts`, or the declaration."
     : problem.kind === "crash" && history.length === 0
       ? "follow the note if it names a call to avoid. Otherwise, remove the step from the plan."
       : "remove the step from the plan, or simplify the handlers involved.";
-  return createDiagnostic("RVN432", headline, planSpan(compiled, handlers.at(-1)), {
+  return createDiagnostic("RVN432", headline, blamed?.span ?? planSpan(compiled, handlers.at(-1)), {
+    ...(blamed && { label: blamed.label }),
     related: handlers.flatMap((handler) => {
       const span = handlerSpan(compiled, handler);
       return span === undefined ? [] : [{ message: `\`${handler}\` takes part in the counterexample`, span }];
@@ -135,8 +155,22 @@ function diagnoseCounterexample(
         ? problem.trace.filter((line) => line.startsWith("the ")).map(asNote)
         : []),
     ],
-    help: `${help} To inspect the run, build with \`--no-verify\`, then run \`${replay}\`.`,
+    help: `${blamed?.help ?? help} To inspect the run, build with \`--no-verify\`, then run \`${replay}\`.`,
   });
+}
+
+/** Points at the declaration `isolated` if it may be what the run has refuted. */
+function blameIsolation(problem: Problem, span: Span | undefined) {
+  if (span === undefined) return undefined;
+  if (problem.kind === "timer") {
+    const help = "turn off the package's timer, or let a handler ask the entry instead of listening to it.";
+    return { span, label: "these entries have both a timer and a listener", help };
+  }
+  if (!mayComeFromSharing(problem)) return undefined;
+  const help =
+    "each partition has its own copy of every module and package, so look for a counter, a table or a cache in one " +
+    "that the entries use. Move it into the entry, or remove `isolated`.";
+  return { span, label: "these entries may share state, although they are declared not to", help };
 }
 
 /** Formats a sentence as a note, with a lower-case article and a final period. Names keep their case. */
@@ -147,6 +181,12 @@ function asNote(sentence: string): string {
 function handlerSpan({ protocol }: Compiled, name: string): Span | undefined {
   const handlers = protocol.roles.flatMap((role) => role.handlers);
   return handlers.find((handler) => `${handler.role}.${handler.name}` === name)?.nameSpan;
+}
+
+/** Finds the first isolated field in the plan of the role that a `Role.handler` belongs to, or without one in any plan. */
+function isolatedSpan({ plans }: Compiled, handler: string | undefined): Span | undefined {
+  const own = plans.filter(({ role }) => handler?.startsWith(`${role}.`) !== false);
+  return own.flatMap(({ components }) => components).flatMap(({ isolated }) => isolated ?? [])[0]?.span;
 }
 
 /** Finds the plan of the role that a `Role.handler` belongs to, or else the first plan. */

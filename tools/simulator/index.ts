@@ -13,7 +13,8 @@ export { SimulatedCluster, type Command } from "./simulatedCluster.ts";
 export { NO_CHANNELS, NO_COORDINATION, NO_FAULTS, type DurableFields, type Step } from "./trace/run.ts";
 export { ClusterSnapshot } from "./clusterSnapshot.ts";
 export { nameOf as nameOfTimer, type PendingTimer } from "./host/simulatedClock.ts";
-export type { RecordedInput } from "./host/simulatedInputs.ts";
+export { type RecordedInput, SimulatedInputs } from "./host/simulatedInputs.ts";
+export { noteDeferredCall } from "./host/deferredCalls.ts";
 export { changesOf, enclosing, isInFields, isContainer, withoutSinks } from "./trace/access.ts";
 export type { Access, AccessKind, Cell } from "./trace/access.ts";
 export type {

@@ -10,11 +10,20 @@ import {
 import { mapValues } from "../collections.ts";
 import { withHostCalls } from "./host/hostCalls.ts";
 
+interface LoadedCopy {
+  readonly system: SystemDefinition;
+  readonly rewritten: RewrittenSystem | undefined;
+}
+
 export interface LoadedCode {
-  /** Evaluates the modules and `run.ts` again, as a new process does. Without it, all processes share one copy. */
-  reload?:
-    | ((isRewritten: boolean) => { readonly system: SystemDefinition; readonly rewritten: RewrittenSystem | undefined })
-    | undefined;
+  /**
+   * Evaluates the modules and `run.ts` again, as a new process does. Without it, all processes share one copy.
+   *
+   * @param seed Names the process. It determines what its packages draw while they load.
+   */
+  reload?: ((isRewritten: boolean, seed: string) => LoadedCopy) | undefined;
+  /** If `reload` also copies the installed packages: those that it cannot copy, each with the reason. */
+  readonly sharedPackages?: ReadonlyMap<string, string> | undefined;
   /** Runs an activation of the original, and records the branches that it takes. */
   readonly cover: <T>(activation: () => T) => T;
 }
@@ -32,7 +41,8 @@ export function inOwnProcess(deployment: Deployment, instance: DeployedInstance)
   const { table, clients, schema, nodes, instances } = deployment;
   const reload = codeOf(deployment)?.reload;
   if (reload === undefined || deployment.roles.get(instance.role)?.external === true) return deployment;
-  const { system, rewritten } = withHostCalls(() => reload(deployment.rewritten));
+  const seed = `${instance.role} ${instance.id} ${String(instance.partition)}`;
+  const { system, rewritten } = withHostCalls(() => reload(deployment.rewritten, seed));
   const routed = rewritten && { ...rewritten, routing: withClassesOf(rewritten.routing, table) };
   const own = deploy(system, { rewritten: routed, clients, schema });
   const roles = [...deployment.roles].map(

@@ -18,11 +18,12 @@ import { permutableOrders } from "./keyOrders.ts";
 import { inOwnProcess } from "./loadedCode.ts";
 import { Recorder } from "./trace/recorder.ts";
 import { PASS_THROUGH, type Interceptor } from "./interceptor.ts";
+import { takeDeferredCall } from "./host/deferredCalls.ts";
 import { HostCallError } from "./host/hostCalls.ts";
 import { SimulatedClock, type PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedStorage } from "./host/simulatedStorage.ts";
 import { currentGuard, isRunaway } from "./host/watchdog.ts";
-import type { DurableFields, Step } from "./trace/run.ts";
+import type { DeferredCall, DurableFields, Step } from "./trace/run.ts";
 import { SimulatedInputs, type RecordedInput } from "./host/simulatedInputs.ts";
 import { simulatePort } from "./workload/simulatePort.ts";
 
@@ -88,6 +89,7 @@ interface RunningProcess<Owner> {
 export class SimulatedCluster<Owner> {
   /** One sentence for each message that failed input validation. */
   readonly rejections: string[] = [];
+  readonly deferred: DeferredCall[] = [];
   /** The first violation of ownership, which has stopped its instance. */
   violation: OwnershipError | undefined;
   /** One sentence for each instance that has stopped because it could not commit its continuations. */
@@ -116,6 +118,7 @@ export class SimulatedCluster<Owner> {
     this.#inputs = new SimulatedInputs(options.choose, () => this.#recorder.lastCell);
     this.#replays = options.replays ?? deployment;
     this.#waitsForSync = options.waitsForSync ?? true;
+    takeDeferredCall(); // the watchdog may have ended an earlier run in mid-step
     this.#slots = new Map(instances.map((instance) => [instance, this.#createSlot(instance)]));
     this.#recorder.take();
   }
@@ -148,6 +151,7 @@ export class SimulatedCluster<Owner> {
     if (!this.#waitsForSync) storage.notifyWaiters(storage.length);
     const isAbandoned = counters.abandoned > abandoned;
     const recorded = this.#recorder.take();
+    this.#noteDeferred(instance, handlerOf(command), recorded);
     const accesses = isAbandoned ? [] : withoutIdleWrites(recorded, this.#deployment, instance, handlerOf(command));
     const failure = this.#failure as Step["failure"];
     if (isRunaway(failure?.error)) accesses.length = Math.min(accesses.length, RUNAWAY_ACCESSES);
@@ -319,8 +323,15 @@ export class SimulatedCluster<Owner> {
     const host = this.#interceptor.boot({ instance, incarnation, storage, clock }, () =>
       this.#inputs.construct(seed, isPartial, create),
     );
+    this.#noteDeferred(instance, "constructor", undefined);
     host.startTimers();
     return { host, clock, owners };
+  }
+
+  #noteDeferred({ role }: DeployedInstance, handler: string, accesses: readonly Access[] | undefined): void {
+    const call = takeDeferredCall();
+    if (call === undefined || this.#deployment.roles.get(role)?.external === true) return;
+    this.deferred.push({ role, handler, call, fields: accesses?.map(({ cell }) => cell.field) });
   }
 
   #release(owner: Owner | undefined, sent: readonly Outgoing[]): void {

@@ -194,6 +194,7 @@ class Simulation {
       problems: [...this.#cluster.crashes, ...this.#problems],
       violation: this.#cluster.violation,
       rejections: this.#cluster.rejections,
+      deferred: this.#cluster.deferred,
     };
     return { ...run, hash: digestOf(run) };
   }

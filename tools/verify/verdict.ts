@@ -12,6 +12,7 @@ import type { Reach } from "./reach.ts";
  * - `assumption`: two messages contradict a `@Determines` declaration.
  * - `ownership`: a handler touched state that its component or its routing key does not own.
  * - `crash`: a handler threw in only one of the two systems, or a message had no handler.
+ * - `timer`: a package started a timer for an isolated entry that has a listener.
  */
 export type ViolationKind = (typeof VIOLATION_KINDS)[number];
 
@@ -24,6 +25,7 @@ export const VIOLATION_KINDS = [
   "assumption",
   "ownership",
   "crash",
+  "timer",
 ] as const;
 
 export interface Violation {
@@ -40,15 +42,17 @@ export interface Violation {
 }
 
 /**
- * A run that says nothing about the rewrite, because the protocol itself misbehaved.
+ * A run that says nothing about the rewrite, because the protocol itself misbehaved, or that leaves a part untested.
  *
  * - `runaway`: an activation of the original does not end
  * - `host call`: a driver, or a role that runs as written, asked the host for the time or a random value
  * - `assumption`: generated clients led to messages that contradict a `@Determines`
  * - `loading`: the modules cannot be loaded twice with the same result, so the processes shared one copy
+ * - `isolation`: the processes shared code that isolated entries may use
+ * - `unfired timer`: a package scheduled work, which the simulator does not run
  */
 export interface Caveat {
-  readonly kind: "runaway" | "assumption" | "host call" | "loading";
+  readonly kind: "runaway" | "assumption" | "host call" | "loading" | "isolation" | "unfired timer";
   /** `Role.handler` */
   readonly handler: string;
   readonly seed: number;

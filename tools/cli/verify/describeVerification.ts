@@ -28,7 +28,7 @@ export function describeVerification(
   const { runs, workloads } = report;
   const verdict = gradeOf(report);
   // The other caveats are diagnostics.
-  const caveats = report.caveats.filter(({ kind }) => kind === "assumption" || kind === "loading");
+  const caveats = report.caveats.filter(({ kind }) => ["assumption", "loading", "unfired timer"].includes(kind));
   const clients = workloads.includes("declared") ? "generated clients and those of run.ts" : "generated clients";
   const lines = [
     wrap(

@@ -116,6 +116,10 @@ function renderCaveat({ kind, handler, summary }: Caveat): string {
       return `warning: Runs were discarded, because ${summary}`;
     case "loading":
       return `warning: The simulated processes had to share one copy of the modules and run.ts. ${summary}`;
+    case "isolation":
+      return `warning: ${summary}`;
+    case "unfired timer":
+      return `${summary} The verifier does not run such work, which may change only its own entry.`;
     case "assumption":
       return `Runs were discarded, because generated clients violated an assumption: ${summary}`;
   }

@@ -233,6 +233,16 @@ export const NO_COORDINATION = {
 };
 
 /** The result of `simulate`: everything that happened in the run, and its final state. */
+/** Work that a package has scheduled, and that the simulator does not run. */
+export interface DeferredCall {
+  readonly role: string;
+  readonly handler: string;
+  /** For example `setTimeout()`. */
+  readonly call: string;
+  /** The fields that the activation has accessed. Undefined for a constructor. */
+  readonly fields: readonly string[] | undefined;
+}
+
 export interface SimulatedRun {
   readonly deployment: Deployment;
   /** True if no event is enabled. Otherwise the run was truncated, and the absence of an event proves nothing. */
@@ -269,6 +279,7 @@ export interface SimulatedRun {
    * Present if the run ended early, because a handler touched state that its instance or its routing key does not own.
    */
   readonly violation?: OwnershipError | undefined;
+  readonly deferred: readonly DeferredCall[];
   /** Failures outside the handlers of roles, such as unhandled messages and drivers that threw. */
   readonly problems: readonly string[];
   /** A digest of the fragments, the external events and the restarts, with their steps and payloads. */

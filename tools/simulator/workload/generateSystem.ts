@@ -63,7 +63,7 @@ export function generateSystem(
   return definition;
 }
 
-function findClass(name: string, modules: readonly object[]): RoleClass {
+export function findClass(name: string, modules: readonly object[]): RoleClass {
   const exported = modules.flatMap((module): unknown[] => Object.values(module));
   const classes = exported.filter((value): value is RoleClass => typeof value === "function");
   const found = classes.find((value) => describeRole(value)?.name === name && value.name === name);

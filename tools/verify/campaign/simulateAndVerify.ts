@@ -12,6 +12,7 @@ import {
   type SimulationOptions,
 } from "../../simulator/index.ts";
 import { isRewritten } from "./coverage.ts";
+import { findTimerBesideListener, findUnfiredTimer, suspectIsolation } from "./isolation.ts";
 import { describeActivation } from "../describe.ts";
 import type { Caveat, Problem } from "../verdict.ts";
 import { verifyRun, type RunVerdict } from "../refinement/verifyRun.ts";
@@ -25,7 +26,7 @@ export interface RunOutcome {
   readonly problem: Problem | undefined;
   /** Undefined when the problem was found before the activation order was built. */
   readonly evidence?: Evidence | undefined;
-  readonly caveat?: Omit<Caveat, "seed">;
+  readonly caveat?: Omit<Caveat, "seed"> | undefined;
   /** True if the watchdog ended an activation, which makes the run expensive to repeat. */
   readonly ranAway: boolean;
 }
@@ -73,6 +74,8 @@ export function verifyRepeatably(plan: () => SimulationOptions, original: Deploy
 function compare(run: SimulatedRun, original: Deployment): RunOutcome {
   const inRewritten = run.activations.find(({ fragments }) => fragments.some(ranAwayIn));
   const ranAway = inRewritten !== undefined;
+  const timer = findTimerBesideListener(run);
+  if (timer !== undefined) return { run, problem: timer, ranAway };
   if (!run.isQuiescent && run.violation === undefined) return { run, problem: undefined, ranAway };
   const attempts: Evidence[] = [];
   // Invariants and assumptions describe the author's clients. Generated clients send whatever the types allow.
@@ -91,7 +94,8 @@ function compare(run: SimulatedRun, original: Deployment): RunOutcome {
     return { run, problem: undefined, caveat, ranAway };
   }
   const evidence = attempts.find((attempt) => attempt.problem?.summary === problem?.summary) ?? attempts[0];
-  return { run, verdict, problem, evidence, ranAway };
+  const explained = problem && suspectIsolation(problem, original.schema);
+  return { run, verdict, problem: explained, evidence, caveat: findUnfiredTimer(run), ranAway };
 }
 
 function ranAwayIn({ failure }: { readonly failure: { readonly error: unknown } | undefined }): boolean {

@@ -4,6 +4,7 @@
  */
 import { codeOf, withHostTraps } from "../../simulator/index.ts";
 import { CoverageCounter, isIdle } from "./coverage.ts";
+import { findUntestedIsolation } from "./isolation.ts";
 import { verifyRepeatably } from "./simulateAndVerify.ts";
 import { planRuns } from "./plannedRun.ts";
 import { ReachCounter } from "../reach.ts";
@@ -78,6 +79,8 @@ export function verifySystem(options: VerifyOptions): Verification {
       options.onProgress?.({ done, seeds: count, violations: violations.length });
     }
   });
+  const untested = findUntestedIsolation(plan.original.schema, codeOf(options));
+  if (untested !== undefined) caveats.push({ ...untested, seed: firstSeed });
   const { coverage } = counter;
   return {
     verdict: verdictOf(violations, coverage),

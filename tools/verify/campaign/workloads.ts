@@ -1,9 +1,16 @@
 /** The sets of clients that a rewrite is verified with. */
 import type { WorkloadSpec } from "../../../decorators/schema.ts";
-import { allInvariants, deploy, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
+import {
+  allInvariants,
+  deploy,
+  type NodeClass,
+  type RewrittenSystem,
+  roleOf,
+  type SystemDefinition,
+} from "../../../runtime/index.ts";
 import { errorText } from "../../errorText.ts";
 import { SimulatedCluster, withHostTraps, withoutHostCalls, withWatchdog } from "../../simulator/index.ts";
-import { generateSystem } from "../../simulator/workload/generateSystem.ts";
+import { findClass, generateSystem } from "../../simulator/workload/generateSystem.ts";
 
 /** `declared` has the clients of `run.ts`. The others have generated clients; see `ClientStyle`. */
 export const WORKLOADS = ["declared", "generated", "boundary", "long"] as const;
@@ -50,6 +57,22 @@ export function generateWorkload(
   if (name !== "boundary" || declared !== undefined || findStartFailure(system, undefined) === undefined) return system;
   // A constructor rejected the boundary arguments, so use its defaults.
   return generateSystem(spec, modules, name, generateSystem(spec, modules, "generated"));
+}
+
+/** Returns the system of a workload with the classes, and the `run.ts`, of another copy of the modules. */
+export function reloadWorkload(
+  { name, system }: Workload,
+  spec: WorkloadSpec,
+  modules: readonly object[],
+  declared: SystemDefinition | undefined,
+): SystemDefinition {
+  if (name === "declared") return { ...(declared ?? system), schema: spec.schema };
+  if (declared !== undefined) return generateSystem(spec, modules, name, declared);
+  const roles = system.roles.map((nodes) => ({
+    ...nodes,
+    role: findClass(roleOf(nodes.role).name, modules) as NodeClass,
+  }));
+  return generateSystem(spec, modules, name, { ...system, roles });
 }
 
 /** Constructs every node of a system, and returns the message of the error that this throws, if any. */

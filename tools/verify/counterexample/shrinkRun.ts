@@ -106,6 +106,7 @@ function familyOf(kind: ViolationKind): string {
     case "assumption":
     case "ownership":
     case "crash":
+    case "timer":
       return kind;
   }
 }

@@ -2,7 +2,8 @@
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
 import { defaultOf } from "../../cluster/importedModule.ts";
 import type { LoadedCode } from "../../simulator/index.ts";
-import { generateWorkload, workloadsOf, type Workload } from "../campaign/workloads.ts";
+import { isolatedFieldsOf } from "../campaign/isolation.ts";
+import { reloadWorkload, workloadsOf, type Workload } from "../campaign/workloads.ts";
 import type { VerificationJob } from "./job.ts";
 import type { BranchCounter } from "../branches.ts";
 
@@ -20,32 +21,42 @@ export interface Program {
 
 /**
  * @param evaluate Creates a copy of the program, with module variables of its own.
+ * @param sharedPackages See `LoadedCode`.
  * @throws Error if the original does not load.
  */
-export async function loadProgram(job: Sources, evaluate: () => Loader, counter: BranchCounter): Promise<Program> {
+export async function loadProgram(
+  job: Sources,
+  evaluate: (seed: string) => Loader,
+  counter: BranchCounter,
+  sharedPackages?: LoadedCode["sharedPackages"],
+): Promise<Program> {
   const { spec, roleModules, runModule, rewrittenModule } = job;
-  const first = evaluate();
+  const first = evaluate("clients");
   const load = (path: string): Promise<Module> => first(path).import();
   const declared = runModule === undefined ? undefined : systemIn(await load(runModule));
   const modules: object[] = [];
   for (const path of roleModules) modules.push(await load(path));
-  const reload: LoadedCode["reload"] = (isRewritten) => {
-    const copy = evaluate();
-    const require = (path: string): Module => copy(path).require?.() ?? {};
-    const requireDefault = (path: string): unknown => {
-      const value = defaultOf(require(path));
-      if (value === undefined) throw new Error("A module awaits at its top level.");
-      return value;
+  const reloaderOf =
+    (workload: Workload): LoadedCode["reload"] =>
+    (isRewritten, seed) => {
+      const copy = evaluate(seed);
+      const require = (path: string): Module => copy(path).require?.() ?? {};
+      const requireDefault = (path: string): unknown => {
+        const value = defaultOf(require(path));
+        if (value === undefined) throw new Error("A module awaits at its top level.");
+        return value;
+      };
+      const rewritten = isRewritten ? (requireDefault(rewrittenModule) as RewrittenSystem) : undefined;
+      const own = runModule === undefined ? undefined : (requireDefault(runModule) as SystemDefinition);
+      return { system: reloadWorkload(workload, spec, roleModules.map(require), own), rewritten };
     };
-    const rewritten = isRewritten ? (requireDefault(rewrittenModule) as RewrittenSystem) : undefined;
-    const own = runModule === undefined ? undefined : (requireDefault(runModule) as SystemDefinition);
-    return { system: generateWorkload(spec, roleModules.map(require), "long", own), rewritten };
-  };
-  // Loading takes longer than a short run does.
-  const workloads = workloadsOf(spec, modules, declared).map(({ name, system }) => ({
-    name,
-    system: { ...system, code: { cover: counter.cover, ...(name === "long" && { reload }) } },
-  }));
+  const hasEntries = isolatedFieldsOf(spec.schema).length > 0;
+  const workloads = workloadsOf(spec, modules, declared).map((workload) => {
+    // Loading takes longer than a short run does. But only separate copies can refute that entries are isolated.
+    const reload = hasEntries || workload.name === "long" ? reloaderOf(workload) : undefined;
+    const code: LoadedCode = { cover: counter.cover, reload, sharedPackages };
+    return { name: workload.name, system: { ...workload.system, code } };
+  });
   const loadRewritten = async (): Promise<RewrittenSystem> => defaultOf(await load(rewrittenModule)) as RewrittenSystem;
   return { workloads, loadRewritten, counter };
 }

@@ -1,19 +1,22 @@
 /** Compiles an author's modules into one function, which evaluates them anew for each simulated process. */
-import { readFileSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { dirname, relative } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
+import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import { bundleModules } from "../../cluster/bundleModules.ts";
 import { isProjectModule } from "../../../plugin/loader/bindModule.ts";
 import { PROBE, probeBranches } from "../../../plugin/loader/probeBranches.ts";
 import { BranchCounter } from "../branches.ts";
+import { isolatedFieldsOf } from "../campaign/isolation.ts";
+import { compileBundle, evaluatorOf, type Require } from "./compileBundle.ts";
+import { copyPackages, isModuleApi, type PackageCopies } from "./copyPackages.ts";
 import { loadProgram, type Loader, type Program, type Sources } from "./loadProgram.ts";
 
 type ImportFile = (file: string) => Promise<unknown>;
 
 /**
  * @param outfile The path at which the modules are bundled.
- * @param importFile Imports Riven and the installed packages, which all copies share.
+ * @param importFile Imports what all copies share: Riven, and the installed packages that are not copied.
  * @throws Error if the original does not compile or load.
  */
 export async function openProgram(
@@ -40,35 +43,39 @@ export async function openProgram(
   const originals = [...roleModules, ...(runModule === undefined ? [] : [runModule])];
   const all = [...originals, rewrittenModule];
   const complete = bundle(all, "import", "require").catch(() => bundle(all, "import"));
-  const inputs = await complete.catch(() => bundle(originals, "import"));
-  const program = await loadProgram(job, await compile(outfile, counter, importFile), counter);
+  const files = await complete.catch(() => bundle(originals, "import"));
+  const packages = copiesPackages(job.spec.schema) ? await copyPackages(files, `${outfile}.packages.mjs`) : undefined;
+  const evaluate = await compile(outfile, counter, importFile, packages);
+  const program = await loadProgram(job, evaluate, counter, packages?.shared);
+  const inputs = [...files, ...(packages?.inputs ?? [])];
   return { ...program, loadRewritten: () => complete.then(program.loadRewritten), inputs };
 }
 
-/** Node evaluates an ES module asynchronously and never frees it, so the bundle becomes the body of a function. */
-async function compile(bundle: string, { probe }: BranchCounter, importFile: ImportFile): Promise<() => Loader> {
-  const { build } = await import("esbuild");
-  const { outputFiles, metafile } = await build({
-    stdin: { contents: readFileSync(bundle, "utf8") },
-    format: "cjs",
-    platform: "neutral",
-    define: { "import.meta.url": JSON.stringify(pathToFileURL(bundle).href) },
-    metafile: true,
-    write: false,
-    logLevel: "silent",
-  });
+/** Tests whether the packages get a copy in each process, which is bound to its host; see packageHost.ts. */
+function copiesPackages(schema: ProtocolSchema): boolean {
+  return isolatedFieldsOf(schema).length > 0;
+}
+
+/** Returns the function that creates one copy of the program. */
+async function compile(
+  bundle: string,
+  { probe }: BranchCounter,
+  importFile: ImportFile,
+  packages: PackageCopies | undefined,
+): Promise<(seed: string) => Loader> {
+  const compiled = await compileBundle(bundle);
   const shared = new Map<string, unknown>();
-  for (const { path, kind } of Object.values(metafile.outputs).flatMap(({ imports }) => imports)) {
+  for (const path of compiled.imports) {
     if (isBuiltin(path)) shared.set(path, createRequire(bundle)(path));
-    else if (kind !== "dynamic-import")
+    else if (packages?.files.has(fileURLToPath(path)) !== true)
       shared.set(path, { ...((await importFile(fileURLToPath(path))) as object), __esModule: true });
   }
-  // oxlint-disable-next-line typescript/no-implied-eval -- the function must belong to the realm of the runtime
-  const body = new Function(
-    "module",
-    "require",
-    PROBE,
-    `"use strict"; ${outputFiles[0]?.text ?? ""}\nreturn module.exports.default;`,
-  );
-  return () => Reflect.apply(body, undefined, [{}, (path: string) => shared.get(path), probe]) as Loader;
+  const evaluate = evaluatorOf(compiled, PROBE);
+  if (packages === undefined) return () => evaluate(probe, (path) => shared.get(path)) as Loader;
+  return (seed) => {
+    const copy = packages.create(seed);
+    const require: Require = (path) =>
+      isModuleApi(path) ? packages.moduleApi(copy) : (shared.get(path) ?? copy(fileURLToPath(path)));
+    return evaluate(probe, require) as Loader;
+  };
 }

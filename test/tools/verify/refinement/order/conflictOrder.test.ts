@@ -129,6 +129,7 @@ function buildGraph(list: readonly Sketch[]): Scene {
     coordination: { begun: 0, decided: 0, overlapping: 0, repeated: 0, stopped: 0, merged: 0 },
     problems: [],
     rejections: [],
+    deferred: [],
     hash: "",
   };
   const graph = new ActivationGraph(run);

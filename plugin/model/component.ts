@@ -165,6 +165,8 @@ export interface Replication {
   readonly startsEmpty?: readonly string[];
   /** The message handlers, periodic timers and start handlers that every partition runs. */
   readonly handlers: { readonly [handler: string]: ReplicatedHandler };
+  /** The numbers of which each partition has a share. @defaultValue none */
+  readonly merges?: Merges;
   /** Absent if no handler runs on the coordinator. */
   readonly borrowing?: Borrowing;
   /** The plan gives up the order of the entries of the partitioned Maps and Sets. These expressions observe it. */
@@ -176,9 +178,10 @@ export interface Borrowing {
   readonly handlers: { readonly [handler: string]: BorrowingHandler };
   /** The fields without a key that only loans use. */
   readonly lent: readonly string[];
-  /** The numbers of which each partition has a share. */
-  readonly merges: { readonly [field: string]: Merge };
 }
+
+/** The way in which the shares of each number combine, by its field or by a path such as `stats.hits`. */
+export type Merges = { readonly [path: string]: Merge };
 
 export type Merge = "sum" | "max" | "min";
 
@@ -252,7 +255,7 @@ export type ReplicatedSend =
 
 /**
  * A column that lists partitioned entries. Merging concatenates lists and takes the union of maps, sets and records. A
- * column of a reply may count entries instead, and merging then adds the counts.
+ * column of a reply may be a sum of integers instead, and merging then adds the partial sums.
  */
 export interface SealedColumn {
   readonly path: readonly string[];

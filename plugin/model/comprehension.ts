@@ -94,6 +94,12 @@ export function sortOf(term: Term): { readonly list: Term; readonly comparison: 
 /** The name of the function that adds a list of sizes. They are integers, so their order does not matter. */
 export const TOTAL_SIZE = "sum of sizes";
 
+/**
+ * The name of the function that adds the elements of a list to a number, one after the other. An element may be such a
+ * list itself. The order decides how the sum is rounded.
+ */
+export const SUM_IN_ORDER = "sum in order";
+
 /** Lists the numbers of the loops whose variables a term uses. */
 export function loopsIn(term: Term): readonly number[] {
   return [...new Set(termsWithin(term).flatMap((one) => (one.kind === "element" ? [one.loop] : [])))];

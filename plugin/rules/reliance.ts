@@ -15,13 +15,21 @@ import { borrowing } from "./partitioning/borrowing.ts";
 import { coHashing } from "./partitioning/coHashing.ts";
 import { dependencies } from "./partitioning/dependencies.ts";
 import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
+import { summedCounters } from "./partitioning/summedCounters.ts";
 import { compositionRules } from "./rules.ts";
 
 /** These rules argue from accesses and keys alone. NaN is a key like any other, for a `Map` and for routing. */
 const IGNORE_VALUES: ReadonlySet<string> = new Set(
-  [mutuallyIndependent, functional, handOff, coHashing, dependencies, partialPartitioning, ...compositionRules].map(
-    ({ name }) => name,
-  ),
+  [
+    mutuallyIndependent,
+    functional,
+    handOff,
+    coHashing,
+    dependencies,
+    partialPartitioning,
+    summedCounters,
+    ...compositionRules,
+  ].map(({ name }) => name),
 );
 
 /** Returns undefined if no role is rewritten. A front relies on nothing. */

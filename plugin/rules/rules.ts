@@ -14,6 +14,7 @@ import { monotonic } from "./decoupling/monotonic.ts";
 import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
 import { orderedPartitioning } from "./partitioning/orderedPartitioning.ts";
 import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
+import { summedCounters } from "./partitioning/summedCounters.ts";
 import type { CompositionRule, DecouplingRule, PartitioningRule } from "./rule.ts";
 import { stateMachine } from "./decoupling/stateMachine.ts";
 import { durableHelpers } from "./composition/durableHelpers.ts";
@@ -41,6 +42,7 @@ export const partitioningRules: readonly PartitioningRule[] = [
   coHashing,
   dependencies,
   partialPartitioning,
+  summedCounters,
   borrowing,
 ];
 

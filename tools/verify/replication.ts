@@ -72,14 +72,21 @@ export function isPartitionedState(deployment: Deployment, { cell, instance }: A
   return route?.coordinator !== undefined && !isReplicatedCell(deployment, instance, cell);
 }
 
+/** Tests whether an access is to a partition's share of a number, which has another value than the original's. */
+export function isShare(deployment: Deployment, { cell, instance }: Access): boolean {
+  const { merges } = routeOf(deployment, instance) ?? {};
+  return merges !== undefined && isInFields(cell, Object.keys(merges));
+}
+
 /**
  * Tests whether an access is to a container that lies above the routing key, such as a row of a `Tally` that is
  * partitioned by source. Each partition creates its own copy of the container, so only the entries in it are cells of
  * the original. A partition's share of a number is no such cell either.
  */
-export function isAboveRoutingKey(deployment: Deployment, { cell, instance }: Access): boolean {
-  const { merges, state } = routeOf(deployment, instance) ?? {};
-  if (merges !== undefined && isInFields(cell, Object.keys(merges))) return true;
+export function isAboveRoutingKey(deployment: Deployment, access: Access): boolean {
+  if (isShare(deployment, access)) return true;
+  const { cell, instance } = access;
+  const { state } = routeOf(deployment, instance) ?? {};
   let depth = 0;
   for (let container = cell.parent; container !== undefined; container = container.parent) depth += 1;
   if (cell.aspect !== "value" || depth === 0) return false;

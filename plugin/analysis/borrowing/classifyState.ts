@@ -1,5 +1,5 @@
 /** Decides, for given routes, where each field is kept, and which accesses no partition can make alone. */
-import type { Borrowing } from "../../model/component.ts";
+import type { Merges } from "../../model/component.ts";
 import { findTimer, writesTo, type Handler } from "../../model/protocol.ts";
 import { inferFootprint, usedFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { isOwn, type Routing } from "./assignRoutes.ts";
@@ -9,7 +9,7 @@ import { hasGroups, usesAsIndex } from "./secondIndex.ts";
 export interface Classification extends Routing {
   /** The handlers, apart from the timers that share no state with messages. */
   readonly handlers: readonly Handler[];
-  readonly merges: ReadonlyMap<string, Borrowing["merges"]>;
+  readonly merges: ReadonlyMap<string, Merges>;
   readonly indexes: ReadonlySet<string>;
   /** The fields that are not divided in any way. Each is replicated, or only lent. */
   readonly undivided: ReadonlySet<string>;

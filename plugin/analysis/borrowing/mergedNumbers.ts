@@ -1,24 +1,17 @@
 /** Finds the numbers that keyed handlers only add to, raise or lower, so that each partition can keep a share. */
-import type { Borrowing, Merge } from "../../model/component.ts";
+import type { Merge, Merges } from "../../model/component.ts";
 import type { Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
-import {
-  findColumn,
-  findStateField,
-  shapeOf,
-  writesTo,
-  type Handler,
-  type Role,
-  type Shape,
-} from "../../model/protocol.ts";
+import { findStateField, shapeOf, writesTo, type Handler, type Role, type Shape } from "../../model/protocol.ts";
 import { cellsRead, writtenKey, type Cell, type Term } from "../../model/term.ts";
+import { isCount, isSmallInteger } from "../replication/integers.ts";
 import { hasOnlyOwnWrites } from "../replication/partitionedState.ts";
 
 /**
  * Returns the one way in which these handlers update a number, or each number in a record such as `stats`, by its path.
  * Returns undefined if they may observe one.
  */
-export function findMerges(role: Role, field: string, keyed: readonly Handler[]): Borrowing["merges"] | undefined {
+export function findMerges(role: Role, field: string, keyed: readonly Handler[]): Merges | undefined {
   const shape = fixedRecordOf(role, field) ?? shapeOf(role, field);
   const initial = findStateField(role, field)?.initial;
   if (keyed.some(({ body }) => body === undefined || observes(body, field))) return undefined;
@@ -125,22 +118,6 @@ function updateOf(handler: Handler, write: WriteEffect): Merge | "if greater" | 
   if (value.name === "Math.min") return "min";
   const isSum = value.name === "+" || (value.name === "-" && isOld(value.args[0]));
   return isSum && isCount(handler, operand) ? "sum" : undefined;
-}
-
-/** Tests for an integer that is so small that no feasible number of additions loses precision. */
-function isCount(handler: Handler, term: Term): boolean {
-  if (term.kind === "read") return term.cell.aspect === "size";
-  if (term.kind !== "pure") return isNumberLiteral(term, isSmallInteger);
-  const [subject] = term.args;
-  if (term.name === ".length" && subject?.kind === "payload") {
-    const column = findColumn(handler, subject.path);
-    return column?.gives === "string" || column?.collection?.kind === "array";
-  }
-  return ["+", "-", "?:"].includes(term.name) && term.args.slice(-2).every((arg) => isCount(handler, arg));
-}
-
-function isSmallInteger(value: number): boolean {
-  return Number.isInteger(value) && Math.abs(value) <= 2 ** 16 && !Object.is(value, -0);
 }
 
 function isNumberLiteral(term: Term | undefined, test: (value: number) => boolean): boolean {

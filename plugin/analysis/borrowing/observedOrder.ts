@@ -1,5 +1,13 @@
 /** Decides whether the outcome of a handler may depend on the order in which it finds the entries of a collection. */
-import { comprehensionOf, loopOf, sortOf, TOTAL_SIZE, tupleOf, type Item } from "../../model/comprehension.ts";
+import {
+  comprehensionOf,
+  loopOf,
+  sortOf,
+  SUM_IN_ORDER,
+  TOTAL_SIZE,
+  tupleOf,
+  type Item,
+} from "../../model/comprehension.ts";
 import type { Condition, Effect, HandlerBody } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
 import { writesTo, type Handler } from "../../model/protocol.ts";
@@ -17,6 +25,7 @@ import {
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { inferFootprint, termsOf } from "../footprints/inferFootprints.ts";
 import { isElementOf, isOwnKey } from "../replication/entryLists.ts";
+import { addsIntegers } from "../replication/integers.ts";
 import { columnOf, isEmpty, type PartitionedState } from "../replication/partitionedState.ts";
 import { isText, sortOrder } from "../replication/totalOrder.ts";
 
@@ -144,6 +153,8 @@ function dependenceOn(scanned: Scanned): (term: Term) => boolean {
     // `keys.map(Number)` also passes the index.
     if (name === "Number" || name === "String") return sees(first);
     if (SYMMETRIC.has(name)) return inElements(first);
+    if (name === SUM_IN_ORDER && second !== undefined && addsIntegers(scanned.state.role, term))
+      return sees(first) || inElements(second);
     if (name === "Math.max" || name === "Math.min")
       return args.some((arg) => (arg.kind === "pure" && arg.name === "..." ? arg.args.some(inElements) : sees(arg)));
     if (name === ".some" && isSource(first, scanned)) return second === undefined || sees(second);

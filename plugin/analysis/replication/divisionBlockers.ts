@@ -17,6 +17,7 @@ import { inferEffectFootprint, inferFootprint, stateFields, type StateAccess } f
 import type { Effect } from "../../model/effect.ts";
 import type { Division } from "./divideState.ts";
 import { isAllEntries } from "./entryLists.ts";
+import { isDivided } from "./partitionedState.ts";
 import { isKeyed } from "./replicatedHandler.ts";
 import { isDurable } from "../footprints/unstableReads.ts";
 import { loopsOverEntries } from "./perEntry.ts";
@@ -75,7 +76,7 @@ export function findSweepingTimer(handler: Handler, state: Division["state"]): S
 function mixedDurability(division: Division): readonly DivisionBlocker[] {
   const { replicas, replicated, state } = division;
   const { fields, observesRestart } = state.role;
-  const durable = fields.find(({ name, durable: is }) => is && (replicas.has(name) || state.fields.has(name)));
+  const durable = fields.find(({ name, durable: is }) => is && (replicas.has(name) || isDivided(state, name)));
   if (durable === undefined) return [];
   const [volatile] = replicated.flatMap((handler) => {
     if (isNeverRepeated(division, handler)) return [];
@@ -99,13 +100,17 @@ function volatileFields({ state: { role } }: Division, handler: Handler): readon
  * it. Those entries must be plain data: through a promise or a function, the round could run code that does store.
  */
 export function isNeverRepeated(division: Division, handler: Handler): boolean {
-  const { role, fields } = division.state;
+  const { state } = division;
+  const { role, fields, shares } = state;
   const { body, trigger } = handler;
   const volatile = volatileFields(division, handler);
-  const hasLog = [...fields, ...division.replicas].some((name) => findStateField(role, name)?.durable === true);
+  const all = [...fields, ...division.replicas, ...(shares?.keys() ?? [])];
+  const hasLog = all.some((name) => findStateField(role, name)?.durable === true);
   if (body === undefined || trigger.kind === "recover" || volatile.length === 0 || !hasLog) return false;
   const stores = body.entryLoops?.storesAtOnce ?? body.effects.some((effect) => isDurable(role, effect));
-  return !stores && volatile.every(({ name, copying }) => fields.has(name) && copying && copying.blocker === undefined);
+  return (
+    !stores && volatile.every(({ name, copying }) => isDivided(state, name) && copying && copying.blocker === undefined)
+  );
 }
 
 /**

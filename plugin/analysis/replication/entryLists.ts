@@ -6,7 +6,14 @@ import { comprehensionOf, loopOf, sortOf, tupleOf, type Item } from "../../model
 import type { Condition } from "../../model/effect.ts";
 import { shapeOf } from "../../model/protocol.ts";
 import { sameTerm, subterms, termsWithin, writtenKey, type Term } from "../../model/term.ts";
-import { columnOf, identifyingColumns, isWhole, type PartitionedState, isWallClock } from "./partitionedState.ts";
+import {
+  columnOf,
+  identifyingColumns,
+  isDivided,
+  isWhole,
+  type PartitionedState,
+  isWallClock,
+} from "./partitionedState.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 import { asRead, isInEveryEntry } from "./totalOrder.ts";
 
@@ -98,12 +105,13 @@ function isOfOneEntry(term: Term, sources: readonly Term[], state: PartitionedSt
     return isVariable(one) ? [] : subterms(one);
   };
   return termsWithin(term, inside).every((one) => {
-    if (one.kind !== "read" || !state.fields.has(one.cell.field))
+    if (one.kind !== "read" || !isDivided(state, one.cell.field))
       return (
         one.kind !== "opaque" || isWallClock(one.input) || (admitsOpaque && one.inputs?.some(isVariable) === false)
       );
     const [key] = one.cell.keys;
-    return key !== undefined && sources.some((source) => isOwnKey(key, source, state));
+    if (key === undefined || !state.fields.has(one.cell.field)) return false;
+    return sources.some((source) => isOwnKey(key, source, state));
   });
 }
 

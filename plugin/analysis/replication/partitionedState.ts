@@ -1,3 +1,4 @@
+import type { Merges } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { comprehensionOf, tupleOf } from "../../model/comprehension.ts";
 import { findStateField, shapeOf, writesTo, type Role, type Shape } from "../../model/protocol.ts";
@@ -18,20 +19,33 @@ export interface PartitionedState {
   readonly role: Role;
   /** The fields whose entries are on different partitions, including timers with keys. */
   readonly fields: ReadonlySet<string>;
+  /** The fields with numbers of which each partition has a share. @defaultValue none */
+  readonly shares?: ReadonlyMap<string, Merges>;
   /** The plan gives up the order of the entries. */
   readonly isAnyOrder?: boolean;
 }
 
+/** Tests whether each partition has only a part of a field. */
+export function isDivided({ fields, shares }: PartitionedState, field: string): boolean {
+  return fields.has(field) || shares?.has(field) === true;
+}
+
+/** Tests for a number that is the sum of its shares. */
+export function isSumOfShares({ shares }: PartitionedState, { field, keys }: Cell): boolean {
+  const path = [field, ...keys.map((key) => writtenKey(key) ?? "")].join(".");
+  return keys.every((key) => key.kind === "literal") && lookUp(shares?.get(field), path) === "sum";
+}
+
 /**
- * Tests whether a value may depend on a partitioned entry, or on the number of entries.
+ * Tests whether a value may depend on a partitioned entry, on the number of entries, or on a share.
  *
  * @param isKnown Selects the inputs that do not count as unknown values.
  */
-export function dependsOnPartitioned(term: Term, { fields }: PartitionedState, isKnown = isWallClock): boolean {
+export function dependsOnPartitioned(term: Term, state: PartitionedState, isKnown = isWallClock): boolean {
   const isUnknown = (one: Term): boolean => one.kind === "opaque" && one.inputs === undefined && !isKnown(one.input);
   return (
     (dependsOnAnything(term) && termsWithin(term).some(isUnknown)) ||
-    cellsRead(term).some(({ field }) => fields.has(field))
+    cellsRead(term).some(({ field }) => isDivided(state, field))
   );
 }
 

@@ -8,13 +8,21 @@ import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite, WriteEffect } from "../../model/effect.ts";
 import { findStateField, isFifo, memberOfField, type Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { termsWithin, type Cell, type Input, type Term } from "../../model/term.ts";
+import { literal, sameTerm, termsWithin, type Cell, type Input, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isOwnKey } from "./entryLists.ts";
 import { checkReply, type ReplyProblem } from "./replies.ts";
 import { findSeals, withCurrentOrder, type Seal } from "./seals.ts";
-import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState, isWallClock } from "./partitionedState.ts";
+import {
+  dependsOnPartitioned,
+  isDivided,
+  isEmpty,
+  isSumOfShares,
+  isWhole,
+  type PartitionedState,
+  isWallClock,
+} from "./partitionedState.ts";
 import { causesOfThrow, needsOnlyOwnEntry } from "./throwSites.ts";
 import { findEntryBlockers, loopsOverEntries, type EntryBlocker } from "./perEntry.ts";
 
@@ -222,6 +230,12 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedStat
     }
     case "write": {
       const { field, keys } = effect.cell;
+      if (state.shares?.has(field) === true) {
+        // Each partition performs the write, which only for `this.hits = 0` gives the sum its value.
+        const isReset = effect.operation === "set" && effect.value !== undefined && sameTerm(effect.value, literal(0));
+        const isUniform = isReset && isSumOfShares(state, effect.cell) && !touches(effect, state);
+        return isUniform ? undefined : { kind: "replica-from-entries", effect };
+      }
       if (!state.fields.has(field)) {
         return touches(effect, state) ? { kind: "replica-from-entries", effect } : undefined;
       }
@@ -294,7 +308,7 @@ function isAggregate(term: Term, state: PartitionedState): boolean {
 function touches(effect: Effect, state: PartitionedState): boolean {
   const { reads } = inferEffectFootprint(effect);
   return (
-    reads.some(({ cell }) => state.fields.has(cell.field)) ||
+    reads.some(({ cell }) => isDivided(state, cell.field)) ||
     termsOf(effect).some((term) => dependsOnPartitioned(term, state))
   );
 }

@@ -3,20 +3,30 @@
  * `rules/partitioning/sealing.ts`.
  */
 import type { ReplicatedSend, SealedColumn } from "../../model/component.ts";
-import { comprehensionOf, TOTAL_SIZE } from "../../model/comprehension.ts";
+import { comprehensionOf, SUM_IN_ORDER, TOTAL_SIZE } from "../../model/comprehension.ts";
 import type { HandlerBody, Reply } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { shapeOf } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { argumentsOf, cellsRead, type Term } from "../../model/term.ts";
+import { argumentsOf, cellsRead, literal, mapSubterms, type Cell, type Term } from "../../model/term.ts";
 import { entryItems } from "./entryLists.ts";
-import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState } from "./partitionedState.ts";
+import { addsIntegers } from "./integers.ts";
+import {
+  dependsOnPartitioned,
+  isDivided,
+  isEmpty,
+  isSumOfShares,
+  isWhole,
+  type PartitionedState,
+} from "./partitionedState.ts";
 import { faultyComparator, findSeals, withCurrentOrder, type Seal } from "./seals.ts";
 
 export type ReplyProblem =
-  /** The reply is neither a list nor a count of entries. */
+  /** The reply is neither a list nor a sum. */
   | { readonly kind: "reply-aggregates" }
+  /** The reply is a sum whose rounding may depend on the order of the entries. */
+  | { readonly kind: "reply-rounds" }
   /** The asker would see the order in which the partitions' entries are merged. */
   | { readonly kind: "reply-order"; readonly sortBlocker: Seal["sortBlocker"] }
   /** The text of an error may depend on partitioned state. */
@@ -32,10 +42,10 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
   const placeOf = (term: Term): Span =>
     (scans.find(({ cell }) => cellsRead(term).includes(cell)) ?? scans[0] ?? reply).span;
   // A reply is sent as the property `value` of its message.
-  const columns = columnsOf(reply.value, ["value"]);
+  const columns = columnsOf(withSharesListed(reply.value, state), ["value"]);
   if ("reason" in columns) return columns;
   // `body.reads` omits the reads that only reach a log.
-  const revealed = reply.rejectionReads.find((read) => state.fields.has(read.cell.field) && body.reads.includes(read));
+  const revealed = reply.rejectionReads.find((read) => isDivided(state, read.cell.field) && body.reads.includes(read));
   if (revealed !== undefined) return { reason: { kind: "rejection" }, span: revealed.span };
   if (columns.length === 0) return { kind: "once" };
   return { kind: "sealed", columns };
@@ -43,7 +53,9 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
   function columnsOf(value: Term, at: readonly string[]): readonly SealedColumn[] | Blocked {
     const found = findSeals(value, state, at);
     const parts = [
-      ...found.others.map(({ term, path }) => (isCount(term, state) ? [{ path }] : columnsOfChoice(term, path))),
+      ...found.others.map(({ term, path }) =>
+        isSum(term, state) ? columnOfSum(term, path) : columnsOfChoice(term, path),
+      ),
       ...found.seals.map((seal): readonly SealedColumn[] | Blocked => {
         const { column, sortBlocker } = withCurrentOrder(body, { ...reply, id: Infinity }, seal);
         return column.order === undefined && column.isConcatenated !== true
@@ -52,6 +64,11 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
       }),
     ];
     return parts.find((part) => "reason" in part) ?? parts.flatMap((part) => ("reason" in part ? [] : part));
+  }
+
+  function columnOfSum(term: Term, path: readonly string[]): readonly SealedColumn[] | Blocked {
+    const rounded = listsAdded(term).find((list) => !addsIntegers(state.role, list));
+    return rounded === undefined ? [{ path }] : { reason: { kind: "reply-rounds" }, span: placeOf(rounded) };
   }
 
   /** All partitions take the same alternative, but the merge does not know which, so one merge must suit them all. */
@@ -91,19 +108,49 @@ function isNeutral(term: Term, path: readonly string[], state: PartitionedState)
   return alternativesOf(term, state)?.every((one) => isNeutral(one, path, state)) ?? isEmpty(term);
 }
 
-/** Tests whether a value is an integer that equals the sum of its values on the partitions. */
-function isCount(term: Term, state: PartitionedState): boolean {
+/** Tests whether a number equals the sum of its values on the partitions, apart from rounding. */
+function isSum(term: Term, state: PartitionedState): boolean {
+  if (term.kind === "literal") return Object.is(term.value, 0);
   if (term.kind === "read") {
     const { cell } = term;
+    if (cell.aspect === "value") return isSumOfShares(state, cell);
     const kind = state.fields.has(cell.field) ? shapeOf(state.role, cell.field)?.kind : undefined;
     return cell.aspect === "size" && isWhole(cell) && (kind === "map" || kind === "set");
   }
   if (term.kind !== "pure") return false;
-  const { name, args } = term;
-  if (name === "+" || name === "-") return args.length === 2 && args.every((one) => isCount(one, state));
   // A set or a map would merge equal elements of different partitions.
-  return (
-    (name === ".length" || name === TOTAL_SIZE) &&
-    args.every((list) => (comprehensionOf(list)?.kind ?? "array") === "array" && entryItems(list, state) !== undefined)
-  );
+  const listsEntries = (list: Term): boolean =>
+    (comprehensionOf(list)?.kind ?? "array") === "array" && entryItems(list, state) !== undefined;
+  const { name, args } = term;
+  if (name === "+" || name === "-") return args.length === 2 && args.every((operand) => isSum(operand, state));
+  if (name === SUM_IN_ORDER) return args.every((arg, i) => (i === 0 ? isSum(arg, state) : listsEntries(arg)));
+  return (name === ".length" || name === TOTAL_SIZE) && args.every(listsEntries);
+}
+
+/** Returns the lists whose elements a sum adds, unless they are sizes. */
+function listsAdded(sum: Term): readonly Term[] {
+  const [start, list] = argumentsOf(sum, SUM_IN_ORDER);
+  if (start !== undefined && list !== undefined) return [...listsAdded(start), list];
+  return argumentsOf(sum, "+", "-").flatMap(listsAdded);
+}
+
+/** Spells out the records of counters in a reply, so that `{ ...this.stats, users }` has a column for each counter. */
+function withSharesListed(term: Term, state: PartitionedState): Term {
+  const list = (part: Term): Term => withSharesListed(part, state);
+  if (term.kind === "read") return recordOfShares(term.cell, state) ?? term;
+  if (term.kind === "pure" && term.name === "?:") return mapSubterms(term, list);
+  if (term.kind !== "record") return term;
+  const [spread, other] = term.spreads.map(list);
+  const fields = Object.fromEntries(Object.entries(term.fields).map(([name, value]) => [name, list(value)]));
+  const isListed = spread?.kind === "record" && spread.spreads.length === 0 && other === undefined;
+  return isListed ? { kind: "record", spreads: [], fields: { ...spread.fields, ...fields } } : { ...term, fields };
+}
+
+function recordOfShares(cell: Cell, { shares }: PartitionedState): Term | undefined {
+  const paths = Object.keys(shares?.get(cell.field) ?? {});
+  const isRecord = paths.length > 0 && !paths.includes(cell.field);
+  if (!isRecord || !isWhole(cell) || !["value", "order"].includes(cell.aspect)) return undefined;
+  const names = paths.map((path) => path.slice(cell.field.length + 1));
+  const read = (name: string): Term => ({ kind: "read", cell: { ...cell, keys: [literal(name)], aspect: "value" } });
+  return { kind: "record", spreads: [], fields: Object.fromEntries(names.map((name) => [name, read(name)])) };
 }

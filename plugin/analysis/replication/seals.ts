@@ -123,8 +123,8 @@ function onlyItem([item, second]: readonly EntryItem[]): EntryItem | undefined {
   return second === undefined && item?.loops.length === 1 ? item : undefined;
 }
 
-function wholeField(cell: Cell, { role }: PartitionedState): Omit<Seal, "column" | "term"> | undefined {
-  const shape = shapeOf(role, cell.field);
+function wholeField(cell: Cell, { role, fields }: PartitionedState): Omit<Seal, "column" | "term"> | undefined {
+  const shape = fields.has(cell.field) ? shapeOf(role, cell.field) : undefined;
   if (
     !isWhole(cell) ||
     (cell.aspect !== "value" && cell.aspect !== "order") ||

@@ -2,13 +2,12 @@
  * Loops. The body runs as one pass that stands for every iteration. If it reads a variable or a local object that it
  * also changes, the pass is taken back and repeated with that value widened, until the values stop growing.
  */
-import { comprehensionOf, TOTAL_SIZE } from "../../model/comprehension.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
-import { flatten, leavesOf } from "../domain/choices.ts";
-import { assume, beyond, conjunct, holds, termOfConjunct, type Conjunct } from "../domain/guard.ts";
+import { leavesOf } from "../domain/choices.ts";
+import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
 import { isWithin, type Iteration, type Pending } from "../domain/terms.ts";
-import { NUMBER, primitive } from "../domain/types.ts";
+import { NUMBER } from "../domain/types.ts";
 import { bitsOf, isPrimitive, valuesOf, type Binding, type Local, type Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import type { Activation, Mark } from "./activation.ts";
@@ -21,6 +20,7 @@ import { peek } from "./observe.ts";
 import { checkCarriedPlaces } from "./state.ts";
 import { Carried, type Boundary } from "./widening.ts";
 import { noteLoop } from "./entryLoops.ts";
+import { describeTotals } from "./totals.ts";
 
 export interface Loop {
   /** The target of `continue`. */
@@ -43,12 +43,6 @@ export interface Loop {
 const MAX_PASSES = 24;
 
 const CARRIED = "an earlier iteration";
-
-/**
- * The function that adds 1 to a number a given number of times. It differs from `+` by rounding, unless the number is a
- * count.
- */
-const INCREMENTED = "incremented";
 
 /**
  * Executes the loop of the current instruction, and remembers the variables that it has widened to any number. Widening
@@ -227,15 +221,16 @@ function finish(
   terms.scope = iteration.parent;
   run.control.guard = start.guard;
 
-  for (const event of run.log.since(start).toReversed())
-    if (event.kind === "assign" && event.binding.born < start.born) event.binding.value = event.before;
+  const assignments = run.log.since(start).filter((event) => event.kind === "assign");
+  const outcomes = new Map(assignments.map(({ binding }) => [binding, binding.value]));
+  for (const { binding, before } of assignments.toReversed()) if (binding.born < start.born) binding.value = before;
   const isComplete =
     loop.over !== undefined &&
     exits.length === 0 &&
     events.every((event) => event.kind !== "inexact" || event.sequential !== undefined);
-  const counts = isComplete ? [...countsOf(run, start, pass, events), ...extremesOf(run, start, pass, events)] : [];
+  const totals = isComplete ? describeTotals(run, { ...pass, start, events, assignments, outcomes }) : [];
   carried.widenVariables(run, () => terms.opaque("a loop", inputs), run.scope);
-  for (const [binding, count] of counts) run.assign(binding, count, false);
+  for (const [binding, total] of totals) run.assign(binding, total, false);
 
   run.control.reachable = true;
   exits.forEach((exit, i) => {
@@ -259,102 +254,6 @@ function finish(
     run.assume(test, true, exit.span);
   });
   if (loop.over === undefined && exits.length === 0) run.fail("this loop never ends");
-}
-
-/**
- * Describes each variable that starts as a count, and to which a loop without exits adds at most one count in each
- * iteration. Such sums are exact in any order. The result of `count++` is the length of the list that a `push` in its
- * place would build. An inner loop does not know whether a variable of the outer loop is a count, so it only says how
- * often it increments it.
- */
-function countsOf(
-  run: Activation,
-  start: Mark,
-  { iteration, isCarried }: Pass,
-  events: readonly Event[],
-): readonly (readonly [Binding, Value])[] {
-  const { terms } = run;
-  const assignments = run.log.since(start).filter((event) => event.kind === "assign");
-  const [zero, one] = [terms.literal(0), terms.literal(1)];
-  const plus = (sum: Term, next: Term): Term => (sum === zero ? next : terms.pure("+", [sum, next]));
-  const addedTo = (before: Term, after: Term): Term | undefined => {
-    if (after === before) return zero;
-    const [first, second, third] = after.kind === "pure" ? after.args : [];
-    if (after.kind !== "pure" || first === undefined || second === undefined) return undefined;
-    if (after.name === "+" || after.name === INCREMENTED) {
-      const earlier = isCount(second) ? addedTo(before, first) : undefined;
-      return earlier && plus(earlier, second);
-    }
-    const [yes, no] =
-      after.name === "?:" && third !== undefined ? [addedTo(before, second), addedTo(before, third)] : [];
-    return yes && no && terms.pure("?:", [first, yes, no]);
-  };
-  return [...new Set(assignments.map(({ binding }) => binding))].flatMap((binding) => {
-    const initial =
-      run.phase === "handler" && binding.born < start.born ? binding.value && run.refine(binding.value) : undefined;
-    const [widening, ...all] = assignments.filter((event) => event.binding === binding);
-    if (initial?.kind !== "data" || widening?.value.kind !== "data" || events.includes(widening)) return [];
-    const isInner = bitsOf(initial) === NUMBER && termsWithin(initial.term).some((part) => terms.isPending(part));
-    if (!isInner && !isCount(initial.term)) return [];
-    const before = widening.value.term;
-    // An assignment does not matter if another always follows it, as the one after an inner loop does.
-    const steps = all.filter(
-      ({ guard }, i) =>
-        !all.slice(i + 1).some((later) => later.guard.conjuncts.every((test) => holds(terms, guard, test) === true)),
-    );
-    const sums = steps.flatMap(({ guard, value }, i) => {
-      const conjuncts = beyond(terms, guard, start.guard);
-      const isPlain = conjuncts.every((test) => (test.iteration ?? iteration) === iteration && !isCarried(test.term));
-      const isAlone = steps
-        .slice(0, i)
-        .every((other) => other.guard.conjuncts.some((test) => holds(terms, guard, test) === false));
-      const amount =
-        value.kind !== "local" && isPrimitive(value) ? addedTo(before, flatten(terms, value).term) : undefined;
-      if (!isPlain || !isAlone || amount === undefined || isCarried(amount) || (isInner && amount !== one)) return [];
-      const item = terms.pure("when", [amount, ...conjuncts.map((test) => termOfConjunct(terms, test))]);
-      return terms.pure(amount === one ? ".length" : TOTAL_SIZE, [terms.pure("array", [item])]);
-    });
-    if (sums.length === 0 || sums.length < steps.length) return [];
-    const total = isInner
-      ? terms.pure(INCREMENTED, [initial.term, sums.reduce(plus)])
-      : sums.reduce(plus, initial.term);
-    return [[binding, run.data(total, primitive(NUMBER))] as const];
-  });
-}
-
-/** Describes each number that a loop without exits changes only by `least = Math.min(least, x)`, or by `Math.max`. */
-function extremesOf(
-  run: Activation,
-  start: Mark,
-  { iteration, isCarried }: Pass,
-  events: readonly Event[],
-): readonly (readonly [Binding, Value])[] {
-  const { terms } = run;
-  const assignments = run.log.since(start).filter((event) => event.kind === "assign");
-  return [...new Set(assignments.map(({ binding }) => binding))].flatMap((binding) => {
-    const initial = run.phase === "handler" && binding.born < start.born ? binding.value : undefined;
-    if (initial?.kind !== "data" || !isPrimitive(initial) || (initial.bits & ~NUMBER) !== 0) return [];
-    const [widening, step, other] = assignments.filter((event) => event.binding === binding);
-    if (widening?.value.kind !== "data" || events.includes(widening) || step?.value.kind !== "data" || other) return [];
-    const [before, after] = [widening.value.term, step.value.term];
-    if (after.kind !== "pure" || !["Math.min", "Math.max"].includes(after.name)) return [];
-    const [operand, second] = after.args.filter((arg) => arg !== before);
-    if (!after.args.includes(before) || operand === undefined || second || isCarried(operand)) return [];
-    const conjuncts = beyond(terms, step.guard, start.guard);
-    if (conjuncts.some((test) => (test.iteration ?? iteration) !== iteration || isCarried(test.term))) return [];
-    const item = terms.pure("when", [operand, ...conjuncts.map((test) => termOfConjunct(terms, test))]);
-    const all = terms.pure("...", [terms.pure("array", [initial.term, item])]);
-    return [[binding, run.data(terms.pure(after.name, [all]), primitive(NUMBER))] as const];
-  });
-}
-
-/** Tests for a small natural number: 0, 1, the size of a collection, or a sum of these. */
-function isCount(term: Term): boolean {
-  if (term.kind === "literal") return Object.is(term.value, 0) || term.value === 1;
-  if (term.kind !== "pure") return term.kind === "read" && term.cell.aspect === "size";
-  const { name, args } = term;
-  if (name === "+" || name === "?:") return args.length > 1 && args.slice(-2).every(isCount);
-  return name === TOTAL_SIZE || (name === ".length" && args.every((list) => comprehensionOf(list)?.kind === "array"));
 }
 
 /** Lists the terms on which a change to a variable or a local object depends. */

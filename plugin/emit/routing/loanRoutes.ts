@@ -14,16 +14,18 @@ export function printLending(
   { partitioning, isUnordered }: Component,
   names: RoutingNames,
 ): readonly string[] {
-  if (partitioning?.replication?.borrowing === undefined) return [];
-  const { handlers, lent, merges } = partitioning.replication.borrowing;
+  const { borrowing, merges = {} } = partitioning?.replication ?? {};
+  const merged = Object.entries(merges).map(([field, merge]) => `${printTableKey(field)}: "${merge}"`);
+  const shares = merged.length === 0 ? [] : [`merges: ${printObject(merged)}`];
+  if (borrowing === undefined) return shares;
+  const { handlers, lent } = borrowing;
   const classes = Object.values(handlers)
     .flatMap(({ loan }) => Object.keys(loan))
     .flatMap((field) => findStateField(role, field)?.copying?.classes ?? [])
     .flatMap(({ name, file }) => (file === undefined ? [] : names.declared(file, name)));
-  const merged = Object.entries(merges).map(([field, merge]) => `${printTableKey(field)}: "${merge}"`);
   return [
     ...(lent.length === 0 ? [] : [`lent: ${printList(lent.map((field) => JSON.stringify(field)))}`]),
-    ...(merged.length === 0 ? [] : [`merges: ${printObject(merged)}`]),
+    ...shares,
     ...(classes.length === 0 ? [] : [`classes: () => [${[...new Set(classes)].join(", ")}]`]),
     "copiesShared: true",
     ...(isUnordered === true ? ['network: "unordered"'] : []),

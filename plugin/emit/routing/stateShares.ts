@@ -36,7 +36,7 @@ export function printShares(
   if (components.length === 1 && partitioning === undefined) return [];
   const print = (name: string, field: string): string =>
     `${printTableKey(name)}: ${printShare(role, partitioning, field, names)}`;
-  const merged = Object.keys(partitioning?.replication?.borrowing?.merges ?? {});
+  const merged = Object.keys(partitioning?.replication?.merges ?? {});
   const state = role.fields.flatMap(({ name, is }) => {
     if (is.kind !== "state" || partitioning?.replication?.fields.includes(name) === true) return [];
     const shares = merged.filter((path) => path === name || path.startsWith(`${name}.`));

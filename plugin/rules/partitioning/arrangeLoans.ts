@@ -38,8 +38,8 @@ export interface Arrangement extends Classification, Pick<Borrowing, "lent"> {
 
 export function arrangeLoans(step: PartitioningStep, classified: Classification): Arrangement {
   const { role } = step;
-  const { problem, partitioned, undivided, indexes, strays } = classified;
-  const state: PartitionedState = { role, fields: partitioned, isAnyOrder: step.order !== undefined };
+  const { problem, partitioned, undivided, indexes, merges, strays } = classified;
+  const state: PartitionedState = { role, fields: partitioned, shares: merges, isAnyOrder: step.order !== undefined };
   const replicated = [...strays.keys()].filter((handler) => runsInPlace(step, classified, state, handler));
   const borrowers = [...strays]
     .filter(([handler]) => !replicated.includes(handler))
@@ -71,7 +71,9 @@ function runsInPlace(
   state: PartitionedState,
   handler: Handler,
 ): boolean {
-  if (stateFields(inferFootprint(role, handler)).some((field) => merges.has(field) || indexes.has(field))) return false;
+  const used = stateFields(inferFootprint(role, handler));
+  const isMessage = handler.trigger.kind === "message";
+  if (used.some((field) => indexes.has(field) || (merges.has(field) && !isMessage))) return false;
   // Only a coordinator with a log keeps the partitions frozen until they have recovered.
   const hasLog = [...state.fields].some((field) => findStateField(role, field)?.durable === true);
   if (handler.trigger.kind === "recover" && !hasLog) return false;

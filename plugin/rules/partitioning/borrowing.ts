@@ -5,7 +5,8 @@
  * Precondition. Each field is partitioned by its first key, replicated, only lent, or divided into *shares*: a number
  * that keyed handlers update without observing it (analysis/borrowing/mergedNumbers.ts), or a second index
  * (secondIndex.ts). An access is *stray* if it writes a replica, uses an entry that is not its message's, or uses
- * shares outside a keyed handler. A handler with a stray access is replicated if it can be, and otherwise borrows.
+ * shares outside a keyed handler. A handler with a stray access is replicated if it can be (summedCounters.ts covers
+ * one that uses shares), and otherwise borrows.
  * - Without the stray accesses of the borrowing handlers, the component satisfies partial partitioning.
  * - A borrowing handler handles a message or is periodic. It may be a summary, but it is not opaque, sliced or `@Fifo`,
  *   sends to no `@Fifo` handler, uses no timer or journal, and ends within its activation.
@@ -54,7 +55,7 @@ import { findRoutingProblem, isRouteTerm, toKeySegment } from "../../analysis/ke
 import { list, names } from "../../analysis/quote.ts";
 import type { Division } from "../../analysis/replication/divideState.ts";
 import { findStartingEntries } from "../../analysis/replication/divisionBlockers.ts";
-import type { Borrowing, Partitioning, Proof } from "../../model/component.ts";
+import type { Borrowing, Merges, Partitioning, Proof } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { printLoan } from "../../model/printLoan.ts";
 import type { Handler } from "../../model/protocol.ts";
@@ -90,7 +91,7 @@ function attempt(step: PartitioningStep): Omit<Attempt, "isNearMiss"> | undefine
   const classified = classify(step);
   const arranged = classified && arrangeLoans(step, classified);
   if (arranged === undefined || arranged.borrowers.length === 0) return undefined;
-  const { division, borrowers, indexes, merges, lent } = arranged;
+  const { division, borrowers, indexes, lent } = arranged;
   const rest = partitionAround(step, division, keyedPart(step, arranged));
   const replication = rest?.outcome.replication;
   if (rest === undefined || replication === undefined || !keepsRoutes(arranged, rest.outcome)) return undefined;
@@ -103,8 +104,7 @@ function attempt(step: PartitioningStep): Omit<Attempt, "isNearMiss"> | undefine
     ...rest.refusals,
     ...starting.blockers.map((blocker) => refuseDivision(step, lending, blocker)),
   ];
-  const merged = [...merges.values()].flatMap((paths) => Object.entries(paths));
-  const loans = { handlers: describeBorrowers(arranged), lent, merges: Object.fromEntries(merged) };
+  const loans = { handlers: describeBorrowers(arranged), lent };
   const startsEmpty = [...new Set([...(replication.startsEmpty ?? []), ...starting.injected])];
   const anyOrder = [...(replication.anyOrder ?? []), ...arranged.scans.map(({ span }) => span)];
   const byLists = borrowers.flatMap(({ handler, route }) => (route ? [[handler.name, route] as const] : []));
@@ -118,6 +118,7 @@ function attempt(step: PartitioningStep): Omit<Attempt, "isNearMiss"> | undefine
       positions: { ...rest.outcome.positions, ...Object.fromEntries([...indexes].map((field) => [field, [1]])) },
       replication: {
         ...replication,
+        merges: mergesOf(arranged),
         borrowing: loans,
         ...(startsEmpty.length > 0 && { startsEmpty }),
         ...(step.order !== undefined && anyOrder.length > 0 && { anyOrder }),
@@ -127,7 +128,7 @@ function attempt(step: PartitioningStep): Omit<Attempt, "isNearMiss"> | undefine
 }
 
 /** Classifies the component by the requested keys, or else by those that keep the most handlers on one partition. */
-function classify(step: PartitioningStep): Classification | undefined {
+export function classify(step: PartitioningStep): Classification | undefined {
   const problem = keyProblem(step.role, step.handlers, keyScopeOf(step));
   const { pinned } = inferKeys(step.role, step.handlers);
   const handlers = [...problem.handlers.values()].filter(({ name }) => !pinned.includes(name));
@@ -155,7 +156,7 @@ function classify(step: PartitioningStep): Classification | undefined {
 }
 
 /** Returns what the partitions run under a key. Of an escalating handler, only the accesses under that key remain. */
-function keyedPart(step: PartitioningStep, arranged: Arrangement): PartitioningStep {
+export function keyedPart(step: PartitioningStep, arranged: Arrangement): PartitioningStep {
   const { division, borrowers, undivided, merges, indexes } = arranged;
   const escalating = borrowers.filter(({ escalates, route }) => escalates && !route).map(({ handler }) => handler);
   const handlers = step.role.handlers.map((handler): Handler => {
@@ -169,7 +170,7 @@ function keyedPart(step: PartitioningStep, arranged: Arrangement): PartitioningS
 }
 
 /** Tests whether the proof of the keyed part has chosen the places, and the keys of an index, that were guessed. */
-function keepsRoutes(arranged: Arrangement, { keys, positions }: Partitioning): boolean {
+export function keepsRoutes(arranged: Arrangement, { keys, positions }: Partitioning): boolean {
   const { problem, partitioned, indexes, routes, handlers, borrowers } = arranged;
   const indexing = handlers
     .filter((handler) => !borrowers.some((one) => one.handler === handler && !one.escalates))
@@ -183,7 +184,17 @@ function keepsRoutes(arranged: Arrangement, { keys, positions }: Partitioning): 
   );
 }
 
+export function mergesOf({ merges }: Arrangement): Merges {
+  return Object.fromEntries([...merges.values()].flatMap((paths) => Object.entries(paths)));
+}
+
 const MERGED = { sum: "add integers to", max: "raise", min: "lower" } as const;
+
+export function describeShares(arranged: Arrangement): readonly string[] {
+  return Object.entries(mergesOf(arranged)).map(
+    ([field, merge]) => `Keyed handlers only ${MERGED[merge]} \`${field}\`, so each partition keeps a share.`,
+  );
+}
 
 function prove(step: PartitioningStep, arranged: Arrangement, loans: Borrowing, rest: Proof): Proof {
   const { indexes, lent } = arranged;
@@ -196,9 +207,7 @@ function prove(step: PartitioningStep, arranged: Arrangement, loans: Borrowing, 
           ? `\`${name}\` pauses all partitions, and borrows ${list(printLoan(loan))}.`
           : `\`${name}\` runs on one partition. If it changes a replica or needs another partition, it starts again, and borrows ${list(printLoan(loan))}.`,
       ),
-      ...Object.entries(loans.merges).map(
-        ([field, merge]) => `Keyed handlers only ${MERGED[merge]} \`${field}\`, so each partition keeps a share.`,
-      ),
+      ...describeShares(arranged),
       ...[...indexes].map(
         (field) => `The inner key of \`${field}\` is the routing key, so each partition indexes its own entries.`,
       ),

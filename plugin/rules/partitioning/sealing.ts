@@ -21,9 +21,9 @@
  *   (chooseKeys.ts), and senders do not rotate fragments.
  *
  * The reply to a request is sealed as for an external receiver (analysis/replication/replies.ts). It may also hold
- * counts of entries, which the merge adds: each entry is on one partition, and sums of such integers are exact. If the
- * merged reply is too large, the original keeps its effects and rejects the request. The partitions keep theirs too, so
- * dropping that reply is an omission.
+ * sums over the entries, which the merge adds: each entry is on one partition, and the addends are integers whose sum is
+ * exact in any order (analysis/replication/integers.ts). If the merged reply is too large, the original keeps its effects
+ * and rejects the request. The partitions keep theirs too, so dropping that reply is an omission.
  *
  * Mechanism. Each partition sends its fragment with the round number, the index of the message in the round, and the
  * number of partitions. The receiver's runtime buffers the fragments until all have arrived, and then delivers one

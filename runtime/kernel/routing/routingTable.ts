@@ -216,7 +216,8 @@ export interface ComponentRoute {
   readonly lent?: readonly string[];
   /**
    * The numbers whose `state` is `whole`, but of which each partition has a share. Outside a loan, code only adds
-   * integers to one, or raises or lowers it to a bound. A loan reads, and may assign, the merged value.
+   * integers to one, raises or lowers it to a bound, or in a round reports a sum or sets it to 0. A loan reads, and may
+   * assign, the merged value.
    */
   readonly merges?: { readonly [field: string]: "sum" | "max" | "min" };
   /** The classes whose instances a loan may hold, besides those that `@Durable` lists. */

@@ -9,6 +9,7 @@ import {
   isLoan,
   isPerEntry,
   isReplicatedCell,
+  isShare,
   isPartition,
   replicationOf,
 } from "../replication.ts";
@@ -175,7 +176,9 @@ function comparePartitionReads(
 ): Difference | undefined {
   for (const { instance, accesses, incarnation } of fragments) {
     const isReplica = ({ cell }: Access): boolean => isReplicatedCell(deployment, instance, cell);
-    const own = accesses.filter((access) => access.cell.aspect === "value" && !isReplica(access));
+    const own = accesses.filter(
+      (access) => access.cell.aspect === "value" && !isReplica(access) && !isShare(deployment, access),
+    );
     const difference =
       firstVersionDifference(accesses.filter(isReplica), original.accesses.filter(isReplica), isUnspecified) ??
       firstDifference(readsBeforeChanges(own), readsBeforeChanges(original.accesses), isUnspecified) ??

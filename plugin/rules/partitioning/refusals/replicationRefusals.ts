@@ -159,6 +159,17 @@ function explainReplication(
         scenario: [everywhere, "each partition would reach a result of its own, whereas the original node has one."],
         help: "treat each entry independently.",
       };
+    case "reply-rounds":
+      return {
+        code: "RVN335",
+        summary: `the sum that \`${handler}\` returns may depend on the order of the entries`,
+        label: "these entries may hold fractions or very large numbers",
+        scenario: [
+          everywhere,
+          "`(0.1 + 0.2) + 0.3` is not `0.1 + (0.2 + 0.3)`, so adding the sums of the partitions could change the last digits.",
+        ],
+        help: "store integers that change only by literals, sizes and lengths, or store `value | 0` if that is exact.",
+      };
     case "reply-order": {
       const blocker = reason.sortBlocker && describeSortBlocker(reason.sortBlocker, "the list");
       return {

@@ -346,7 +346,7 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
     TOTALS,
     "while it waits",
     ["readonly transactions", "transactions"],
-    member("@On() reset(): void { this.transactions = new Map(); this.aborted = 0; }"),
+    member("@On() reset(): void { this.transactions = new Map(); this.aborted = 1; }"),
   ],
   ["a generation in two fields", GOSSIP, "two ways", ["this.young = new Map();", "if (this.old.size > 1) $&"]],
   [

@@ -584,10 +584,13 @@ describe("a count in nested loops", () => {
     ["for (const other of this.rooms.values()) n++;"],
     ["n = 0; for (const at of users.values()) n++;"],
     ["for (const at of users.values()) { n++; if (at < m.before) return n; }"],
-    ["for (const at of users.values()) n += at;"],
     ["for (const at of users.values()) n++;", "1"],
   ])("is refused: %s", (body, initial = "0") => {
     expect(codesOf(counting(body, initial), PLAN)).toEqual(["RVN332"]);
+  });
+
+  it("is refused if it adds numbers that may be fractions", () => {
+    expect(codesOf(counting("for (const at of users.values()) n += at;"), PLAN)).toEqual(["RVN335"]);
   });
 
   it("is caught by the verifier if it pairs the entries of different partitions", async () => {

@@ -80,14 +80,15 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
     runs > 0 || errors.length > 0 || report.reach === undefined
       ? []
       : [`the rewrite was not verified, because ${reason}`];
+  const gaps = [...skipped, ...hostCalls, ...unverified].map(asNote);
   return [
     ...errors,
     ...runaways,
     ...warnOfMisses(report, compiled),
     ...untested,
-    ...[...skipped, ...hostCalls, ...unverified].map((cause) =>
-      createDiagnostic("RVN435", "verification of the rewrite is incomplete", plan, { scenario: [asNote(cause)] }),
-    ),
+    ...(gaps.length === 0
+      ? []
+      : [createDiagnostic("RVN435", "verification of the rewrite is incomplete", plan, { scenario: gaps })]),
   ];
 }
 

@@ -30,7 +30,7 @@ export interface Scope {
   readonly isKnown: (variable: ts.Node) => boolean;
 }
 
-export interface Obstacle {
+export interface Blocker {
   readonly node: ts.Node;
   readonly kind: "state" | "syntax" | "call" | "variable" | "constant" | "plan" | "unexported";
 }
@@ -49,10 +49,10 @@ const UNSUPPORTED: ReadonlySet<ts.SyntaxKind> = new Set([
 /** The methods of a constant that change nothing, and pass no part of it to a callback. */
 const LOOKUPS: ReadonlySet<string> = new Set(["get", "has", "at", "includes", "indexOf", "join"]);
 
-export function copyCode(scope: Scope, code: ts.Node): CopiedCode | Obstacle {
+export function copyCode(scope: Scope, code: ts.Node): CopiedCode | Blocker {
   const functions = new Set<ts.Node>();
-  const obstacle = findObstacle(scope, code, functions, new Set());
-  if (obstacle !== undefined) return obstacle;
+  const blocker = findBlocker(scope, code, functions, new Set());
+  if (blocker !== undefined) return blocker;
   const source = code.getSourceFile().text;
   const text: (string | TopLevelName)[] = [];
   let end = code.getStart();
@@ -87,12 +87,7 @@ function namesIn(graph: CallGraph, code: ts.Node): readonly Name[] {
  * @param functions Receives the pure functions.
  * @param helpers The other functions that have been entered.
  */
-function findObstacle(
-  scope: Scope,
-  code: ts.Node,
-  functions: Set<ts.Node>,
-  helpers: Set<Callee>,
-): Obstacle | undefined {
+function findBlocker(scope: Scope, code: ts.Node, functions: Set<ts.Node>, helpers: Set<Callee>): Blocker | undefined {
   const { graph } = scope;
   for (const node of nodesIn(code)) {
     if (node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword) return { node, kind: "state" };
@@ -113,7 +108,7 @@ function findObstacle(
       const kind = examineValue(graph, node, declaration);
       if (kind !== undefined) return { node, kind };
     } else if (!helpers.has(helper)) {
-      if (findObstacle(scope, helper, functions, helpers.add(helper)) !== undefined) return { node, kind: "call" };
+      if (findBlocker(scope, helper, functions, helpers.add(helper)) !== undefined) return { node, kind: "call" };
     }
   }
   return undefined;
@@ -134,7 +129,7 @@ function helperOf(graph: CallGraph, declaration: ts.Node): Callee | undefined {
   return isFixed && graph.isOwn(declaration) && isTopLevel(declaration) ? functionOf(declaration) : undefined;
 }
 
-function examineValue(graph: CallGraph, use: ts.Node, declaration: ts.Declaration): Obstacle["kind"] | undefined {
+function examineValue(graph: CallGraph, use: ts.Node, declaration: ts.Declaration): Blocker["kind"] | undefined {
   if (ts.isEnumMember(declaration) || isHarmlessLibrary(declaration)) return undefined;
   if (ts.isNewExpression(use.parent) && isFixedDate(graph, use.parent)) return undefined;
   if (isCallable(graph, use) || !graph.isOwn(declaration)) return "call";

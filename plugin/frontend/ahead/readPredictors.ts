@@ -6,7 +6,7 @@ import type { Report, ReportDetails } from "../reporter.ts";
 import { literalName, withoutAssertions } from "../syntax/literalOf.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { describePure } from "./capturedValues.ts";
-import { copyCode, copyParameters, isInside, type Obstacle, type Scope } from "./copyCode.ts";
+import { copyCode, copyParameters, isInside, type Blocker, type Scope } from "./copyCode.ts";
 import { readCallGraph } from "./readCallGraph.ts";
 
 const SHAPE = {
@@ -19,7 +19,7 @@ const WITHOUT_CALL = {
   help: "declare the computation at the top of a module, as `const verify = pure(…)`, and call it here.",
 };
 
-const OBSTACLES: Record<Obstacle["kind"], ReportDetails> = {
+const BLOCKERS: Record<Blocker["kind"], ReportDetails> = {
   state: {
     label: "a front has no state",
     help: "use the message and the sender. For the constructor's arguments, write `ahead: (keys) => ({ … })`.",
@@ -61,12 +61,13 @@ export function readPredictors(value: Expression, open: OpenProject, report: Rep
       report("RVN410", "a predictor must be an inline function", property, SHAPE);
       return [];
     }
-    const code = readCode(written, outer, open, (place, details) =>
-      report("RVN260", `a front cannot run the predictor of \`${message}\``, spanOf(place, open.root), details),
-    );
-    return code === undefined
-      ? []
-      : [{ message, span: spanOf(assignment?.getNameNode() ?? property, open.root), ...code }];
+    const code = readCode(written, outer, open);
+    if ("details" in code) {
+      const place = spanOf(code.node, open.root);
+      report("RVN260", `a front cannot run the predictor of \`${message}\``, place, code.details);
+      return [];
+    }
+    return [{ message, span: spanOf(assignment?.getNameNode() ?? property, open.root), ...code }];
   });
 }
 
@@ -75,10 +76,9 @@ function readCode(
   { compilerNode: written }: Written,
   outer: ArrowFunction | undefined,
   open: OpenProject,
-  refuse: (place: Obstacle["node"], details: ReportDetails) => void,
-): Pick<Predictor, "text" | "configuration" | "functions"> | undefined {
+): Pick<Predictor, "text" | "configuration" | "functions"> | { node: Blocker["node"]; details: ReportDetails } {
   const graph = readCallGraph(open);
-  if (graph === undefined) return void refuse(written, WITHOUT_CALL);
+  if (graph === undefined) return { node: written, details: WITHOUT_CALL };
   const { root } = open;
   const configuration = outer?.compilerNode.parameters;
   const parameters = [...(configuration ?? []), ...written.parameters];
@@ -90,13 +90,13 @@ function readCode(
   };
   for (const part of [...(configuration ?? []), written]) {
     const copied = copyCode(scope, part);
-    if ("kind" in copied) return void refuse(copied.node, OBSTACLES[copied.kind]);
+    if ("kind" in copied) return { node: copied.node, details: BLOCKERS[copied.kind] };
   }
   const body = copyCode(scope, written.body);
-  if ("kind" in body) return void refuse(body.node, OBSTACLES[body.kind]);
-  if (body.functions.length === 0) return void refuse(written, WITHOUT_CALL);
+  if ("kind" in body) return { node: body.node, details: BLOCKERS[body.kind] };
+  if (body.functions.length === 0) return { node: written, details: WITHOUT_CALL };
   const functions = body.functions.flatMap((declaration) => describePure(graph, declaration, root) ?? []);
-  if (functions.length < body.functions.length) return void refuse(written, OBSTACLES.unexported);
+  if (functions.length < body.functions.length) return { node: written, details: BLOCKERS.unexported };
   return {
     text: ["(", ...copyParameters(scope, written.parameters), ") => ", ...body.text],
     configuration: configuration && copyParameters(scope, configuration),

@@ -17,7 +17,9 @@ export function isolatedFields({ plan }: OpenProject, role: RoleDeclaration): re
     .flatMap(propertiesIn)
     .filter(({ name }) => name === "isolated")
     .map(({ value }) => literalOf(value));
-  const names = lists.flatMap((list) => (list.kind === "literal" && Array.isArray(list.value) ? list.value : []));
+  const names = lists.flatMap((list) =>
+    list.kind === "literal" && Array.isArray(list.value) ? (list.value as unknown[]) : [],
+  );
   return [...new Set(names.filter((name) => typeof name === "string"))];
 }
 

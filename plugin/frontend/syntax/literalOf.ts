@@ -12,7 +12,7 @@ export type LiteralResult =
 /**
  * Evaluates an expression that consists only of literals, ignoring `as const`, `satisfies` and parentheses.
  *
- * @param skipped A property of an object that is left out.
+ * @param skipped A property of an object that is omitted.
  */
 export function literalOf(expression: Expression, skipped?: string): LiteralResult {
   const bare = withoutAssertions(expression);

@@ -97,8 +97,11 @@ function reachable(roots: readonly Node[], code: SearchedCode): readonly Node[] 
 export function moduleDeclaration(identifier: Node): Node | undefined {
   if (!Node.isIdentifier(identifier)) return undefined;
   const declaration = declarationAtTop(isEvaluated(identifier) ? symbolOf(identifier) : exportNamedBy(identifier));
-  // Inside this repository, riven itself is a project source.
-  return declaration === undefined || rivenName(identifier) !== undefined ? undefined : declaration;
+  if (declaration === undefined) return undefined;
+  // Inside this repository, riven itself is a project source, also as `riven.peer`.
+  const access = identifier.getParentIfKind(SyntaxKind.PropertyAccessExpression);
+  const name = access?.getNameNode() === identifier ? access : identifier;
+  return rivenName(name) === undefined ? declaration : undefined;
 }
 
 /** Resolves the `name` in `module.name` and in `const { name } = module`. */

@@ -56,9 +56,15 @@ function checkProperty(holder: object, name: string, place: Place, configurable:
 /** Returns the view through which code must use the value, if it cannot be checked in place. */
 function checkValue(value: unknown, place: Place): object | undefined {
   if (!isObject(value) || isBound(value) || OPAQUE in value) return undefined;
-  if (place.parts !== undefined) return void checkHelper(value, place.parts);
+  if (place.parts !== undefined) {
+    checkHelper(value, place.parts);
+    return undefined;
+  }
   if (place.restricts === undefined) return undefined;
-  if (isCheckable(value)) return void checkCollection(value, place);
+  if (isCheckable(value)) {
+    checkCollection(value, place);
+    return undefined;
+  }
   const isExclusive = place.read !== undefined;
   return isExclusive || (place.restricts === "uses" && hasVisibleKeys(value)) ? viewFor(value, place) : undefined;
 }
@@ -76,7 +82,9 @@ function viewFor(raw: object, place: Place): object {
   const isArray = Array.isArray(raw);
   const entry = (name: string): Place | undefined => {
     if (!isArray) return place.entry(name, true);
-    return isNumeral(name) ? place.entry(Number(name), false) : void place.whole();
+    if (isNumeral(name)) return place.entry(Number(name), false);
+    place.whole();
+    return undefined;
   };
   const read = (name: string | symbol): Place | undefined => {
     if (typeof name === "symbol") return undefined;

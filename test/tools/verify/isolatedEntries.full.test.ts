@@ -108,11 +108,13 @@ it("accepts an entry with private fields, a WeakMap, random ids, the clock and t
   const { diagnostics, report } = verify(packageWith(top, members));
   expect(diagnostics).toEqual([]);
   expect(report?.reach?.handlers).toMatchObject([{ handler: "Books.add", failures: 0 }]);
-  expect(report?.caveats).toMatchObject([{ kind: "unfired timer", summary: expect.stringContaining("setInterval()") }]);
+  expect(report?.caveats).toMatchObject([
+    { kind: "unfired timer", summary: expect.stringContaining("setInterval()") as string },
+  ]);
 });
 
 describe("an entry with a listener", () => {
-  const LISTEN = "entry.book.listen((name) => this.readers.all.changed({ name }));";
+  const LISTEN = "entry.book.listen((name) => { for (const reader of this.readers) reader.changed({ name }); });";
 
   it("fails the build if its package starts a timer", () => {
     const members = "add(name) { setTimeout(() => this.listener(name), 15000); return name; }";
@@ -131,6 +133,12 @@ describe("an entry with a listener", () => {
     const { diagnostics, report } = verify(packageWith("", "add(name) { this.listener(name); return name; }"), LISTEN);
     expect([diagnostics, report?.caveats]).toEqual([[], []]);
   });
+});
+
+it("warns, but does not fail, if a package reads a file on first use", () => {
+  const members = 'add(name) { return name + String(require("node:fs").existsSync("words.txt")); }';
+  const { diagnostics } = verify(packageWith("", members, "commonjs"));
+  expect(new Set(diagnostics.map(({ code }) => code))).toEqual(new Set(["RVN435"]));
 });
 
 it("warns that isolation is untested if a package loads a native addon", () => {

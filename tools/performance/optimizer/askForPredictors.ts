@@ -24,10 +24,10 @@ export function askForPredictors({ role, profile, calibration }: ProfiledRole): 
         .filter(([name]) => !covers(usable, name))
         .map(([name, calls]) => {
           const share = Math.min(100, Math.round((100 * calls.microseconds) / time));
-          const advice = covers(role.predictors ?? [], name)
+          const help = covers(role.predictors ?? [], name)
             ? "Export it, and what its operands use, so that a front can compute it."
             : `If its operands follow from the message, write a predictor: \`ahead: { ${message}: (…) => ${name}(…) }\`.`;
-          return `\`${name}\` takes ${String(share)} % of the time of ${role.name}, in \`${message}\`. ${advice}`;
+          return `\`${name}\` takes ${String(share)} % of the time of ${role.name}, in \`${message}\`. ${help}`;
         });
     });
   return [...new Set(sentences)];

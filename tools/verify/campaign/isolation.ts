@@ -11,6 +11,16 @@ export function isolatedFieldsOf(schema: ProtocolSchema | undefined): readonly s
   );
 }
 
+/**
+ * Tests for a role that holds objects of packages, on whose determinism no rule relies. Such a package may read its
+ * tables from files on first use, which no simulation can record. Beside a listener that is still an error, because a
+ * discarded run would hide the timer that {@link findTimerBesideListener} looks for.
+ */
+export function packagesMayUseHost(schema: ProtocolSchema | undefined, role: string): boolean {
+  const { foreign, isolated = [], listened = [] } = roleSchemaOf(schema, role) ?? {};
+  return foreign === true || (isolated.length > 0 && listened.length === 0);
+}
+
 /** Reports the code that all simulated processes have shared. State in its modules would have gone unnoticed. */
 export function findUntestedIsolation(
   schema: ProtocolSchema | undefined,

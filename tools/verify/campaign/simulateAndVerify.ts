@@ -12,7 +12,7 @@ import {
   type SimulationOptions,
 } from "../../simulator/index.ts";
 import { isRewritten } from "./coverage.ts";
-import { findTimerBesideListener, findUnfiredTimer, suspectIsolation } from "./isolation.ts";
+import { findTimerBesideListener, findUnfiredTimer, packagesMayUseHost, suspectIsolation } from "./isolation.ts";
 import { describeActivation } from "../describe.ts";
 import type { Caveat, Problem } from "../verdict.ts";
 import { verifyRun, type RunVerdict } from "../refinement/verifyRun.ts";
@@ -41,7 +41,8 @@ export function simulateAndVerify(plan: () => SimulationOptions, original: Deplo
     const { site, call } = error;
     const { deployment } = plan();
     // A role that runs as written makes the same call in the original, so the rewrite is not at fault.
-    if (site !== undefined && deployment.rewritten && !isRewritten(deployment, site)) {
+    const runsAsWritten = site !== undefined && deployment.rewritten && !isRewritten(deployment, site);
+    if (site !== undefined && (runsAsWritten || packagesMayUseHost(deployment.schema, site.role))) {
       const handler = `${site.role}.${site.handler}`;
       const summary = `${handler} calls ${call}, which a simulation cannot reproduce.`;
       return { run: undefined, problem: undefined, caveat: { kind: "host call", handler, summary }, ranAway: false };

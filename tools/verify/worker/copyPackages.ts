@@ -37,12 +37,13 @@ export async function copyPackages(imported: readonly string[], outfile: string)
   };
 
   const { evaluate, inputs } = await bundlePackages(files, outfile).catch(async () => {
-    for (const file of files) await bundlePackages([file], outfile).catch((error) => share(file, errorText(error)));
+    for (const file of files)
+      await bundlePackages([file], outfile).catch((error: unknown) => share(file, errorText(error)));
     return bundlePackages(files, outfile);
   });
 
   const moduleApi = (loadCopy: Require, canCopy: (path: string) => boolean): object => ({
-    ...process.getBuiltinModule("module"),
+    ...(process.getBuiltinModule("module") as object),
     createRequire(base: string): unknown {
       const native = createRequire(base);
       const require = (path: string): unknown => {

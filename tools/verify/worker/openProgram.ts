@@ -53,7 +53,7 @@ export async function openProgram(
 
 /** Tests whether the packages get a copy in each process, which is bound to its host; see packageHost.ts. */
 function copiesPackages(schema: ProtocolSchema): boolean {
-  return isolatedFieldsOf(schema).length > 0;
+  return isolatedFieldsOf(schema).length > 0 || Object.values(schema.roles).some(({ foreign }) => foreign === true);
 }
 
 /** Returns the function that creates one copy of the program. */

@@ -154,7 +154,6 @@ class IdlePromise<T> extends Promise<T> {
     return value instanceof Promise;
   }
 
-  // oxlint-disable-next-line unicorn/no-thenable
   override then<Fulfilled = T, Rejected = never>(
     onFulfilled?: ((value: T) => Fulfilled | PromiseLike<Fulfilled>) | null,
     onRejected?: ((reason: unknown) => Rejected | PromiseLike<Rejected>) | null,

@@ -49,7 +49,7 @@ function compile({ body, head = HEAD, members = "", top = "", plan = FRONT }: Pr
   return { files, result, errors: result.diagnostics.filter(({ severity }) => severity === "error") };
 }
 
-const NO_FINDINGS = { workloads: [], runs: 1, steps: 1, unfinishedRuns: 0, caveats: [], skipped: [], inputs: [] };
+const EMPTY_REPORT = { workloads: [], runs: 1, steps: 1, unfinishedRuns: 0, caveats: [], skipped: [], inputs: [] };
 
 let programs = 0;
 
@@ -64,7 +64,7 @@ async function verify(program: Program) {
     seeds: 10,
     faults: true,
   });
-  const warnings = diagnoseReport({ ...NO_FINDINGS, reach }, result).map(({ code }) => code);
+  const warnings = diagnoseReport({ ...EMPTY_REPORT, reach }, result).map(({ code }) => code);
   return { violations: violations.length, warnings, ...coverage.channels };
 }
 

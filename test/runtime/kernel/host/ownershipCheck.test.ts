@@ -239,7 +239,10 @@ describe("a partitioned Map of untracked state", () => {
   it("is the object that the class has created, and so are its entries and its helper", () => {
     const stage = create({ iterates: { tick: ["map", "rack.coats"] } });
     const entry = { n: 1 };
-    stage.ask((node) => void [node.map.set(MINE, entry), node.rack.coats.set(MINE, 1)]);
+    stage.ask((node) => {
+      node.map.set(MINE, entry);
+      node.rack.coats.set(MINE, 1);
+    });
     let seen: readonly unknown[] = [];
     stage.tick((node) => {
       seen = [Map.prototype.get.call(node.map, MINE), types.isProxy(node.rack), clone(node.rack.coats)];

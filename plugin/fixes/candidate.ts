@@ -15,6 +15,7 @@ export interface FixContext {
   /** The source of the protocol and its plan, keyed by the paths that spans use. */
   readonly texts: ReadonlyMap<string, string>;
   readonly localsAt: (span: Span) => readonly LocalVariable[];
+  readonly loopBodyAt: (loop: Span) => Span | undefined;
 }
 
 /** Proposes candidate fixes for a diagnostic, best first. It must be cheap and does not validate them. */

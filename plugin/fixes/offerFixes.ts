@@ -4,6 +4,7 @@ import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { textsOf } from "../frontend/project/withEdits.ts";
 import { localsAt } from "../frontend/localsAt.ts";
+import { loopBodyAt } from "../frontend/loopBodyAt.ts";
 import type { FixContext } from "./candidate.ts";
 import { fixChecker, type Compile, editChecker } from "./checkFix.ts";
 import { proposeFixes } from "./proposeFixes.ts";
@@ -60,7 +61,13 @@ export function offerFixes(
   isSelected: (diagnostic: Diagnostic) => boolean = () => true,
   hasTime: () => boolean = () => true,
 ): readonly Diagnostic[] {
-  const context: FixContext = { protocol, plans, texts: textsOf(open), localsAt: (span) => localsAt(open, span) };
+  const context: FixContext = {
+    protocol,
+    plans,
+    texts: textsOf(open),
+    localsAt: (span) => localsAt(open, span),
+    loopBodyAt: (loop) => loopBodyAt(open, loop),
+  };
   const proposed = diagnostics.map((diagnostic) =>
     isSelected(diagnostic) ? proposeFixes(diagnostic, context).map((fix) => withLineEndings(fix, context.texts)) : [],
   );

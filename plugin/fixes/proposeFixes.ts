@@ -2,6 +2,7 @@ import type { Code } from "../diagnostics/catalog.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { FixContext, Proposer } from "./candidate.ts";
 import { addColumn } from "./addColumn.ts";
+import { catchForEachKey } from "./catchForEachKey.ts";
 import { changeMoves } from "./changeMoves.ts";
 import { computeBefore } from "./computeBefore.ts";
 import { countSenders } from "./countSenders.ts";
@@ -41,7 +42,9 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN228: [changeMoves],
   RVN240: [delayOutputs],
   RVN241: [delayOutputs],
+  RVN302: [catchForEachKey],
   RVN305: [nameKeys, addColumn],
+  RVN318: [catchForEachKey],
   RVN335: [giveUpOrder, declareUnordered],
   RVN380: [routeBySender, declareUnordered],
 };

@@ -29,7 +29,7 @@ interface Case {
   readonly options?: string;
 }
 
-function compileCase({ body = "", members = "", top = "", options = "" }: Case): CompileResult {
+function compileCase({ body = "", members = "", top = "", options = "" }: Case, fixes = false): CompileResult {
   const protocol = `
     import { Ask, Durable, Every, Fifo, On, OnRecover, Role, peers, pure, type Ref } from "riven";
     import { encode, Index, nextId, track, type Hit } from "engine";
@@ -56,7 +56,7 @@ function compileCase({ body = "", members = "", top = "", options = "" }: Case):
     export const network = "unordered";
     export default plan(Search, { main: { by: "key", into: 2, isolated: ["indexes"], ${options} } });`;
   const files = { "protocol.ts": protocol, "riven.plan.ts": plan, "node_modules/engine/index.d.ts": PACKAGE };
-  const result = compileProject(openInMemory(files), { emit: false });
+  const result = compileProject(openInMemory(files), { emit: false, fixes });
   texts.set(result, protocol);
   return result;
 }
@@ -128,6 +128,11 @@ const ACCEPTED: { readonly [name: string]: Case } = {
   "a periodic handler with a `try` for each key": {
     members: "@Every(1000) tidy(): void { for (const index of this.indexes.values()) try { index.add(1); } catch {} }",
   },
+  "a total over a Map of numbers beside the entries": {
+    members: `private readonly sizes = new Map<string, number>();
+      @Ask() total(): number { let sum = 0; for (const size of this.sizes.values()) sum += size; return sum; }`,
+    body: "this.sizes.set(m.key, index.size | 0);",
+  },
   "a count of the entries": { members: "@Ask() count(): number { return this.indexes.size; }" },
 };
 
@@ -137,6 +142,17 @@ const REFUSED: { readonly [name: string]: Case & { readonly error: RegExp } } = 
       "@Ask() total(): number { let sum = 0; for (const index of this.indexes.values()) sum += index.size; return sum; }",
     options: 'borrows: ["total"]',
     error: /^RVN360 at index.size: .*cannot be copied/,
+  },
+  "a total over the entries, without `borrows`": {
+    members:
+      "@Ask() total(): number { let sum = 0; for (const index of this.indexes.values()) sum += index.size; return sum; }",
+    error: /`Map` of numbers beside the entries/,
+  },
+  "a total over numbers that have only their declared type": {
+    members: `private readonly sizes = new Map<string, number>();
+      @Ask() total(): number { let sum = 0; for (const size of this.sizes.values()) sum += size; return sum; }`,
+    body: "this.sizes.set(m.key, index.size);",
+    error: /^RVN302 .*`sizes.set\(key, entry.size \| 0\)`/,
   },
   "a loan of results": {
     members: `${VOLATILE} @Ask() all(): number { let n = 0; for (const row of this.rows.values()) n += row.length; return n; }`,
@@ -324,6 +340,23 @@ it.each(Object.entries(ACCEPTED))("accepts %s", (_, example) => {
 
 it.each(Object.entries(REFUSED))("refuses %s", (_, example) => {
   expect(errorsOf(example)[0]).toMatch(example.error);
+});
+
+it.each([
+  ["a block", `${DURABLE} ${RECOVER} { ${REBUILD} } }`],
+  ["a statement", `${DURABLE} ${RECOVER} this.indexes.set(key, Index.load(doc.id)); }`],
+  ["a callback", `${DURABLE} @OnRecover() rebuild(): void { this.docs.forEach((doc, key) => { ${REBUILD} }); }`],
+  [
+    "a helper",
+    `${DURABLE} @OnRecover() start(): void { this.load(); } private load(): void { for (const [key, doc] of this.docs) { ${REBUILD} } }`,
+  ],
+  ["a periodic handler", "@Every(1000) tidy(): void { for (const index of this.indexes.values()) index.add(1); }"],
+])("offers a `try` for each key around %s", (_, members) => {
+  const body = members.includes(DURABLE) ? "this.docs.set(m.key, m.doc);" : "";
+  const { diagnostics } = compileCase({ members, body }, true);
+  expect(diagnostics.find(isError)?.fixes[0]?.edits).toMatchObject([
+    { newText: expect.stringContaining("try {") as string },
+  ]);
 });
 
 it("counts the sends of a listener for every handler that uses an entry", () => {

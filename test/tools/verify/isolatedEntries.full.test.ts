@@ -1,5 +1,6 @@
 /** A build's verification of the declaration `isolated`, with packages on disk. */
-import { rmSync } from "node:fs";
+import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
 import { compile } from "../../../plugin/pipeline.ts";
 import { verifyOutput } from "../../../tools/build/verifyOutput.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
@@ -165,4 +166,73 @@ itNightly("runs the timers of the author's own class in an entry as activations"
   const { diagnostics, report } = verify({ "book.ts": book });
   expect([diagnostics, report?.caveats]).toEqual([[], []]);
   expect(report?.reach?.handlers).toMatchObject([{ failures: 0 }, { failures: 0 }]);
+});
+
+describe("a published package", () => {
+  const DRAFTS = `
+    import { Ask, Role } from "riven";
+    import MagicString from "magic-string";
+    @Role({ external: true })
+    export abstract class Editor {}
+    @Role()
+    export class Drafts {
+      private readonly drafts = new Map<string, { text: MagicString; revision: number }>();
+      @Ask() open(m: { draft: string; text: string }): void {
+        if (!this.drafts.has(m.draft)) this.drafts.set(m.draft, { text: new MagicString(m.text), revision: 0 });
+      }
+      @Ask() append(m: { draft: string; text: string }): number {
+        const draft = this.drafts.get(m.draft);
+        if (draft === undefined) return -1;
+        draft.text.append(m.text);
+        return ++draft.revision;
+      }
+      @Ask() render(m: { draft: string }): { text: string; mappings: string } | undefined {
+        const text = this.drafts.get(m.draft)?.text;
+        return text && { text: text.toString(), mappings: text.generateMap({ hires: true }).mappings };
+      }
+      @Ask() discard(m: { draft: string }): boolean {
+        return this.drafts.delete(m.draft);
+      }
+    }`;
+  const DRAFTS_PLAN = `
+    import { plan } from "riven";
+    import { Drafts } from "./protocol.ts";
+    export default plan(Drafts, { main: { by: "draft", into: 3, isolated: ["drafts"] } });`;
+  const SEARCH = `
+    import { Ask, Service } from "riven";
+    import MiniSearch from "minisearch";
+    type Doc = { id: string; text: string };
+    @Service({ isolated: ["indexes"] })
+    export class Search {
+      private readonly indexes = new Map<string, MiniSearch<Doc>>();
+      @Ask() add(workspace: string, doc: Doc): void {
+        const index = this.indexes.get(workspace) ?? new MiniSearch<Doc>({ fields: ["text"] });
+        this.indexes.set(workspace, index);
+        if (index.has(doc.id)) index.replace(doc);
+        else index.add(doc);
+      }
+      @Ask() search(workspace: string, query: string): { id: string; score: number }[] {
+        const hits = this.indexes.get(workspace)?.search(query, { fuzzy: 0.2 }) ?? [];
+        return hits.slice(0, 10).map(({ id, score }) => ({ id, score }));
+      }
+    }`;
+
+  for (const [name, files] of [
+    ["magic-string", { "protocol.ts": DRAFTS, "riven.plan.ts": DRAFTS_PLAN }],
+    ["minisearch", { "protocol.ts": SEARCH }],
+  ] as const) {
+    itNightly(`${name} is verified as the entries of a Map`, () => {
+      const root = writeTemporaryProject(files);
+      try {
+        mkdirSync(join(root, "node_modules"));
+        symlinkSync(join(process.cwd(), "node_modules", name), join(root, "node_modules", name), "junction");
+        const compiled = compile(root);
+        const { diagnostics, report } = verifyOutput(compiled);
+        expect([...compiled.diagnostics, ...diagnostics]).toEqual([]);
+        expect(report?.runs).toBeGreaterThan(0);
+      } finally {
+        rmSync(root, { recursive: true });
+      }
+    });
+  }
 });

@@ -66,7 +66,7 @@ function findEntryUse({ role }: PartitioningStep, handler: Handler): Blocker | u
       span,
       label: "this uses isolated entries, which cannot be copied",
       because: "the handler would run in another process, on copies.",
-      help: `let \`${handler.name}\` use the entry of one key only. For a total, keep a \`Map\` of numbers beside the entries.`,
+      help: `let \`${handler.name}\` use the entry of one key only. For a total, keep a \`Map\` of numbers beside the entries, as in \`sizes.set(key, entry.size | 0)\`.`,
     }
   );
 }

@@ -11,7 +11,7 @@ import type { DivisionBlocker } from "../../../analysis/replication/divisionBloc
 import { type ReplicationBlocker, type ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findHandler, shapeOf } from "../../../model/protocol.ts";
+import { findHandler, shapeOf, type Handler } from "../../../model/protocol.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import type { SealBlocker } from "../sealing.ts";
 import { explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts";
@@ -60,6 +60,16 @@ const HINTS: ReadonlyMap<ReasonKind | undefined, string> = new Map([
   ["try", "; a `try` may stay if its block sends nothing, uses no timer, and has no operation that may throw"],
 ]);
 
+/** Says how to make a handler exact, if the reason has no fix of its own. */
+function adviceFor(kind: ReasonKind | undefined, { name, trigger }: Handler): string {
+  if (kind === "aliased")
+    return "store a copy, such as `{ ...entry }`, in every place that moves an object to another key or field";
+  if (kind !== "isolated") return `rewrite the marked part of \`${name}\`${HINTS.get(kind) ?? ""}`;
+  return trigger.kind === "every"
+    ? "put a `try` around the work for each key"
+    : "for a total, keep a `Map` of numbers beside the entries, and convert each, as in `sizes.set(key, entry.size | 0)`";
+}
+
 /**
  * An inexact handler does not prevent partitioning by key, so the refusal leads with the state that needs replication.
  */
@@ -81,10 +91,6 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
   if (access.isDrawn === true) return refuse(step, explainInitialInput(access));
   const { field } = access.cell;
   const { kind, what, fix } = reasonParts(unclear.why);
-  const general =
-    kind === "aliased"
-      ? "store a copy, such as `{ ...entry }`, in every place that moves an object to another key or field"
-      : `rewrite the marked part of \`${handler.name}\`${HINTS.get(kind) ?? ""}`;
   const isReplica = division.replicas.has(field);
   return refuse(step, {
     code: isReplica ? "RVN301" : "RVN302",
@@ -97,7 +103,7 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
         ? `running a handler on every partition requires an exact analysis, but that code has ${what}.`
         : `Riven must then analyse \`${handler.name}\` exactly too, but that code has ${what}.`,
     ],
-    help: `use \`${field}\` only under the key of the message, or ${fix ?? general}.`,
+    help: `use \`${field}\` only under the key of the message, or ${fix ?? adviceFor(kind, handler)}.`,
   });
 }
 

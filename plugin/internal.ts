@@ -32,6 +32,7 @@ export { installedTypeScript, needsMtsInCommonJs } from "./frontend/config/compi
 export { folderWith, nearestConfig } from "./frontend/config/nearestConfig.ts";
 export { PLAN_FILE, findModule, hasService, isNamed } from "./frontend/config/protocolFolder.ts";
 export { type NamedImport, findImport, hasDecorator } from "./frontend/project/scanModule.ts";
+export { isolationOffers } from "./frontend/offerIsolation.ts";
 export { changesBetween } from "./frontend/project/diskChanges.ts";
 export { type InputFiles, hashFiles, readImportedFiles, readInputFiles } from "./frontend/project/inputFiles.ts";
 export { requireSharedSettings } from "./frontend/project/packageSettings.ts";

@@ -26,6 +26,7 @@ import { readDisablingComments } from "./frontend/disabling/readDisablingComment
 import { rootOfDiagnostics, openProject, type OpenProject } from "./frontend/project/openProject.ts";
 import { modulesReached } from "./frontend/project/modulesReached.ts";
 import { firstTypeErrors, unreadableCode } from "./frontend/unreadableCode.ts";
+import { offerIsolation, watchAnalysis } from "./frontend/offerIsolation.ts";
 import { checkDurableData } from "./frontend/checkDurableData.ts";
 import { warnOfOpaqueRoles } from "./frontend/warnOfOpaqueRoles.ts";
 import { findModule } from "./frontend/config/protocolFolder.ts";
@@ -92,6 +93,8 @@ export interface CompileOptions {
    * times.
    */
   readonly beforeHandler?: (name: string) => void;
+  /** Receives advice while the analysis is still running, if it is slow and an option of the plan may shorten it. */
+  readonly whenSlow?: (advice: string) => void;
   /** Runs before each compilation that tests a candidate fix. */
   readonly beforeFix?: () => void;
   /**
@@ -202,9 +205,14 @@ export function compile(folder: string, options: CompileOptions = {}): CompileRe
 
 /** Compiles a project that is already open. */
 export function compileProject(open: OpenProject, options: CompileOptions = {}): CompileResult {
+  const watch = options.whenSlow && watchAnalysis(open, options.whenSlow);
+  const beforeHandler = (name: string): void => {
+    watch?.(name);
+    options.beforeHandler?.(name);
+  };
   let result: CompileResult;
   try {
-    result = runPasses(open, options);
+    result = runPasses(open, { ...options, beforeHandler });
   } catch (error) {
     // The passes are recursive, and TypeScript accepts deeper code than they can follow.
     const cause = error instanceof RangeError ? deepNesting(open) : undefined;
@@ -275,11 +283,11 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
     plans: requested.plans,
     rewrite: applied.rewrite,
     exploration: isUnreadable ? [] : exploration,
-    diagnostics,
+    diagnostics: offerIsolation(open, protocol, requested.plans, diagnostics),
     isUnreadable,
     files: [],
   };
-  if (needsPrecision(result)) return runPasses(open, { ...options, precise: true });
+  if (needsPrecision(result, options)) return runPasses(open, { ...options, precise: true });
   return options.emit === false ? result : withOutput(open, result, options);
 }
 
@@ -307,8 +315,8 @@ const NEEDS_NO_ANALYSIS: ReadonlySet<Diagnostic["code"]> = new Set(["RVN100", "R
 /**
  * Tests whether a summary may cause an error, a loan or the warning that a role is opaque, or may hide a warning.
  */
-function needsPrecision(result: CompileResult): boolean {
-  if (!hasSummaries(result) || result.isUnreadable) return false;
+function needsPrecision(result: CompileResult, { precise }: CompileOptions): boolean {
+  if (precise === true || !hasSummaries(result) || result.isUnreadable) return false;
   const isDoubtful = ({ body }: Handler): boolean =>
     body !== undefined && (body.opaque.length > 0 || body.mayHideWarning === true);
   // The precise analysis takes more steps still.
@@ -342,7 +350,7 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
   // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
   const emitted = emit(open, protocol, plans.length === 0 ? { ...rewrite, roles: [] } : rewrite, schema, options);
   const complete = { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
-  return needsPrecision(complete) ? runPasses(open, { ...options, emit: true, precise: true }) : complete;
+  return needsPrecision(complete, options) ? runPasses(open, { ...options, emit: true, precise: true }) : complete;
 }
 
 function isForced({ forceUnsafe = false }: CompileOptions): boolean {

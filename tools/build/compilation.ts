@@ -27,7 +27,7 @@ export interface Compilation {
 }
 
 /** The options that leave the result as it is. */
-type Progress = Pick<CompileOptions, "beforePass" | "beforeHandler" | "beforeFix" | "hasTime">;
+type Progress = Pick<CompileOptions, "beforePass" | "beforeHandler" | "whenSlow" | "beforeFix" | "hasTime">;
 
 /** @param folder Absolute path of the protocol's folder. */
 export function compileCached(folder: string, options: Progress = {}): Compilation {

@@ -6,6 +6,7 @@ import {
   diagnosticToJson,
   renderDiagnostics,
   sourceFiles,
+  wrap,
 } from "../../plugin/diagnostics/index.ts";
 import type { CompileOptions, Pass } from "../../plugin/internal.ts";
 import type { Io } from "./io.ts";
@@ -25,6 +26,8 @@ export interface Context {
    * --verbose.
    */
   readonly progress: (text: string) => void;
+  /** Prints a paragraph to standard error at once, where it stays. */
+  readonly advise: (text: string) => void;
   /** Prints an intermediate outcome of a long-running command. The command returns its final outcome instead. */
   readonly show: (outcome: Outcome) => void;
 }
@@ -41,11 +44,12 @@ const ACTIVITIES: Readonly<Record<Pass, string>> = {
 };
 
 /** Returns the options with which a compilation reports its progress. */
-export function compilerProgress(progress: Context["progress"]): CompileOptions {
+export function compilerProgress({ progress, advise }: Context): CompileOptions {
   let fixes = 0;
   return {
     beforePass: (pass) => progress(`${ACTIVITIES[pass]} ...`),
     beforeHandler: (name) => progress(`analyzing ${name} ...`),
+    whenSlow: advise,
     beforeFix: () => progress(`testing fix ${String((fixes += 1))} ...`),
   };
 }
@@ -66,7 +70,11 @@ export async function perform(
     const parts = [rendered, text].filter((part) => part !== "");
     if (parts.length > 0) io.out(`${parts.join("\n\n")}\n`);
   };
-  const context = { io, colours: coloursFor(colour), progress: line.show, show };
+  const advise = (text: string): void => {
+    line.end();
+    io.err(`${wrap(text)}\n\n`);
+  };
+  const context = { io, colours: coloursFor(colour), progress: line.show, advise, show };
   const outcome = await Promise.resolve(context).then(work).finally(line.end);
   const code = exitCodeOf(outcome);
   if (options.json === true) {

@@ -36,6 +36,7 @@ import { classifyResult, holdsCode } from "../types/typeKinds.ts";
 import { describePayload } from "../types/payloadType.ts";
 import { describeKeyInput } from "./keyInput.ts";
 import { durableObjects } from "./durableObjects.ts";
+import { findForeignFields } from "./foreignState.ts";
 import { requestedChange } from "./requestedChange.ts";
 import { listedClasses } from "./listedClasses.ts";
 import { entryClasses, isolatedFields } from "./readIsolated.ts";
@@ -112,15 +113,23 @@ export function analyseProject(
   const servers = roleDeclarations(open.sources).filter(({ external }) => !external);
   // The proofs of a rewritten role may use what any other role sends, or does to the modules.
   const needsEffects = precision !== "automatic" || servers.some((role) => requestedChange(open, role) === "rewrite");
+  const precisionOf = (role: (typeof servers)[number]): Precision => {
+    const isRewritten = requestedChange(open, role) === "rewrite";
+    // The types alone refuse this plan (RVN122), which an order book of 2,000 lines would wait a minute for.
+    if (isRewritten) return findForeignFields(open, role).length > 0 ? "optional" : precision;
+    // Only the analysis can tell whether durable objects must be frozen.
+    if (durableObjects(open, role.node).length > 0) return precision;
+    const allowsOnlyFront = servers.length === 1 && findForeignFields(open, role).length > 0;
+    return needsEffects && !allowsOnlyFront ? precision : "optional";
+  };
   const subjects = servers.map((declaration): Subject => ({
     ...declaration,
     methods: handlerMethods(declaration, open.root),
     isolated: isolatedFields(open, declaration),
-    // Only the analysis can tell whether durable objects must be frozen.
-    precision: needsEffects || durableObjects(open, declaration.node).length > 0 ? precision : "optional",
+    precision: precisionOf(declaration),
   }));
   const analysis = analyseClasses(open, subjects, { cache: open.cache, beforeHandler });
-  analyses.set(open, analysis);
+  analyses.set(open, precision === "precise" ? { ...analysis, hasSummaries: false } : analysis);
   return analysis;
 }
 

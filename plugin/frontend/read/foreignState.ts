@@ -16,17 +16,24 @@ import { isBinding } from "../syntax/riven/rivenName.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { declaredFields } from "./readFields.ts";
+import { isolatedFields } from "./readIsolated.ts";
 import { requestedChange } from "./requestedChange.ts";
 
 type Field = PropertyDeclaration | ParameterDeclaration;
 
 /** Lists the fields of a role that may hold such objects, and do. Each makes the role opaque. */
 export function foreignFields(open: OpenProject, role: RoleDeclaration): readonly OpaqueConstruct[] {
-  if (role.external || requestedChange(open, role) === "rewrite") return [];
+  return role.external || requestedChange(open, role) === "rewrite" ? [] : findForeignFields(open, role);
+}
+
+/** Lists the fields whose types show such objects, unless they are isolated. In a rewritten role, each is an error. */
+export function findForeignFields(open: OpenProject, role: RoleDeclaration): readonly OpaqueConstruct[] {
+  const isolated = isolatedFields(open, role);
   const { checker, root, cache } = open;
   const ask = cache?.ask ?? askAnew;
   return lineageOf(role.node)
     .classes.flatMap(declaredFields)
+    .filter((field) => !isolated.includes(field.getName()))
     .filter((field) => mayBeForeign(field) && !isBound(field) && !comesFromSink(field))
     .flatMap((field) => {
       const problem = ask(field, "holds a foreign object", () => {

@@ -52,10 +52,19 @@ const MAX_TYPES = 1000;
  * `Map<string, { text: MagicString; revision: number }>`. The type decides only which code is left unread.
  */
 export function entryClasses(map: ts.Type, checker: ts.TypeChecker): readonly ts.ClassDeclaration[] {
+  return [...new Set(entryTypes(map, checker).flatMap((type) => classOf(type) ?? []))];
+}
+
+function classOf(type: ts.Type): ts.ClassDeclaration | undefined {
+  const declaration = type.getSymbol()?.valueDeclaration;
+  return declaration !== undefined && ts.isClassDeclaration(declaration) ? declaration : undefined;
+}
+
+/** Lists the type of the values of a `Map`, and its parts down to the outermost classes. */
+export function entryTypes(map: ts.Type, checker: ts.TypeChecker): readonly ts.Type[] {
   const isGlobal = (type: ts.Type, name: string): boolean => type.getSymbol() === globalType(name, checker);
   const argumentsOf = (type: ts.Type): readonly ts.Type[] => checker.getTypeArguments(type as ts.TypeReference);
   const types = new Set(isGlobal(map, "Map") ? argumentsOf(map).slice(1) : []);
-  const classes = new Set<ts.ClassDeclaration>();
 
   function partsOf(type: ts.Type): readonly ts.Type[] {
     if (type.isUnionOrIntersection()) return type.types;
@@ -67,9 +76,7 @@ export function entryClasses(map: ts.Type, checker: ts.TypeChecker): readonly ts
   }
 
   for (const type of types) {
-    const declaration = type.getSymbol()?.valueDeclaration;
-    if (declaration !== undefined && ts.isClassDeclaration(declaration)) classes.add(declaration);
-    else if (types.size < MAX_TYPES) for (const part of partsOf(type)) types.add(part);
+    if (classOf(type) === undefined && types.size < MAX_TYPES) for (const part of partsOf(type)) types.add(part);
   }
-  return [...classes];
+  return [...types];
 }

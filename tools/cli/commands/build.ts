@@ -52,7 +52,7 @@ async function build(folder: string, options: BuildOptions, context: Context): P
     const { watchAndBuild } = await import("../watch/watchAndBuild.ts");
     return watchAndBuild(path, write, context);
   }
-  return write(compileCached(path, compilerProgress(context.progress)).result);
+  return write(compileCached(path, compilerProgress(context)).result);
 }
 
 function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {

@@ -38,10 +38,11 @@ export function declare(command: RivenCommand): void {
 /** Each fix costs a compilation, for which the diagnostics of a large protocol should not wait. */
 const FIX_SECONDS = 45;
 
-function check(folder: string, { io, progress }: Context): Outcome {
+function check(folder: string, context: Context): Outcome {
+  const { io } = context;
   const path = existingFolder(folder, io.cwd);
   const hasTime = (): boolean => (io.uptime?.() ?? 0) < FIX_SECONDS;
-  const { result, diagnosticsWithFixes } = compileCached(path, { hasTime, ...compilerProgress(progress) });
+  const { result, diagnosticsWithFixes } = compileCached(path, { hasTime, ...compilerProgress(context) });
   return outcomeOf({ ...result, diagnostics: diagnosticsWithFixes() }, displayPath(path, io.cwd), {}, []);
 }
 
@@ -50,7 +51,7 @@ function checkAndFix(folder: string, context: Context): Outcome {
   const path = existingFolder(folder, cwd);
   const opened = openProject(path);
   if (opened.diagnostics !== undefined) return check(folder, context);
-  const fixResult = applyFixes(opened.project, compilerProgress(context.progress));
+  const fixResult = applyFixes(opened.project, compilerProgress(context));
   write(fixResult, cwd);
   const place = (file: string): string => displayPath(join(fixResult.result.root, file), cwd);
   const fixed = fixResult.applied.map(({ diagnostic, fix }) => ({

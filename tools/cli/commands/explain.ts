@@ -114,12 +114,13 @@ function explainPass(folder: string, after: Pass | Analysis, { io, colours }: Co
   return { text, result: { pass: after, milliseconds: found.milliseconds, output } };
 }
 
-function explainFolder(folder: string, effects: boolean, { io, colours, progress }: Context): Outcome {
+function explainFolder(folder: string, effects: boolean, context: Context): Outcome {
+  const { io, colours } = context;
   const path = existingFolder(folder, io.cwd);
   const { root, protocol, exploration, rewrite, diagnostics } = compile(path, {
     emit: false,
     explore: true,
-    ...compilerProgress(progress),
+    ...compilerProgress(context),
   });
   if (protocol.roles.length === 0) return { diagnostics, root, text: "", result: null };
   const { name } = sourceFiles(root, io.cwd);

@@ -7,6 +7,7 @@ import {
   type CompileResult,
   hasService,
   isForeign,
+  isolationOffers,
   isUneditedPlan,
   openProject,
   type Prediction,
@@ -14,6 +15,7 @@ import {
   storePrediction,
   suggestUnordered,
 } from "../../../plugin/internal.ts";
+import type { Role } from "../../../plugin/model/index.ts";
 import { availableCores } from "../../../runtime/index.ts";
 import { MOST_MACHINES } from "../../performance/optimizer/allocate.ts";
 import { optimize } from "../../performance/optimizer/optimize.ts";
@@ -118,15 +120,14 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   requireReplaceable();
 
   // An error in the existing plan does not prevent the search for a new one.
-  const planned = compileProject(open, { emit: false, precise: true });
+  const analysis = { emit: false, precise: true, whenSlow: context.advise };
+  const planned = compileProject(open, analysis);
   if (planned.protocol.roles.some(({ isService }) => isService))
     return planServices(open, planned, { ...options, signal, leastShare: options.check && GOOD_ENOUGH }, context);
   const existing = planPath === undefined || hasError(planned) ? undefined : planned;
   const isPlanBroken = planPath !== undefined && existing === undefined;
   const compiled =
-    isPlanBroken && options.check === undefined
-      ? compileProject({ ...open, plan: undefined }, { emit: false, precise: true })
-      : planned;
+    isPlanBroken && options.check === undefined ? compileProject({ ...open, plan: undefined }, analysis) : planned;
   const { root, protocol, diagnostics } = compiled;
   if (hasError(compiled)) return { diagnostics, root, text: "", result: null };
 
@@ -171,6 +172,12 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
 
   const cores = availableCores();
   const tooCheap = findCheapRoles(protocol, profiled, cores);
+  // Cheap calls would gain nothing from a partitioning, so they are not worth an assumption.
+  const hasCostlyHandler = ({ name }: Role): boolean => {
+    const cheap = tooCheap.find(({ role }) => role === name)?.handlers.map((handler) => handler.name) ?? [];
+    return profiled.roles[name]?.ran.some((handler) => !cheap.includes(handler)) === true;
+  };
+  const offers = protocol.roles.filter(hasCostlyHandler).flatMap((role) => isolationOffers(open, role));
   const shortfall = options.check === true ? (violation ?? findShortfall(prediction)) : undefined;
   const rendering = {
     showsCurve: (machines ?? options.check) === undefined,
@@ -192,6 +199,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   return {
     text: [
       renderPrediction(prediction, rendering),
+      ...offers.map((offer) => wrap(offer)),
       ...tooCheap.map((cheap) => wrap(describeCheapHandlers(cheap, cores))),
       ...(isChanged && isDurable ? [REPARTITION] : []),
       ...(closing === undefined ? [] : [closing]),
@@ -199,6 +207,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     result: {
       ...prediction,
       tooCheap,
+      offers,
       plan: keepsExisting ? (open.plan?.getFullText() ?? null) : (file?.text ?? null),
       written,
       removed,

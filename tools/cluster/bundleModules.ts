@@ -240,12 +240,18 @@ const installedPackages = (
       },
     );
     builder.onLoad({ filter: /./, namespace: COMMONJS }, ({ path }) => ({
-      contents: `module.exports = require(${JSON.stringify(path)});`,
+      contents: `module.exports = (${WITH_DEFAULT})(require(${JSON.stringify(path)}));`,
     }));
   },
 });
 const RESOLVING = "resolving";
 const COMMONJS = "commonjs";
+/**
+ * Lets `import sim from "sim"` find the exports of a compiled package without a default export, as it does in Node.
+ * esbuild would honour `__esModule` in each module whose path a plugin has resolved, and give `undefined`.
+ */
+const WITH_DEFAULT =
+  '(all) => all?.__esModule && !("default" in all) ? Object.create(all, { __esModule: { value: false } }) : all';
 
 function isInstalledJavaScript(path: string): boolean {
   const isInstalled = /[\\/]node_modules[\\/]/.test(path) || isRivenFile(path);

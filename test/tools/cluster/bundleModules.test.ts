@@ -29,6 +29,9 @@ beforeAll(() => {
       export const trace = () => import("optional-peer");
       console.log(all.answer, String(() => Date.now()).includes("$riven"));`,
     "usesOwn.ts": 'import "own";',
+    "node_modules/compiled/package.json": "{}",
+    "node_modules/compiled/index.js": "exports.__esModule = true; exports.answer = 42;",
+    "usesCompiled.ts": 'import all, { answer } from "compiled"; console.log(all.answer, answer);',
     "usesMissing.ts": 'require("optional-peer");',
   });
 });
@@ -95,4 +98,9 @@ it("lets a library resolve a plugin of the project from a temporary bundle", asy
   expect(spawnSync(process.execPath, [file], { encoding: "utf8" }).stdout).toBe("42\n");
   directory.release();
   expect(existsSync(join(folder, "app/node_modules/plugin/index.js"))).toBe(true);
+});
+
+test("the default import of a compiled package without a default export gives its exports, as in Node", async () => {
+  await bundle("usesCompiled.ts", ["compiled"]);
+  expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe("42 42\n");
 });

@@ -119,7 +119,7 @@ function renderCaveat({ kind, handler, summary }: Caveat): string {
     case "isolation":
       return `warning: ${summary}`;
     case "unfired timer":
-      return `${summary} The verifier does not run such work, which may change only its own entry.`;
+      return `${summary} The verifier does not run such work, which may change only the package's own objects.`;
     case "assumption":
       return `Runs were discarded, because generated clients violated an assumption: ${summary}`;
   }

@@ -3,6 +3,16 @@
 /** In the path of a part of a constant, it stands for every property, element and entry. */
 export const ANY_KEY = "*";
 
+/** The classes of typed arrays. A `Buffer` is a `Uint8Array`. */
+export const TYPED_ARRAYS: readonly string[] = [
+  ...["Int8Array", "Uint8Array", "Uint8ClampedArray", "Int16Array", "Uint16Array", "Int32Array", "Uint32Array"],
+  ...["Float32Array", "Float64Array", "BigInt64Array", "BigUint64Array"],
+];
+
+export function holdsBigints(typedArray: string): boolean {
+  return typedArray === "BigInt64Array" || typedArray === "BigUint64Array";
+}
+
 const OF_TYPED_ARRAYS = ["copyWithin", "fill", "reverse", "set", "sort"];
 
 /** The methods that change their receiver, by the name of its built-in class. */
@@ -11,8 +21,7 @@ export const MUTATORS: ReadonlyMap<string, readonly string[]> = new Map([
   ["Map", ["clear", "delete", "set"]],
   ["Set", ["add", "clear", "delete"]],
   ["Date", Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"))],
-  ["Uint8Array", OF_TYPED_ARRAYS],
-  ["Buffer", OF_TYPED_ARRAYS],
+  ...[...TYPED_ARRAYS, "Buffer"].map((name) => [name, OF_TYPED_ARRAYS] as const),
 ]);
 
 /** A shallow copy of an object, taken without running any code of the author. */

@@ -53,7 +53,7 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN105: ["two nodes that handle the same messages could reach different states."],
   RVN106: ["nodes in one process would share the state, and nodes in different processes would not."],
   RVN108: ["nodes in one process would share the variable, and nodes in different processes would not."],
-  RVN109: ["the decorator would throw when its module loads."],
+  RVN109: ["the runtime and its log know each field by its name alone."],
   RVN110: ["the call would throw, because only handlers receive messages."],
   RVN111: ["a write from outside a handler would bypass the runtime and any rewrite."],
   RVN121: ["payloads are encoded and decoded on every transport, and only plain data is certain to survive that."],

@@ -25,6 +25,11 @@ interface Printing {
   printed: number;
 }
 
+function printStep(name: string): string {
+  if (/^\d+$/.test(name)) return `[${name}]`;
+  return name.startsWith("#") ? `[${JSON.stringify(name)}]` : `.${name}`;
+}
+
 function printExpression(term: Term, printing: Printing): Printed {
   if (printing.printed++ >= MAX_PRINTED) return tight("…");
   const { payloadName, variables } = printing;
@@ -33,11 +38,9 @@ function printExpression(term: Term, printing: Printing): Printed {
     case "literal":
       return typeof term.value === "number" ? printLiteral(term.value) : tight(termSignature(term));
     case "payload":
-      // A plan names an element as `stops.0`, but an expression needs brackets.
-      if (payloadName !== "" && term.path.some((name) => /^\d+$/.test(name)))
-        return tight(
-          `${payloadName}${term.path.map((name) => (/^\d+$/.test(name) ? `[${name}]` : `.${name}`)).join("")}`,
-        );
+      // A plan writes `stops.0` and `filter.#e`, but an expression needs brackets.
+      if (payloadName !== "" && term.path.some((name) => !printStep(name).startsWith(".")))
+        return tight(payloadName + term.path.map(printStep).join(""));
       return tight(
         [...(payloadName === "" || term.forwarded === true ? [] : [payloadName]), ...term.path].join(".") || "m",
       );

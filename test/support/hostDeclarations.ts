@@ -75,5 +75,13 @@ declare module "node:assert" {
   function assert(value: unknown, message?: string | Error): asserts value;
   export default assert;
 }
+declare module "node:events" {
+  export class EventEmitter {
+    on(name: string, listener: (...args: any[]) => unknown): this;
+    once(name: string, listener: (...args: any[]) => unknown): this;
+    emit(name: string, ...args: unknown[]): boolean;
+    setMaxListeners(count: number): this;
+  }
+}
 declare module "node:os" { export function hostname(): string; export function freemem(): number }
 `;

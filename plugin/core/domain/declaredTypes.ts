@@ -11,7 +11,7 @@ import {
   type Schema,
 } from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";
-import { assumeClosed, REST, type Heap, type HeapObject, type ObjectKind } from "./heap.ts";
+import { assumeClosed, REST, setTypedArrayClass, type Heap, type HeapObject, type ObjectKind } from "./heap.ts";
 import type { Origin } from "./values.ts";
 import * as types from "./types.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "./types.ts";
@@ -118,7 +118,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       const own = pointerTo(
         heap.object(key, kindOf(schema) ?? "record", origin, (object) => {
           if (prototype !== undefined) object.prototype = prototype;
-          if (schema.kind === "typedArray" && schema.name !== "Uint8Array") object.prototype = schema.name;
+          if (schema.kind === "typedArray" && schema.name !== "Uint8Array") setTypedArrayClass(object, schema.name);
           // Recovery restores only what the program has stored, and the heap knows that already.
           else if (schema.kind === "typedArray" && (origin !== "restored" || declaration.isUnvalidated === true))
             object.flags.add("mayBeBuffer");
@@ -254,7 +254,6 @@ function within(declaration: Declaration, step: string): Declaration {
 }
 
 function kindOf(schema: Schema): ObjectKind | undefined {
-  if (schema.kind === "typedArray" && schema.name !== "Uint8Array" && schema.name !== "Buffer") return "instance";
   const kinds: { readonly [kind in Schema["kind"]]?: ObjectKind } = {
     typedArray: "bytes",
     array: "array",

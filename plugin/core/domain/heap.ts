@@ -2,6 +2,7 @@
  * The abstract heap: everything that outlives an expression's precise treatment. It is flow-insensitive and only grows,
  * and the interpreter repeats the handlers until it stops changing.
  */
+import { holdsBigints } from "../../../decorators/constants.ts";
 import { ABSENT, BIGINT, isEmpty, NOTHING, NUMBER, PRIMITIVE, present, primitive, union, type Type } from "./types.ts";
 import { EVERY_KEY, type HeapObject, type ObjectKind, type Origin, type Escape, type KeyProperties } from "./values.ts";
 import type { Span } from "../../model/span.ts";
@@ -48,6 +49,12 @@ export const GENERATOR = "Generator";
 
 export function defaultPrototype(kind: ObjectKind): string | undefined {
   return PROTOTYPES[kind];
+}
+
+/** Gives a new object of the kind `bytes` its class, which decides the type of its elements. */
+export function setTypedArrayClass(object: HeapObject, name: string): void {
+  object.prototype = name;
+  object.elements = primitive(holdsBigints(name) ? BIGINT : NUMBER);
 }
 
 /** A value that nothing has validated may also be a function or have methods. */

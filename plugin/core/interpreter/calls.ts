@@ -228,12 +228,8 @@ function callRow(
   const hasCallback = allArguments(args).some((arg) => arg.kind !== "choice" && kindOf(arg) === "function");
   // Any other pattern may have a `Symbol.replace` of its own, which receives the function.
   const isOrdinary = ({ kind, escape }: HeapObject): boolean => kind === "regexp" && escape === undefined;
-  if (
-    row.class === "pure" &&
-    row.withCallback !== undefined &&
-    hasCallback &&
-    objectsOf(run, argumentAt(run, args, 0)).every(isOrdinary)
-  )
+  const hasOwnReplace = name.startsWith("String.") && !objectsOf(run, argumentAt(run, args, 0)).every(isOrdinary);
+  if (row.class === "pure" && row.withCallback !== undefined && hasCallback && !hasOwnReplace)
     return callModel(run, inline, row.withCallback, { class: "model" }, receiver, args, usage);
   return row.class === "model"
     ? callModel(run, inline, name, row, receiver, args, usage)

@@ -597,8 +597,10 @@ function defineClass(run: Activation, constructs: Value, prototype: Value, base:
   if (base === undefined || constructs.kind !== "local" || prototype.kind !== "local") return;
   const [library] = base.kind === "data" && base.objects.length === 1 ? base.objects : [];
   constructs.object.prototype = base;
-  prototype.object.prototype =
-    library?.callee?.kind === "library" ? library.callee.name : load(run, base, run.constant("prototype"));
+  if (library?.callee?.kind === "library") prototype.object.prototype = library.callee.name;
+  // In `class Room extends EventEmitter`, the base's prototype belongs to the package as the base does.
+  else if (library?.flags.has("imported") === true) prototype.object.prototype = base;
+  else prototype.object.prototype = load(run, base, run.constant("prototype"));
 }
 
 function given(run: Activation, frame: Frame, args: Arguments): Given {

@@ -194,8 +194,10 @@ function areDeclared(run: Activation, declaredAt: Span, args: Given): boolean {
 
 /** Bytes that a function has filled are final once it returns. */
 function finished(run: Activation, { bits, objects }: Type): Type {
-  const copy = ({ prototype }: HeapObject): HeapObject =>
-    run.site("bytes", prototype === "Buffer" ? "buffer result" : "result", (object) => (object.prototype = prototype));
+  const copy = ({ prototype, elements }: HeapObject): HeapObject =>
+    run.site("bytes", `result ${JSON.stringify([prototype, elements.bits])}`, (object) =>
+      Object.assign(object, { prototype, elements }),
+    );
   return {
     bits,
     objects: objects.map((object) => (object.kind === "bytes" && isWritten(object) ? copy(object) : object)),
@@ -394,8 +396,8 @@ function codeOf(run: Activation, value: Value): Reason | undefined {
   return codeWithin({ ...contents, locals: new Set(locals), objects: new Set() });
 }
 
-function isTypedArray({ kind, elements }: HeapObject): boolean {
-  return kind === "bytes" || (kind === "instance" && elements !== NOTHING);
+function isTypedArray({ kind }: HeapObject): boolean {
+  return kind === "bytes";
 }
 
 /** An unanalysed function may return parts of its arguments, as one that finds an element does. */
@@ -424,12 +426,6 @@ function withAliases(run: Activation, result: Type, lender: Type, args: readonly
       if (aliasesOf(type).objects.length > 0) run.heap.add(object, name, aliasesOf(type));
     run.heap.addKeys(object, aliasesOf(object.keys));
     if (isTypedArray(object)) noteView(run, parts.filter(isTypedArray));
-    // A typed array may be a view of the bytes of another kind.
-    if (
-      isTypedArray(object) &&
-      parts.some((part) => isTypedArray(part) && part.kind !== object.kind && isWritten(part))
-    )
-      run.heap.markWritten(object, undefined);
   }
   share(run, aliasesOf({ bits: 0, objects: own }));
   return union(result, aliasesOf(result));

@@ -197,6 +197,12 @@ const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")
     for (const x of it) if (f.call(thisArg, x, $position(it), this)) out.push(x);
     return $likeTyped(this, out);
   },
+  "Uint8Array.prototype.sort"(this: unknown[], compare: unknown) {
+    return $sort(this, compare);
+  },
+  "$fromMapped"(this: { from(items: unknown[]): unknown }, source: ArrayLike<unknown>, f: Function, thisArg: unknown) {
+    return this.from(Array.from($isIterable(source) ? [...source] : source, f as () => unknown, thisArg));
+  },
   "$likeBytes"(source: Uint8Array, items: number[]) {
     return Buffer.isBuffer(source) ? Buffer.from(items) : new Uint8Array(items);
   },

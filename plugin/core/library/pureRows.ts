@@ -1,4 +1,5 @@
 /** The members that are deterministic functions of their operands and, for some, of the node's locale and time zone. */
+import { holdsBigints, TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import {
   absent,
   anything,
@@ -178,7 +179,7 @@ const NUMBERS: Entries = [
   ...rows("Boolean.prototype.", "toString", pure("string", takes(is("boolean")))),
 ];
 
-const CONTAINERS = ["array", "object", "bytes", "Buffer", "Date"];
+const CONTAINERS = ["array", "object", "bytes", "Buffer", "Date", ...TYPED_ARRAYS];
 const JSON_TYPES = [...NUMERIC_TYPES, ...CONTAINERS, "error", "stack"];
 const CLONED_TYPES = [...PRIMITIVE_TYPES, ...CONTAINERS];
 const DESCRIBED_TYPES: ReadonlySet<string> = new Set([
@@ -250,8 +251,16 @@ const DATA: Entries = [
   ...rows("Array.prototype.", "join toString", pure("string", takes(holding(["array"], PRIMITIVE_TYPES), primitive))),
 ];
 
-/** The members that do not change a typed array. `type` is its name among the types of an operand. */
-function typedArray(name: string, type: string, made: Result, element: "number" | "bigint"): Entries {
+/** Describes a fresh typed array of a class. */
+export function typedResult(name: string): Result {
+  return name === "Uint8Array" ? "bytes" : { instance: name, indexed: holdsBigints(name) ? "bigint" : "number" };
+}
+
+/** The members that do not change a typed array. */
+function typedArray(name: string): Entries {
+  const type = name === "Uint8Array" ? "bytes" : name;
+  const made = typedResult(name);
+  const element = holdsBigints(name) ? "bigint" : "number";
   const self = type === "bytes" ? is(type, "Buffer") : is(type);
   const convertible = element === "number" ? NUMERIC_TYPES : ["bigint"];
   const list = holding(["array"], convertible);
@@ -263,9 +272,13 @@ function typedArray(name: string, type: string, made: Result, element: "number" 
   return [
     ...rows("", name, { class: "namespace" }),
     ...rows("new ", name, pure(made, takes(anything, either(absent, smallLength, list, self)))),
-    ...rows(`${name}.`, "from", pure(made, takes(anything, either(list, self), absent), { constructs: true })),
+    ...rows(
+      `${name}.`,
+      "from",
+      pure(made, takes(anything, either(list, self), absent), { constructs: true, withCallback: "$fromMapped" }),
+    ),
     ...rows(`${name}.`, "of", pure(made, takesAll(anything, is(...convertible)), { constructs: true })),
-    ...rows(prototype, type === "bytes" ? "byteLength" : "length byteLength", getter("number")),
+    ...rows(prototype, "byteLength", getter("number")),
     ...rows(prototype, "at", pure([element, "undefined"], takes(self, numeric), ofThisClass)),
     ...rows(
       prototype,
@@ -287,23 +300,7 @@ function typedArray(name: string, type: string, made: Result, element: "number" 
 const QUERY = { instance: "URLSearchParams" };
 const FORMAT = "Intl.NumberFormat";
 const INSTANCES: Entries = [
-  ...typedArray("Uint8Array", "bytes", "bytes", "number"),
-  ...[
-    "Int8",
-    "Uint8Clamped",
-    "Int16",
-    "Uint16",
-    "Int32",
-    "Uint32",
-    "Float32",
-    "Float64",
-    "BigInt64",
-    "BigUint64",
-  ].flatMap((kind) => {
-    const instance = `${kind}Array`;
-    const indexed = kind.startsWith("Big") ? "bigint" : "number";
-    return typedArray(instance, instance, { instance, indexed }, indexed);
-  }),
+  ...TYPED_ARRAYS.flatMap(typedArray),
   ...rows("", `TextEncoder TextDecoder URL URLSearchParams Intl ${FORMAT}`, { class: "namespace" }),
   ...rows("new ", "TextEncoder", pure({ instance: "TextEncoder" }, always)),
   ...rows("TextEncoder.prototype.", "encode", pure("bytes", takes(is("TextEncoder"), primitive))),

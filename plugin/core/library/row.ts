@@ -32,8 +32,8 @@ export type Result =
   | "matches"
   /**
    * A fresh object that the codec cannot reproduce, and whose members are the rows of `<instance>.prototype`. Those
-   * rows are all pure, so only one that `changes` alters the object. A typed array other than `Uint8Array` is also
-   * `indexed`, and a regular expression has `flags`.
+   * rows are all pure, so only one that `changes` alters the object. A regular expression has `flags`. With
+   * `indexed`, it is a typed array, which the heap describes as it does a `Uint8Array`.
    */
   | { readonly instance: string; readonly indexed?: "number" | "bigint"; readonly flags?: string };
 
@@ -227,7 +227,7 @@ export type Primitive =
   | "assignAll"
   /** `subarray`, whose result shares the memory of its receiver. */
   | "view"
-  /** `$likeTyped(source, items)` creates a typed array of the class of `source`, which is not known. */
+  /** `$likeTyped(source, items)` creates a typed array of the class of `source`. */
   | "likeTyped"
   /** `$printed(value)` stands for the description of a value in the message of a failed assertion. */
   | "printed"

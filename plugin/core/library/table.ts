@@ -1,5 +1,6 @@
 /** The library table: an allow-list of the built-ins whose behaviour the analysis knows. */
 import { isBuiltin } from "node:module";
+import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { DECORATOR_ROWS } from "./decoratorRows.ts";
 import { NEST_ROWS } from "./nestRows.ts";
 import { INHERITED_BY_BUFFER, NODE_ROWS } from "./nodeLibrary.ts";
@@ -78,7 +79,7 @@ const REARRANGING: Entries = [
   ...rows(ARRAY, "reverse", { class: "rearrange", result: "receiver" }),
   ...rows(ARRAY, "fill", { class: "rearrange", result: "receiver", inserts: 0, insertsUntil: 1, repeats: true }),
   ...rows(ARRAY, "copyWithin", { class: "rearrange", result: "receiver", repeats: true }),
-  ...rows(BYTES, "fill reverse sort copyWithin", { class: "rearrange", result: "receiver" }),
+  ...rows(BYTES, "fill reverse copyWithin", { class: "rearrange", result: "receiver" }),
   ...rows(BYTES, "set", { class: "rearrange", result: "undefined", copies: true }),
 ];
 
@@ -89,6 +90,7 @@ const MODELLED: Entries = [
     rows(ARRAY, name, { class: "model", term: `.${name}` }),
   ),
   ...rows(BYTES, `${VISITORS} map filter`, VISITOR),
+  ...rows(BYTES, "sort", { class: "model", callback: { at: 0, isOptional: true } }),
   ...rows("TypedArray.prototype.", "map filter", VISITOR),
   ...rows("", "Map.prototype.forEach Set.prototype.forEach", VISITOR),
   ...rows("", "Array.from", { class: "model", callback: { at: 1, isOptional: true } }),
@@ -98,7 +100,7 @@ const MODELLED: Entries = [
   ...rows("Function.prototype.", "apply bind", MODEL),
   ...rows(
     "$",
-    "list dense forIn requireObject requireEntry index flatten arrayLike likeBytes replace replaceAll replaceMatches",
+    "list dense forIn requireObject requireEntry index flatten arrayLike likeBytes fromMapped replace replaceAll replaceMatches",
     MODEL,
   ),
 ];
@@ -145,9 +147,21 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
 const GLOBAL_EXPORTS =
   /^(?:buffer#(?=Buffer$)|perf_hooks#(?=performance$)|url#(?=URL(?:SearchParams)?$)|util#(?=Text(?:En|De)coder$))/;
 
+/** All typed arrays inherit the same methods, so one row describes each. Those that create an array need its class. */
+const SHARED_METHODS: ReadonlyMap<string, string> = new Map(
+  TYPED_ARRAYS.filter((owner) => owner !== "Uint8Array").flatMap((owner) => [
+    ...`${VISITORS} keys values entries fill reverse sort copyWithin set subarray`
+      .split(" ")
+      .map((method) => [`${owner}.prototype.${method}`, BYTES + method] as const),
+    ...["map", "filter"].map((method) => [`${owner}.prototype.${method}`, `TypedArray.prototype.${method}`] as const),
+  ]),
+);
+
 /** Returns the one name under which the table knows a value. The default export of a module of Node is the module. */
 export function canonicalName(name: string): string {
   if (name === "$isDeepStrictEqual") return "util#isDeepStrictEqual";
+  const shared = SHARED_METHODS.get(name);
+  if (shared !== undefined) return shared;
   if (INHERITED_BY_BUFFER.some((member) => name === `Buffer.prototype.${member}`))
     return name.replace("Buffer", "Uint8Array");
   if (/^(?:node:)?assert(?:\/strict)?#strict$/.test(name)) return "assert/strict#";
@@ -156,9 +170,13 @@ export function canonicalName(name: string): string {
   return `${specifier.replace("node:", "")}#${member === "default" ? "" : member}`.replace(GLOBAL_EXPORTS, "");
 }
 
-/** Tests whether a name is that of an export of a package other than Riven and Node's modules. */
+/**
+ * Tests whether a name is that of an export of a package other than Riven and Node's modules. `node:events` counts as a
+ * package, because an `EventEmitter` only keeps and calls its listeners.
+ */
 export function isOfPackage(name: string): boolean {
   const [specifier = "", member] = name.split("#");
+  if (specifier === "events") return member !== undefined;
   const isProvided =
     isBuiltin(specifier) || isBuiltin(`node:${specifier}`) || /^(?:ambient$|riven(?:\/|$))/.test(specifier);
   return member !== undefined && !isProvided && !specifier.endsWith(".json");

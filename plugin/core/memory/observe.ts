@@ -367,10 +367,9 @@ const DESCRIPTIONS: { readonly [kind in HeapObject["kind"]]?: string } = {
 export function unencodable(object: Local | HeapObject): string | undefined {
   const heapObject = "site" in object ? object.site : object;
   if (object.kind === "handle") return isNode(heapObject) ? "a reference to a node" : "a part of the runtime";
-  if (object.kind === "instance" && (heapObject.elements !== NOTHING || object.prototype === "Date")) return undefined;
+  if (object.kind === "bytes" || (object.kind === "instance" && object.prototype === "Date")) return undefined;
   const isPlain =
-    [defaultPrototype(object.kind), "Buffer", undefined].some((one) => one === object.prototype) ||
-    isDataInstance(object);
+    [defaultPrototype(object.kind), undefined].some((one) => one === object.prototype) || isDataInstance(object);
   const keys =
     "site" in object ? object.log.flatMap((entry) => (entry.kind === "put" ? [entry.key] : [])) : [object.keys];
   if (keys.some(({ objects }) => objects.length > 0)) return "a collection whose keys are objects";

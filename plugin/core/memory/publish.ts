@@ -159,6 +159,15 @@ const DURABLE_RESULT = {
   fix: "store a copy, made with `String`, `Number` or `structuredClone`",
 };
 
+/**
+ * Tests for the result of `peers`, `peer` or `self`, as in `new Connection(this.edges, from.id)`. It never changes, and
+ * its description names its field, so a send through the stored value is a send through that field. No message, loan
+ * or log can hold it.
+ */
+function isFixedHandle({ handle }: HeapObject): boolean {
+  return handle?.kind === "peers" || handle?.kind === "only" || handle?.kind === "self";
+}
+
 function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): Type {
   const { run, mode, loops = [], draw } = walk;
   const isKept = mode === "store" || walk.loops !== undefined;
@@ -174,7 +183,8 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   const isReceived = value.place === undefined && value.objects.some(({ origin }) => origin === "message");
   if (path !== undefined && isReceived && [...reachable(value.objects)].some((part) => isWritten(part)))
     run.record({ kind: "lose", place: placeAt(run, path), objects: value.objects });
-  if (run.phase === "handler" && path !== undefined && value.objects.some(({ kind }) => kind === "handle")) {
+  const isRefused = (object: HeapObject): boolean => object.kind === "handle" && (isLogged || !isFixedHandle(object));
+  if (run.phase === "handler" && path !== undefined && value.objects.some(isRefused)) {
     return run.giveUp({
       what: "a `Ref`, a timer or a journal in the state",
       fix: "store the `id` of a node, and find the node with `peers(…).at(id)`",

@@ -13,6 +13,8 @@ import { update } from "../memory/state.ts";
 import { operand, unanalysed } from "./operators.ts";
 import { pathTo } from "../memory/helpers.ts";
 import {
+  acceptsElement,
+  elementBits,
   kindOf,
   access,
   checkBrand,
@@ -105,10 +107,7 @@ function put(
     return run.undefined;
   }
   const path = one.place && pathTo(run, { objects: one.objects, place: one.place }, key.term);
-  const stored =
-    kind === "bytes" ? run.data(run.terms.opaque("a byte", [operand(run, value).term]), primitive(NUMBER)) : value;
-  if (kind === "bytes" && bitsOf(value) !== (bitsOf(value) & NUMBER))
-    run.mayThrow("a typed array throws for a value of another type");
+  const stored = kind === "bytes" ? toElement(run, one, value) : value;
   const isLength = key.term.kind === "read" && key.term.cell.aspect === "size";
   if (kind === "array" && path !== undefined && name === undefined && !isLength)
     run.mayThrow("a list in the state throws for a number that is no index", undefined, run.span, [key.term]);
@@ -127,6 +126,13 @@ function put(
   const operation = amount === undefined ? (hint === "default" ? "putIfAbsent" : "set") : "increment";
   update(run, one, { key: key.term, name, operation, term: amount ?? term, value: stored });
   return run.undefined;
+}
+
+/** A typed array wraps, clamps or rounds a value, so after `counts[i] = 256` no term describes the element. */
+function toElement(run: Activation, array: Data, value: Value): Data {
+  const { term, bits } = operand(run, value);
+  if (!acceptsElement(array, bits)) run.mayThrow("a typed array throws for a value of another type");
+  return run.data(run.terms.opaque("an element of a typed array", [term]), primitive(elementBits(array)));
 }
 
 const URL_PARTS: ReadonlySet<string> = new Set(

@@ -1,17 +1,19 @@
 /** Hashes, and views of bytes. */
+import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import type { Term } from "../../model/term.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { BIGINT, primitive, STRING } from "../domain/types.ts";
 import type { Value } from "../domain/values.ts";
+import { typedResult } from "../library/pureRows.ts";
 import type { DigestRow } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
-import { observe } from "../memory/observe.ts";
+import { contentsOf, observe } from "../memory/observe.ts";
 import { share, summarise } from "../memory/publish.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { allocate } from "./objects.ts";
-import { operand, unanalysed } from "./operators.ts";
-import { kindOf, moveElements } from "./properties.ts";
+import { objectsOf, operand, unanalysed } from "./operators.ts";
+import { acceptsElement, kindOf, moveElements } from "./properties.ts";
 import { callPure, resultOf } from "./pureCalls.ts";
 
 /** A hash is an object like any other, so one that outlives its activation is state. */
@@ -64,10 +66,16 @@ export function noteView(run: Activation, objects: readonly HeapObject[]): void 
   }
 }
 
-/** Returns a new typed array of any class, whose content depends on the class of `source` and on `items`. */
+/** Returns a new typed array of the class of `source`, whose content depends on that class and on `items`. */
 export function likeTyped(run: Activation, source: Value, items: Value): Value {
-  run.mayThrow("a typed array holds either numbers or bigints");
-  const { objects } = run.heap.anyData(String(run.site("bytes", "typed").id), run.phase);
   const term = run.terms.opaque("a typed array", [observe(run, source), observe(run, items)]);
+  const arrays = objectsOf(run, source);
+  const classes = arrays.map(({ prototype }) => TYPED_ARRAYS.find((name) => name === prototype) ?? "Uint8Array");
+  // An array inside an `unknown`, or one that may be a `Buffer`, has the prototype `Uint8Array` in the heap.
+  const isKnown = !classes.includes("Uint8Array");
+  if (!isKnown || !acceptsElement({ bits: 0, objects: arrays }, contentsOf(run, items).bits))
+    run.mayThrow("a typed array holds either numbers or bigints");
+  if (isKnown) return resultOf(run, classes.map(typedResult), term);
+  const { objects } = run.heap.anyData(String(run.site("bytes", "typed").id), run.phase);
   return run.data(term, { bits: 0, objects: objects.filter(({ kind }) => kind === "bytes") });
 }

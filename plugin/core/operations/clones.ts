@@ -12,6 +12,7 @@ import {
 } from "../domain/heap.ts";
 import { ABSENT, primitive, union, type Type } from "../domain/types.ts";
 import { isPrimitive, type Value } from "../domain/values.ts";
+import { PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import { summarise } from "../memory/publish.ts";
 import { define } from "./assignments.ts";
@@ -86,7 +87,9 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
     return run.site(object.kind, `clone of ${String(original.id)}`, (copy) => {
       originals.set(copy, original);
       if (original.witnesses.untypedAt !== undefined) copy.witnesses.untypedAt = original.witnesses.untypedAt;
-      if (object.kind === "instance") copy.prototype = object.prototype;
+      // The clone of a `Buffer` is a `Uint8Array`.
+      if (object.kind === "instance" || (object.kind === "bytes" && object.prototype !== "Buffer"))
+        Object.assign(copy, { prototype: object.prototype, elements: object.elements });
       for (const [name, { bits }] of object.properties) copy.properties.set(name, primitive(bits));
       // A clone keeps the aliases and the cycles of its original.
       copy.flags.add("shared").add("cloned");
@@ -108,8 +111,8 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
     if (viewedAt !== undefined) run.viewed.set(copy, viewedAt);
     for (const name of new Set([...object.properties.keys(), ...copy.properties.keys()])) {
       heap.add(copy, name, copied(object.properties.get(name) ?? primitive(ABSENT)));
-      // A clone lacks the private members. An ordinary name may begin like theirs, so they remain possible.
-      if (name.startsWith("#")) heap.add(copy, name, primitive(ABSENT));
+      // A clone lacks the private members.
+      if (name.includes(PRIVATE_MEMBER)) heap.add(copy, name, primitive(ABSENT));
     }
     heap.add(copy, undefined, copied(object.elements));
     heap.addKeys(copy, copied(object.keys));

@@ -28,7 +28,7 @@ import { allArguments, type Given, type Usage } from "./arguments.ts";
 import { forEach, sample, withSource, type Source } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { boolean, checkKnown, noteComparison, objectsOf, operand, unanalysed } from "./operators.ts";
-import { checkWritable, kindOf, lengthOf, moveElements, sizeTerm, writable } from "./properties.ts";
+import { checkWritable, elementBits, kindOf, lengthOf, moveElements, sizeTerm, writable } from "./properties.ts";
 import { writesOlder } from "../memory/events.ts";
 
 /** Converts a value to the key of a map or a set. An object is a key by its identity, which no term expresses. */
@@ -184,8 +184,13 @@ export function rearrange(run: Activation, row: RearrangeRow, array: Case, args:
       : args
           .filter((_, i) => !isInserted(i))
           .map((arg) => (row.copies === true ? observe(run, arg) : operand(run, arg).term));
+  // `fill` converts its value to a bigint, even a missing one.
+  const mayNeedBigint = array.kind === "data" && kind === "bytes" && (elementBits(array) & BIGINT) !== 0;
   const mayFail =
-    row.copies === true || "spread" in args || args.some((arg, i) => !isInserted(i) && (bitsOf(arg) & BIGINT) !== 0);
+    mayNeedBigint ||
+    row.copies === true ||
+    "spread" in args ||
+    args.some((arg, i) => !isInserted(i) && (bitsOf(arg) & BIGINT) !== 0);
   if (mayFail) run.mayThrow("this method throws for some arguments");
   const own = sourcesOf(run, array);
   const inputs = [...others, ...own.inputs];
@@ -218,7 +223,6 @@ export function rearrange(run: Activation, row: RearrangeRow, array: Case, args:
 /** Sorts in place. The comparison runs on any two elements, any number of times. */
 export function sort(run: Activation, array: Case, compare: Value): Value {
   const { terms } = run;
-  if (kindOf(array) !== "array") return unanalysed(run, "sorting a value that is not an array", [array, compare]);
   const mark = run.mark();
   const firstLoop = run.loops;
   let by: Term | undefined;

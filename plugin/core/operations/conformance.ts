@@ -57,7 +57,7 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
       case "date":
         return object.prototype === "Date";
       case "typedArray":
-        return (object.kind === "bytes" && schema.name === "Uint8Array") || object.prototype === schema.name;
+        return (object.prototype === "Buffer" && schema.name === "Uint8Array") || object.prototype === schema.name;
       case "array": {
         const hasHoles = "log" in object ? mayHaveHoles(entries) : (object.elements.bits & ABSENT) !== 0;
         return (

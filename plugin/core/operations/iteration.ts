@@ -277,8 +277,7 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   const kind = kindOf(one);
   const [first] = one.kind === "data" ? one.objects : [];
   const isText = one.kind === "data" && (one.bits & STRING) !== 0;
-  const isTypedArray = kind === "bytes" || (kind === "instance" && first?.elements !== NOTHING);
-  const hasElements = isText || kind === "array" || isTypedArray;
+  const hasElements = isText || kind === "array" || kind === "bytes";
   if (first !== undefined && isIsolated(first)) return entrySource(run, run.world.useEntry(run, [one]));
   if (first?.escape !== undefined && kind === "foreign") return unknownSource(useEscaped(run, first.escape));
   if (one.kind === "data" && first?.prototype === GENERATOR && view === undefined) return generatorSource(run, one);

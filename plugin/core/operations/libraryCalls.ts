@@ -127,7 +127,7 @@ function callPrimitive(
     case "push":
       return on(["array"], true, (array) => collections.push(run, array, args, usage));
     case "sort":
-      on(["array"], true, (array) => collections.sort(run, array, arg(1)), arg(0));
+      on(["array", "bytes"], true, (array) => collections.sort(run, array, arg(1)), arg(0));
       return arg(0);
     case "keys":
     case "values":
@@ -308,7 +308,7 @@ const PRINTABLE: ReadonlySet<ObjectKind> = new Set([
 /** Rejects a method that was taken from one class and is applied to another, such as a `Map` method to a lattice. */
 function isOwnMethod(name: string, one: Case): boolean {
   const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
-  if (prototype === "Buffer" && name.startsWith("Uint8Array.")) return true;
+  if (kindOf(one) === "bytes" && name.startsWith("Uint8Array.")) return true;
   return name.startsWith("$") || (typeof prototype === "string" && name.startsWith(`${prototype}.`));
 }
 

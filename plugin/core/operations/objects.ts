@@ -1,4 +1,5 @@
 /** Creates objects, and finds the members of the library and of the runtime's handles. */
+import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import type { Term } from "../../model/term.ts";
 import {
   defaultPrototype,
@@ -54,6 +55,9 @@ const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
   ["AbortController", "cancel through an object of your own, with a flag and an arrow function to call"],
   ["WeakMap", "keep the value in a property of the object"],
   ["WeakSet", "use a `Set` of ids"],
+  ...["ArrayBuffer", "DataView", ...[...TYPED_ARRAYS, "Buffer"].map((name) => `${name}.buffer`)].map(
+    (name) => [name, "move the code that uses the raw memory into a `pure` function"] as const,
+  ),
   ["Reflect.deleteProperty", "use the operator `delete`"],
   ["Object.getPrototypeOf", "copy an instance with `new`"],
 ]);

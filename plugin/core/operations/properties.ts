@@ -21,7 +21,7 @@ import {
   type Type,
 } from "../domain/types.ts";
 import { bitsOf, isPrimitive, single, type Additions, type Data, type Local, type Value } from "../domain/values.ts";
-import { REPEATED_CLASS } from "../ir/ir.ts";
+import { PRIVATE_MEMBER, REPEATED_CLASS } from "../ir/ir.ts";
 import { SINK } from "../library/riven.ts";
 import { findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -75,6 +75,19 @@ export function mayLackText(object: Local | HeapObject): boolean {
     (hasComputedName(object) ||
       mayOwnObject(object, ["name", "message", "stack", "constructor"], ({ kind }) => kind !== "foreign"))
   );
+}
+
+/** Returns the possible elements of some typed arrays: numbers, bigints or both. */
+export function elementBits({ objects }: Type): number {
+  return objects.reduce((bits, { elements }) => bits | (elements.bits & (NUMBER | BIGINT)), 0);
+}
+
+/** Tests whether some typed arrays convert these primitives without throwing. */
+export function acceptsElement(arrays: Type, bits: number): boolean {
+  const elements = elementBits(arrays);
+  const suitsNumbers = (elements & NUMBER) === 0 || (bits & BIGINT) === 0;
+  const suitsBigints = (elements & BIGINT) === 0 || (bits & ~BIGINT) === 0;
+  return suitsNumbers && suitsBigints;
 }
 
 function isIndexed(one: Case): boolean {
@@ -284,12 +297,18 @@ export function load(run: Activation, object: Value, key: Value, receiver?: Valu
   });
 }
 
+/** Tells a private member from a quoted name, as in `filter["#e"]`. The key of a role's `#` field is its bare name. */
+function mayBePrivate({ instance }: Activation, name: string): boolean {
+  if (!name.startsWith("#")) return false;
+  return name.includes(PRIVATE_MEMBER) || instance.root?.properties.has(name) === true;
+}
+
 /**
  * Notes that an access to a private member throws if the object lacks it, as the receiver of a borrowed method does.
  */
 export function checkBrand(run: Activation, one: Case, key: Data): void {
   const name = nameOf(key);
-  if (name?.startsWith("#") !== true) return;
+  if (name === undefined || !mayBePrivate(run, name)) return;
   const isOwn =
     one.kind === "local"
       ? one.object.log.some((entry) => entry.kind === "put" && nameOf(entry.key) === name)
@@ -400,8 +419,7 @@ export function find(run: Activation, one: Case, key: Data): Value {
     first.flags.add("nameRead");
     return run.data(run.terms.pure(`name of ${String(first.id)}`, []), primitive(STRING));
   }
-  const hasElements =
-    first.kind === "array" || first.kind === "bytes" || (first.kind === "instance" && first.elements !== NOTHING);
+  const hasElements = first.kind === "array" || first.kind === "bytes";
   if (hasElements && name === "length")
     return query(run, one, { aspect: "size", type: primitive(NUMBER), pure: (term) => sizeTerm(run, term, name) });
   const hasProperties =

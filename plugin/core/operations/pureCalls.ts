@@ -4,7 +4,15 @@ import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { referentsOf } from "../domain/choices.ts";
 import { hasAccessor, hasWellKnownMethod, prototypesOf } from "../domain/classes.ts";
-import { assumeClosed, isAsReceived, defaultPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import {
+  assumeClosed,
+  isAsReceived,
+  defaultPrototype,
+  isWritten,
+  reachable,
+  setTypedArrayClass,
+  type HeapObject,
+} from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import {
@@ -281,15 +289,10 @@ function typeOf(run: Activation, result: Result): Type {
     const regexp = { pattern: "(", flags: result.flags };
     return pointerTo(run.site("regexp", result.flags, (object) => (object.regexp = regexp)));
   }
-  if (typeof result === "object") {
-    return pointerTo(
-      run.site("instance", result.instance, (object) => {
-        object.prototype = result.instance;
-        if (result.indexed !== undefined)
-          object.elements = primitive(result.indexed === "number" ? NUMBER : types.BIGINT);
-      }),
-    );
-  }
+  if (typeof result === "object" && result.indexed !== undefined)
+    return pointerTo(run.site("bytes", result.instance, (object) => setTypedArrayClass(object, result.instance)));
+  if (typeof result === "object")
+    return pointerTo(run.site("instance", result.instance, (object) => (object.prototype = result.instance)));
   switch (result) {
     case "null":
       return primitive(types.NULL);

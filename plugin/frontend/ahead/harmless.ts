@@ -1,12 +1,14 @@
 /** Lists the parts of the library that only compute. */
 import { ts } from "ts-morph";
+import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { nameOf, type CallGraph } from "./callGraph.ts";
 
 /** The functions, classes and constants of the language and of Node, with their members. */
 const LIBRARY: ReadonlySet<string> = new Set([
   ...["String", "Number", "BigInt", "Boolean", "JSON", "Math", "Object", "RegExp", "NaN", "Infinity"],
   ...["Array", "ReadonlyArray", "Map", "ReadonlyMap", "Set", "ReadonlySet", "Error", "TypeError", "RangeError"],
-  ...["Uint8Array", "Buffer", "TextEncoder", "TextDecoder", "parseInt", "parseFloat", "atob", "btoa"],
+  ...TYPED_ARRAYS,
+  ...["Buffer", "TextEncoder", "TextDecoder", "parseInt", "parseFloat", "atob", "btoa"],
   ...["encodeURIComponent", "decodeURIComponent", "structuredClone"],
   ...["createHash", "createHmac", "Hash", "Hmac", "createPublicKey", "timingSafeEqual"],
 ]);

@@ -1,5 +1,6 @@
 /** Recognises loops that count to a bound, such as `for (let i = 0; i < text.length; i++)`. */
 import { ts } from "ts-morph";
+import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import type { Slot } from "../../core/ir/ir.ts";
 import { unwrapped } from "../syntax/references.ts";
 import type { Bindings } from "./bindings.ts";
@@ -65,7 +66,7 @@ function isReachable(bindings: Bindings, bound: ts.Expression, accepts: (list: t
 function lengthOf({ checker }: Bindings, list: ts.Identifier): "fixed" | "variable" | undefined {
   const type = checker.getTypeAtLocation(list);
   const name = type.getSymbol()?.name;
-  if ((type.flags & ts.TypeFlags.StringLike) !== 0 || name === "Uint8Array") return "fixed";
+  if ((type.flags & ts.TypeFlags.StringLike) !== 0 || TYPED_ARRAYS.includes(name ?? "")) return "fixed";
   if (checker.isArrayType(type)) return name === "ReadonlyArray" ? "fixed" : "variable";
   return checker.isTupleType(type) ? "variable" : undefined;
 }

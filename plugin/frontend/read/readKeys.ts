@@ -19,7 +19,7 @@ import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import { spanBetween, spanOf } from "../syntax/source/spanOf.ts";
 
 /** `id`, `order.sku`, `from.id`. */
-const COLUMN = /^[\p{IDC}$]+(\.[\p{IDC}$]+)*$/u;
+const COLUMN = /^#?[\p{IDC}$]+(\.#?[\p{IDC}$]+)*$/u;
 
 const KEY_DETAILS = {
   label: "not a valid key",

@@ -8,9 +8,11 @@ import {
   type ts,
   type Type,
 } from "ts-morph";
+import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { isPeers, isPort, isRef, latticeOf } from "./riven/rivenTypes.ts";
 import { readIntersection } from "./intersections.ts";
 import { declaredName, globalType } from "./declarationOf.ts";
+import { isPrivateName } from "./privateNames.ts";
 import { lineageOf } from "./lineage.ts";
 import { roleDeclaration } from "./riven/roleDeclarations.ts";
 
@@ -118,7 +120,8 @@ function examine(
   if (isRef(type) && !type.isUnion()) return found("a Ref", "ref");
   if (walk.use === "volatile" && isSink(type)) return undefined;
   if (isPort(type)) return walk.use === "volatile" ? undefined : found("a port");
-  if (isPeers(type)) return found("a membership", "ref");
+  const isPartOfVolatileField = walk.use === "volatile" && path.length > 0;
+  if (isPeers(type)) return isPartOfVolatileField ? undefined : found("a membership", "ref");
   const lattice = latticeOf(type);
   if (lattice !== undefined) return found(`a ${lattice}`, "lattice");
   if (type.isUnion()) return first(type.getUnionTypes(), (part) => search(part, at, path, declaration, walk));
@@ -169,8 +172,10 @@ function examine(
         ...found(article(name)),
         help: "keep timers in a field that is not durable, and set them again in an `@OnRecover` handler; or use an `@Every` handler.",
       };
-    if (/^(?:Big)?(?:Int|Uint|Float)\d+Array$/.test(name) && walk.use !== "message")
-      return { ...found(article(name)), help: "use an ordinary array, or a `Uint8Array`." };
+    if (TYPED_ARRAYS.includes(name)) {
+      const help = `use an ordinary array, and convert with \`Array.from\` and \`${name}.from\`. Only a field that is not durable may hold this type.`;
+      return walk.use === "volatile" ? undefined : { ...found(article(name)), help };
+    }
     if (symbol.getDeclarations().some(Node.isClassDeclaration) && !type.getProperties().some(isBehaviour))
       return {
         ...found(`an instance of ${name}, a class of a package`),
@@ -266,8 +271,8 @@ function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], wa
   const type = property.getTypeAtLocation(at);
   const owner = declaration?.getFirstAncestor((node) => Node.isClassDeclaration(node) || Node.isTypeNode(node));
   const isOfHelper = walk.use === "volatile" && Node.isClassDeclaration(owner);
-  if (isOfHelper && (isRef(type) || isPeers(type))) return undefined;
-  if (name.startsWith("#") && walk.use === "message")
+  if (isOfHelper && isRef(type)) return undefined;
+  if (isPrivateName(property.compilerSymbol) && walk.use === "message")
     return { what: "a `#` member", kind: "other", path: here, declaration };
   if (name.startsWith("__@")) return { what: "a property that is named by a symbol", kind: "other", path, declaration };
   if (property.hasFlags(SymbolFlags.GetAccessor) || property.hasFlags(SymbolFlags.SetAccessor))
@@ -343,7 +348,7 @@ function isFromLibrary(symbol: MorphSymbol): boolean {
 }
 
 function article(name: string): string {
-  return `${/^[AEIOU]/.test(name) ? "an" : "a"} ${name}`;
+  return `${/^(?!Uint)[AEIOU]/.test(name) ? "an" : "a"} ${name}`;
 }
 
 function first<A, B>(values: readonly A[], find: (value: A) => B | undefined): B | undefined {

@@ -1,5 +1,6 @@
 /** Translates the checker's types to schemas. */
 import { ts } from "ts-morph";
+import { isPrivateName } from "../syntax/privateNames.ts";
 import { isOpaqueRecord, type Definitions, type NamedSchema, type Schema } from "../../../decorators/schema.ts";
 import type { Lattice } from "../../model/protocol.ts";
 import { declaredName, globalType } from "../syntax/declarationOf.ts";
@@ -279,7 +280,7 @@ export function createTypeDescriber(
 
   /** Tests whether the properties of an instance are all of its content, and the source shows them. */
   function isDeclared(type: ts.Type): boolean {
-    return foreignBasesOf(type).length === 0 && !type.getProperties().some(({ name }) => name.startsWith("#"));
+    return foreignBasesOf(type).length === 0 && !type.getProperties().some(isPrivateName);
   }
 
   function foreignBasesOf(type: ts.Type): readonly ts.Symbol[] {

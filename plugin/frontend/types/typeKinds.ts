@@ -1,5 +1,6 @@
 /** Coarse questions about declared types, for the values that the analysis cannot follow. */
 import { ts } from "ts-morph";
+import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { globalType } from "../syntax/declarationOf.ts";
 
 const { StringLike, NumberLike, BigIntLike, BooleanLike, VoidLike, Null, Never } = ts.TypeFlags;
@@ -17,7 +18,7 @@ export function isScalar(given: ts.Type): boolean {
 }
 
 /** The classes of the library whose instances hold no more than their type arguments show. */
-const DATA_CLASSES = ["Map", "ReadonlyMap", "Set", "ReadonlySet", "Date", "RegExp", "Uint8Array", "Buffer"];
+const DATA_CLASSES = ["Map", "ReadonlyMap", "Set", "ReadonlySet", "Date", "RegExp", "Buffer", ...TYPED_ARRAYS];
 /** A generic type may unfold without end. */
 const MAX_TYPES = 1000;
 

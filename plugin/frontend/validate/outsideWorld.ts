@@ -139,8 +139,9 @@ function ofModule(module: string, member: string | undefined): Restriction | und
     return { code: "RVN103", because: "is imported, but only the global `console` is a sink", help };
   }
   if (module === "events") {
-    const help = "call the listeners directly. If they only log or count, wrap the emitter in `sink`.";
-    return { code: "RVN103", because: "runs listeners that are outside the protocol", help };
+    const isEmitter = member === undefined || member === "EventEmitter" || member === "default";
+    const help = "use only the methods of an `EventEmitter`, such as `on` and `once`.";
+    return isEmitter ? undefined : { code: "RVN102", because: "depends on Node's own promises or settings", help };
   }
   if (module === "fs" || module === "fs/promises") {
     const help =

@@ -1,9 +1,10 @@
 /** Describes the operands and results of pure calls, so that two processes can tell whether theirs are equal. */
+import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import type { KeyObject } from "node:crypto";
 import { isKeyObject, isProxy } from "node:util/types";
 import { copyPayload } from "../../kernel/wire/codec/messageShapes.ts";
 import { digestOf } from "../../kernel/constants/digests.ts";
-import { anyOverlap } from "../../kernel/wire/codec/typedArrays.ts";
+import { anyOverlap, bytesOf } from "../../kernel/wire/codec/typedArrays.ts";
 
 const MAX_DEPTH = 32;
 
@@ -31,13 +32,19 @@ function describePrimitive(value: unknown): string | undefined {
   return Object.is(value, -0) ? "-0" : `${typeof value} ${String(value)}`;
 }
 
+const TYPED_PROTOTYPES: readonly unknown[] = [
+  Buffer.prototype,
+  ...TYPED_ARRAYS.map((name) => (Reflect.get(globalThis, name) as { prototype: unknown }).prototype),
+];
+
 function describeObject(object: object, seen: Set<object>, depth: number): string | undefined {
   if (isProxy(object) || seen.has(object) || depth > MAX_DEPTH) return undefined;
   seen.add(object);
   const prototype: unknown = Object.getPrototypeOf(object);
-  if (prototype === Buffer.prototype || prototype === Uint8Array.prototype) {
-    const { buffer, byteOffset, length } = object as Uint8Array;
-    return (Buffer.isBuffer(object) ? "B" : "U") + Buffer.from(buffer, byteOffset, length).toString("latin1");
+  const typedArray = TYPED_PROTOTYPES.indexOf(prototype);
+  if (typedArray >= 0) {
+    const { buffer, byteOffset, byteLength } = object as ArrayBufferView;
+    return `T${String(typedArray)} ${Buffer.from(buffer, byteOffset, byteLength).toString("latin1")}`;
   }
   if (isKeyObject(object)) return describeKey(object);
   const isArray = Array.isArray(object);
@@ -72,7 +79,8 @@ export function describeResult(result: unknown, callAgain: () => unknown): strin
   if (text === undefined || objects.size === 0) return text;
   if (describeValues([callAgain()], objects) !== text) return undefined;
   const parts = [...objects];
-  if (!parts.every(isWritable) || anyOverlap(parts.filter((part) => part instanceof Uint8Array))) return undefined;
+  const memory = parts.filter((part) => ArrayBuffer.isView(part)).map(bytesOf);
+  if (!parts.every(isWritable) || anyOverlap(memory)) return undefined;
   try {
     return describeValues([copyPayload(result)]) === text ? text : undefined;
   } catch {
@@ -81,7 +89,7 @@ export function describeResult(result: unknown, callAgain: () => unknown): strin
 }
 
 function isWritable(object: object): boolean {
-  if (object instanceof Uint8Array) return true;
+  if (ArrayBuffer.isView(object)) return true;
   const isOpen = ({ writable, enumerable, configurable }: PropertyDescriptor): boolean =>
     writable === true && configurable === enumerable;
   return Object.isExtensible(object) && Object.values(Object.getOwnPropertyDescriptors(object)).every(isOpen);

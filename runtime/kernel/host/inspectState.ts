@@ -6,6 +6,7 @@
  * Bytes and dates cannot be frozen and are only copied. Memberships and references are shared with the node, because
  * they cannot send outside a handler. So are isolated entries, which cannot be copied.
  */
+import { typedArrayTag } from "../wire/codec/typedArrays.ts";
 import { contentOf, isLattice, latticeOver, type LatticeContent } from "../../../decorators/lattice.ts";
 import { frozenMap, frozenSet } from "../wire/codec/frozenCollections.ts";
 import { classOf, isInstance, isMap, kindOf } from "../wire/codec/plainData.ts";
@@ -79,6 +80,7 @@ function copy(value: unknown, copies = new Map<object, object>()): unknown {
     case "bytes":
       return Buffer.isBuffer(value) ? Buffer.from(value) : (value as Uint8Array).slice();
     case "other":
+      if (typedArrayTag(value) !== undefined) return (value as Float64Array).slice();
       return isDate(value) ? new Date(value) : value; // handlers can read it only if it is immutable
   }
 }

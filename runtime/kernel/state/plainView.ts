@@ -2,6 +2,7 @@
  * Some of Node's functions read an object's internals or compare prototypes, so they would misread the views of the
  * state, and frozen collections and dates. They receive the copies that this module makes.
  */
+import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { inspect, types } from "node:util";
 import { isFrozenDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
@@ -39,7 +40,10 @@ export function unobservedView(value: unknown): unknown {
 }
 
 const CLASSES = new Map(
-  [Object, Array, Map, Set, Date, Uint8Array].map(({ name, prototype }) => [name, prototype as object]),
+  ["Object", "Array", "Map", "Set", "Date", ...TYPED_ARRAYS].map((name) => [
+    name,
+    (Reflect.get(globalThis, name) as { prototype: object }).prototype,
+  ]),
 );
 
 /**

@@ -87,6 +87,8 @@ export const CATALOGUE: Readonly<Record<"s" | "n", readonly string[]>> = {
           (member) => `${array}.from(${list}).${member}.join()`,
         ),
         `String(${array}.of(${item})[@i])`,
+        `${array}.from(${list}, ($x) => $x + $x).filter(($x) => $x > 0).map(($x) => -$x).sort(($x, $y) => Number($y - $x)).join()`,
+        `(($x) => (($x.subarray(@i).fill(${item})[0] = ${item}), String(structuredClone($x))))(new ${array}(${list}))`,
       ];
     }),
   ],

@@ -153,6 +153,8 @@ function createTraps(): readonly Trap[] {
     { holder: globalThis, name: "Date", descriptor: constant(trapDate()) },
     ...trapFormats(),
     ...muteConsole(),
+    // An `EventEmitter` warns of its eleventh listener. That only prints, but through `process.nextTick`.
+    mute(process, "emitWarning"),
     ...exemptStackTraces(),
     ...muteNestLoggers(),
   ];

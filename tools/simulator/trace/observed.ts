@@ -9,6 +9,10 @@ export function printObserved(value: unknown, aspect: CellAspect): string {
   if (aspect === "order" && Array.isArray(value)) return `[${value.map(printStep).join(", ")}]`;
   if (typeof value !== "object" || value === null) return printStep(value);
   if (value instanceof Uint8Array) return `bytes ${Buffer.from(value).toString("hex")}`;
+  if (ArrayBuffer.isView(value)) {
+    const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+    return `a ${value.constructor.name} of the bytes ${bytes.toString("hex")}`;
+  }
   if (isDate(value)) return `the date ${String(value.getTime())}`;
   if (value instanceof Map) return "a Map";
   if (value instanceof Set) return "a Set";

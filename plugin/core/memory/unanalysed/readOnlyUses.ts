@@ -2,6 +2,7 @@
  * Finds the constants of the modules that unanalysed code only reads, such as enumerations and settings. Those stay
  * known.
  */
+import { TYPED_ARRAYS } from "../../../../decorators/constants.ts";
 import { defaultPrototype, type Heap, type HeapObject } from "../../domain/heap.ts";
 import type { Type } from "../../domain/types.ts";
 import type { Value } from "../../domain/values.ts";
@@ -16,7 +17,7 @@ export type Describe = (run: Activation, value: Value) => Type;
 const QUERIES: ReadonlyMap<unknown, readonly unknown[]> = new Map([
   ["Object", []],
   ["Array", ["at", "includes", "indexOf", "join", "slice"]],
-  ["Uint8Array", ["at", "includes", "indexOf", "join"]],
+  ...TYPED_ARRAYS.map((name): [string, string[]] => [name, ["at", "includes", "indexOf", "join"]]),
   ["Map", ["get", "has"]],
   ["Set", ["has"]],
   ["RegExp", ["exec", "test"]],

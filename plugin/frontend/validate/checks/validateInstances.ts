@@ -3,6 +3,7 @@ import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { everyFieldDeclaration } from "../../read/readFields.ts";
 import { injectedTimers } from "../../read/injectedClasses.ts";
 import { listedClasses } from "../../read/listedClasses.ts";
+import { durableObjects } from "../../read/durableObjects.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
@@ -26,7 +27,10 @@ export const validateInstances: Validator = (check) => {
     checkInjection(code, check);
     for (const span of analysed.closuresWithState)
       check.report("RVN180", "this function keeps state in a captured variable", span);
-    for (const span of analysed.closuresWithDurableState)
+    // A listener of `this.events` makes every field unknown, but no function can keep a part of a durable number.
+    const isShareable =
+      analysed.closuresWithDurableState.length > 0 && durableObjects(check.open, code.role.node).length > 0;
+    for (const span of isShareable ? analysed.closuresWithDurableState : [])
       check.report("RVN188", "this stored function may keep a part of a durable field", span);
     for (const span of analysed.timersWithDurableState) {
       check.report("RVN188", "this timer may reach durable state without passing the role", span, {

@@ -14,6 +14,7 @@ export const validateMembers: Validator = (check) => {
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     for (const node of code.classes) {
       checkHashNames(node, check);
+      checkQuotedHashNames(node, code, check);
       for (const field of declaredFields(node).filter((declared) => declared.getName() === "__proto__"))
         check.report("RVN109", "a field of a role cannot be named `__proto__`", field.getNameNode(), {
           help: "rename the field.",
@@ -90,6 +91,30 @@ function checkHashNames(node: ClassDeclaration, { report, open, checker }: Check
         }
       : { fixes: hashFix(node, member, open.root) };
     report("RVN109", message, member.getNameNode(), details);
+  }
+}
+
+/** The runtime knows a role's field `#round`, and its own entries in the log, by names such as `"#round"`. */
+function checkQuotedHashNames(node: ClassDeclaration, { classes }: RoleCode, { report }: Check): void {
+  const privateNames = classes.flatMap((owner) =>
+    owner
+      .getProperties()
+      .filter(isHashNamed)
+      .map((field) => field.getName()),
+  );
+  for (const field of node.getProperties().filter((member) => !isHashNamed(member))) {
+    const name = field.getSymbol()?.getName() ?? "";
+    if (!name.startsWith("#")) continue;
+    const details = { help: "rename the field." };
+    if (rivenDecorators(field).length > 0)
+      report("RVN109", "the name of a decorated field cannot begin with `#`", field.getNameNode(), details);
+    else if (privateNames.includes(name))
+      report(
+        "RVN109",
+        `a role cannot have both the fields \`${name}\` and \`"${name}"\``,
+        field.getNameNode(),
+        details,
+      );
   }
 }
 

@@ -1,4 +1,12 @@
-import { Node, SyntaxKind, ts, type CallExpression, type NewExpression, type VariableDeclaration } from "ts-morph";
+import {
+  Node,
+  SyntaxKind,
+  ts,
+  type CallExpression,
+  type ClassDeclaration,
+  type NewExpression,
+  type VariableDeclaration,
+} from "ts-morph";
 import { ENGLISH } from "../../../core/library/pureRows.ts";
 import { contains, type Span } from "../../../model/span.ts";
 import { isEvaluated } from "../../syntax/declarationOf.ts";
@@ -6,6 +14,7 @@ import { externalName, printExternal } from "../../syntax/externalName.ts";
 import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { findPureCode } from "../liveCode.ts";
+import { lineageOf } from "../../syntax/lineage.ts";
 import { restrictionOn } from "../outsideWorld.ts";
 import { moduleDeclaration, isAtTop } from "../roleCode.ts";
 
@@ -64,6 +73,7 @@ function checkNode(node: Node, check: Check): void {
   if (isWholeName(node)) checkName(node, check);
   if (Node.isCallExpression(node)) checkCall(node, check);
   if (Node.isNewExpression(node)) checkDate(node, check);
+  if (Node.isCallExpression(node) || Node.isNewExpression(node)) checkSharedEmitter(node, check);
 }
 
 /** Tests whether a node is a maximal name: `Date.now` in `Date.now()`, but not `Date`. */
@@ -88,6 +98,34 @@ function checkName(node: Node, { report }: Check): void {
   if (restriction === undefined || testsForFunction || formatsEnglish) return;
   const { code, because, help } = restriction;
   report(code, `\`${printExternal(name)}\` ${because}`, node, help === undefined ? {} : { help });
+}
+
+/**
+ * An `EventEmitter` may be a part of a node's state. One that a module creates, as in `export const bus = new Bus()`, is
+ * meant for the application's listeners, which another thread or process does not have.
+ */
+function checkSharedEmitter(node: NewExpression | CallExpression, { report }: Check): void {
+  const runsLater = (owner: Node): boolean =>
+    ts.isFunctionLike(owner.compilerNode) || (Node.isPropertyDeclaration(owner) && !owner.isStatic());
+  const isInChain = Node.isPropertyAccessExpression(node.getParent());
+  if (isInChain || node.getAncestors().some(runsLater)) return;
+  const declarations = node.getType().getSymbol()?.getDeclarations() ?? [];
+  if (!declarations.filter(Node.isClassDeclaration).some(isEmitterClass)) return;
+  report("RVN103", "the `EventEmitter` of a module runs listeners that are outside the protocol", node, {
+    help: "create it in a field or in an entry. If the listeners only log or count, wrap the emitter in `sink`.",
+  });
+}
+
+/** Tests for Node's class, and for the author's subclasses of it. */
+function isEmitterClass(node: ClassDeclaration): boolean {
+  if (node.getSourceFile().isDeclarationFile()) {
+    const module = node.getFirstAncestor(Node.isModuleDeclaration);
+    return ["events", "node:events"].includes(module?.getName().slice(1, -1) ?? "");
+  }
+  const { foreignBase } = lineageOf(node);
+  return (
+    Node.isExpressionWithTypeArguments(foreignBase) && externalName(foreignBase.getExpression())?.module === "events"
+  );
 }
 
 function isTestedClass(node: Node): boolean {

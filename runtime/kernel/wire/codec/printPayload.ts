@@ -2,6 +2,7 @@
  * Prints plain data canonically, so that two values print alike exactly when the language considers them equal.
  * Property order is ignored, but the order of a Map or Set is not.
  */
+import { typedArrayTag } from "./typedArrays.ts";
 import { isDate } from "./dates.ts";
 export function printPayload(value: unknown): string {
   return print(value, (properties) => properties.toSorted(([a], [b]) => (a < b ? -1 : 1)));
@@ -24,6 +25,8 @@ function print(
   if (typeof value === "bigint") return `${String(value)}n`;
   if (typeof value !== "object" || value === null) return Object.is(value, -0) ? "-0" : String(value);
   if (value instanceof Uint8Array) return `bytes(${Buffer.from(value).toString("hex")})`;
+  if (typedArrayTag(value) !== undefined)
+    return `${value.constructor.name} [${Array.from(value as ArrayLike<unknown>, (element) => print(element, arrange)).join(", ")}]`;
   if (isDate(value)) return `Date(${value.toJSON()})`;
   if (enclosing.includes(value)) return "(cycle)";
   const inner = (element: unknown): string => print(element, arrange, [...enclosing, value]);

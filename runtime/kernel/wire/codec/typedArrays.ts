@@ -1,7 +1,7 @@
 /**
  * Typed arrays other than `Uint8Array`, as RFC 8746 encodes them: a tag over a byte string, little-endian like the
- * machine. The language lets no message or field declare one, but a forward or a value of the type `unknown` may hold
- * one.
+ * machine. The language lets no message or durable field declare one, but a forward, a loan or a value of the type
+ * `unknown` may hold one.
  */
 
 interface TypedArrayClass {

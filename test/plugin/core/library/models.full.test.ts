@@ -88,6 +88,9 @@ const CALLS: Readonly<Record<string, readonly [required: number, ...operands: Te
   // The model of `map` rejects a result of the wrong type only after the last call, which the analysis cannot tell.
   "TypedArray.prototype.map": [1, typed, spyOf(...ANSWERS.filter((one) => one !== "1n")), value],
   "TypedArray.prototype.filter": [1, fc.oneof(typed, anyOf("new BigInt64Array([0n, -1n])")), callback, value],
+  "Uint8Array.prototype.sort": [0, fc.oneof(bytes, typed), anyOf("undefined", "spy((a, b) => b - a)", "1")],
+  // As for `map`, a result of the wrong type is rejected only after the last call.
+  $fromMapped: [2, anyOf("Float32Array", "Uint8Array"), iterable, spyOf("i / 3", "n > 1 ? null.x : 300"), value],
   "Array.prototype.flatMap": [1, array, visitor, value],
   "Array.prototype.flat": [0, array, index],
   "Array.prototype.at": [0, array, index],
@@ -131,6 +134,7 @@ const CALLS: Readonly<Record<string, readonly [required: number, ...operands: Te
 const MEANINGS: Readonly<Record<string, string>> = {
   "TypedArray.prototype.map": "Float64Array.prototype.map",
   "TypedArray.prototype.filter": "Float64Array.prototype.filter",
+  $fromMapped: "Uint8Array.from",
   $replace: "String.prototype.replace",
   $replaceAll: "String.prototype.replaceAll",
   $list: "(x) => { const [...all] = x; return Array.isArray(x) ? x : all; }",

@@ -70,6 +70,7 @@ declare module "node:crypto" {
   export function sign(algorithm: string | null, data: Uint8Array, key: string | KeyObject): Buffer;
   export function verify(algorithm: string | null, data: Uint8Array, key: string | KeyObject, signature: Uint8Array): boolean;
   export function timingSafeEqual(a: Uint8Array, b: Uint8Array): boolean;
+  export function pbkdf2Sync(password: string, salt: string, iterations: number, length: number, digest: string): Buffer;
 }
 declare module "node:assert" {
   function assert(value: unknown, message?: string | Error): asserts value;

@@ -16,6 +16,7 @@ import type { OpenProject } from "./project/project.ts";
 import { declaredFields } from "./read/readFields.ts";
 import { entryTypes, isolatedFields } from "./read/readIsolated.ts";
 import { resolveAlias } from "./syntax/declarationOf.ts";
+import { isNodeEmitter } from "./syntax/emitters.ts";
 import { lineageOf } from "./syntax/lineage.ts";
 import { referencedSymbol } from "./syntax/references.ts";
 import { decoratorOf } from "./syntax/riven/decoratorOf.ts";
@@ -122,7 +123,7 @@ function candidatesIn(open: OpenProject, role: RoleDeclaration): readonly Candid
         (type) => type.getSymbol()?.declarations ?? [],
       );
       const classes = declarations.filter(ts.isClassDeclaration).filter(isOfAuthor);
-      if (classes.length === 0 && !declarations.some(isOfPackage)) return [];
+      if (classes.length === 0 && !declarations.some(isOfPackage) && !declarations.some(isNodeEmitter)) return [];
       const code = [...codeReachedFrom(classes, checker)].filter((node) => node !== role.node.compilerNode);
       return [
         { role, field: field.getName(), span: spanOf(field, root), code: code.map((node) => spanOf(node, root)) },

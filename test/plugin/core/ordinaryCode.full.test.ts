@@ -165,7 +165,7 @@ const REFUSED: { readonly [name: string]: readonly [Case, RegExp] } = {
         @On() put(m: Message): void { this.rooms.set(m.key, new EventEmitter()); }`,
       main: BY_KEY,
     },
-    /^RVN122 /,
+    /^RVN122 .*isolated: \["rooms"\]/,
   ],
 };
 

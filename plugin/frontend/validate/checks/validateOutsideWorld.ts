@@ -10,6 +10,7 @@ import {
 import { ENGLISH } from "../../../core/library/pureRows.ts";
 import { contains, type Span } from "../../../model/span.ts";
 import { isEvaluated } from "../../syntax/declarationOf.ts";
+import { isNodeEmitter } from "../../syntax/emitters.ts";
 import { externalName, printExternal } from "../../syntax/externalName.ts";
 import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
@@ -118,10 +119,7 @@ function checkSharedEmitter(node: NewExpression | CallExpression, { report }: Ch
 
 /** Tests for Node's class, and for the author's subclasses of it. */
 function isEmitterClass(node: ClassDeclaration): boolean {
-  if (node.getSourceFile().isDeclarationFile()) {
-    const module = node.getFirstAncestor(Node.isModuleDeclaration);
-    return ["events", "node:events"].includes(module?.getName().slice(1, -1) ?? "");
-  }
+  if (isNodeEmitter(node.compilerNode)) return true;
   const { foreignBase } = lineageOf(node);
   return (
     Node.isExpressionWithTypeArguments(foreignBase) && externalName(foreignBase.getExpression())?.module === "events"

@@ -111,6 +111,11 @@ const WRITTEN: { readonly [name: string]: Program } = {
     body: tell("other(m.id)"),
     plan: OTHER,
   },
+  "that takes and returns a typed array": {
+    top: "export const other = pure((values: Int16Array): Float32Array => Float32Array.from(values, (x) => x / 3));",
+    body: tell("other(Int16Array.of(m.id.length)).join()"),
+    plan: front("(m) => p.other(Int16Array.of(m.id.length))"),
+  },
   "in front of partitions": {
     members: "private readonly seen = new Set<string>();",
     body: `${tell("this.seen.has(m.id)")} if (check(m.id)) this.seen.add(m.id);`,

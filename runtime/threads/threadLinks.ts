@@ -1,5 +1,5 @@
 /**
- * The links from one thread to all others. They carry the frames of the TCP transport, as one transferred buffer for
+ * The links from one thread to all others. They carry the frames of the TCP transport, as one buffer for
  * each peer and turn. Threads fail together, so nothing is retained, acknowledged or resumed.
  */
 import type { MessagePort } from "node:worker_threads";
@@ -100,7 +100,9 @@ export class ThreadLinks {
       peer.frames = undefined;
       peer.messages = 0;
       peer.capacity = Math.min(batch.length + SPARE_BYTES, MAX_CAPACITY_BYTES);
-      peer.port.postMessage(batch, [batch.buffer as ArrayBuffer]);
+      // The batch is copied. After the first transfer, V8 would test each access to any typed array of this thread for a
+      // detached buffer, which slows the author's code and its packages.
+      peer.port.postMessage(batch);
     }
     return peers.length;
   }

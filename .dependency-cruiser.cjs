@@ -212,6 +212,7 @@ module.exports = {
           "^[a-z_]+(/promises)?$",
           "^node_modules/@nestjs/common/",
           "^node_modules/fastify/",
+          "^node_modules/minisearch/",
           "^node_modules/(@types/)?pg/",
         ],
       },

@@ -17,9 +17,21 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       before: [BUILD],
       command: tsx("bench/threads/main.ts"),
     },
+    search: {
+      about: "samples/search beside its plain class and Piscina, for direct calls and over HTTP",
+      before: [BUILD],
+      command: tsx("bench/search/main.ts"),
+    },
     call: {
-      about: "CPU time of one call behind Riven, a bare socket and Fastify",
+      about:
+        "CPU time of one call behind Riven, a bare socket and Fastify; takes Limiter, LayeredLimiter or ExpiringLimiter",
       command: tsx("bench/call/main.ts"),
+      takesNames: true,
+    },
+    volatile: {
+      about: "scans of volatile entries in a service and in the plain class, and the lines that the service loads",
+      before: [BUILD],
+      command: tsx("bench/volatile/main.ts"),
     },
     analysis: {
       about: "growth of the analysis with branches and with the depth of calls",

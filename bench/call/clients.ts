@@ -6,13 +6,15 @@ import { once } from "node:events";
 import { createConnection, type Socket } from "node:net";
 import { connect, type AccessOptions } from "../../runtime/index.ts";
 import { JsonLines } from "./jsonLines.ts";
-import { Caller, ExpiringLimiter, Limiter, type Decision } from "./limiter/protocol.ts";
+import { Caller, ExpiringLimiter, LayeredLimiter, Limiter, type Decision } from "./limiter/protocol.ts";
 import rewritten from "./limiter/rewritten/index.ts";
 import system from "./limiter/run.ts";
 
+export type RoleName = "Limiter" | "LayeredLimiter" | "ExpiringLimiter";
+
 export type Target =
   | { readonly kind: "socket" | "fastify"; readonly port: number }
-  | { readonly kind: "riven"; readonly role: string; readonly access: AccessOptions };
+  | { readonly kind: "riven"; readonly role: RoleName; readonly access: AccessOptions };
 
 type Take = (request: Parameters<Limiter["take"]>[0]) => Promise<Decision>;
 
@@ -31,8 +33,12 @@ async function open(target: Target): Promise<readonly Take[]> {
       return (await Promise.all(each(() => dial(target.port)))).map(overHttp);
     case "riven": {
       const client = await connect(Caller, { system, rewritten, ...target.access });
-      const remote = target.role === "Limiter" ? client.at(Limiter, "limiter") : client.at(ExpiringLimiter, "limiter");
-      return each(() => remote.take);
+      const remotes = {
+        Limiter: client.at(Limiter, "limiter"),
+        LayeredLimiter: client.at(LayeredLimiter, "limiter"),
+        ExpiringLimiter: client.at(ExpiringLimiter, "limiter"),
+      };
+      return each(() => remotes[target.role].take);
     }
   }
 }

@@ -1,7 +1,8 @@
 /**
  * `npm run bench -- call` measures the CPU time of one call, at the server and at the client. The same class runs behind a bare
  * socket, behind Fastify and behind Riven, all over plain TCP. The servers share one core and the clients another. They take
- * short turns, and each ratio is the median of the ratios of one round. Writes bench/results/call.json.
+ * short turns, and each ratio is the median of the ratios of one round. A complete run writes bench/results/call.json.
+ * A run that names some of the classes omits Fastify.
  */
 import { spawn, type ChildProcess } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -15,13 +16,20 @@ import { describeMachine } from "../../tools/performance/bench/machine.ts";
 import { chooseCores, nodeOn } from "../../tools/performance/measure/cores.ts";
 import { median } from "../../tools/performance/measure/statistics.ts";
 import { startLocalCluster, stopAll, type LocalCluster } from "../localCluster.ts";
-import type { Target } from "./clients.ts";
+import type { RoleName, Target } from "./clients.ts";
 import rewritten from "./limiter/rewritten/index.ts";
 import system from "./limiter/run.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 21);
 const [WARM_UP_MILLISECONDS, WINDOW_MILLISECONDS] = [4000, 400];
-const CLASSES = { Limiter: "no timer", ExpiringLimiter: "a timer for each call" };
+const CLASSES = {
+  Limiter: "a Map in a field",
+  LayeredLimiter: "a Map in a helper object",
+  ExpiringLimiter: "a timer for each call",
+};
+const SELECTED = process.argv.slice(2);
+const ROLES = (Object.keys(CLASSES) as RoleName[]).filter((role) => SELECTED.length === 0 || SELECTED.includes(role));
+const KINDS: readonly Target["kind"][] = SELECTED.length === 0 ? ["socket", "fastify", "riven"] : ["socket", "riven"];
 
 /** In microseconds for each call. */
 interface Cost {
@@ -30,7 +38,7 @@ interface Cost {
 }
 
 interface Contender {
-  readonly role: keyof typeof CLASSES;
+  readonly role: RoleName;
   readonly kind: Target["kind"];
   readonly server: ChildProcess;
   readonly client: ChildProcess;
@@ -94,7 +102,7 @@ function summarise({ role, kind, costs }: Contender, bare: Contender | undefined
   });
   // The HTTP client is no real one.
   return {
-    timers: CLASSES[role],
+    class: CLASSES[role],
     kind,
     server: sideOf("server"),
     client: kind === "fastify" ? null : sideOf("client"),
@@ -109,8 +117,7 @@ try {
   });
   children.push(...riven.servers);
   const contenders: Contender[] = [];
-  for (const role of ["Limiter", "ExpiringLimiter"] as const)
-    for (const kind of ["socket", "fastify", "riven"] as const) contenders.push(await prepare(role, kind, riven));
+  for (const role of ROLES) for (const kind of KINDS) contenders.push(await prepare(role, kind, riven));
   process.stderr.write("warming up\n");
   for (const contender of contenders) await measure(contender, WARM_UP_MILLISECONDS);
   process.stderr.write(`measuring ${String(ROUNDS)} rounds\n`);
@@ -122,12 +129,12 @@ try {
       contenders.find(({ role }) => role === one.role),
     ),
   );
-  const cells = rows.map(({ timers, kind, server, client }) =>
-    [timers, kind, server.microseconds, server.ratio, client?.microseconds ?? "", client?.ratio ?? ""].map(String),
+  const cells = rows.map(({ class: description, kind, server, client }) =>
+    [description, kind, server.microseconds, server.ratio, client?.microseconds ?? "", client?.ratio ?? ""].map(String),
   );
   console.log(renderTable([["", "", "server µs", "ratio", "client µs", "ratio"], ...cells]));
   const result = { ...describeMachine("npm run bench -- call"), rounds: ROUNDS, rows };
-  writeFileSync("bench/results/call.json", `${JSON.stringify(result, undefined, 2)}\n`);
+  if (SELECTED.length === 0) writeFileSync("bench/results/call.json", `${JSON.stringify(result, undefined, 2)}\n`);
 } finally {
   await stopAll(children);
   directory.release();

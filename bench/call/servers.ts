@@ -3,12 +3,13 @@ import { once } from "node:events";
 import { createServer, type AddressInfo, type Server } from "node:net";
 import { fastify } from "fastify";
 import { JsonLines } from "./jsonLines.ts";
-import { ExpiringLimiter, Limiter } from "./limiter/protocol.ts";
+import { ExpiringLimiter, LayeredLimiter, Limiter } from "./limiter/protocol.ts";
 
 type Request = Parameters<Limiter["take"]>[0];
 
 const [, , kind, name] = process.argv;
-const limiter = name === "Limiter" ? new Limiter() : new ExpiringLimiter();
+const CLASSES = { Limiter, LayeredLimiter, ExpiringLimiter };
+const limiter = new CLASSES[name as keyof typeof CLASSES]();
 
 async function serveSocket(): Promise<Server> {
   const server = createServer({ noDelay: true }, (socket) => {

@@ -1,8 +1,9 @@
-/** Installs the folder `application` as a user's project, and starts its contenders. */
-import { execFileSync, fork } from "node:child_process";
+/** Installs a folder as a user's project, and starts its contenders. */
+import { execFileSync, fork, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
+import { nodeOn } from "../../tools/performance/measure/cores.ts";
 import { answerOf } from "../answerOf.ts";
 import { createEmptyProject } from "../emptyProject.ts";
 import type { Kind, Load, Start, Window } from "./application/messages.ts";
@@ -21,41 +22,59 @@ const CONFIGURATION = {
   include: ["src"],
 };
 
+type Form = "compiled" | "sources";
+
 export interface Contender {
   readonly start: Start;
   readonly measure: (load: Load) => Promise<Window>;
   readonly stop: () => Promise<unknown>;
 }
 
-export class Application {
-  readonly #project = createEmptyProject(["piscina", "tsx"]);
+interface OtherFolders {
+  /** The folder of the service, if that is not the program's. */
+  readonly service?: string;
+  readonly imports?: readonly string[];
+}
 
-  constructor() {
-    cpSync("bench/threads/application", join(this.#project, "src"), { recursive: true });
+export class Application {
+  readonly #project = createEmptyProject(["fastify", "minisearch", "piscina", "tsx"]);
+  readonly #program: string;
+  readonly #service: string;
+
+  /** Each folder keeps its path below `src`, so that relative imports resolve. */
+  constructor(program: string, { service = program, imports = [] }: OtherFolders = {}) {
+    this.#program = program;
+    this.#service = service;
+    const filter = (path: string): boolean => basename(path) !== "rewritten";
+    for (const folder of new Set([program, service, ...imports]))
+      cpSync(folder, join(this.#project, "src", folder), { recursive: true, filter });
     writeFileSync(join(this.#project, "tsconfig.json"), JSON.stringify(CONFIGURATION));
   }
 
   /** Runs `riven build`, and then `tsc`. */
   compile(): void {
-    this.riven("build", "src");
+    this.riven("build");
     this.#run(resolve("node_modules/typescript-7/bin/tsc"));
   }
 
-  /** Runs the installed command, and returns its output. */
-  riven(...args: readonly string[]): string {
-    return this.#run("node_modules/riven/dist/tools/cli/riven.js", ...args);
+  /** Runs the installed command on the service, and returns its output. */
+  riven(command: string, ...options: readonly string[]): string {
+    return this.#run("node_modules/riven/dist/tools/cli/riven.js", command, `src/${this.#service}`, ...options);
   }
 
   clearCache(): void {
     rmSync(join(this.#project, "node_modules/.cache"), { recursive: true, force: true });
   }
 
-  /** @param form `sources` runs the TypeScript with tsx. */
-  async start(kind: Kind, form: "compiled" | "sources" = "compiled"): Promise<Contender> {
-    const child =
-      form === "compiled"
-        ? fork("dist/contender.js", [kind], { cwd: this.#project, execArgv: [] })
-        : fork("src/contender.ts", [kind], { cwd: this.#project, execArgv: ["--import", "tsx"] });
+  /** Starts the program's module `contender`. The form `sources` runs the TypeScript with tsx. */
+  fork(kind: Kind, form: Form = "compiled"): ChildProcess {
+    const cwd = this.#project;
+    if (form === "compiled") return fork(`dist/${this.#program}/contender.js`, [kind], { cwd, execArgv: [] });
+    return fork(`src/${this.#program}/contender.ts`, [kind], { cwd, execArgv: ["--import", "tsx"] });
+  }
+
+  async start(kind: Kind, form?: Form): Promise<Contender> {
+    const child = this.fork(kind, form);
     return {
       start: await answerOf<Start>(child),
       measure: (load) => {
@@ -70,8 +89,13 @@ export class Application {
   }
 
   #run(...args: readonly string[]): string {
+    return this.runOn(undefined, ...args);
+  }
+
+  /** Runs Node in the project, on one core if that is given, and returns its output. */
+  runOn(core: number | undefined, ...args: readonly string[]): string {
     try {
-      return execFileSync(process.execPath, args, { cwd: this.#project, encoding: "utf8", stdio: "pipe" });
+      return execFileSync(...nodeOn(core, args), { cwd: this.#project, encoding: "utf8", stdio: "pipe" });
     } catch (error) {
       const { stdout, stderr } = error as { readonly stdout: string; readonly stderr: string };
       throw new Error(`${args.join(" ")} has failed.\n${stdout}${stderr}`);

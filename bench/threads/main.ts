@@ -12,7 +12,7 @@ import { median } from "../../tools/performance/measure/statistics.ts";
 import { THREAD_PRICES } from "../../tools/performance/optimizer/threadPrices.ts";
 import { renderThreadGains } from "../plots.ts";
 import { Application, type Contender } from "./application.ts";
-import { WORKERS, type Kind, type Load, type Window } from "./application/messages.ts";
+import { KINDS, WORKERS, type Kind, type Load, type Window } from "./application/messages.ts";
 import {
   goalsOf,
   RIVEN_START,
@@ -31,7 +31,6 @@ const PAGE = "docs/internals/benchmarks.md";
 const COMPLETE = { sizes: [15, 30, 60, 125, 250, 1000, 8000], rounds: 7, starts: 3 };
 const QUICK = { sizes: [15, 60, 1000, 8000], rounds: 5, starts: 1 };
 const WARM_UP_MILLISECONDS = 2000;
-const KINDS = ["plain", "piscina", "riven"] as const;
 
 type Contenders = Readonly<Record<Kind, Contender>>;
 type Round = Readonly<Record<Kind, Window>>;
@@ -76,7 +75,7 @@ async function measure(): Promise<ThreadsResult> {
   const targets = options.sizes?.split(",").map(Number) ?? preset.sizes;
   const rounds = Number(options.rounds ?? preset.rounds);
   const machine = describeMachine("npm run bench -- threads");
-  const application = new Application();
+  const application = new Application("bench/threads/application");
   process.stderr.write("building and starting\n");
   let starts: readonly StartRow[] = [];
   if (options.sizes === undefined) starts = await measureStarts(application, preset.starts);
@@ -141,7 +140,7 @@ async function measureStarts(application: Application, count: number): Promise<r
 
 /** Only small calls count: their costs decide whether threads gain, and the noise of a large one exceeds its cost. */
 function findPrices(application: Application, sizes: readonly Size[]): ThreadsResult["prices"] {
-  const plan = JSON.parse(application.riven("plan", "src", "--json")) as { result: { calibration: Calibration } };
+  const plan = JSON.parse(application.riven("plan", "--json")) as { result: { calibration: Calibration } };
   const small = sizes.filter(({ target }) => target < 100);
   const priceOf = (side: "main" | "worker"): number =>
     median(small.map(({ riven }) => riven[side])) / plan.result.calibration.message;

@@ -1,7 +1,11 @@
 import { instances, system } from "riven/runtime";
-import { ExpiringLimiter, Limiter } from "./protocol.ts";
+import { ExpiringLimiter, LayeredLimiter, Limiter } from "./protocol.ts";
 
 export default system({
   name: "limiter",
-  roles: [instances(Limiter, ["limiter"]), instances(ExpiringLimiter, ["limiter"])],
+  roles: [
+    instances(Limiter, ["limiter"]),
+    instances(LayeredLimiter, ["limiter"]),
+    instances(ExpiringLimiter, ["limiter"]),
+  ],
 });

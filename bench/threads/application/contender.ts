@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { Hasher } from "./hasher.ts";
 import { WORKERS, type Kind, type Load, type Start, type Window } from "./messages.ts";
+import { openShards } from "./shards.ts";
 
 type Call = (name: string, bytes: number) => string | Promise<string>;
 
@@ -16,11 +17,8 @@ async function open(kind: Kind): Promise<Call> {
       return (name, bytes) => hasher.advance(name, bytes);
     }
     case "piscina": {
-      const { Piscina } = await import("piscina");
-      const filename = new URL("piscinaWorker.js", import.meta.url).href;
-      const options = { filename, minThreads: 1, maxThreads: 1, concurrentTasksPerWorker: 1024, recordTiming: false };
-      const pools = Array.from({ length: WORKERS }, () => new Piscina(options));
-      return (name, bytes) => pools[shardOf(name)]?.run({ name, bytes }) as Promise<string>;
+      const shards = await openShards(new URL("piscinaWorker.js", import.meta.url));
+      return (name, bytes) => shards.run<string>(name, { name, bytes });
     }
     case "riven": {
       const { service } = await import("riven/runtime");
@@ -28,12 +26,6 @@ async function open(kind: Kind): Promise<Call> {
       return (name, bytes) => hasher.advance(name, bytes);
     }
   }
-}
-
-function shardOf(name: string): number {
-  let hash = 0;
-  for (let index = 0; index < name.length; index++) hash = (Math.imul(hash, 31) + name.charCodeAt(index)) | 0;
-  return (hash >>> 0) % WORKERS;
 }
 
 function residentMegabytes(): number {

@@ -1,6 +1,8 @@
 /** The messages between the benchmark and the process of a contender. */
 
-export type Kind = "plain" | "piscina" | "riven";
+export const KINDS = ["plain", "piscina", "riven"] as const;
+
+export type Kind = (typeof KINDS)[number];
 
 export const WORKERS = 2;
 

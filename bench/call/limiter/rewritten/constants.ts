@@ -7,14 +7,19 @@
 import type { RewrittenSystem } from "riven/runtime";
 import { Caller } from "../protocol.ts";
 import { ExpiringLimiterMain } from "./expiring-limiter.main.ts";
+import { LayeredLimiterMain } from "./layered-limiter.main.ts";
 import { LimiterMain } from "./limiter.main.ts";
 
 export const constants: RewrittenSystem["constants"] = [
   { name: "Refill", file: "bench/call/limiter/protocol.ts", beside: Caller, isAsWritten: true },
   { name: "Bucket", file: "bench/call/limiter/protocol.ts", beside: Caller, isAsWritten: true },
+  { name: "Buckets", file: "bench/call/limiter/protocol.ts", beside: Caller, isAsWritten: true },
   { name: "Refill", file: "bench/call/limiter/rewritten/limiter.main.ts", beside: LimiterMain, isAsWritten: true },
   { name: "Bucket", file: "bench/call/limiter/rewritten/limiter.main.ts", beside: LimiterMain, isAsWritten: true },
+  { name: "Refill", file: "bench/call/limiter/rewritten/layered-limiter.main.ts", beside: LayeredLimiterMain, isAsWritten: true },
+  { name: "Bucket", file: "bench/call/limiter/rewritten/layered-limiter.main.ts", beside: LayeredLimiterMain, isAsWritten: true },
+  { name: "Buckets", file: "bench/call/limiter/rewritten/layered-limiter.main.ts", beside: LayeredLimiterMain, isAsWritten: true },
   { name: "Refill", file: "bench/call/limiter/rewritten/expiring-limiter.main.ts", beside: ExpiringLimiterMain, isAsWritten: true },
   { name: "Bucket", file: "bench/call/limiter/rewritten/expiring-limiter.main.ts", beside: ExpiringLimiterMain, isAsWritten: true },
 ];
-// riven checksum 05e252aa
+// riven checksum e4c67a71

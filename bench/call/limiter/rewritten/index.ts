@@ -5,9 +5,10 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
-import { ExpiringLimiter, Limiter } from "../protocol.ts";
+import { ExpiringLimiter, LayeredLimiter, Limiter } from "../protocol.ts";
 import { constants } from "./constants.ts";
 import { ExpiringLimiterMain } from "./expiring-limiter.main.ts";
+import { LayeredLimiterMain } from "./layered-limiter.main.ts";
 import { LimiterMain } from "./limiter.main.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
@@ -15,9 +16,10 @@ import { schema } from "./schema.ts";
 const rewritten: RewrittenSystem = {
   components: {
     Limiter: { main: LimiterMain },
+    LayeredLimiter: { main: LayeredLimiterMain },
     ExpiringLimiter: { main: ExpiringLimiterMain },
   },
-  roles: [Limiter, ExpiringLimiter],
+  roles: [Limiter, LayeredLimiter, ExpiringLimiter],
   uses: ["promises"],
   routing,
   schema,
@@ -25,12 +27,12 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "bench/call/limiter/riven.plan.ts": "1a693e8a0c7dbaca",
-      "bench/call/limiter/protocol.ts": "88e732e0d5659146",
+      "bench/call/limiter/riven.plan.ts": "23eda790828bc9bb",
+      "bench/call/limiter/protocol.ts": "7d228984b8944b07",
     },
   },
 };
 
 export { schema };
 export default rewritten;
-// riven checksum 4997dcb7
+// riven checksum 213c9e5e

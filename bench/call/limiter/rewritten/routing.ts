@@ -7,11 +7,20 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "691d04bb6897412c",
+  messages: "b1df967536c125d2",
   roles: {
     Limiter: {
       components: {
         main: { partitions: 1, partitioned: true, state: { buckets: { at: [0] } } },
+      },
+      handlers: {
+        take: { component: "main", key: (m: { key: string }) => m.key, by: "m.key" },
+      },
+      timers: {},
+    },
+    LayeredLimiter: {
+      components: {
+        main: { partitions: 1, partitioned: true, state: { "buckets.byKey": { at: [0] } } },
       },
       handlers: {
         take: { component: "main", key: (m: { key: string }) => m.key, by: "m.key" },
@@ -34,4 +43,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 23dfab94
+// riven checksum 91427d0a

@@ -35,6 +35,31 @@ export const schema: ProtocolSchema = {
         }
       }
     },
+    "LayeredLimiter": {
+      "external": false,
+      "parameters": [],
+      "boundDeclarations": [{"module": "protocol", "name": "LayeredLimiter"}],
+      "durable": {},
+      "handlers": {
+        "take": {
+          "payload": {
+            "kind": "object",
+            "properties": [
+              {"name": "key", "schema": {"kind": "string"}},
+              {"name": "cost", "schema": {"kind": "number"}}
+            ]
+          },
+          "reply": {
+            "kind": "object",
+            "properties": [
+              {"name": "allowed", "schema": {"kind": "boolean"}},
+              {"name": "remaining", "schema": {"kind": "number"}}
+            ]
+          },
+          "senders": ["Caller"]
+        }
+      }
+    },
     "ExpiringLimiter": {
       "external": false,
       "parameters": [],
@@ -63,6 +88,6 @@ export const schema: ProtocolSchema = {
     }
   },
   "definitions": {},
-  "payloads": {"Limiter.take": ["frozen"], "ExpiringLimiter.take": ["frozen"]}
+  "payloads": {"Limiter.take": ["frozen"], "LayeredLimiter.take": ["frozen"], "ExpiringLimiter.take": ["frozen"]}
 };
-// riven checksum 863ec48b
+// riven checksum a66b2889

@@ -8,6 +8,8 @@ import { loadParts } from "../../../runtime/loading/loadParts.ts";
 import { defaultRouting } from "../../../runtime/kernel/system/defaultRouting.ts";
 import { deploy } from "../../../runtime/kernel/system/deployment.ts";
 import type { DeployedInstance } from "../../../runtime/kernel/wire/address.ts";
+import rewrittenSearch from "../../../samples/search/rewritten/index.ts";
+import { Search } from "../../../samples/search/search.ts";
 import hub from "../coordination/channels/hub.run.ts";
 import rewrittenHub from "../coordination/channels/hub.rewritten.ts";
 import { ALWAYS_LOADED, loadedFolders } from "./loadedFolders.ts";
@@ -61,6 +63,11 @@ test("loads the parts that the routing table and the build ask for", async () =>
     "durable",
   ]);
   expect(await partsOf({ system: hub, rewritten: rewrittenHub })).toContain("coordination");
+});
+
+test("loads no membrane for a volatile service, even with isolated entries and a reply from all partitions", async () => {
+  const declared = system({ name: "search", roles: [instances(Search, 1)] });
+  expect(await partsOf({ system: declared, rewritten: rewrittenSearch })).toEqual(["async", "coordination"]);
 });
 
 test("loads what unanalysed code could need, but not in a client", async () => {

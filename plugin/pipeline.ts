@@ -93,8 +93,8 @@ export interface CompileOptions {
    * times.
    */
   readonly beforeHandler?: (name: string) => void;
-  /** Receives advice while the analysis is still running, if it is slow and an option of the plan may shorten it. */
-  readonly whenSlow?: (advice: string) => void;
+  /** Receives help while the analysis is still running, if it is slow and an option of the plan may shorten it. */
+  readonly whenSlow?: (help: string) => void;
   /** Runs before each compilation that tests a candidate fix. */
   readonly beforeFix?: () => void;
   /**

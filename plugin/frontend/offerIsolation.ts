@@ -35,7 +35,7 @@ interface Candidate {
 }
 
 /** The diagnostics that stand between code that cannot be analysed and a partitioning. */
-const OBSTACLES: ReadonlySet<Diagnostic["code"]> = new Set(["RVN122", "RVN185", "RVN315"]);
+const BLOCKERS: ReadonlySet<Diagnostic["code"]> = new Set(["RVN122", "RVN185", "RVN315"]);
 
 /** Large activations take several seconds for this many steps. */
 const SLOW_ANALYSIS = 20_000;
@@ -47,12 +47,12 @@ export function offerIsolation(
   plans: readonly RequestedPlan[],
   diagnostics: readonly Diagnostic[],
 ): readonly Diagnostic[] {
-  if (!diagnostics.some(({ code }) => OBSTACLES.has(code))) return diagnostics;
+  if (!diagnostics.some(({ code }) => BLOCKERS.has(code))) return diagnostics;
   const isDecoupled = ({ name }: Role): boolean =>
     plans.some(({ role, components }) => role === name && components.some(({ moves }) => moves !== undefined));
   const pending = new Set(roles.filter((role) => !isDecoupled(role)).flatMap((role) => candidatesFor(open, role)));
   return diagnostics.map((diagnostic) => {
-    if (!OBSTACLES.has(diagnostic.code)) return diagnostic;
+    if (!BLOCKERS.has(diagnostic.code)) return diagnostic;
     const spans = [diagnostic, ...diagnostic.related].map(({ span }) => span);
     const candidate = [...pending].find((other) => coversAny(other, spans));
     if (candidate === undefined) return diagnostic;
@@ -75,7 +75,7 @@ export function isolationOffers(open: OpenProject, role: Role): readonly string[
 
 /**
  * Returns a function to call before the analysis of each handler, with a name such as `Exchange.place`. Once the work has
- * become slow, it reports the offers for the entries of the author's own classes, so that nobody waits for a refusal.
+ * become slow, it reports the offers for the entries of the author's own classes, so that the author need not wait for a refusal.
  */
 export function watchAnalysis(open: OpenProject, report: (offer: string) => void): (handler: string) => void {
   let before = effort.steps;

@@ -68,8 +68,9 @@ export function suspectIsolation(problem: Problem, schema: ProtocolSchema | unde
 
 /**
  * Tests for a problem that state in a module would cause: a handler answers, or throws, in only one of the systems. A
- * forbidden call of the host is a crash too, but has no trace.
+ * forbidden call of the host is a crash too, but has no trace. The trace of a fault of the runtime begins with its summary.
  */
-export function mayComeFromSharing({ kind, trace }: Problem): boolean {
-  return kind === "replay mismatch" || kind === "lost wake-up" || (kind === "crash" && trace.length > 0);
+export function mayComeFromSharing({ kind, summary, trace: [first] }: Problem): boolean {
+  const throwsInOneSystem = kind === "crash" && first !== undefined && first !== summary;
+  return kind === "replay mismatch" || kind === "lost wake-up" || throwsInOneSystem;
 }

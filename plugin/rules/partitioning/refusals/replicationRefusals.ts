@@ -61,7 +61,7 @@ const HINTS: ReadonlyMap<ReasonKind | undefined, string> = new Map([
 ]);
 
 /** Says how to make a handler exact, if the reason has no fix of its own. */
-function adviceFor(kind: ReasonKind | undefined, { name, trigger }: Handler): string {
+function helpForInexact(kind: ReasonKind | undefined, { name, trigger }: Handler): string {
   if (kind === "aliased")
     return "store a copy, such as `{ ...entry }`, in every place that moves an object to another key or field";
   if (kind !== "isolated") return `rewrite the marked part of \`${name}\`${HINTS.get(kind) ?? ""}`;
@@ -103,7 +103,7 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
         ? `running a handler on every partition requires an exact analysis, but that code has ${what}.`
         : `Riven must then analyse \`${handler.name}\` exactly too, but that code has ${what}.`,
     ],
-    help: `use \`${field}\` only under the key of the message, or ${fix ?? adviceFor(kind, handler)}.`,
+    help: `use \`${field}\` only under the key of the message, or ${fix ?? helpForInexact(kind, handler)}.`,
   });
 }
 

@@ -15,12 +15,12 @@ import {
   storePrediction,
   suggestUnordered,
 } from "../../../plugin/internal.ts";
-import type { Role } from "../../../plugin/model/index.ts";
 import { availableCores } from "../../../runtime/index.ts";
+import type { Profile } from "../../performance/measure/measurements.ts";
 import { MOST_MACHINES } from "../../performance/optimizer/allocate.ts";
 import { optimize } from "../../performance/optimizer/optimize.ts";
 import { profile, programOf } from "../../performance/optimizer/profile.ts";
-import { findCheapRoles } from "../../performance/optimizer/threadPrices.ts";
+import { findCheapRoles, type CheapHandlers } from "../../performance/optimizer/threadPrices.ts";
 import { UsageError } from "../../usageError.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
@@ -92,17 +92,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const { io, progress, colours } = context;
   const { machines, inFlight, clients } = options;
   const path = existingFolder(folder, io.cwd);
-  if (options.force === true && options.write === undefined) throw new UsageError("--force requires --write.");
-  if (options.write === true && hasService(path))
-    throw new UsageError(
-      "A service has no plan file to write.",
-      "Run the command without --write. It prints the @Service line to write, if another one is better.",
-    );
-  if (options.write === true && machines === undefined)
-    throw new UsageError(
-      "--write requires --machines.",
-      "Run riven plan without both to see the speedup for each budget.",
-    );
+  requireUsableOptions(options, path);
   progress("analyzing the protocol ...");
   const opened = openProject(path);
   if (opened.diagnostics !== undefined)
@@ -172,12 +162,8 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
 
   const cores = availableCores();
   const tooCheap = findCheapRoles(protocol, profiled, cores);
-  // Cheap calls would gain nothing from a partitioning, so they are not worth an assumption.
-  const hasCostlyHandler = ({ name }: Role): boolean => {
-    const cheap = tooCheap.find(({ role }) => role === name)?.handlers.map((handler) => handler.name) ?? [];
-    return profiled.roles[name]?.ran.some((handler) => !cheap.includes(handler)) === true;
-  };
-  const offers = protocol.roles.filter(hasCostlyHandler).flatMap((role) => isolationOffers(open, role));
+  const costly = protocol.roles.filter(({ name }) => hasCostlyHandler(name, profiled, tooCheap));
+  const offers = costly.flatMap((role) => isolationOffers(open, role));
   const shortfall = options.check === true ? (violation ?? findShortfall(prediction)) : undefined;
   const rendering = {
     showsCurve: (machines ?? options.check) === undefined,
@@ -214,6 +200,26 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     },
     failed: shortfall !== undefined,
   };
+}
+
+function requireUsableOptions(options: PlanOptions, path: string): void {
+  if (options.force === true && options.write === undefined) throw new UsageError("--force requires --write.");
+  if (options.write === true && hasService(path))
+    throw new UsageError(
+      "A service has no plan file to write.",
+      "Run the command without --write. It prints the @Service line to write, if another one is better.",
+    );
+  if (options.write === true && options.machines === undefined)
+    throw new UsageError(
+      "--write requires --machines.",
+      "Run riven plan without both to see the speedup for each budget.",
+    );
+}
+
+/** Cheap calls would gain nothing from a partitioning, so they are not worth an assumption. */
+function hasCostlyHandler(role: string, { roles }: Profile, tooCheap: readonly CheapHandlers[]): boolean {
+  const cheap = tooCheap.find((found) => found.role === role)?.handlers.map(({ name }) => name) ?? [];
+  return roles[role]?.ran.some((handler) => !cheap.includes(handler)) === true;
 }
 
 function hasError({ diagnostics }: CompileResult): boolean {

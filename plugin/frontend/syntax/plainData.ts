@@ -13,6 +13,7 @@ import { isPeers, isPort, isRef, latticeOf } from "./riven/rivenTypes.ts";
 import { readIntersection } from "./intersections.ts";
 import { declaredName, globalType } from "./declarationOf.ts";
 import { isPrivateName } from "./privateNames.ts";
+import { isNodeEmitter } from "./emitters.ts";
 import { lineageOf } from "./lineage.ts";
 import { roleDeclaration } from "./riven/roleDeclarations.ts";
 
@@ -158,30 +159,7 @@ function examine(
   const isOfLibrary = symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol);
   if (isOfLibrary && !isRecordOfPackage(type, symbol)) {
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
-    if (PLAIN_CLASSES.has(name)) return undefined;
-    if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
-    // A variable declares the constructor of a host object, such as `DOMException`, whose content is not in properties.
-    if (
-      walk.use === "volatile" &&
-      !symbol.hasFlags(SymbolFlags.FunctionScopedVariable) &&
-      isErrorType(walk.checker, type.compilerType)
-    )
-      return undefined;
-    if (walk.use === "durable" && TIMER_CLASSES.has(name))
-      return {
-        ...found(article(name)),
-        help: "keep timers in a field that is not durable, and set them again in an `@OnRecover` handler; or use an `@Every` handler.",
-      };
-    if (TYPED_ARRAYS.includes(name)) {
-      const help = `use an ordinary array, and convert with \`Array.from\` and \`${name}.from\`. Only a field that is not durable may hold this type.`;
-      return walk.use === "volatile" ? undefined : { ...found(article(name)), help };
-    }
-    if (symbol.getDeclarations().some(Node.isClassDeclaration) && !type.getProperties().some(isBehaviour))
-      return {
-        ...found(`an instance of ${name}, a class of a package`),
-        help: `Riven cannot see what such an instance holds. If it is only data, write \`Pick<${name}, keyof ${name}>\` for its type, and do the same for the classes inside it.`,
-      };
-    return found(WRAPPERS.has(name) ? `a ${name} object` : article(name));
+    return ofLibraryClass(type, symbol, path, walk, found);
   }
   const ownClass = symbol
     ?.getDeclarations()
@@ -220,6 +198,47 @@ function examine(
       return found(`an instance of ${name}, which \`instanceof\` tests`);
   }
   return inContent(type.getProperties());
+}
+
+/** Examines a type of the language, of Node or of a package that is no collection. */
+function ofLibraryClass(
+  type: Type,
+  symbol: MorphSymbol,
+  path: readonly string[],
+  walk: Walk,
+  found: (what: string) => NotPlain,
+): NotPlain | undefined {
+  const name = declaredName(symbol.compilerSymbol);
+  if (PLAIN_CLASSES.has(name)) return undefined;
+  if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
+  // A variable declares the constructor of a host object, such as `DOMException`, whose content is not in properties.
+  if (
+    walk.use === "volatile" &&
+    !symbol.hasFlags(SymbolFlags.FunctionScopedVariable) &&
+    isErrorType(walk.checker, type.compilerType)
+  )
+    return undefined;
+  if (walk.use === "durable" && TIMER_CLASSES.has(name))
+    return {
+      ...found(article(name)),
+      help: "keep timers in a field that is not durable, and set them again in an `@OnRecover` handler; or use an `@Every` handler.",
+    };
+  if (TYPED_ARRAYS.includes(name)) {
+    const help = `use an ordinary array, and convert with \`Array.from\` and \`${name}.from\`. Only a field that is not durable may hold this type.`;
+    return walk.use === "volatile" ? undefined : { ...found(article(name)), help };
+  }
+  const isEmitter = symbol.getDeclarations().some((node) => isNodeEmitter(node.compilerNode));
+  if (isEmitter && walk.use === "volatile" && path.length === 0)
+    return {
+      ...found(article(name)),
+      help: "create one emitter for each key, in a `Map` that the option `isolated` names. If the listeners only log or count, wrap the emitter in `sink`.",
+    };
+  if (symbol.getDeclarations().some(Node.isClassDeclaration) && !type.getProperties().some(isBehaviour))
+    return {
+      ...found(`an instance of ${name}, a class of a package`),
+      help: `Riven cannot see what such an instance holds. If it is only data, write \`Pick<${name}, keyof ${name}>\` for its type, and do the same for the classes inside it.`,
+    };
+  return found(WRAPPERS.has(name) ? `a ${name} object` : article(name));
 }
 
 /** Returns the `Map<K, V>` or `Set<T>` that the last class of a lineage extends. */

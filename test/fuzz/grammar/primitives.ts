@@ -7,6 +7,7 @@ const TYPED_ARRAYS = "Uint8 Int8 Uint8Clamped Int16 Uint16 Int32 Uint32 Float32 
 export const CATALOGUE: Readonly<Record<"s" | "n", readonly string[]>> = {
   s: [
     ...each("toString valueOf toLowerCase trim trimStart trimEnd normalize", (name) => `@s.${name}()`),
+    ...each("sub() big() small() bold() fixed() link(@s) anchor(@s)", (call) => `@s.${call}`),
     ...each("encodeURI encodeURIComponent decodeURI decodeURIComponent", (name) => `${name}(@s)`),
     ...each("toFixed toExponential toPrecision", (name) => `@n.${name}(@i)`),
     ...each(

@@ -159,6 +159,13 @@ const REFUSED: { readonly [name: string]: readonly [Case, RegExp] } = {
     },
     /^RVN103/,
   ],
+  "one emitter for all keys": [
+    {
+      members: "private readonly bus = new EventEmitter(); @On() put(m: Message): void { this.bus.emit(m.key); }",
+      main: BY_KEY,
+    },
+    /^RVN122 .*one emitter for each key/,
+  ],
   "emitters in entries that are not isolated": [
     {
       members: `private readonly rooms = new Map<string, EventEmitter>();

@@ -17,7 +17,7 @@ import type { TimedStats } from "./application/contender.ts";
 import { takeTurn, type Outcome, type Turn } from "./application/workload.ts";
 import { overHttp } from "./httpClient.ts";
 
-const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 11);
+const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 21);
 const WARM_UP_ROUNDS = 2;
 const STATS_CALLS = 21;
 
@@ -64,6 +64,13 @@ async function playRound(
   return round;
 }
 
+async function playRounds(run: (contender: Contender, turn: Turn) => Promise<Outcome>): Promise<ByKind<Outcome>[]> {
+  await playRound("warmUp", run);
+  const rounds: ByKind<Outcome>[] = [];
+  for (let round = 0; round < WARM_UP_ROUNDS + ROUNDS; round++) rounds.push(await playRound("mix", run));
+  return rounds;
+}
+
 /** Includes the first call, whose code is cold. */
 async function measureStats() {
   const rounds: ByKind<TimedStats>[] = [];
@@ -98,16 +105,9 @@ application.compile();
 const contenders = { plain: await start("plain"), piscina: await start("piscina"), riven: await start("riven") };
 await playRound("fill", ask);
 const stats = await measureStats();
-await playRound("warmUp", ask);
-await playRound("warmUp", takeTurnOverHttp);
-
 process.stderr.write(`measuring ${String(ROUNDS)} rounds\n`);
-const direct: ByKind<Outcome>[] = [];
-const http: ByKind<Outcome>[] = [];
-for (let round = 0; round < WARM_UP_ROUNDS + ROUNDS; round++) {
-  direct.push(await playRound("mix", ask));
-  http.push(await playRound("mix", takeTurnOverHttp));
-}
+const direct = await playRounds(ask);
+const http = await playRounds(takeTurnOverHttp);
 for (const kind of KINDS) contenders[kind].child.disconnect();
 
 const gains = [summarise("direct", direct), summarise("over HTTP", http)];

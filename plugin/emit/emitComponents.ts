@@ -12,6 +12,7 @@ import { keyCodeOf } from "./routing/keyCode.ts";
 import { emitSchema } from "./emitSchema.ts";
 import { emitServices, hiddenFromApplication } from "./emitServices.ts";
 import { classesOf } from "../frontend/read/classesOf.ts";
+import { plainConstantsOfService } from "../frontend/read/plainConstants.ts";
 import { printSources } from "./printSources.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
@@ -88,8 +89,13 @@ export function emitComponents(
     selections.find((one) => one.component === component)?.selected.used ??
     new Set(role.fields.map(({ name }) => name));
   const readByPure = selections.flatMap(({ role }) => role.pureInputs ?? []).flatMap(({ compared }) => compared);
-  // Without a rewritten role, no proof relies on a constant.
-  const constants = selections.length === 0 ? [] : analysis.constants(readByPure);
+  const services = classRoles(protocol).filter(({ isService }) => isService);
+  const readAsWritten = services
+    .filter((service) => !selections.some(({ role }) => role.name === service.name))
+    .flatMap((service) => plainConstantsOfService(open, sources.classOf(service)));
+  // Without a rewritten role, no proof relies on a constant. But a service runs on other threads than its application.
+  const needsConstants = selections.length > 0 || services.length > 0;
+  const constants = needsConstants ? analysis.constants([...readByPure, ...readAsWritten]) : [];
   assertListed(readByPure, constants, sources);
   const tables = [
     "routing",
@@ -97,7 +103,7 @@ export function emitComponents(
     ...(constants.length === 0 ? [] : ["constants"]),
   ];
   const digests = printSources(open, protocol, folder);
-  const hasServices = options.schema !== undefined && protocol.roles.some(({ isService }) => isService);
+  const hasServices = options.schema !== undefined && services.length > 0;
   const emitForServices = (): EmittedFile => {
     const errors = new Map([...classesOf(open)].filter(([name]) => options.schema?.errors?.includes(name)));
     const hidden = constants.find((constant) => !constant.isExported && analysis.dependsOnApplication(constant));

@@ -121,12 +121,21 @@ function hasCycle(sources: Sources, roleFiles: readonly string[]): boolean {
 }
 
 /** Lists the reasons to load an optional part of the runtime that the routing table does not show. */
-export function listUses({ roles }: Protocol, { modules }: Sources): readonly string[] {
-  const hasJournal = roles.some(
-    ({ fields, opaque }) => opaque.length > 0 || fields.some(({ is }) => is.kind === "journal"),
-  );
+export function listUses({ roles }: Protocol, sources: Sources): readonly string[] {
+  const { modules } = sources;
+  const hasJournal =
+    roles.some(({ fields }) => fields.some(({ is }) => is.kind === "journal")) ||
+    (roles.some(({ opaque }) => opaque.length > 0) && [...modules].some((file) => namesJournal(file, sources)));
   const hasPromises = roles.some(({ isPort }) => isPort) || [...modules].some(mayReachScheduler);
   return [...(hasPromises ? ["promises"] : []), ...(hasJournal ? ["journals"] : [])];
+}
+
+/** Tests for an import or a use of Riven's `journal`, which the fields of an opaque role need not show. */
+function namesJournal(node: ts.Node, sources: Sources): boolean {
+  if (!ts.isIdentifier(node)) return ts.forEachChild(node, (child) => namesJournal(child, sources)) === true;
+  if (node.text !== "journal") return false;
+  const symbol = sources.checker.getSymbolAtLocation(node);
+  return symbol !== undefined && (symbol.flags & (ts.SymbolFlags.Alias | ts.SymbolFlags.Function)) !== 0;
 }
 
 /**

@@ -78,6 +78,20 @@ describe("a service with predictors", () => {
     expect(checkFront(`by: "page", ${AHEAD}`, "Number(this.seen.delete(page))")).toBe(`${ACCEPTED} ${FRONT}`);
   });
 
+  it("freezes its constants, and needs no directory for an object of a package", () => {
+    const source = `import { Ask, pure, Service } from "riven";
+      export const BANNED = new Set<string>();
+      export const weigh = pure((text: string): number => text.length);
+      @Service({ ${AHEAD} }) export class Visits {
+        private readonly journal = new WeakSet<object>();
+        @Ask() count(page: string): number { this.journal.add({}); return BANNED.has(page) ? 0 : weigh(page); }
+      }`;
+    const { files } = compileProject(openInMemory({ "visits.ts": source }));
+    const service = files.find(({ path }) => path.endsWith("/service.ts"))?.text;
+    expect(service).toContain("value: BANNED");
+    expect(service).not.toContain("journals");
+  });
+
   it("gives them the types of its methods", () => {
     expect(checkFront("ahead: { count: (page) => weigh(page.length) }")).toBe("RVN100");
   });

@@ -66,15 +66,15 @@ export function createFront(role: DeployedRole): Front {
     if (id === undefined) return compute();
     if (++calls > MAX_CALLS || size > MAX_SIZE) throw new RangeError("The message needs too many calls.");
     const call = describeValues([id, ...operands]);
-    if (call === undefined) return compute();
-    if (results.has(call)) return copyOf(results.get(call));
+    if (call !== undefined && results.has(call)) return copyOf(results.get(call));
     isRecording = false;
     try {
       const result = compute();
       const text = describeResult(result, compute);
-      size += call.length + (text?.length ?? 0);
-      if (text !== undefined && size <= MAX_SIZE) results.set(call, copyOf(result));
-      return result;
+      size += (call?.length ?? 0) + (text?.length ?? 0);
+      if (call !== undefined && text !== undefined && size <= MAX_SIZE) results.set(call, copyOf(result));
+      // `membersOf(group).sort()` must not sort a constant that the role reads on the same thread.
+      return text === undefined ? structuredClone(result) : copyOf(result);
     } finally {
       isRecording = true;
     }

@@ -55,6 +55,15 @@ function connect(ofFront: unknown = 0, ofCore: unknown = 0) {
   };
 }
 
+it("gives a predictor a copy of a result that is part of a constant", () => {
+  const constant = { text: "kept" };
+  const front = createFront(deployWith(0).roles.get("Server") as DeployedRole);
+  front.pack(encodePayload({}), () =>
+    Object.assign(front.callPure(parse, ["a"], () => constant) ?? {}, { text: "changed" }),
+  );
+  expect(constant.text).toBe("kept");
+});
+
 const keyOf = (byte: number) => createSecretKey(Buffer.of(byte));
 
 it("gives each call with equal operands its own copy of the result that its message has brought", () => {

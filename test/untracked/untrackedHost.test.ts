@@ -209,3 +209,18 @@ it("logs a write to an index that is no element, through a view and through a lo
     { 0: 3, [-1]: 4 },
   ]);
 });
+
+it("stops after a durable write outside an activation, as a package's timer makes it", () => {
+  const { deliver } = hostOf(
+    `
+    @Durable() readonly seen = new Set<number>();
+    @On() watch(): void { console.log(() => this.seen.add(1)); }`,
+    {},
+    (text) => text.replace("console.log", "Error.later = "),
+  );
+  deliver("watch");
+  const { later } = Error as unknown as { later: () => void };
+  Reflect.deleteProperty(Error, "later");
+  later();
+  expect(() => deliver("watch")).toThrow(/has stopped: code outside an activation/);
+});

@@ -63,8 +63,9 @@ export interface ActivationParts {
 }
 
 const STRAY_WRITE =
-  "Only an activation may change durable state. A native timer or promise runs outside one, so " +
-  "load every module that the role imports with the riven command, riven/transformer, riven/unplugin, or node --import riven/register.";
+  "Only an activation may change durable state. A function that a package calls from its own timer or promise runs " +
+  "outside one, so start that timer in the role's code. Load that code with the riven command, riven/transformer, " +
+  "riven/unplugin, or node --import riven/register.";
 
 const CHANGED_BUILT_IN = "The handler changed a built-in object, perhaps through a key such as `constructor`.";
 
@@ -97,9 +98,10 @@ export class Activations {
   ): unknown {
     const { options, isServer, counters, membrane, outbox, scope, continuations, ownership, oneShots, durability } =
       this.#parts;
-    if (ownership?.violation !== undefined || this.#hasCrashed) return undefined;
-    if (isServer) protectBuiltIns();
+    if (ownership?.violation !== undefined) return undefined;
     if (durability !== undefined) this.#undoStrayWrites(durability);
+    if (this.#hasCrashed) return undefined;
+    if (isServer) protectBuiltIns();
     const activation = ++counters.activations;
     const sender = (from && NodeReference.targetOf(from).node) ?? options.instance.node;
     const messages = outbox.open(sender, request);
@@ -191,13 +193,18 @@ export class Activations {
     options.onFailure({ instance: options.instance, handler, error, isRolledBack, ...(isAnswered && { isAnswered }) });
   }
 
-  /** Undoes and reports the writes since the last activation if the log would miss one of them. */
+  /**
+   * Undoes and reports the writes since the last activation if the log would miss one of them. Untracked state may keep
+   * the other half of what that code did, such as the eviction from a cache whose `dispose` has written, so it stops the node.
+   */
   #undoStrayWrites({ state }: ActivationLog): void {
     const { membrane } = this.#parts;
     membrane.closeRecords();
     if (!state.isChangedFromOutside) return;
     membrane.rollback();
-    this.fail("code outside an activation", new TypeError(STRAY_WRITE), true);
+    const [subject, error] = ["code outside an activation", new TypeError(STRAY_WRITE)];
+    if (membrane.canUndo) this.fail(subject, error, true);
+    else this.#crash(subject, error);
   }
 
   /**

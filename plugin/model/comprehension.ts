@@ -94,6 +94,9 @@ export function sortOf(term: Term): { readonly list: Term; readonly comparison: 
 /** The name of the function that adds a list of sizes. They are integers, so their order does not matter. */
 export const TOTAL_SIZE = "sum of sizes";
 
+/** The name of the function that returns its operand, which is the length of an array and otherwise unknown. */
+export const UNKNOWN_LENGTH = "unknown length";
+
 /**
  * The name of the function that adds the elements of a list to a number, one after the other. An element may be such a
  * list itself. The order decides how the sum is rounded.

@@ -170,7 +170,7 @@ function blameIsolation(problem: Problem, span: Span | undefined) {
   if (!mayComeFromSharing(problem)) return undefined;
   const help =
     "each partition has its own copy of every module and package, so look for a counter, a table or a cache in one " +
-    "that the entries use. Move it into the entry, or remove `isolated`.";
+    "that the entries use, or for a constant that an entry changes. Move it into the entry, or remove `isolated`.";
   return { span, label: "these entries may share state, although they are declared not to", help };
 }
 

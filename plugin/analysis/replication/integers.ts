@@ -2,7 +2,7 @@
  * Recognises the integers that can be added in any order. The order of other sums is visible: `(0.1 + 0.2) + 0.3` is not
  * `0.1 + (0.2 + 0.3)`, and integers are rounded too above 2⁵³.
  */
-import { comprehensionOf, SUM_IN_ORDER, TOTAL_SIZE, tupleOf } from "../../model/comprehension.ts";
+import { comprehensionOf, SUM_IN_ORDER, TOTAL_SIZE, tupleOf, UNKNOWN_LENGTH } from "../../model/comprehension.ts";
 import type { WriteEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { findColumn, memberOfField, startsEmpty, writesTo } from "../../model/protocol.ts";
@@ -30,6 +30,7 @@ export function isCount(handler: Handler | undefined, term: Term): boolean {
       return primitiveIfPresent(handler, subject) === "boolean";
     case "Buffer.byteLength":
     case TOTAL_SIZE:
+    case UNKNOWN_LENGTH:
       return true;
     default:
       return ["+", "-", "?:"].includes(term.name) && term.args.slice(-2).every((arg) => isCount(handler, arg));

@@ -13,8 +13,8 @@ import type { Span } from "../../model/span.ts";
 import { isClassPrototype, isOfModule, reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import type { Binding, Closure } from "../domain/values.ts";
 import { directUses, type AccessPath, type DirectUse } from "../ir/directUses.ts";
-import type { Slot } from "../ir/ir.ts";
-import { isAssignable, untranslatedUses } from "../ir/uses.ts";
+import type { Code, Instruction, Slot } from "../ir/ir.ts";
+import { instructionsOf, isAssignable, untranslatedUses } from "../ir/uses.ts";
 import type { World } from "../memory/activation.ts";
 import { findExposed } from "../memory/unanalysed/readOnlyUses.ts";
 import { freezableObjects, hasPrivateState, objectsIn, withParts, type TopLevel } from "./constants.ts";
@@ -47,7 +47,54 @@ export function freezeForEntry(world: World, topLevel: TopLevel, objects: readon
     }
   }
   const unknown = [...withParts(reached)].find(({ escape, flags }) => escape !== undefined && !flags.has("imported"));
-  return cause ?? unknown?.escape;
+  return (
+    cause ?? unknown?.escape ?? findSharedPosition(world, objects, reached, functions) ?? findGlobalObject(functions)
+  );
+}
+
+const POSITION_USERS: readonly unknown[] = ["test", "exec", "lastIndex"];
+
+/** No freeze protects the `lastIndex` of `const WORD = /\w+/g`, so `WORD.test(text)` would depend on the other entries. */
+function findSharedPosition(
+  { terms }: World,
+  passed: readonly HeapObject[],
+  reached: readonly HeapObject[],
+  functions: readonly Closure[],
+): Escape | undefined {
+  const hasFlag = ({ kind, regexp }: HeapObject, flag: string): boolean =>
+    kind === "regexp" && regexp?.flags.includes(flag) !== false;
+  // `match`, `replace` and `split` ignore the position of a global expression. A package may call any member.
+  const usesPosition = instructionsIn(functions).some(
+    (step) => step.op === "const" && POSITION_USERS.includes(step.value),
+  );
+  const global = [...withParts(usesPosition ? reached : passed)].find((object) => hasFlag(object, "g"));
+  const pattern = global ?? [...withParts(reached)].find((object) => hasFlag(object, "y"));
+  const why = {
+    what: "a regular expression that remembers its last match, and that all entries share",
+    fix: "remove its flag `g` or `y`, or create it where it is used",
+  };
+  return pattern && { why, span: pattern.createdAt ?? terms.span, reported: false };
+}
+
+/** `globalThis.cache ??= new Map()` is module state under another name. */
+function findGlobalObject(functions: readonly Closure[]): Escape | undefined {
+  const use = instructionsIn(functions).find((step) => step.op === "library" && isOwnGlobal(step.name));
+  const why = { what: "the global object, which all entries share", fix: "keep the value in a field of the entry" };
+  return use && { why, span: use.span, reported: false };
+}
+
+/** The IR names `globalThis.cache` as `cache`, and a declared global as `ambient#cache`. */
+function isOwnGlobal(name: string): boolean {
+  const isAdded = /^\w+$/.test(name) && !(name in globalThis);
+  return isAdded || name === "globalThis" || name.startsWith("ambient#");
+}
+
+function instructionsIn(functions: readonly Closure[]): readonly Instruction[] {
+  return functions.flatMap((closure) => withInnerFunctions(closure.code()));
+}
+
+function withInnerFunctions({ region }: Code): readonly Instruction[] {
+  return instructionsOf(region).flatMap((step) => (step.op === "closure" ? withInnerFunctions(step.code()) : step));
 }
 
 /** Lets escape what code may change once it holds some objects. Returns the functions that it can run. */

@@ -1,4 +1,5 @@
 /** Finds, loads and tests properties. */
+import { UNKNOWN_LENGTH } from "../../model/comprehension.ts";
 import { consequence } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -420,8 +421,7 @@ export function find(run: Activation, one: Case, key: Data): Value {
     return run.data(run.terms.pure(`name of ${String(first.id)}`, []), primitive(STRING));
   }
   const hasElements = first.kind === "array" || first.kind === "bytes";
-  if (hasElements && name === "length")
-    return query(run, one, { aspect: "size", type: primitive(NUMBER), pure: (term) => sizeTerm(run, term, name) });
+  if (hasElements && name === "length") return lengthInHeap(run, one);
   const hasProperties =
     hasElements || first.kind === "record" || first.kind === "function" || first.kind === "accessor";
   const tag = name === undefined ? undefined : tagOfVariant(run, one, name);
@@ -447,6 +447,14 @@ export function find(run: Activation, one: Case, key: Data): Value {
   );
   if (name !== undefined && base === undefined) noteDiscriminant(one, name, own.term);
   return base === undefined ? own : run.anyOf([own, base], [own.term]);
+}
+
+function lengthInHeap(run: Activation, array: Data): Data {
+  const type = primitive(NUMBER);
+  const length = query(run, array, { aspect: "size", type, pure: (term) => sizeTerm(run, term, "length") });
+  // After `index.addAll(docs)`, the entry may have changed `docs`, but `this.count += docs.length` still adds an integer.
+  const isKeptByEntry = length.term.kind === "opaque" && array.objects.some(({ flags }) => flags.has("kept"));
+  return isKeptByEntry ? run.data(run.terms.pure(UNKNOWN_LENGTH, [length.term]), type) : length;
 }
 
 /** Returns the length or size of an immutable collection. */

@@ -54,7 +54,12 @@ export function place(b: Builder, target: ts.Expression): Place {
   }
   if (binding !== undefined || !isAccess(node) || ts.isOptionalChain(node) || isSuper(node.expression)) {
     const why = "an assignment to something other than a variable or a property";
-    return { read: () => b.opaque(node, why), write: (_, value) => void b.opaque(node, why, [value]) };
+    const write: Place["write"] = (_, value) => {
+      b.opaque(node, why, [value]);
+      // Code that is only searched, as that of an isolated entry is, must show which global `globalThis.count = 0` names.
+      if (binding?.kind === "library") readBinding(b, node, binding);
+    };
+    return { read: () => b.opaque(node, why), write };
   }
   const object = b.value(node.expression);
   const key = accessKey(b, node);

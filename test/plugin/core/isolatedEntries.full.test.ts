@@ -80,6 +80,15 @@ const OPTIONS_OF_ALL = `private options = { n: 0 }; @On() configure(m: { n: numb
 
 const ACCEPTED: { readonly [name: string]: Case } = {
   "a whole payload": { body: "index.add(m);" },
+  "a total of the lengths of arrays that entries have received": {
+    members: `private readonly sizes = new Map<string, number>();
+      @Ask() total(): number { let sum = 0; for (const size of this.sizes.values()) sum += size; return sum; }`,
+    body: "index.add(m.doc.tags); this.sizes.set(m.key, (this.sizes.get(m.key) ?? 0) + m.doc.tags.length);",
+  },
+  "a module's function that splits by a global regular expression": {
+    top: "const WORD = /\\w+/g; const words = (text: string) => text.match(WORD);",
+    body: "index.add({ words });",
+  },
   "a key that is read after a part of the payload was passed": {
     members: VOLATILE,
     body: "index.add(m.doc); this.rows.set(m.key, index.size);",
@@ -290,6 +299,21 @@ const REFUSED: { readonly [name: string]: Case & { readonly error: RegExp } } = 
     top: "let calls = 0; const count = (): number => calls++;",
     body: "index.add({ count });",
     error: /^RVN108 /,
+  },
+  "a global regular expression": {
+    top: "const WORD = /a/g;",
+    body: "index.add({ word: WORD });",
+    error: /^RVN315 .*remembers its last match/,
+  },
+  "a module's function that tests a global regular expression": {
+    top: "const WORD = /a/g; const hasWord = (text: string): boolean => WORD.test(text);",
+    body: "index.add({ hasWord });",
+    error: /^RVN315 .*remembers its last match/,
+  },
+  "a module's function that uses the global object": {
+    top: "const count = (): number => ((globalThis as any).calls ??= 0);",
+    body: "index.add({ count });",
+    error: /^RVN315 .*global object/,
   },
   "an object of the package that is no entry": { body: "return new Index().size;", error: /^RVN315 at new Index\(\)/ },
   "a function of the package without an entry": { body: "index.add(nextId());", error: /^RVN315 / },

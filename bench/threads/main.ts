@@ -140,10 +140,16 @@ async function measureStarts(application: Application, count: number): Promise<r
 
 /** Only small calls count: their costs decide whether threads gain, and the noise of a large one exceeds its cost. */
 function findPrices(application: Application, sizes: readonly Size[]): ThreadsResult["prices"] {
-  const plan = JSON.parse(application.riven("plan", "--json")) as { result: { calibration: Calibration } };
+  const calibrate = (): number => {
+    const plan = JSON.parse(application.riven("plan", "--json", "--no-cache")) as {
+      result: { calibration: Calibration };
+    };
+    return plan.result.calibration.message;
+  };
+  // One calibration in three is twice as slow on a shared machine, and would halve both prices.
+  const message = median([calibrate(), calibrate(), calibrate(), calibrate(), calibrate()]);
   const small = sizes.filter(({ target }) => target < 100);
-  const priceOf = (side: "main" | "worker"): number =>
-    median(small.map(({ riven }) => riven[side])) / plan.result.calibration.message;
+  const priceOf = (side: "main" | "worker"): number => median(small.map(({ riven }) => riven[side])) / message;
   return { main: priceOf("main"), worker: priceOf("worker") };
 }
 

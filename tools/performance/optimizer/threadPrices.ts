@@ -13,7 +13,7 @@ import { busiestPartition, cost, type ComponentLoad } from "./price.ts";
  * The CPU time that a small call and its reply add on the application's thread and on a worker, as ratios to one message
  * in a host. `npm run bench -- threads` measures them.
  */
-export const THREAD_PRICES = { main: 7.2, worker: 11.9 };
+export const THREAD_PRICES = { main: 15, worker: 26 };
 
 type Measured = Pick<Profile, "roles" | "calibration" | "plain">;
 

@@ -71,6 +71,7 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
     async prepareExit() {
       // A timeout that fires during the waits below needs another round, for its own writes.
       const isUnfinished = hasUnfinishedWork();
+      for (const host of runtime.hosts) host.undoStrayWrites();
       await runtime.opened();
       await flushOutput();
       return isUnfinished || hasUnfinishedWork();

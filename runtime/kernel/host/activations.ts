@@ -99,7 +99,7 @@ export class Activations {
     const { options, isServer, counters, membrane, outbox, scope, continuations, ownership, oneShots, durability } =
       this.#parts;
     if (ownership?.violation !== undefined) return undefined;
-    if (durability !== undefined) this.#undoStrayWrites(durability);
+    this.undoStrayWrites();
     if (this.#hasCrashed) return undefined;
     if (isServer) protectBuiltIns();
     const activation = ++counters.activations;
@@ -197,14 +197,16 @@ export class Activations {
    * Undoes and reports the writes since the last activation if the log would miss one of them. Untracked state may keep
    * the other half of what that code did, such as the eviction from a cache whose `dispose` has written, so it stops the node.
    */
-  #undoStrayWrites({ state }: ActivationLog): void {
-    const { membrane } = this.#parts;
+  undoStrayWrites(): void {
+    const { membrane, durability } = this.#parts;
+    if (durability === undefined || this.#hasCrashed) return;
     membrane.closeRecords();
-    if (!state.isChangedFromOutside) return;
+    if (!durability.state.isChangedFromOutside) return;
     membrane.rollback();
     const [subject, error] = ["code outside an activation", new TypeError(STRAY_WRITE)];
-    if (membrane.canUndo) this.fail(subject, error, true);
-    else this.#crash(subject, error);
+    // A node that is stopping anyway would not report its crash.
+    this.fail(subject, error, true);
+    if (!membrane.canUndo) this.#crash(subject, error);
   }
 
   /**

@@ -243,6 +243,11 @@ export class ComponentHost {
     return activations.issue(handler, handler.method as ClientDriver["request"], n, choose);
   }
 
+  /** Reports durable writes since the last activation, which no log has. Call it before the instance ends. */
+  undoStrayWrites(): void {
+    this.#assembly.activations.undoStrayWrites();
+  }
+
   /** Counts and reports a message that its handler does not accept. */
   reportRejection(rejection: string): void {
     this.#assembly.outbox.reportRejection(rejection);

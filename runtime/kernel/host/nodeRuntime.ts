@@ -215,6 +215,7 @@ export class NodeRuntime implements Backlog {
 
   /** Stops the timers, the transport, the ports and the storage, and discards queued messages. */
   async stop(): Promise<void> {
+    for (const host of this.hosts) host.undoStrayWrites();
     for (const timer of this.#timers) clearInterval(timer);
     for (const clock of this.#clocks.values()) clock.stop();
     this.#channels.stop();

@@ -13,8 +13,8 @@ import type { Span } from "../../model/span.ts";
 import { isClassPrototype, isOfModule, reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import type { Binding, Closure } from "../domain/values.ts";
 import { directUses, type AccessPath, type DirectUse } from "../ir/directUses.ts";
-import type { Code, Instruction, Slot } from "../ir/ir.ts";
-import { instructionsOf, isAssignable, untranslatedUses } from "../ir/uses.ts";
+import type { Code, Instruction, Slot, Temp } from "../ir/ir.ts";
+import { definitionOf, instructionsOf, isAssignable, operandsOf, untranslatedUses } from "../ir/uses.ts";
 import type { World } from "../memory/activation.ts";
 import { findExposed } from "../memory/unanalysed/readOnlyUses.ts";
 import { freezableObjects, hasPrivateState, objectsIn, withParts, type TopLevel } from "./constants.ts";
@@ -52,28 +52,61 @@ export function freezeForEntry(world: World, topLevel: TopLevel, objects: readon
   );
 }
 
-const POSITION_USERS: readonly unknown[] = ["test", "exec", "lastIndex"];
-
 /** No freeze protects the `lastIndex` of `const WORD = /\w+/g`, so `WORD.test(text)` would depend on the other entries. */
 function findSharedPosition(
-  { terms }: World,
+  world: World,
   passed: readonly HeapObject[],
   reached: readonly HeapObject[],
   functions: readonly Closure[],
 ): Escape | undefined {
-  const hasFlag = ({ kind, regexp }: HeapObject, flag: string): boolean =>
-    kind === "regexp" && regexp?.flags.includes(flag) !== false;
-  // `match`, `replace` and `split` ignore the position of a global expression. A package may call any member.
-  const usesPosition = instructionsIn(functions).some(
-    (step) => step.op === "const" && POSITION_USERS.includes(step.value),
-  );
-  const global = [...withParts(usesPosition ? reached : passed)].find((object) => hasFlag(object, "g"));
-  const pattern = global ?? [...withParts(reached)].find((object) => hasFlag(object, "y"));
+  const parts = [...withParts(reached)];
+  const given = withParts(passed.filter(({ kind }) => kind !== "function"));
+  const isInCollection = (pattern: HeapObject): boolean =>
+    parts.some(({ elements, keys }) => [...elements.objects, ...keys.objects].includes(pattern));
+  const mayKeepPosition = (pattern: HeapObject): boolean => {
+    const flags = pattern.regexp?.flags ?? "y";
+    if (!flags.includes("g") || flags.includes("y")) return flags.includes("y");
+    if (given.has(pattern) || isInCollection(pattern)) return true;
+    const holding = parts
+      .flatMap(({ properties }) => [...properties])
+      .filter(([, { objects }]) => objects.includes(pattern));
+    const names = holding.map(([name]) => name);
+    return !functions.every((closure) => {
+      const holds = (slot: Slot): boolean => objectsIn(bindingOf(world, closure, slot)).includes(pattern);
+      return onlySearchesWith(closure.code(), holds, names);
+    });
+  };
+  const pattern = parts.find((part) => part.kind === "regexp" && mayKeepPosition(part));
   const why = {
     what: "a regular expression that remembers its last match, and that all entries share",
     fix: "remove its flag `g` or `y`, or create it where it is used",
   };
-  return pattern && { why, span: pattern.createdAt ?? terms.span, reported: false };
+  return pattern && { why, span: pattern.createdAt ?? world.terms.span, reported: false };
+}
+
+/** The methods of a string that leave the position of a global expression at zero. */
+const SEARCHES: readonly unknown[] = ["match", "matchAll", "replace", "replaceAll", "search", "split"];
+
+/** Tests that a function uses the variables and properties that hold a pattern only as in `text.replace(SPACE, " ")`. */
+function onlySearchesWith(code: Code, holds: (slot: Slot) => boolean, names: readonly unknown[]): boolean {
+  const all = instructionsOf(code.region);
+  const nameOf = (key: Temp): unknown => {
+    const definition = definitionOf(all, key);
+    return definition?.op === "const" ? definition.value : undefined;
+  };
+  const isSearchWith = (pattern: Temp, user: Instruction): boolean => {
+    const callee = user.op === "call" && user.receiver !== pattern ? definitionOf(all, user.callee) : undefined;
+    return callee?.op === "load" && SEARCHES.includes(nameOf(callee.key));
+  };
+  const isOnlySearchedWith = (pattern: Temp): boolean => {
+    const users = all.filter((user) => operandsOf(user).includes(pattern));
+    return users.length > 0 && users.every((user) => isSearchWith(pattern, user));
+  };
+  return all.every((step) => {
+    if (step.op === "closure") return onlySearchesWith(step.code(), holds, names);
+    if (step.op === "get") return !holds(step.slot) || isOnlySearchedWith(step.to);
+    return step.op !== "load" || !names.includes(nameOf(step.key)) || isOnlySearchedWith(step.to);
+  });
 }
 
 /** `globalThis.cache ??= new Map()` is module state under another name. */

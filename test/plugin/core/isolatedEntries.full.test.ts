@@ -86,7 +86,7 @@ const ACCEPTED: { readonly [name: string]: Case } = {
     body: "index.add(m.doc.tags); this.sizes.set(m.key, (this.sizes.get(m.key) ?? 0) + m.doc.tags.length);",
   },
   "a module's function that splits by a global regular expression": {
-    top: "const WORD = /\\w+/g; const words = (text: string) => text.match(WORD);",
+    top: 'const WORD = /\\w+/g; const words = (text: string) => /^a/.test(text.replace(WORD, ""));',
     body: "index.add({ words });",
   },
   "a key that is read after a part of the payload was passed": {

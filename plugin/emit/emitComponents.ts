@@ -10,9 +10,9 @@ import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./routing/emitRouting.ts";
 import { keyCodeOf } from "./routing/keyCode.ts";
 import { emitSchema } from "./emitSchema.ts";
-import { emitServices, hiddenFromApplication } from "./emitServices.ts";
+import { emitServices, hiddenFromApplication, unprotectedFromApplication } from "./emitServices.ts";
 import { classesOf } from "../frontend/read/classesOf.ts";
-import { plainConstantsOfService } from "../frontend/read/plainConstants.ts";
+import { readServiceConstants } from "../frontend/read/serviceConstants.ts";
 import { printSources } from "./printSources.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
@@ -92,7 +92,11 @@ export function emitComponents(
   const services = classRoles(protocol).filter(({ isService }) => isService);
   const readAsWritten = services
     .filter((service) => !selections.some(({ role }) => role.name === service.name))
-    .flatMap((service) => plainConstantsOfService(open, sources.classOf(service)));
+    .map((service) => readServiceConstants(open, sources.classOf(service)))
+    .flatMap(({ compared, unprotected }) => {
+      if (unprotected !== undefined) throw unprotectedFromApplication(unprotected);
+      return compared;
+    });
   // Without a rewritten role, no proof relies on a constant. But a service runs on other threads than its application.
   const needsConstants = selections.length > 0 || services.length > 0;
   const constants = needsConstants ? analysis.constants([...readByPure, ...readAsWritten]) : [];

@@ -2,6 +2,7 @@ import type { ts } from "ts-morph";
 import type { Loading } from "../core/declarations.ts";
 import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
 import type { Protocol } from "../model/protocol.ts";
+import type { Span } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printOriginals } from "./emitConstants.ts";
 import { listUses } from "./emitIndex.ts";
@@ -76,5 +77,12 @@ export function hiddenFromApplication(
   return new EmissionError(`the service cannot check that its threads have the application's \`${name}\``, span, {
     label: "the environment or the application may decide this value, and it is not exported",
     help: `export \`${name}\`, so that the service can compare it when it starts.`,
+  });
+}
+
+export function unprotectedFromApplication(declaration: Span): EmissionError {
+  return new EmissionError("the service would not see the application's changes to this object", declaration, {
+    label: "each thread has its own, and Riven cannot freeze it",
+    help: "create it in a field of the service, or let only the service's code name it. Wrap a logger in `sink`, and a function that only reads it in `pure`.",
   });
 }

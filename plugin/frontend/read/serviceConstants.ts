@@ -1,27 +1,85 @@
-import { Node, type ts } from "ts-morph";
+/**
+ * Finds the module state of a service that only has a front. Its code need not be analysed, but it runs on another thread
+ * than the application, which has its own copy of every module:
+ *
+ *     export const BANNED = new Set<string>();   // frozen and compared, so the application's `BANNED.add(id)` throws
+ *     export const INDEX = new MiniSearch(…);    // refused, because no freeze stops `INDEX.add(doc)`
+ *     const ENCODER = new TextEncoder();         // accepted, because only the service's code names it
+ */
+import { Node, ts } from "ts-morph";
 import type { Span } from "../../model/span.ts";
-import { isPlainData, isPrimitive } from "../ahead/topLevelValues.ts";
+import { hasLiteralValue, isPlainData } from "../ahead/topLevelValues.ts";
 import type { OpenProject } from "../project/project.ts";
 import { searchAnew } from "../syntax/ask.ts";
+import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import { roleCode } from "../validate/roleCode.ts";
+import { moduleDeclaration, roleCode } from "../validate/roleCode.ts";
 import { SearchedCode } from "../validate/searchedCode.ts";
 
-/**
- * Lists the top-level collections and records that a service's code names. A service with only a front need not be
- * analysed, but its thread has its own `export const BANNED = new Set()`, and would miss the application's `BANNED.add(id)`.
- */
-export function plainConstantsOfService(open: OpenProject, service: ts.ClassDeclaration): readonly Span[] {
+export interface ServiceConstants {
+  /** The declarations that the runtime must freeze, and compare between the threads. */
+  readonly compared: readonly Span[];
+  /** A declaration that the application could change, although the runtime can neither prevent nor see that. */
+  readonly unprotected: Span | undefined;
+}
+
+export function readServiceConstants(open: OpenProject, service: ts.ClassDeclaration): ServiceConstants {
   const file = open.fileAt(service.getSourceFile().fileName);
   const role = roleDeclarations(file === undefined ? [] : [file]).find(({ node }) => node.compilerNode === service);
   if (role === undefined) throw new Error("A service has no declaration.");
-  const holdsData = ({ compilerNode }: Node): boolean => {
-    const type = open.checker.getTypeAtLocation(compilerNode);
-    return !isPrimitive(type) && isPlainData(open.checker, type, new Set());
+  const code = new SearchedCode(open.cache?.search ?? searchAnew);
+  const { units, classes } = roleCode(role, code);
+
+  // The author's word covers what only a `pure` function or a sink uses.
+  const used = new Set<Node>(classes);
+  for (const unit of used)
+    for (const other of declarationsNamedIn(unit)) if (!isDeclaredByRiven(other)) used.add(other);
+  const contents = (unit: Node): Content => contentOf(open.checker, unit);
+  const isRole = (unit: Node): boolean => classes.some((own) => own === unit);
+  const compared = units.filter((unit) => !isRole(unit) && ["data", "bytes"].includes(contents(unit)));
+  const unprotected = [...used].find(
+    (unit) => ["bytes", "object"].includes(contents(unit)) && isReachedByApplication(unit, units),
+  );
+  return {
+    compared: compared.map((unit) => spanOf(unit, open.root)),
+    unprotected: unprotected && spanOf(unprotected, open.root),
   };
-  const { units } = roleCode(role, new SearchedCode(open.cache?.search ?? searchAnew));
-  return units
-    .filter((unit) => Node.isVariableDeclaration(unit) && holdsData(unit))
-    .map((unit) => spanOf(unit, open.root));
+}
+
+function isDeclaredByRiven(unit: Node): boolean {
+  return Node.isVariableDeclaration(unit) && rivenCall(unit.getInitializer()) !== undefined;
+}
+
+function declarationsNamedIn(code: Node): readonly Node[] {
+  return code.getDescendantsOfKind(ts.SyntaxKind.Identifier).flatMap((name) => moduleDeclaration(name) ?? []);
+}
+
+/** Tests for an export, or a declaration that other code names, as `export function ban(id) { INDEX.add(…) }` does. */
+function isReachedByApplication(unit: Node, own: readonly Node[]): boolean {
+  if (Node.isExportGetable(unit) && unit.isExported()) return true;
+  const statements = unit.getSourceFile().getStatements();
+  const declarations = statements.flatMap((statement): readonly Node[] =>
+    Node.isVariableStatement(statement) ? statement.getDeclarations() : [statement],
+  );
+  // A statement such as `ajv.addSchema(…)` runs on each thread.
+  return declarations
+    .filter((other) => !own.includes(other) && !Node.isExpressionStatement(other))
+    .some((other) => declarationsNamedIn(other).includes(unit));
+}
+
+/** What a declaration holds. A freeze protects `data`. It does not protect `bytes`, which can still be compared. */
+type Content = "code" | "data" | "bytes" | "object";
+
+function contentOf(checker: ts.TypeChecker, unit: Node): Content {
+  const holders: readonly Node[] = Node.isClassDeclaration(unit) ? unit.getStaticProperties() : [unit];
+  const values = holders.filter((holder) => Node.isVariableDeclaration(holder) || holder !== unit);
+  const types = values
+    .filter((value) => value !== unit || !hasLiteralValue(value.compilerNode))
+    .map(({ compilerNode }) => checker.getTypeAtLocation(compilerNode))
+    .filter((type) => type.getCallSignatures().length + type.getConstructSignatures().length === 0);
+  if (types.length === 0) return "code";
+  const parts = new Set<ts.Type>();
+  if (!types.every((type) => isPlainData(checker, type, parts))) return "object";
+  return [...parts].some((part) => part.getProperty("BYTES_PER_ELEMENT") !== undefined) ? "bytes" : "data";
 }

@@ -92,6 +92,24 @@ describe("a service with predictors", () => {
     expect(service).not.toContain("journals");
   });
 
+  it.each([
+    ["export const STORE = new Store();", "RVN431"],
+    ["const STORE = new Store(); export function fill(): void { STORE.fill(); }", "RVN431"],
+    ["export const STORE = new Uint8Array(4);", "RVN431"],
+    ["const STORE = Number(process.env.LIMIT).toFixed();", "RVN431"],
+    ["const STORE = new Store();", undefined],
+  ])("refuses module state that the application could change unseen: %s", (top, code) => {
+    const source = `import { Ask, pure, Service } from "riven";
+      class Store { #rows: number[] = []; get length(): number { return this.#rows.length; } fill(): void { this.#rows.push(1); } }
+      ${top}
+      export const weigh = pure((text: string): number => text.length);
+      @Service({ ${AHEAD} }) export class Visits {
+        @Ask() count(page: string): number { return weigh(page) + STORE.length; }
+      }`;
+    const { diagnostics } = compileProject(openInMemory({ "visits.ts": source }));
+    expect(diagnostics.find(({ severity }) => severity === "error")?.code).toBe(code);
+  });
+
   it("gives them the types of its methods", () => {
     expect(checkFront("ahead: { count: (page) => weigh(page.length) }")).toBe("RVN100");
   });

@@ -12,7 +12,7 @@ import { keyCodeOf } from "./routing/keyCode.ts";
 import { emitSchema } from "./emitSchema.ts";
 import { emitServices, hiddenFromApplication, unprotectedFromApplication } from "./emitServices.ts";
 import { classesOf } from "../frontend/read/classesOf.ts";
-import { readServiceConstants } from "../frontend/read/serviceConstants.ts";
+import { readServiceConstants } from "../frontend/schema/serviceConstants.ts";
 import { printSources } from "./printSources.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";

@@ -2,8 +2,7 @@
 import { createDiagnostic, type Diagnostic } from "../../plugin/diagnostics/index.ts";
 import { messageOf, type Span } from "../../plugin/model/index.ts";
 import type { CompileResult } from "../../plugin/internal.ts";
-import { mayComeFromSharing } from "../verify/campaign/isolation.ts";
-import type { Problem } from "../verify/verdict.ts";
+import { mayComeFromSharing, type Problem } from "../verify/verdict.ts";
 import type { FoundCounterexample, VerificationReport } from "../verify/worker/job.ts";
 
 type Compiled = Pick<CompileResult, "protocol" | "plans">;

@@ -124,3 +124,12 @@ export function distinctCaveats(all: readonly Caveat[]): readonly Caveat[] {
     (caveat) => caveat === all.find(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler),
   );
 }
+
+/**
+ * Tests for a problem that state in a module would cause: a handler answers, or throws, in only one of the systems. A
+ * forbidden call of the host is a crash too, but has no trace. The trace of a fault of the runtime begins with its summary.
+ */
+export function mayComeFromSharing({ kind, summary, trace: [first] }: Problem): boolean {
+  const throwsInOneSystem = kind === "crash" && first !== undefined && first !== summary;
+  return kind === "replay mismatch" || kind === "lost wake-up" || throwsInOneSystem;
+}

@@ -2,7 +2,7 @@
 import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import { roleSchemaOf } from "../../../runtime/index.ts";
 import type { LoadedCode, SimulatedRun } from "../../simulator/index.ts";
-import type { Caveat, Problem } from "../verdict.ts";
+import { mayComeFromSharing, type Caveat, type Problem } from "../verdict.ts";
 
 /** Lists the isolated fields, each as `Role.field`. */
 export function isolatedFieldsOf(schema: ProtocolSchema | undefined): readonly string[] {
@@ -64,13 +64,4 @@ export function suspectIsolation(problem: Problem, schema: ProtocolSchema | unde
   if (fields.length === 0 || !mayComeFromSharing(problem)) return problem;
   const cause = `The entries of ${fields.join(", ")} are declared isolated, but may share the state of a module.`;
   return { ...problem, trace: [...problem.trace, cause] };
-}
-
-/**
- * Tests for a problem that state in a module would cause: a handler answers, or throws, in only one of the systems. A
- * forbidden call of the host is a crash too, but has no trace. The trace of a fault of the runtime begins with its summary.
- */
-export function mayComeFromSharing({ kind, summary, trace: [first] }: Problem): boolean {
-  const throwsInOneSystem = kind === "crash" && first !== undefined && first !== summary;
-  return kind === "replay mismatch" || kind === "lost wake-up" || throwsInOneSystem;
 }

@@ -65,10 +65,10 @@ const ask = (body: string): string => `@Ask() act(m: Row, from: Ref<Client>): vo
 const dump = (body: string): string => `@On() dump(_: object, from: Ref<Client>): void { ${body} }`;
 const pass = (body: string): string => `@On() pass(m: Row): void { ${body} }`;
 const forEachRow = (body: string): string => `for (const [key, value] of this.rows) ${body}`;
-/** The counter of another handler makes `dump` borrow. */
+/** No sum of shares gives the parity of a counter, so `dump` borrows. */
 const borrowed = (body: string): string =>
   `private acts = 0; ${act("this.rows.delete(m.key); this.acts++;")}
-   @Ask() dump(): number { ${body} this.rows.clear(); return this.acts; }`;
+   @Ask() dump(): number { ${body} this.rows.clear(); return this.acts % 2; }`;
 const cycle = (body: string): string =>
   `${pass('this.gateways.at("a").next(m);')} @On() next(m: Row): void { this.gateways.at("b").pass(m); ${body} }`;
 const authorised = (trigger: string, key: string): string =>

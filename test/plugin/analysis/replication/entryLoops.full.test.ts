@@ -150,7 +150,7 @@ describe("a service with dates, sets and timers", () => {
     ["@Ask() count() { let n = 1; for (const _ of this.rooms) n++; return n; }", "RVN332"],
     [BY_DATE + change("room.since = new Date(m.n)"), "RVN335"],
     [AS_TEXT + change("room.since = new Date(m.n)"), "RVN337"],
-    ["@Ask() age() { return [...this.rooms.values()].reduce((sum, room) => sum + room.at / 3, 0); }", "RVN332"],
+    ["@Ask() age() { return [...this.rooms.values()].reduce((sum, room) => sum + room.at / 3, 0); }", "RVN335"],
     ["@Ask() pairs() { let n = 0; for (const _ of this.rooms) n += this.rooms.size; return n; }", "RVN332"],
     ["@On() keep(): void { for (const timer of this.timers.values()) { clearTimeout(timer); break; } }", "RVN334"],
   ])("refuses `%s`", (handlers, code) => expect(codesOf(ROOMS + handlers, BY_KEY)).toEqual([code]));

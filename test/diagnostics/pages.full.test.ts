@@ -10,7 +10,9 @@ import { WORKLOADS } from "./workloads.ts";
 import { byTier } from "../support/tier.ts";
 
 /** The refusals whose failure no simulated run shows. Each page explains why. */
-const NOT_SIMULATED = ["RVN260", "RVN263", "RVN310", "RVN316", "RVN320", "RVN324", "RVN325", "RVN380"];
+const NOT_SIMULATED = ["RVN260", "RVN263", "RVN310", "RVN316", "RVN320", "RVN324", "RVN325", "RVN371", "RVN380"];
+/** The example is a service, which has no workload. The fixtures of isolated entries have the forced runs. */
+const OF_SERVICES = ["RVN370"];
 
 /** These examples need a verified build, which takes seconds. The tests of `riven build` produce the same codes. */
 const SLOW = ["RVN432", "RVN435"];
@@ -48,5 +50,5 @@ it("gives every refused rewrite a sequence diagram, and a workload if a run can 
     (code) => catalog[code].severity === "error" && ["decoupling", "partitioning"].includes(catalog[code].group),
   );
   expect(refusals.filter((code) => !readPage(code).markdown.includes("sequenceDiagram"))).toEqual([]);
-  expect(refusals.filter((code) => WORKLOADS[code] === undefined)).toEqual(NOT_SIMULATED);
+  expect(refusals.filter((code) => WORKLOADS[code] === undefined)).toEqual([...NOT_SIMULATED, ...OF_SERVICES].sort());
 });

@@ -163,7 +163,10 @@ itNightly("runs the timers of the author's own class in an entry as activations"
       return this.#names.join();
     }
   }`;
-  const { diagnostics, report } = verify({ "book.ts": book });
+  const { diagnostics, report } = verify({
+    "book.ts": book,
+    "timers.d.ts": "declare function setTimeout(run: () => unknown, delay: number): unknown;",
+  });
   expect([diagnostics, report?.caveats]).toEqual([[], []]);
   expect(report?.reach?.handlers).toMatchObject([{ failures: 0 }, { failures: 0 }]);
 });

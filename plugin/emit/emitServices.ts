@@ -83,6 +83,6 @@ export function hiddenFromApplication(
 export function unprotectedFromApplication(declaration: Span): EmissionError {
   return new EmissionError("the service would not see the application's changes to this object", declaration, {
     label: "each thread has its own, and Riven cannot freeze it",
-    help: "create it in a field of the service, or let only the service's code name it. Wrap a logger in `sink`, and a function that only reads it in `pure`.",
+    help: "create it in a field of the service, or let only the service's class name it. Wrap a logger in `sink`, and a function that only reads it in `pure`.",
   });
 }

@@ -4,7 +4,7 @@
  *
  *     export const BANNED = new Set<string>();   // frozen and compared, so the application's `BANNED.add(id)` throws
  *     export const INDEX = new MiniSearch(…);    // refused, because no freeze stops `INDEX.add(doc)`
- *     const ENCODER = new TextEncoder();         // accepted, because only the service's code names it
+ *     const ENCODER = new TextEncoder();         // accepted, because only the service's class names it
  */
 import { Node, ts } from "ts-morph";
 import type { Span } from "../../model/span.ts";
@@ -39,7 +39,7 @@ export function readServiceConstants(open: OpenProject, service: ts.ClassDeclara
   const isRole = (unit: Node): boolean => classes.some((own) => own === unit);
   const compared = units.filter((unit) => !isRole(unit) && ["data", "bytes"].includes(contents(unit)));
   const unprotected = [...used].find(
-    (unit) => ["bytes", "object"].includes(contents(unit)) && isReachedByApplication(unit, units),
+    (unit) => ["bytes", "object"].includes(contents(unit)) && isReachedByApplication(unit, classes),
   );
   return {
     compared: compared.map((unit) => spanOf(unit, open.root)),
@@ -55,7 +55,10 @@ function declarationsNamedIn(code: Node): readonly Node[] {
   return code.getDescendantsOfKind(ts.SyntaxKind.Identifier).flatMap((name) => moduleDeclaration(name) ?? []);
 }
 
-/** Tests for an export, or a declaration that other code names, as `export function ban(id) { INDEX.add(…) }` does. */
+/**
+ * Tests for an export, or a declaration that code outside the service's classes names. The application may call
+ * `export function ban(id) { INDEX.add(…) }` even if the service calls it too.
+ */
 function isReachedByApplication(unit: Node, own: readonly Node[]): boolean {
   if (Node.isExportGetable(unit) && unit.isExported()) return true;
   const statements = unit.getSourceFile().getStatements();
@@ -68,7 +71,7 @@ function isReachedByApplication(unit: Node, own: readonly Node[]): boolean {
     .some((other) => declarationsNamedIn(other).includes(unit));
 }
 
-/** What a declaration holds. A freeze protects `data`. It does not protect `bytes`, which can still be compared. */
+/** Classifies the value of a declaration. A freeze protects `data`, whereas `bytes` can only be compared. */
 type Content = "code" | "data" | "bytes" | "object";
 
 function contentOf(checker: ts.TypeChecker, unit: Node): Content {

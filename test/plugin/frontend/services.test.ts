@@ -95,6 +95,7 @@ describe("a service with predictors", () => {
   it.each([
     ["export const STORE = new Store();", "RVN431"],
     ["const STORE = new Store(); export function fill(): void { STORE.fill(); }", "RVN431"],
+    ["const OWN = new Store(); export const get = () => OWN; const STORE = { length: get().length };", "RVN431"],
     ["export const STORE = new Uint8Array(4);", "RVN431"],
     ["const STORE = Number(process.env.LIMIT).toFixed();", "RVN431"],
     ["const STORE = new Store();", undefined],

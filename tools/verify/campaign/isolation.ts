@@ -1,4 +1,4 @@
-/** What the verifier says about the declaration `isolated`, besides comparing the two systems. */
+/** Finds the problems and caveats of isolated entries that comparing the two systems does not show. */
 import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import { roleSchemaOf } from "../../../runtime/index.ts";
 import type { LoadedCode, SimulatedRun } from "../../simulator/index.ts";

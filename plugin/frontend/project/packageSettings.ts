@@ -4,15 +4,20 @@
  *
  *     Decimal.set({ precision: 1 }); // in app.ts
  *
- * the plain class would round, and the service would not. Nothing declares which functions of a package are settings.
- * This takes every statement that exists only for its effect: an assignment, a call whose result is dropped, and an
- * import without names.
+ * the plain class would round, and the service would not. Nothing declares which functions of a package are settings,
+ * so every call into it is refused, unless the threads make the same call or the author vouches for it:
+ *
+ * - A statement that exists only for its effect is probably a setting: an assignment, a call whose result is dropped,
+ *   or an import without names. The author vouches for each one, with `void`.
+ * - A call whose result is kept, as in `const Money = Decimal.set(…)`, is probably an operation, and an application may
+ *   have hundreds. The author vouches for the package, in `package.json`.
  */
 import { isBuiltin } from "node:module";
 import { dirname, relative } from "node:path";
 import { ts } from "ts-morph";
 import { isProjectModule } from "../../loader/bindModule.ts";
 import { compilerOptionsIn } from "./openProject.ts";
+import { installedWith, manifestOf, unconfiguredPackages } from "./packageManifests.ts";
 
 export interface ModulesOfThreads {
   /** The absolute paths of the modules from which the application's other modules are reached. */
@@ -24,6 +29,8 @@ export interface ModulesOfThreads {
 /** Where a value comes from. */
 interface Origin {
   readonly package: string;
+  /** The folder of the module that imports the package. */
+  readonly importedFrom: string;
   /** The declaration in a module of the threads that has made it, as `const markdown = new MarkdownIt()` does. */
   readonly madeBy?: ts.Node;
 }
@@ -39,28 +46,74 @@ export function requireSharedSettings(modules: ModulesOfThreads): readonly strin
   const threadFiles = files.filter(({ fileName }) => threadPaths.has(fileName));
   const origins = new Origins(program, new Set(threadFiles));
   const threadNodes = threadFiles.flatMap(evaluatedNodes);
-  const used = new Set(threadNodes.filter(isUse).flatMap((name) => keyOf(origins.of(name)) ?? []));
+  const isShared = sharedWith(threadNodes.filter(isUse).flatMap((name) => listOf(origins.of(name))));
   const repeated = new Set(threadNodes.flatMap(formsRunOnThreads));
+  const isRepeated = (node: ts.Node): boolean => {
+    const statement = ts.findAncestor(node, ts.isStatement) ?? node;
+    const forms = statement === node ? formsOf(statement) : [compact(statement)];
+    return forms.some((form) => repeated.has(form));
+  };
+  const operations = new Set(threadNodes.filter(isCall).filter(isOperationOfThreads).map(signatureOf));
 
-  const applicationNodes = files.filter((file) => !threadFiles.includes(file)).flatMap(evaluatedNodes);
-  const problems = applicationNodes.flatMap((node) => {
-    const origin = origins.affectedBy(node).find((affected) => used.has(keyOf(affected) ?? ""));
-    if (origin === undefined || formsOf(node).some((form) => repeated.has(form))) return [];
-    return [describe(node, origin)];
-  });
-  if (problems.length > 0) throw new Error([...problems, HELP].join("\n\n"));
-  return files.map(({ fileName }) => fileName);
+  const settings: string[] = [];
+  const firstCalls = new Map<string, string>();
+  const manifests = new Set<string>();
+  for (const file of files.filter((candidate) => !threadFiles.includes(candidate))) {
+    const manifest = manifestOf(dirname(file.fileName));
+    if (manifest !== undefined) manifests.add(manifest);
+    const unconfigured = unconfiguredPackages(manifest);
+    for (const node of evaluatedNodes(file)) {
+      const configured = origins.affectedBy(node).find(isShared);
+      if (configured !== undefined && !isRepeated(node)) settings.push(describe(node, configured));
+
+      if (!isCall(node) || !keepsResult(node)) continue;
+      if (operations.has(signatureOf(node)) || isRepeated(node)) continue;
+      for (const called of origins.reachedBy(node).filter(isShared)) {
+        const isSettled = unconfigured.includes(called.package) || firstCalls.has(called.package);
+        if (!isSettled) firstCalls.set(called.package, describe(node, called));
+      }
+    }
+  }
+  if (settings.length > 0)
+    throw new Error([...settings, `${HELP} If a call changes no setting, write \`void\` before it.`].join("\n\n"));
+  if (firstCalls.size > 0) throw new Error([...firstCalls.values(), helpForCalls([...firstCalls.keys()])].join("\n\n"));
+  return [...files.map(({ fileName }) => fileName), ...manifests];
 }
 
 const HELP =
-  "Each thread has its own copy of a package, so it would compute without that setting. Move the statement to the " +
-  "top level of the class's module, or of a module that it imports. If a call changes no setting, write `void` before it.";
+  "Each thread has its own copy of a package and of its dependencies, so it would compute without that setting. Move " +
+  "the statement to the top level of the class's module, or of a module that it imports.";
 
-function describe(statement: ts.Node, origin: Origin): string {
-  const file = statement.getSourceFile();
-  const line = file.getLineAndCharacterOfPosition(statement.getStart()).line + 1;
+function helpForCalls(packages: readonly string[]): string {
+  const entry = `"riven": { "unconfigured": ${JSON.stringify(packages)} }`;
+  return `${HELP} If none of the application's calls changes a setting, say so in package.json:\n  ${entry}`;
+}
+
+/**
+ * Returns a test for the values of which the threads use a copy. Packages share their dependencies: `Big.DP = 2` reaches
+ * a library of prices that is built on `big.js`, and `moment-timezone` sets the zone of `moment`.
+ */
+function sharedWith(usedByThreads: readonly Origin[]): (origin: Origin) => boolean {
+  const known = new Map<string, readonly string[]>();
+  const packagesOf = (origin: Origin): readonly string[] => {
+    const key = `${origin.importedFrom} ${origin.package}`;
+    const packages = known.get(key) ?? installedWith(origin.package, origin.importedFrom);
+    known.set(key, packages);
+    return packages;
+  };
+  const objects = new Set(usedByThreads.map(({ madeBy }) => madeBy));
+  const packages = new Set(usedByThreads.filter(({ madeBy }) => madeBy === undefined).flatMap(packagesOf));
+  return (origin) => {
+    if (origin.madeBy !== undefined) return objects.has(origin.madeBy);
+    return packagesOf(origin).some((installed) => packages.has(installed));
+  };
+}
+
+function describe(node: ts.Node, origin: Origin): string {
+  const file = node.getSourceFile();
+  const line = file.getLineAndCharacterOfPosition(node.getStart()).line + 1;
   const place = `${relative(process.cwd(), file.fileName)}:${String(line)}`;
-  const [firstLine = ""] = statement.getText().split("\n");
+  const [firstLine = ""] = node.getText().split("\n");
   return `${place} may configure the package ${origin.package}, but no worker thread runs it:\n  ${firstLine}`;
 }
 
@@ -97,8 +150,35 @@ function evaluatedNodes(root: ts.Node): readonly ts.Node[] {
   return nodes;
 }
 
-function keyOf(origin: Origin | undefined): ts.Node | string | undefined {
-  return origin?.madeBy ?? origin?.package;
+type Call = ts.CallExpression | ts.NewExpression;
+
+function isCall(node: ts.Node): node is Call {
+  if (ts.isNewExpression(node)) return true;
+  return ts.isCallExpression(node) && loadedBy(node) === undefined && !isImportHelper(node);
+}
+
+function keepsResult(call: Call): boolean {
+  const user = ts.isAwaitExpression(call.parent) ? call.parent.parent : call.parent;
+  const isDropped = ts.isExpressionStatement(user) && ts.isCallExpression(call);
+  return !isDropped && !ts.isVoidExpression(user);
+}
+
+/** The count of arguments tells the getter `dayjs.locale()` from the setter `dayjs.locale("de")`. */
+function signatureOf(call: Call): string {
+  const keyword = ts.isNewExpression(call) ? "new " : "";
+  return `${keyword}${compact(call.expression)}/${String(call.arguments?.length ?? 0)}`;
+}
+
+/** The author has declared what `pure` calls to be no setting. A constructor that the threads run has had its effect. */
+function isOperationOfThreads(call: Call): boolean {
+  const isAtTop = ts.findAncestor(call, ts.isFunctionLike) === undefined;
+  return isDeclaredPure(call) || (ts.isNewExpression(call) && isAtTop);
+}
+
+function isDeclaredPure(node: ts.Node): boolean {
+  const declares = (call: ts.Node): boolean =>
+    ts.isCallExpression(call) && /\b(?:pure|injective)\)?$/.test(call.expression.getText());
+  return ts.findAncestor(node, declares) !== undefined;
 }
 
 /** Tests for a name whose value the code uses. No result depends on the `logger` in `sink(logger)`. */
@@ -150,7 +230,6 @@ function effectOf(statement: ts.Node): ts.Expression | undefined {
 class Origins {
   readonly #checker: ts.TypeChecker;
   readonly #values = new Map<ts.Node, Origin | undefined>();
-  readonly #settings = new Map<ts.Node, Origin | undefined>();
 
   constructor(
     program: ts.Program,
@@ -159,17 +238,35 @@ class Origins {
     this.#checker = program.getTypeChecker();
   }
 
-  /** Lists what a statement may change. `addFormats(ajv)` changes its argument. */
+  /** Lists what a statement may change, itself or in the functions that it calls. */
   affectedBy(statement: ts.Node): readonly Origin[] {
+    const effect = effectOf(statement);
+    const called = effect !== undefined && ts.isCallExpression(effect) ? this.#codeOf(effect.expression) : [];
+    return [statement, ...called].flatMap((node) => this.#changedByStatement(node));
+  }
+
+  /** Lists what a call may change, whatever becomes of its result. */
+  reachedBy(call: Call): readonly Origin[] {
+    if (isDeclaredPure(call)) return [];
+    const code = [call, ...this.#codeOf(call.expression)];
+    return code.flatMap((node) => (isCall(node) ? this.#changedByCall(node) : this.#changedByStatement(node)));
+  }
+
+  #changedByStatement(statement: ts.Node): readonly Origin[] {
     if (ts.isImportDeclaration(statement))
       return statement.importClause === undefined ? listOf(this.#imported(statement.moduleSpecifier)) : [];
+    if (ts.isBinaryExpression(statement) && isAssignment(statement))
+      return ts.isIdentifier(statement.left) ? [] : listOf(this.of(innerOf(statement.left) ?? statement.left));
     const effect = effectOf(statement);
-    if (effect === undefined) return [];
-    if (ts.isBinaryExpression(effect) && isAssignment(effect))
-      return ts.isIdentifier(effect.left) ? [] : listOf(this.of(innerOf(effect.left) ?? effect.left));
-    if (!ts.isCallExpression(effect)) return [];
-    const passed = effect.arguments.filter((argument) => this.#isName(argument)).map((argument) => this.of(argument));
-    return [this.of(effect), this.#setBy(effect.expression), ...passed].flatMap(listOf);
+    if (effect === undefined || !ts.isCallExpression(effect)) return [];
+    return [...listOf(this.of(effect)), ...this.#changedByCall(effect)];
+  }
+
+  /** `addFormats(ajv)` changes its argument. Of the calls in `dayjs(text).add(1)`, only the first reaches the package. */
+  #changedByCall(call: Call): readonly Origin[] {
+    const callee = makesObject(call.expression) ? [] : [call.expression];
+    const passed = (call.arguments ?? []).filter((argument) => this.#isName(argument));
+    return [...callee, ...passed].flatMap((name) => listOf(this.of(name)));
   }
 
   /** Returns the origin of the name with which an expression begins: of `dayjs` for `dayjs.tz.setDefault(zone)`. */
@@ -182,19 +279,34 @@ class Origins {
     return inner && this.of(inner);
   }
 
-  /** Covers `configureMoney()`, where the threads load that function, but only the application calls it. */
-  #setBy(callee: ts.Node): Origin | undefined {
+  /**
+   * Lists the nodes of a function that the threads load, and of those that it names in turn. This covers
+   * `configureMoney()`, which only the application calls.
+   */
+  #codeOf(callee: ts.Node): readonly ts.Node[] {
+    const declarations = new Set(this.#declarationOf(callee));
+    const nodes: ts.Node[] = [];
+    for (const declaration of declarations) {
+      for (const node of evaluatedNodes(declaration)) {
+        if (isDeclaredPure(node)) continue;
+        nodes.push(node);
+        if (isCall(node)) for (const called of this.#declarationOf(node.expression)) declarations.add(called);
+      }
+    }
+    return nodes;
+  }
+
+  #declarationOf(callee: ts.Node): readonly ts.Node[] {
     const name = ts.isPropertyAccessExpression(callee) ? callee.name : callee;
     if (!ts.isIdentifier(name)) {
       const inner = innerOf(name);
-      return inner && this.#setBy(inner);
+      return inner === undefined ? [] : this.#declarationOf(inner);
     }
     const symbol = this.#symbolOf(name);
     const isAlias = symbol !== undefined && (symbol.flags & ts.SymbolFlags.Alias) !== 0;
     const declaration = (isAlias ? this.#checker.getAliasedSymbol(symbol) : symbol)?.valueDeclaration;
-    if (declaration === undefined || !this.threadFiles.has(declaration.getSourceFile())) return undefined;
-    const statements = evaluatedNodes(declaration).filter(ts.isExpressionStatement);
-    return memoize(this.#settings, declaration, () => statements.flatMap((each) => this.affectedBy(each))[0]);
+    if (declaration === undefined || !this.threadFiles.has(declaration.getSourceFile())) return [];
+    return [valueOf(declaration) ?? declaration];
   }
 
   /** TypeScript compiles an imported name to a member of a variable that holds the module. */
@@ -243,14 +355,15 @@ class Origins {
     if (origin === undefined || !makesObject(value)) return origin;
     const isAtTop = ts.findAncestor(declaration, ts.isFunctionLike) === undefined;
     const isCopied = isAtTop && this.threadFiles.has(declaration.getSourceFile());
-    return isCopied ? { package: origin.package, madeBy: declaration } : undefined;
+    return isCopied ? { ...origin, madeBy: declaration } : undefined;
   }
 
   #imported(specifier: ts.Node): Origin | undefined {
     if (!ts.isStringLiteralLike(specifier) || isBuiltin(specifier.text)) return undefined;
     if (this.#checker.getSymbolAtLocation(specifier) !== undefined) return undefined; // a module of the project
     const name = /^(?:@[^/]+\/)?\w[^/]*/.exec(specifier.text)?.[0];
-    return name === undefined || name === "riven" ? undefined : { package: name };
+    if (name === undefined || name === "riven") return undefined;
+    return { package: name, importedFrom: dirname(specifier.getSourceFile().fileName) };
   }
 }
 

@@ -1,23 +1,40 @@
-import type { Span } from "../model/span.ts";
+import { distinctSteps, type Provenance } from "../model/provenance.ts";
+import { isSameSpan, type Span } from "../model/span.ts";
 import { catalog, type Code } from "./catalog.ts";
-import type { Diagnostic } from "./diagnostic.ts";
+import type { Diagnostic, Related } from "./diagnostic.ts";
 
-/** Creates a diagnostic with the severity that the catalog gives its code. */
-export function createDiagnostic(
-  code: Code,
-  message: string,
-  span: Span,
-  details: Partial<Pick<Diagnostic, "label" | "related" | "scenario" | "help" | "fixes">> = {},
-): Diagnostic {
+export interface DiagnosticDetails extends Partial<
+  Pick<Diagnostic, "label" | "related" | "scenario" | "help" | "fixes">
+> {
+  /** How the blocking fact came about. The step at the diagnostic's own span supplies the default label. */
+  readonly path?: Provenance;
+}
+
+/**
+ * Creates a diagnostic with the severity that the catalog gives its code.
+ *
+ * @param span The code that the author should change. With a `path`, it is one of its ends.
+ */
+export function createDiagnostic(code: Code, message: string, span: Span, details: DiagnosticDetails = {}): Diagnostic {
+  const steps = numberSteps(distinctSteps(details.path ?? []));
+  const own = steps.find((step) => isSameSpan(step.span, span));
+  const isOffPath = (other: Related): boolean => !steps.some((step) => isSameSpan(step.span, other.span));
   return {
     code,
     severity: catalog[code].severity,
     message,
     span,
-    label: details.label,
-    related: details.related ?? [],
+    label: details.label ?? own?.message,
+    step: own?.step,
+    related: [...steps.filter((step) => step !== own), ...(details.related ?? []).filter(isOffPath)],
     scenario: details.scenario ?? [],
     help: details.help,
     fixes: details.fixes ?? [],
   };
+}
+
+/** A single place is no path, and gets no number. */
+function numberSteps(path: Provenance): readonly Related[] {
+  if (path.length === 1) return path.map(({ what, span }) => ({ message: what, span }));
+  return path.map(({ what, span }, index) => ({ message: what, span, step: index + 1 }));
 }

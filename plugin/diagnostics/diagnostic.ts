@@ -8,6 +8,8 @@ export type { Severity };
 export interface Related {
   readonly message: string;
   readonly span: Span;
+  /** Its position, from 1, on the path from the cause to the place where it blocks a rule. Absent if it is not on it. */
+  readonly step?: number | undefined;
 }
 
 /** Replaces the text of a span. An empty span inserts. */
@@ -36,6 +38,8 @@ export interface Diagnostic {
   readonly span: Span;
   /** The text beside the underlined span. The catalog supplies a default. */
   readonly label?: string | undefined;
+  /** The position of `span` on the path that `related` continues. See {@link Related.step}. */
+  readonly step?: number | undefined;
   /** The reasons why other rules refused the same step. Only `--verbose` and JSON show them. */
   readonly otherRefusals?: readonly Related[] | undefined;
   /** Other relevant spans, such as the code that `span` conflicts with. */
@@ -58,6 +62,23 @@ export function isAutomatic({ addsAssumption, suppresses }: Fix): boolean {
 /** Returns the label of a diagnostic, or the default for its code. */
 export function labelOf({ code, label }: Diagnostic): string {
   return label ?? catalog[code].label;
+}
+
+/** Begins the label of a place with its number, if it lies on a path: "(2) `log` now holds the same array". */
+export function numbered(step: number | undefined, label: string): string {
+  return step === undefined ? label : `(${String(step)}) ${label}`;
+}
+
+/** Lists the places that a diagnostic shows, with their labels. A path reads from its first step, wherever the error is marked. */
+export function placesOf(diagnostic: Diagnostic): readonly (Related & { readonly isMarked: boolean })[] {
+  const { span, step, related } = diagnostic;
+  const places = [
+    { span, step, message: labelOf(diagnostic), isMarked: true },
+    ...related.map((other) => ({ ...other, isMarked: false })),
+  ];
+  const rank = (place: Related): number => place.step ?? Number.MAX_SAFE_INTEGER;
+  if (step !== undefined) places.sort((first, second) => rank(first) - rank(second));
+  return places.map((place) => ({ ...place, message: numbered(place.step, place.message) }));
 }
 
 /** Returns the help of a diagnostic, or the default for its code. */

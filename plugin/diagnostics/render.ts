@@ -1,7 +1,7 @@
 /** Renders diagnostics for a terminal. */
 import { printPlace, type Span } from "../model/span.ts";
 import { catalog } from "./catalog.ts";
-import { helpOf, labelOf, type Diagnostic, type Severity } from "./diagnostic.ts";
+import { helpOf, placesOf, type Diagnostic, type Severity } from "./diagnostic.ts";
 import { coloursFor, count, WIDTH, wrap, type Colours } from "./renderText.ts";
 import type { Sources } from "./sourceFiles.ts";
 
@@ -49,10 +49,12 @@ export function renderDiagnostic(
   const secondary = (at: Span, label: string): string => frame({ span: at, label, marker: "-", paint: c.cyan });
   const tagged = (tag: string, text: string): string =>
     c.bold(`${tag}:`) + wrap(text, " ".repeat(tag.length + 2)).slice(tag.length + 1);
+  const frames = placesOf(diagnostic).map((place) =>
+    place.isMarked ? frame({ span, label: place.message, marker: "^", paint }) : secondary(place.span, place.message),
+  );
   return [
     `${paint(severity)} ${c.bold(`${code} ${catalog[code].name}: ${message}`)}`,
-    frame({ span, label: labelOf(diagnostic), marker: "^", paint }),
-    ...related.map((one) => secondary(one.span, one.message)),
+    ...frames,
     ...scenario.map((note) => tagged("note", note)),
     tagged("help", helpOf(diagnostic)),
     // Every warning can be suppressed, so listing that fix would only add noise.

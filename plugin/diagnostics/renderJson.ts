@@ -16,7 +16,7 @@ export function diagnosticToJson(diagnostic: Diagnostic, name: (file: string) =>
     endLine: span.endLine,
     endColumn: span.endColumn,
   });
-  const located = ({ message, span }: Related): Json => ({ message, span: spanToJson(span) });
+  const located = ({ message, span, step }: Related): Json => ({ message, span: spanToJson(span), step: step ?? null });
   return {
     code: diagnostic.code,
     name: catalog[diagnostic.code].name,
@@ -24,6 +24,7 @@ export function diagnosticToJson(diagnostic: Diagnostic, name: (file: string) =>
     message: diagnostic.message,
     span: spanToJson(diagnostic.span),
     label: labelOf(diagnostic),
+    step: diagnostic.step ?? null,
     related: diagnostic.related.map(located),
     otherRefusals: (diagnostic.otherRefusals ?? []).map(located),
     scenario: diagnostic.scenario,

@@ -1,4 +1,4 @@
-import { helpOf, labelOf, type Diagnostic } from "../diagnostics/diagnostic.ts";
+import { helpOf, labelOf, numbered, type Diagnostic } from "../diagnostics/diagnostic.ts";
 
 /**
  * Renders the headline, label, notes and help of a diagnostic, for editors and bundlers, which show the span
@@ -6,5 +6,10 @@ import { helpOf, labelOf, type Diagnostic } from "../diagnostics/diagnostic.ts";
  */
 export function messageOf(diagnostic: Diagnostic): string {
   const notes = diagnostic.scenario.map((note) => `note: ${note}`);
-  return [diagnostic.message, labelOf(diagnostic), ...notes, `help: ${helpOf(diagnostic)}`].join("\n");
+  return [
+    diagnostic.message,
+    numbered(diagnostic.step, labelOf(diagnostic)),
+    ...notes,
+    `help: ${helpOf(diagnostic)}`,
+  ].join("\n");
 }

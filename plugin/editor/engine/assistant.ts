@@ -249,7 +249,7 @@ function withAbsoluteFiles(diagnostic: Diagnostic, root: string): Diagnostic {
   return {
     ...diagnostic,
     span: absolute(diagnostic.span, root),
-    related: diagnostic.related.map(({ message, span }) => ({ message, span: absolute(span, root) })),
+    related: diagnostic.related.map((other) => ({ ...other, span: absolute(other.span, root) })),
     fixes: diagnostic.fixes.map((fix) => fixWithAbsoluteFiles(fix, root)),
   };
 }

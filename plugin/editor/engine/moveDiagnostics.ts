@@ -21,9 +21,9 @@ export function moveDiagnostics(diagnostics: readonly Diagnostic[], move: Move):
   return diagnostics.flatMap((diagnostic) => {
     const span = move(diagnostic.span);
     if (span === undefined || diagnostic.code === "RVN100") return [];
-    const related = diagnostic.related.flatMap(({ message, span: old }) => {
-      const moved = move(old);
-      return moved === undefined ? [] : [{ message, span: moved }];
+    const related = diagnostic.related.flatMap((other) => {
+      const moved = move(other.span);
+      return moved === undefined ? [] : [{ ...other, span: moved }];
     });
     return [{ ...diagnostic, span, related, fixes: [] }];
   });

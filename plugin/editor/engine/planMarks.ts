@@ -25,9 +25,9 @@ export function withPlanMarks(
 /** Moves a diagnostic to one of its marks. The copy in the plan links to the cause. */
 export function markAt(diagnostic: Diagnostic, span: Span): Diagnostic {
   if (span === diagnostic.span) return diagnostic;
-  const cause = { message: labelOf(diagnostic), span: diagnostic.span };
+  const cause = { message: labelOf(diagnostic), span: diagnostic.span, step: diagnostic.step };
   const related = [cause, ...diagnostic.related.filter((one) => one.span !== span)];
-  return { ...diagnostic, span, label: "this entry is refused", related };
+  return { ...diagnostic, span, label: "this entry is refused", step: undefined, related };
 }
 
 /** Returns the errors that refuse the plan for a role. */

@@ -9,7 +9,7 @@ import {
   type Range,
   type WorkspaceEdit,
 } from "vscode-languageserver";
-import type { Edit, Diagnostic, Fix, Severity } from "../../diagnostics/diagnostic.ts";
+import { numbered, type Diagnostic, type Edit, type Fix, type Severity } from "../../diagnostics/diagnostic.ts";
 import { pageOf } from "../../diagnostics/pageOf.ts";
 import type { Span } from "../../model/span.ts";
 import { messageOf } from "../messageOf.ts";
@@ -35,7 +35,7 @@ export function convertDiagnostic(diagnostic: Diagnostic): LspDiagnostic {
     codeDescription: { href: pageOf(code).url },
     message: messageOf(diagnostic),
     relatedInformation: related.map((one) => ({
-      message: one.message,
+      message: numbered(one.step, one.message),
       location: { uri: uriOf(one.span.file), range: rangeOf(one.span) },
     })),
   };

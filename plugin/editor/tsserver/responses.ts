@@ -3,7 +3,7 @@ import { sep } from "node:path";
 import type { ts } from "ts-morph";
 import { changeBetween } from "../../diagnostics/applyEdits.ts";
 import type { Code } from "../../diagnostics/catalog.ts";
-import type { Diagnostic, Edit, Severity } from "../../diagnostics/diagnostic.ts";
+import { numbered, type Diagnostic, type Edit, type Severity } from "../../diagnostics/diagnostic.ts";
 import { moveDiagnostics, moverFrom } from "../engine/moveDiagnostics.ts";
 import { messageOf } from "../messageOf.ts";
 import type { Result } from "./messages.ts";
@@ -103,12 +103,12 @@ function convertDiagnostic(diagnostic: Diagnostic, program: ts.Program): ts.Diag
     code,
     source: "riven",
     messageText: `${messageOf(diagnostic)}\n\nRun \`npx riven explain ${diagnostic.code}\` for details.`,
-    relatedInformation: diagnostic.related.map(({ message, span }) => ({
+    relatedInformation: diagnostic.related.map(({ message, span, step }) => ({
       file: program.getSourceFile(span.file),
       ...spanOf(span),
       category: CATEGORIES.hint,
       code,
-      messageText: message,
+      messageText: numbered(step, message),
     })),
   };
 }

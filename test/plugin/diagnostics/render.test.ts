@@ -115,3 +115,18 @@ test("renders the same text with and without colour", () => {
   expect(coloured).toContain("\u001b[");
   expect(stripVTControlCharacters(coloured)).toBe(renderDiagnostic(refusal, sources));
 });
+
+test("shows a path from its first step to its last, and marks the end that the author should change", () => {
+  const path = [
+    { what: "the count begins here", span: spanOf("next = 0") },
+    { what: "it changes here", span: spanOf("this.next += 1") },
+    { what: "the reply holds it", span: spanOf("this.next }") },
+  ];
+  const related = [{ message: "a place of the path, again", span: spanOf("next = 0") }];
+  const diagnostic = createDiagnostic("RVN403", "headline", spanOf("this.next += 1"), { path, related });
+  expect(renderDiagnostic(diagnostic, sources).match(/[-^]{3,} .*/g)).toEqual([
+    "-------- (1) the count begins here",
+    "^^^^^^^^^^^^^^ (2) it changes here",
+    "----------- (3) the reply holds it",
+  ]);
+});

@@ -4,7 +4,7 @@ import { lintGutter, setDiagnostics, type Diagnostic as Squiggle } from "@codemi
 import type { Extension } from "@codemirror/state";
 import { EditorView } from "@codemirror/view";
 import { h, render } from "preact";
-import { labelOf, type Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { placesOf, type Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
 import { Prose } from "../../../../tools/viz/page/prose.tsx";
 import type { Files } from "../../engine/api.ts";
@@ -58,15 +58,15 @@ export class Editors {
     if (files !== this.files) return;
     for (const [name, view] of this.views) {
       const squiggles = diagnostics.flatMap((diagnostic) => {
-        const { code, severity, span, related, fixes } = diagnostic;
+        const { code, severity, fixes } = diagnostic;
         const actions = fixes.map((fix) => ({ name: fix.title.replaceAll("`", ""), apply: () => onFix(fix, files) }));
-        return [{ span, message: labelOf(diagnostic) }, ...related]
+        return placesOf(diagnostic)
           .filter((place) => place.span.file === name)
           .map((place): Squiggle => {
             const message = `${diagnostic.message}\n${place.message}`;
             return {
               ...rangeIn(view, place.span),
-              severity: place.span === span ? severity : "info",
+              severity: place.isMarked ? severity : "info",
               source: code,
               message,
               renderMessage: () => renderProse(message),

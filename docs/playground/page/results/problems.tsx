@@ -1,7 +1,7 @@
 /** Lists diagnostics in the terminal's layout: the message, the labelled places, the notes, the help and the fixes. */
 import type { JSX } from "preact";
 import { catalog } from "../../../../plugin/diagnostics/catalog.ts";
-import { helpOf, labelOf, type Diagnostic, type Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { helpOf, placesOf, type Diagnostic, type Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { printPlace, type Span } from "../../../../plugin/model/span.ts";
 import { NotesAndHelp } from "../../../../tools/viz/page/details/steps.tsx";
 import { Prose } from "../../../../tools/viz/page/prose.tsx";
@@ -35,14 +35,14 @@ function Problem({
   onReveal,
   isExpanded,
 }: ListOptions & { readonly diagnostic: Diagnostic }): JSX.Element {
-  const { code, severity, message, span, related, scenario, fixes } = diagnostic;
+  const { code, severity, message, scenario, fixes } = diagnostic;
   return (
     <details open={isExpanded === true || severity === "error"}>
       <summary>
         <b>{`${severity} ${code}`}</b> <Prose text={message} />
       </summary>
       <ul>
-        {[{ span, message: labelOf(diagnostic) }, ...related].map((place, index) => (
+        {placesOf(diagnostic).map((place, index) => (
           <li key={index}>
             <button type="button" class="link" onClick={() => onReveal(place.span)}>
               <code>{printPlace(place.span)}</code>

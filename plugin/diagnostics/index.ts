@@ -2,6 +2,7 @@
 export { catalog, isCode } from "./catalog.ts";
 export { createDiagnostic } from "./createDiagnostic.ts";
 export type { Diagnostic } from "./diagnostic.ts";
+export { guideTo, type ScalingEdit } from "./guideTo.ts";
 export { pageOf } from "./pageOf.ts";
 export { countDiagnostics, renderDiagnostics } from "./render.ts";
 export { readPage } from "./readPage.ts";

@@ -10,7 +10,7 @@ import { WORKLOADS } from "./workloads.ts";
 import { byTier } from "../support/tier.ts";
 
 /** The refusals whose failure no simulated run shows. Each page explains why. */
-const NOT_SIMULATED = ["RVN260", "RVN263", "RVN310", "RVN316", "RVN320", "RVN324", "RVN325", "RVN371", "RVN380"];
+const NOT_SIMULATED = ["RVN260", "RVN263", "RVN310", "RVN320", "RVN371", "RVN380"];
 /** The example is a service, which has no workload. The fixtures of isolated entries have the forced runs. */
 const OF_SERVICES = ["RVN370"];
 

@@ -31,17 +31,6 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       request: 'if (n % 2 === 0) this.bank.win({ player: "ann" }); else this.bank.spend({ player: "ann" });',
     },
   },
-  RVN202: {
-    client: {
-      request: 'this.shop.buy({ article: "pen" });',
-      stock: 'if (m.left === 2) this.shop.ask({ article: "pen" });',
-    },
-  },
-  RVN203: {
-    client: {
-      request: 'this.leaseServer.acquire({ lease: "flat 7" });',
-    },
-  },
   RVN205: {
     client: {
       request: 'this.board.post({ id: "p" + n });',
@@ -51,11 +40,6 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
   RVN206: {
     client: {
       request: 'this.till.pay({ cents: "much" });',
-    },
-  },
-  RVN207: {
-    client: {
-      request: "this.market.compare({ offers: [{ price: 3 }, { price: 2 }] });",
     },
   },
   RVN208: {
@@ -75,12 +59,6 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       request: "this.primary.put({});",
     },
   },
-  RVN211: {
-    client: {
-      request: 'this.screen.begin({ title: "Dawn" }); this.screen.draw({});',
-      drawn: "this.screen.show({});",
-    },
-  },
   RVN212: {
     client: {
       request: 'this.house.enter({ name: "ann" });',
@@ -90,12 +68,6 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
   RVN213: {
     client: {
       request: 'this.participant.prepare({ id: "t" + n });',
-    },
-    faults: true,
-  },
-  RVN214: {
-    client: {
-      request: 'this.shop.order({ order: "o" + n });',
     },
     faults: true,
   },
@@ -110,22 +82,10 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       request: 'this.shop.buy({ article: "pen" });',
     },
   },
-  RVN217: {
-    client: {
-      request: 'this.hotel.book({ room: "7" });',
-      confirmed: "this.hotel.arrive(m);",
-    },
-  },
   RVN218: {
     client: {
       request: 'this.station.vote({ poll: "p", name: "ann" });',
       noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
-    },
-  },
-  RVN219: {
-    client: {
-      request: 'this.claims.approve({ claim: "c" });',
-      noted: 'this.claims.reject({ claim: "c" });',
     },
   },
   RVN220: {
@@ -134,31 +94,7 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       blocked: "this.exchange.call({ caller: m.caller });",
     },
   },
-  RVN221: {
-    client: {
-      request: 'this.station.vote({ poll: "p", name: "ann" });',
-      noted: 'this.station.close({ poll: "p" });',
-    },
-  },
   RVN222: {
-    client: {
-      request: 'this.station.vote({ poll: "p", name: "ann" });',
-      noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
-    },
-  },
-  RVN223: {
-    client: {
-      request: 'this.station.vote({ poll: "p", name: "ann" });',
-      noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
-    },
-  },
-  RVN224: {
-    client: {
-      request: 'this.station.vote({ poll: "p", name: "ann" });',
-      noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
-    },
-  },
-  RVN225: {
     client: {
       request: 'this.station.vote({ poll: "p", name: "ann" });',
       noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
@@ -179,12 +115,6 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
   RVN228: {
     client: {
       request: 'this.house.enter({ room: "lobby" });',
-    },
-  },
-  RVN240: {
-    client: {
-      request: 'this.shop.pay({ order: "o" });',
-      receipt: 'this.shop.ship({ order: "o" });',
     },
   },
   RVN241: {
@@ -232,49 +162,9 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       request: 'this.store.write({ key: "abcd"[n % 4], seq: n });',
     },
   },
-  RVN306: {
-    client: {
-      request: 'this.lobby.enter({ name: ["Anna", "anna", "ANNA"][n % 3] });',
-    },
-  },
-  RVN307: {
-    client: {
-      request: 'this.foreman.report({ worker: ["ann", "bob", "cat"][n % 3] });',
-    },
-    rightClient: {
-      request: 'this.foreman.report({ worker: "ann", job: ["sweeping", "baking"][n % 2] });',
-    },
-  },
-  RVN308: {
-    client: {
-      request:
-        'this.shop.order(n % 2 === 0 ? { first: "pen", articles: ["pen", "ink"] } : { first: "ink", articles: ["ink", "pen"] });',
-    },
-    rightClient: {
-      request: 'this.shop.order({ article: n % 2 === 0 ? "pen" : "ink" });',
-    },
-  },
-  RVN311: {
-    client: {
-      request: 'this.shop.enter(n % 2 === 0 ? {} : { group: "none" });',
-    },
-    rightClient: {
-      request: 'this.shop.enter({ group: "none" });',
-    },
-  },
   RVN312: {
     client: {
       request: 'this.screen.draw({ picture: "sun" }); this.screen.draw({ picture: "moon" });',
-    },
-  },
-  RVN313: {
-    client: {
-      request: 'this.source.put({ item: "abcd"[n % 4] });',
-    },
-  },
-  RVN314: {
-    client: {
-      request: 'this.sessions.touch({ session: "s" + n });',
     },
   },
   RVN315: {
@@ -284,17 +174,6 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
     rightClient: {
       request: 'this.store.put({ to: "abcd"[n % 4] });',
     },
-  },
-  RVN317: {
-    client: {
-      request: 'this.depot.bring({ city: ["Rome", "Oslo", "Lima"][n % 3] });',
-    },
-  },
-  RVN318: {
-    client: {
-      request: 'this.league.enter({ team: "t" + n });',
-    },
-    faults: true,
   },
   RVN319: {
     client: {
@@ -306,11 +185,6 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       request: 'this.quotas.use(n % 2 === 0 ? { tenant: "a", user: "bc" } : { tenant: "ab", user: "c" });',
     },
   },
-  RVN322: {
-    client: {
-      request: 'this.texts.count({ text: ["ab", "bc", "cd"][n % 3] });',
-    },
-  },
   RVN323: {
     client: {
       request: 'this.importer.load({ title: "Emma", letter: "abc"[n % 3] });',
@@ -320,12 +194,6 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
     client: {
       request:
         "if (n % 2 === 0) this.acceptor.prepare({ ballot: n + 1 }); else this.acceptor.accept({ slot: 5, ballot: n + 1 });",
-    },
-  },
-  RVN332: {
-    client: {
-      request:
-        "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
     },
   },
   RVN334: {

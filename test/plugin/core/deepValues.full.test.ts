@@ -93,7 +93,7 @@ describe("a value whose depth only a text limits", () => {
 
   it("cannot be built after a forward by a function that is not analysed", () => {
     const { errors } = checkFixture(store("revived", once(`reviveTree(${TEXT})`), MOVED));
-    expect(errors.map(({ code }) => code)).toEqual(["RVN207"]);
+    expect(errors.map(({ code }) => code)).toEqual(["RVN205"]);
   });
 
   it.each([

@@ -32,7 +32,7 @@ describe("an object that the constructor stores under a computed key", () => {
     const members = `private x!: number[]; private y!: number[];
       constructor() { const list: number[] = []; for (const name of ["x", "y"] as const) this[name] = list; }
       ${handler("put", "this.x.push(1)")} ${handler("get", "this.y.length")}`;
-    expect(codesOf(members, MOVE_GET)).toContain("RVN202");
+    expect(codesOf(members, MOVE_GET)).toContain("RVN201");
   });
 
   const closure = (result: string): string => `declare next: () => number;

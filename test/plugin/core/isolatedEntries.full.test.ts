@@ -199,7 +199,7 @@ const REFUSED: { readonly [name: string]: Case & { readonly error: RegExp } } = 
   "a key that the entry may have changed": {
     members: VOLATILE,
     body: "index.add(m); this.rows.set(m.key, 1);",
-    error: /^RVN306 .*into a constant/,
+    error: /^RVN304 .*into a constant/,
   },
   "a branch that only the entry's change of an argument opens": {
     members: "private total = 0; @Ask() read(m: { key: string }): number { return this.total; }",
@@ -349,7 +349,7 @@ const REFUSED: { readonly [name: string]: Case & { readonly error: RegExp } } = 
   "a recovery without a `try`": {
     members: `${DURABLE} ${RECOVER} { ${REBUILD} } }`,
     body: "this.docs.set(m.key, m.doc);",
-    error: /^RVN318 .*put a `try` around/,
+    error: /^RVN334 .*put a `try` around/,
   },
   "an entry of the constructor": {
     members: `constructor() { this.indexes.set("a", new Index()); }`,

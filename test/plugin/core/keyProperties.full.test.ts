@@ -74,7 +74,7 @@ it.each([
 });
 
 it("refuses the key if the constructor stores entries", () =>
-  expect(codesOf(members("", 'private table = new Map([["a", { id: "b", n: 0 }]]);'), BY_ID)).toEqual(["RVN307"]));
+  expect(codesOf(members("", 'private table = new Map([["a", { id: "b", n: 0 }]]);'), BY_ID)).toEqual(["RVN305"]));
 
 describe("entries that no handler has stored", () => {
   const REPOSITORY = `export class Repository {
@@ -140,7 +140,7 @@ describe("entries that no handler has stored", () => {
 
   it("are not assumed to hold a key that no store establishes", () => {
     const updating = `@Durable() ${TABLE} @On() count(m: { id: string }): void { const entry = this.table.get(m.id); if (entry) { ${SAVE} } }`;
-    expect(codesOf(updating, BY_ID)).toEqual(["RVN307"]);
+    expect(codesOf(updating, BY_ID)).toEqual(["RVN305"]);
   });
 
   const replacing = (statements: string): string =>
@@ -163,7 +163,7 @@ describe("entries that no handler has stored", () => {
     const nested = `@Durable() private all = new Map<string, Map<string, { id: string }>>(); private seen = new Set<string>();
       @On() open(m: { id: string }): void { this.all.get(m.id)?.set(m.id, { id: m.id }); }
       @On() see(m: { id: string }): void { this.seen.add(this.all.get(m.id)!.get(m.id)!.id); }`;
-    expect(codesOf(nested, BY_ID)).toContain("RVN307");
+    expect(codesOf(nested, BY_ID)).toContain("RVN305");
   });
 });
 
@@ -181,7 +181,7 @@ it("refuses the key if the constructor has changed the property", () => {
     "private seen = new Set<string>(); @On() see(m: { id: string }): void { this.tables.set(m.id, this.table); this.seen.add(this.tables.get(m.id)!.get(m.id)!.id); }";
   expect(
     codesOf(`${table} ${reader} private tables = new Map<string, Map<string, { id: string }>>();`, BY_ID),
-  ).toContain("RVN307");
+  ).toContain("RVN305");
 });
 
 it("routes a forward by a variable that holds the key of a loop's entry", async () => {

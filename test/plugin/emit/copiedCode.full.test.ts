@@ -116,7 +116,7 @@ it("does not route by a function that is exported only as a type", () => {
   const flip = 'function flip(text: string) { let all = ""; for (const one of text) all = one + all; return all; }';
   const plan = "{ main: { into: 2 } }";
   expect(codesOf(members, plan, `${flip} export { flip };`)).toEqual([]);
-  expect(codesOf(members, plan, `${flip} export type { flip };`)).toEqual(["RVN306"]);
+  expect(codesOf(members, plan, `${flip} export type { flip };`)).toEqual(["RVN304"]);
 });
 
 describe("with a base class in another module", () => {

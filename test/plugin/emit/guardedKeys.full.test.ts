@@ -39,7 +39,7 @@ it.each([
   'const view: readonly string[] = list; for (let i = 0; i < view.length; i++) if (view[i] === "") list.push("");',
 ])("refuses a key whose function runs `%s`", (loop) => {
   const top = `export function depth(user: string) { const list = [user]; ${loop} return list.length; }`;
-  expect(codesOf(counter("string", 'm.user === ""', "depth(m.user)"), PLAN, top)).toEqual(["RVN306"]);
+  expect(codesOf(counter("string", 'm.user === ""', "depth(m.user)"), PLAN, top)).toEqual(["RVN304"]);
 });
 
 it("keeps the entries of the messages without a key on one partition", () =>
@@ -144,7 +144,7 @@ describe("a key whose function a sender may call with an undeclared type", () =>
     ["cast(m.user)", "number", "BigInt(2 / m.user) && false"],
     ["constant(m.user)", "number", "m.user === 0"],
   ])("is refused for `%s` of a `%s`", (key, type, isInvalid) =>
-    expect(codesOf(counter(type, isInvalid, key), PLAN, top)).toEqual(["RVN306"]),
+    expect(codesOf(counter(type, isInvalid, key), PLAN, top)).toEqual(["RVN304"]),
   );
 
   it("is accepted for a narrow type if no test precedes the call", () =>
@@ -218,7 +218,7 @@ it("refuses a key function whose counted loop measures a record", () => {
     return sum;
   }`;
   expect(codesOf(counter("string | number", 'typeof m.user === "number"', "upTo(m.user)"), PLAN, top)).toEqual([
-    "RVN306",
+    "RVN304",
   ]);
 });
 
@@ -292,7 +292,7 @@ describe("an element of a list as a key", () => {
   ])("is found in `%s`", (type, position) => expectVerified(counting(type, position), "{ main: { into: 3 } }"));
 
   it.each([
-    ["string[]", "RVN311"],
-    ["[string, number] | [string[], number]", "RVN306"],
+    ["string[]", "RVN310"],
+    ["[string, number] | [string[], number]", "RVN304"],
   ])("is refused in `%s`", (type, code) => expect(codesOf(counting(type, 0), "{ main: { into: 3 } }")).toEqual([code]));
 });

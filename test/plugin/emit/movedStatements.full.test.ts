@@ -16,7 +16,7 @@ it("does not forward a variable that is data only after an early return", () =>
 it.each([
   'const result = m.bad ? { value: /a/ } : { value: this.n }; this.n++; from.got({ text: m.bad ? "" : String(result.value) });',
   "switch (m.tags.length) { case 0: const x = this.n++; default: from.got({ text: String(m.tags.length === 0 ? x! : 0) }); }",
-])("refuses the forward in `%s`", (statements) => expect(codesOf(handler(statements), MOVE)).toEqual(["RVN207"]));
+])("refuses the forward in `%s`", (statements) => expect(codesOf(handler(statements), MOVE)).toEqual(["RVN205"]));
 
 it.each([
   'var text = "a"; if (m.bad) { var text = "b"; from.got({ text }); } from.got({ text: text + this.n++ });',

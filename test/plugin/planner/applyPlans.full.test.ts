@@ -192,7 +192,7 @@ describe("applyPlans, forced", () => {
   it("uses an unordered channel where an ordered one is needed", () => {
     const source = voting.replace("for (const participant", "this.votes.delete(m.id);\n    for (const participant");
     const applied = applySource(source, `plan(Leader, { c: { moves: ["voted"] } })`, { force: true });
-    expect(codesOf(applied)).toEqual(["RVN223"]);
+    expect(codesOf(applied)).toEqual(["RVN218"]);
     expect(componentOf(applied, "Leader", "c")).toMatchObject({
       handlers: ["voted"],
       forwards: [{ handler: "propose", from: "main", channel: "repeatable" }],

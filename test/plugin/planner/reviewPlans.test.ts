@@ -53,7 +53,7 @@ it("names the handlers that would be refused next", () => {
   @On() first(_: { key: string }, from: Ref<Client>): void { from.told({ value: [...this.totals.values()][0] ?? 0 }); }`;
   const { diagnostics } = check(members, "{ main: { into: 2 } }");
   expect(diagnostics.filter(({ severity }) => severity === "error").map(({ scenario }) => scenario.at(-1))).toEqual([
-    "Riven would next refuse `addAll` (RVN308), unless the change to `first` also removes that cause.",
+    "Riven would next refuse `addAll` (RVN303), unless the change to `first` also removes that cause.",
   ]);
 });
 

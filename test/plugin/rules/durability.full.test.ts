@@ -70,12 +70,12 @@ describe("one-shot timers", () => {
     [
       "armed without a key",
       "@On() late(m: { id: string }): void { this.cache.delete(m.id); this.timers.tick.set(1); }",
-      ["RVN317 this.timers.tick.set(1)"],
+      ["RVN301 this.timers.tick.set(1)"],
     ],
     [
       "armed with a key here and without one there",
       "@On() late(m: { id: string }): void { this.timers.due.clear(m.id); } @On() all(m: { id: string }): void { this.timers.due.clear(); }",
-      ["RVN317 this.timers.due.clear()"],
+      ["RVN301 this.timers.due.clear()"],
     ],
   ])("cannot be partitioned if they are %s", (_, body, expected) => {
     expect(refused(partitioned(body))).toEqual(expected);
@@ -86,9 +86,9 @@ describe("one-shot timers", () => {
   });
 
   it.each([
-    ["arming from firing", ["put"], ["RVN203 this.timers.due.set(1, m.id)"]],
-    ["disarming from arming", ["stop"], ["RVN203 this.timers.due.clear(m.id)"]],
-    ["firing from the state that it reads", ["due", "stop", "put"], ["RVN203 this.cache.delete(id)"]],
+    ["arming from firing", ["put"], ["RVN201 this.timers.due.set(1, m.id)"]],
+    ["disarming from arming", ["stop"], ["RVN201 this.timers.due.clear(m.id)"]],
+    ["firing from the state that it reads", ["due", "stop", "put"], ["RVN201 this.cache.delete(id)"]],
   ])("refuse a plan that separates %s", (_, moves, expected) => {
     const body = `@On() put(m: { id: string }): void { this.timers.due.set(1, m.id); }
       @On() stop(m: { id: string }): void { this.timers.due.clear(m.id); }
@@ -297,7 +297,7 @@ describe("recovery", () => {
     ],
   ])("may not run on each partition when it %s", (_, body) => {
     const codes = codesOf(partitioned(`@OnRecover() back(): void { ${body} }`));
-    expect(codes).toEqual(["RVN318"]);
+    expect(codes).toEqual(["RVN334"]);
   });
 
   it.each([
@@ -345,10 +345,10 @@ describe("recovery", () => {
       @On() mark(m: { id: string }): void { this.marks.set(m.id, ""); }
       @OnRecover() back(): void { for (const id of this.records.keys()) for (const c of this.clients) c.ok({ id }); }
       @After("due") due(): void {} @After("tick") tick(): void {}`;
-    expect(refused(decoupled(body, ["back"]))).toEqual(["RVN214 this.records.keys()"]);
+    expect(refused(decoupled(body, ["back"]))).toEqual(["RVN201 this.records.keys()"]);
     expect(codesOf(decoupled(body, ["back", "put"]))).toEqual([]);
     const both = body.replace("c.ok({ id })", "if (this.marks.has(id)) c.ok({ id })");
-    expect(refused(decoupled(both, ["back", "put"]))).toEqual(["RVN214 this.marks.has(id)"]);
+    expect(refused(decoupled(both, ["back", "put"]))).toEqual(["RVN201 this.marks.has(id)"]);
   });
 
   it("may have its sends moved", () => {

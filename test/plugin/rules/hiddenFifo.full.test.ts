@@ -24,7 +24,7 @@ function codesWith(top: string, decorator: string, components: string): readonly
 
 describe.each([
   ['{ out: { moves: ["read -> Reader.line#2"] } }', "RVN210"],
-  ['{ main: { by: "k", into: 2 } }', "RVN313"],
+  ['{ main: { by: "k", into: 2 } }', "RVN312"],
 ])("the plan %s", (components, code) => {
   it.each([
     ["const Ordered = Fifo;", "@Ordered()"],

@@ -83,7 +83,7 @@ test("check --fix recompiles after each fix, because one fix may remove two diag
     readonly result: { readonly fixed: readonly { readonly code: string }[]; readonly written: readonly string[] };
   };
   expect(ended.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
-  expect(ended.result.fixed.map(({ code }) => code)).toEqual(["RVN202"]);
+  expect(ended.result.fixed.map(({ code }) => code)).toEqual(["RVN201"]);
   expect(ended.result.written).toEqual(["riven.plan.ts"]);
 });
 
@@ -91,7 +91,7 @@ test("check --fix keeps a byte order mark, and does not add assumptions", async 
   const cwd = copyOf("the-last-voter-is-told");
   writeFileSync(join(cwd, "riven.plan.ts"), `\uFEFF${read(cwd, "riven.plan.ts")}${UNORDERED}`);
   const { exitCode, out } = await riven(["check", "--fix"], { cwd });
-  expect({ exitCode, out }).toMatchObject({ exitCode: 0, out: expect.stringContaining("fixed   RVN224") as string });
+  expect({ exitCode, out }).toMatchObject({ exitCode: 0, out: expect.stringContaining("fixed   RVN222") as string });
   expect(read(cwd, "riven.plan.ts")).toMatch(/^\uFEFFimport[^]*hold: true/);
   expect(read(cwd, "protocol.ts")).not.toContain("Determines");
 });

@@ -41,9 +41,9 @@ export function refuseOrders(
   const isIllustrative = ({ kind, handler, span }: OrderBlocker): boolean =>
     kind !== "state-in-output" && kind === first?.kind && isSend(split, handler, span);
   const diagnostics = [...causes.filter(isIllustrative), ...causes].map((blocker) => refuse(step, split, blocker));
-  const codes = new Set(diagnostics.map(({ code }) => code));
+  const isOneKind = causes.every(({ kind }) => kind === first?.kind);
   const hasQuery = blockers.some((blocker) => isQuery(split, blocker));
-  return { kind: "refused", refusals: diagnostics.slice(0, 1), nearMiss: codes.size === 1 && !hasQuery };
+  return { kind: "refused", refusals: diagnostics.slice(0, 1), nearMiss: isOneKind && !hasQuery };
 }
 
 /**
@@ -104,7 +104,7 @@ export function refuseDivergence(step: DecouplingStep, split: Split, divergence:
     split,
     { handler, span, other: undefined },
     {
-      code: "RVN225",
+      code: "RVN220",
       summary: "the order of arrival is observable",
       label: "this output depends on the order or repetition of messages",
       note: `for some messages, \`${step.component}\` produces this output when it runs ${print(divergence.more)}, but not as often when it runs ${print(divergence.fewer)}.`,
@@ -126,7 +126,7 @@ function report(
   const { component, hold } = step;
   const name = originalOf(split, handler);
   const moved = split.slices[0]?.fragment;
-  const alternative = hold === undefined && code !== "RVN203" && code !== "RVN212" ? `, or ${addHold(component)}` : "";
+  const alternative = hold === undefined && code !== "RVN201" && code !== "RVN212" ? `, or ${addHold(component)}` : "";
   return createDiagnostic(code, cannotMove(moved?.field ?? name, component, summary), span, {
     label,
     related: [
@@ -150,10 +150,10 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         help: "store the senders' ids in a `Set` and compare its size",
       };
     case "not-a-join":
-      return { code: "RVN219", otherLabel: "the conflicting write", ...describeWrite(blocker, name, component) };
+      return { code: "RVN218", otherLabel: "the conflicting write", ...describeWrite(blocker, name, component) };
     case "key-repeats":
       return {
-        code: "RVN219",
+        code: "RVN218",
         summary: "a key can be used twice",
         otherLabel: "the entry is written here",
         note: `two activations of \`${name}\` could write one entry of \`${blocker.cell.field}\`. If their forwards reach \`${component}\` in reverse order, the entry keeps the older value.`,
@@ -161,7 +161,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
       };
     case "deletes":
       return {
-        code: "RVN223",
+        code: "RVN218",
         summary: "a deletion races with late forwards",
         label: `this deletes from \`${blocker.cell.field}\``,
         otherLabel: "the entry is also used here",
@@ -171,7 +171,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
     case "state-in-output": {
       const { field } = blocker.cell;
       return {
-        code: "RVN221",
+        code: "RVN220",
         summary: "an output could expose stale state",
         label: `this ${blocker.in} depends on \`${field}\``,
         otherLabel: `\`${field}\` is read here`,
@@ -208,7 +208,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
       const ambiguity = segment?.reason === undefined ? undefined : AMBIGUITIES[segment.reason];
       if (ambiguity !== undefined)
         return {
-          code: "RVN224",
+          code: "RVN222",
           summary: "a compound key is ambiguous",
           label: `this ${blocker.in} depends on ${value}, which cannot be recovered from the key`,
           otherLabel: "the effect runs once per key",
@@ -216,7 +216,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
           help: ambiguity.help,
         };
       return {
-        code: "RVN224",
+        code: "RVN222",
         summary: "an effect depends on which message is last",
         label: `this ${blocker.in} depends on ${value}`,
         otherLabel: key === undefined ? "the effect runs only once" : `the effect runs once per ${key}`,
@@ -227,7 +227,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
     case "edge-triggered": {
       const writer = originalOf(split, blocker.by);
       return {
-        code: "RVN217",
+        code: "RVN220",
         summary: "a wake-up could be lost",
         label: `\`${name}\` tests this condition once per message`,
         otherLabel: `\`${writer}\` can make it true without testing it`,
@@ -237,7 +237,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
     }
     case "order-observed":
       return {
-        code: "RVN225",
+        code: "RVN220",
         summary: "the order of arrival is observable",
         label: `this depends on the insertion order of \`${blocker.cell.field}\``,
         otherLabel: "the order is used here",
@@ -246,7 +246,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
       };
     case "timer":
       return {
-        code: "RVN203",
+        code: "RVN201",
         summary: "a timer depends on message order",
         label: "the last operation decides whether this timer is armed",
         note: `if \`${component}\` receives the forwards that arm and disarm the timer in reverse order, the timer fires after it was cancelled, or never fires.`,
@@ -254,7 +254,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
       };
     case "random":
       return {
-        code: "RVN225",
+        code: "RVN220",
         summary: "an effect is not deterministic",
         label: "this yields a new value each time",
         note: `the state of \`${component}\` must be a function of the set of its messages, but \`${name}\` adds a value of its own.`,

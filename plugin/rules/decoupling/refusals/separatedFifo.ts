@@ -32,7 +32,7 @@ function refuseSeparatedReceivers(step: DecouplingStep, other: OtherComponent): 
   const [a, b] = [stayingHandler.name, movedHandler.name];
   return [
     createDiagnostic(
-      "RVN211",
+      "RVN210",
       cannotMove(b, step.component, `it shares \`@Fifo\` order with \`${a}\``),
       movedHandler.nameSpan,
       {
@@ -60,7 +60,7 @@ export function refuseParkedFifo(
     if (handler === undefined || !isFifo(handler)) return [];
     const request = step.handlers.find((moved) => moved.handler === name)?.request;
     return createDiagnostic(
-      "RVN240",
+      "RVN241",
       cannotMove(name, step.component, "a `@Fifo` message cannot be parked"),
       handler.nameSpan,
       {

@@ -2,7 +2,6 @@
 import { accessesBy, type Footprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { inferMessageFlow } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { findPath } from "../../../analysis/footprints/inferStaleReads.ts";
-import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler, findTimer, type Role } from "../../../model/protocol.ts";
@@ -54,7 +53,7 @@ function refuse(step: DecouplingStep, conflict: Conflict, other: string): Diagno
     `\`${access.handler}\` ${timer === undefined ? `${verbOf(access)} \`${field}\`` : describeTimerUse(role, timer, access)}`;
   const shared = timer === undefined ? `\`${field}\`` : `the timer \`${timer}\``;
   return createDiagnostic(
-    timer === undefined ? codeOf(role, conflict) : "RVN203",
+    "RVN201",
     cannotMove(moved.handler, component, `it shares ${shared} with \`${staying.handler}\``),
     moved.span,
     {
@@ -77,13 +76,6 @@ function describeTimerUse(role: Role, timer: string, { handler, write }: StateAc
   if (write !== "delete") return `arms \`${timer}\``;
   const trigger = findHandler(role, handler)?.trigger;
   return `${trigger?.kind === "after" && trigger.timer === timer ? "handles" : "disarms"} \`${timer}\``;
-}
-
-function codeOf(role: Role, { moved, staying }: Conflict): Code {
-  const kinds = [moved, staying].map(({ handler }) => findHandler(role, handler)?.trigger.kind);
-  if (kinds.includes("every") || kinds.includes("after")) return "RVN203";
-  if (kinds.includes("recover")) return "RVN214";
-  return moved.write !== undefined && staying.write !== undefined ? "RVN201" : "RVN202";
 }
 
 function describeFailure({ protocol, role }: DecouplingStep, { moved, staying }: Conflict): string {

@@ -159,7 +159,7 @@ function reasonOf(
       };
     case "stored-copy":
       return {
-        code: "RVN207",
+        code: "RVN205",
         summary: "it stores a forwarded object",
         span: blocker.effect.span,
         label: `this stores \`${blocker.name}\` in the state`,
@@ -172,7 +172,7 @@ function reasonOf(
       return notSerializable(move, blocker.what, blocker.region.span);
     case "identity":
       return {
-        code: "RVN207",
+        code: "RVN205",
         summary: "it depends on object identity",
         span: blocker.span,
         label: "this compares objects by identity",
@@ -183,7 +183,7 @@ function reasonOf(
       };
     case "changed-copy":
       return {
-        code: "RVN207",
+        code: "RVN205",
         summary: "it changes a forwarded object",
         span: blocker.span,
         label: "this may change an object that the forward carries",
@@ -268,7 +268,7 @@ function notSerializable({ component }: Move, value: Operand | LocalUse, stateme
   const { unserializable } = value.value;
   const nature = unserializable === undefined ? `has type \`${value.type}\`` : `is ${unserializable}`;
   return {
-    code: "RVN207",
+    code: "RVN205",
     summary: `${local === undefined ? "a value" : `\`${local.name}\``} is not serializable`,
     span: "name" in value ? statement : value.span,
     label: local === undefined ? `this ${nature}` : `this uses \`${local.name}\`, which ${nature}`,

@@ -40,7 +40,7 @@ export function explainColumn(step: PartitioningStep, blocker: ColumnBlocker): R
       };
     case "optional":
       return {
-        code: "RVN311",
+        code: "RVN310",
         summary: `the column is optional in \`${name}\``,
         route,
         span,
@@ -150,7 +150,7 @@ function explainForwarded(
   const name = fragments.find((one) => one.name === fragment)?.handler ?? fragment;
   const handler = findHandler(original, name);
   return {
-    code: "RVN307",
+    code: "RVN305",
     summary: `\`${name}\` reads the key from state`,
     span: access?.span ?? handler?.nameSpan ?? original.nameSpan,
     label: "this key comes from state, not from the message",

@@ -33,7 +33,7 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
       const isPassedToEntry = handler?.isPayloadChanged === true && handler.body?.entryUses !== undefined;
       return {
         ...common,
-        code: "RVN306",
+        code: "RVN304",
         summary: `\`${field}\` has a computed key`,
         label: columns.length === 0 ? "this key is computed" : `this key is computed from ${list(columns)}`,
         // An injective function has no collisions, so there is no failure to describe.
@@ -53,7 +53,7 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
       ) {
         return {
           ...common,
-          code: "RVN307",
+          code: "RVN305",
           summary: `a key of \`${field}\` may depend on state`,
           label: "Riven cannot show that this key depends only on the message",
           scenario: [
@@ -65,7 +65,7 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
       return {
         ...common,
         related: [...readOfKey(handler, key, access.span), ...related],
-        code: "RVN307",
+        code: "RVN305",
         summary: `\`${name}\` reads a key of \`${field}\` from state`,
         label: "this key comes from state, not from the message",
         scenario: [
@@ -78,7 +78,7 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
     case "per-element":
       return {
         ...common,
-        code: "RVN308",
+        code: "RVN303",
         summary: `\`${name}\` uses many entries of \`${field}\``,
         label: "this key changes with each element of a collection",
         scenario: [

@@ -51,7 +51,7 @@ export function explainOtherFunction({ access, key, route, other }: Blocker<"oth
   // This access has the requested key, so the other one is at fault.
   if (other !== undefined && quoteKey(key) === quoteKey(route)) {
     return {
-      code: "RVN322",
+      code: "RVN304",
       summary: `\`${field}\` is keyed by a different function`,
       span: other.span,
       label: `this access does not use the key ${quoteKey(route)}`,
@@ -63,7 +63,7 @@ export function explainOtherFunction({ access, key, route, other }: Blocker<"oth
     };
   }
   return {
-    code: "RVN322",
+    code: "RVN304",
     summary: `\`${field}\` is keyed by a different function`,
     span: access.span,
     label: `this access uses the key ${quoteKey(key)}, not ${quoteKey(route)}`,
@@ -103,7 +103,7 @@ export function explainFunctionOfKey(role: Role, { access, key, route, other }: 
 export function explainTwoForms({ access, route, other }: Blocker<"two-forms">): Refusal {
   const { field } = access.cell;
   return {
-    code: "RVN322",
+    code: "RVN304",
     summary: `\`${field}\` is keyed in two ways`,
     route,
     span: access.span,
@@ -150,7 +150,7 @@ function explainCircular(
     "then",
   );
   return {
-    code: "RVN324",
+    code: "RVN323",
     summary: "partitioning could break `@Determines`",
     route,
     span: access.span,
@@ -174,7 +174,7 @@ export function explainUnknownOwner({ access, route }: Blocker<"owner-unknown">)
   const { field } = access.cell;
   const key = quoteKey(route);
   return {
-    code: "RVN325",
+    code: "RVN321",
     summary: `stored keys of \`${field}\` hide their partition`,
     route,
     span: access.span,

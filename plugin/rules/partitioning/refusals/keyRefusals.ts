@@ -86,7 +86,7 @@ export function refuseOpaquePartitioning(
 /** Refuses a component in which no message has a routing key. */
 export function refuseMissingKey(step: PartitioningStep): Diagnostic {
   const refusal: Refusal = {
-    code: "RVN316",
+    code: "RVN305",
     summary: "no message has a column to route by",
     span: step.request ?? step.role.nameSpan,
     label: "only the first partition would be used",
@@ -178,7 +178,7 @@ function explainUnkeyedTimer({ role }: PartitioningStep, access: StateAccess): R
   if (name === undefined) return undefined;
   const fires = findHandler(role, access.handler)?.trigger.kind === "after";
   return {
-    code: "RVN317",
+    code: "RVN301",
     summary: `the timer \`${name}\` has no key`,
     span: access.span,
     label: fires ? `this handler takes no key from \`${name}\`` : `this uses \`${name}\` without a key`,
@@ -483,7 +483,7 @@ function explainWholePayload({ role }: PartitioningStep, { cell, handler, span }
 function explainMessageless({ access, other }: Extract<Blocker, { kind: "timer" }>): Refusal {
   const { field } = access.cell;
   return {
-    code: "RVN314",
+    code: "RVN334",
     summary: `\`${access.handler}\` has no message to take a key from`,
     span: access.span,
     label: `this ${verbOf(access)} \`${field}\`, whose entries would be on several partitions`,

@@ -58,7 +58,7 @@ function refuseSenders(step: PartitioningStep): readonly Diagnostic[] {
 
 export function explainOrderedSend(handler: string): Omit<Refusal, "span"> {
   return {
-    code: "RVN313",
+    code: "RVN312",
     summary: `\`${handler}\` sends to a \`@Fifo\` handler`,
     label: "sends from different partitions are not ordered",
     scenario: [

@@ -7,7 +7,7 @@ import { describeInitialEntries, labelThrow, type Refusal } from "./refusal.ts";
 export function explainRecovery({ handler, span, reason }: RecoveryBlocker, isPeriodic = false): Refusal {
   const { label, consequence, help } = describe(reason);
   return {
-    code: reason.kind === "opaque" ? "RVN315" : isPeriodic ? "RVN334" : "RVN318",
+    code: reason.kind === "opaque" ? "RVN315" : "RVN334",
     summary: `\`${handler}\` cannot ${isPeriodic ? "run on" : "recover"} each partition separately`,
     span,
     label,

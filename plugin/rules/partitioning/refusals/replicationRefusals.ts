@@ -47,7 +47,7 @@ function explainArray(
     .find((name) => state.fields.has(name) && shapeOf(state.role, name)?.kind === "array");
   if (field === undefined) return undefined;
   return {
-    code: reason.kind === "other-entry" ? "RVN334" : "RVN332",
+    code: reason.kind === "other-entry" ? "RVN334" : "RVN302",
     summary: `\`${handler}\` uses the array \`${field}\` as a whole`,
     label: "the elements of an array have no keys by which to divide this",
     scenario: [`each partition would have its own \`${field}\`, and would miss the elements of the others.`],
@@ -159,7 +159,7 @@ function explainReplication(
     case "two-ways":
     case "input":
       return {
-        code: "RVN332",
+        code: "RVN302",
         summary: `\`${handler}\` cannot run on each partition separately`,
         label: COMBINATIONS[reason.kind],
         scenario: [everywhere, "each partition would reach a result of its own, whereas the original node has one."],

@@ -71,7 +71,7 @@ it("refuses a key that may be undefined", () => {
 
 it("refuses a method of a column that may still be null", () => {
   const key = "m.label === undefined ? m.k : m.label!.trim()";
-  expect(codesOf(counter(key), PLAN)).toContain("RVN306");
+  expect(codesOf(counter(key), PLAN)).toContain("RVN304");
 });
 
 it("routes by an exported function that splits at a pattern and returns a template", async () => {

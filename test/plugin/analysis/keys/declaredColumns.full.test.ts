@@ -36,7 +36,7 @@ describe("an entry of a dictionary", () => {
 it.each([
   ["K extends string", []],
   ["K extends string | number", []],
-  ["K extends string | undefined", ["RVN311"]],
+  ["K extends string | undefined", ["RVN310"]],
   ["K extends object", ["RVN310"]],
   ["K", ["RVN310"]],
 ])("decides by its constraint whether a column of the type `%s` is a key", (parameter, codes) => {
@@ -82,14 +82,14 @@ describe("a column claims only what the runtime validates", () => {
 
   it.each([
     ["{ k: string } | { k: string; n: number }", []],
-    ["{ k: string | void }", ["RVN311"]],
-    ["{ k: string } | Record<string, string>", ["RVN311"]],
-    ["{ k: string } | Record<string, never>", ["RVN311"]],
+    ["{ k: string | void }", ["RVN310"]],
+    ["{ k: string } | Record<string, string>", ["RVN310"]],
+    ["{ k: string } | Record<string, never>", ["RVN310"]],
   ])("as a key of %s", (type, codes) => expect(partitioned(type, counted("m.k"))).toEqual(codes));
 
   it("below a column that may be void", () =>
     expect(partitioned("{ o: { k: string } | void }", counted("(m.o as { k: string } | undefined)?.k"), "o.k")).toEqual(
-      ["RVN311"],
+      ["RVN310"],
     ));
 
   it("in a variant that has a member with a branded tag", () => {

@@ -31,6 +31,6 @@ test.each([
 ])("%s is refused although the proof accepts everything", (name) => {
   const { errors } = checkFixture(readFixture(name));
   expect(errors.map(({ code, label }) => `${code} ${label ?? ""}`)).toEqual([
-    "RVN225 this output depends on the order or repetition of messages",
+    "RVN220 this output depends on the order or repetition of messages",
   ]);
 });

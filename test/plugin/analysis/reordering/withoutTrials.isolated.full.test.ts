@@ -15,10 +15,10 @@ test.each([
   ["preset-false-entry-is-never-marked", "RVN220"],
   ["property-exists-or-is-set-for-a-share-of-five", "RVN220"],
   ["row-made-with-a-member-counts-exactly", "RVN220"],
-  ["snapshot-counted-for-a-share-of-five", "RVN217"],
+  ["snapshot-counted-for-a-share-of-five", "RVN220"],
   ["sum-of-a-missing-row-for-a-share-of-five", "RVN220"],
-  ["whole-message-relayed-with-further-properties", "RVN224"],
-  ["whole-message-with-further-properties", "RVN224"],
+  ["whole-message-relayed-with-further-properties", "RVN222"],
+  ["whole-message-with-further-properties", "RVN222"],
 ])("the proof alone refuses %s", (name, code) => {
   expect(codesOf(name)).toEqual([code]);
 });
@@ -34,7 +34,7 @@ test.each([
 });
 
 test.each([
-  ["number", ["RVN219"]],
+  ["number", ["RVN218"]],
   ["string", []],
 ])("the proof decides a shared dependency whose key is printed from a string and from a %s", (type, codes) => {
   const once =
@@ -96,8 +96,8 @@ test.each([
 
 test.each([
   ["a.b", "{ a: { b: string } }", "m.a.b", []],
-  ["a.b", '{ a: { b: string }; "a.b": string }', 'm["a.b"]', ["RVN224"]],
-  ["from.id", "{ from: { id: string } }", "m.from.id", ["RVN224"]],
+  ["a.b", '{ a: { b: string }; "a.b": string }', 'm["a.b"]', ["RVN222"]],
+  ["from.id", "{ from: { id: string } }", "m.from.id", ["RVN222"]],
 ])("the proof decides whether a dependency of %s in %s covers %s", (column, type, value, codes) => {
   const handler = noteOnce("put", `{ slot: string } & ${type}`, "m.slot", value);
   expect(codesOfDesk(`@Determines("slot", "${column}") ${handler}`)).toEqual(codes);

@@ -147,11 +147,11 @@ describe("a service with dates, sets and timers", () => {
   it.each([
     [BY_TIME + change("room.at = m.n / m.n"), "RVN335"],
     [BY_TIME + change('this.rooms.set(m.key, { ...room, id: "" })'), "RVN335"],
-    ["@Ask() count() { let n = 1; for (const _ of this.rooms) n++; return n; }", "RVN332"],
+    ["@Ask() count() { let n = 1; for (const _ of this.rooms) n++; return n; }", "RVN302"],
     [BY_DATE + change("room.since = new Date(m.n)"), "RVN335"],
     [AS_TEXT + change("room.since = new Date(m.n)"), "RVN337"],
     ["@Ask() age() { return [...this.rooms.values()].reduce((sum, room) => sum + room.at / 3, 0); }", "RVN335"],
-    ["@Ask() pairs() { let n = 0; for (const _ of this.rooms) n += this.rooms.size; return n; }", "RVN332"],
+    ["@Ask() pairs() { let n = 0; for (const _ of this.rooms) n += this.rooms.size; return n; }", "RVN302"],
     ["@On() keep(): void { for (const timer of this.timers.values()) { clearTimeout(timer); break; } }", "RVN334"],
   ])("refuses `%s`", (handlers, code) => expect(codesOf(ROOMS + handlers, BY_KEY)).toEqual([code]));
 });

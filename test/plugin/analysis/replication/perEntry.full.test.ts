@@ -181,7 +181,7 @@ it.each(
   }),
 )("refuses %s", (_, body) => {
   const { errors } = compile(recover(body));
-  expect(errors).toEqual([expect.stringMatching(/^RVN318/)]);
+  expect(errors).toEqual([expect.stringMatching(/^RVN334/)]);
 });
 
 it.each([

@@ -178,7 +178,7 @@ describe("a sort by a property of copied entries", () => {
   it("is total if a handler sets another property", () => expect(labelsOf('updated.note = "x"', BY_ID)).toEqual([]));
 
   it.each(['updated.id = "x"', 'updated[m.status as "id"] = "x"'])("may tie after `%s`", (change) =>
-    expect(labelsOf(change, BY_ID)).toEqual([expect.stringMatching(/RVN33\d/)]),
+    expect(labelsOf(change, BY_ID)).toEqual([expect.stringMatching(/RVN335/)]),
   );
 
   it("is not said to tie if it uses `localeCompare` before the key", () =>

@@ -109,5 +109,5 @@ it.each([
       const batch = ${batch}; this.n += JSON.stringify(batch).length + m.key.length; this.batches.push(batch);
     }
     @On() amend(m: { key: string }, from: Ref<Client>): void { this.batches[0]?.${change}; from.got({ text: m.key }); }`;
-  expect(codesOf(members, '{ out: { moves: ["batches", "amend"], hold: true } }')).toEqual(["RVN207"]);
+  expect(codesOf(members, '{ out: { moves: ["batches", "amend"], hold: true } }')).toEqual(["RVN205"]);
 });

@@ -58,7 +58,7 @@ it.each([
   ],
 ])("refuses %s with %s changed to %s", (name, before, after, at, label) => {
   const checked = checkFixture({ files: twinOf(name, before, after) });
-  expect(findMismatches(checked, [{ code: "RVN219", at }])).toEqual([]);
+  expect(findMismatches(checked, [{ code: "RVN218", at }])).toEqual([]);
   expect(checked.errors[0]?.label).toContain(label);
 });
 

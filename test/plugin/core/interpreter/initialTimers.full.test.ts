@@ -209,12 +209,12 @@ describe("a decoupled role", () => {
   });
 
   it("keeps an interval with the state that it sweeps", () => {
-    expect(codesOf(TWO_CACHES, '{ rest: { moves: ["other"] } }', CACHE)).toEqual(["RVN203"]);
+    expect(codesOf(TWO_CACHES, '{ rest: { moves: ["other"] } }', CACHE)).toEqual(["RVN201"]);
   });
 
   it("keeps a timer with the handler that clears it", () => {
     const members = `private t = setInterval(() => { ${TELL} }, 9); @On() stop(): void { clearInterval(this.t); }`;
-    expect(codesOf(members, '{ rest: { moves: ["stop"] } }')).toEqual(["RVN203"]);
+    expect(codesOf(members, '{ rest: { moves: ["stop"] } }')).toEqual(["RVN201"]);
   });
 
   it.each(["go", "constructor#1"])("moves no statement of %s that a callback runs", (handler) => {

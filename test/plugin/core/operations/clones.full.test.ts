@@ -26,7 +26,7 @@ it("accepts a repository that clones what it saves and loads", () =>
 it.each(["job.id = job.next;", 'if (job.at > 0) job.id += "x";', "Object.assign(job, { id: job.next });"])(
   "refuses to save a clone after `%s`",
   (change) => {
-    expect(codesOf(repository(change), PLAN, JOB)).toEqual(["RVN307"]);
+    expect(codesOf(repository(change), PLAN, JOB)).toEqual(["RVN305"]);
   },
 );
 

@@ -58,8 +58,8 @@ describe("a plan", () => {
 
   it.each([
     ["RVN303", '@On({ parameters: ["a", "b"] }) copy(a: string, b: string): void { this.counts.set(b, this.get(a)); }'],
-    ["RVN311", '@On({ parameters: ["key"] }) set(key?: string): void { this.counts.set(key!, 1); }'],
-    ["RVN311", '@On({ parameters: ["key"] }) set(key: string | null = ""): void { this.counts.set(key!, 1); }'],
+    ["RVN310", '@On({ parameters: ["key"] }) set(key?: string): void { this.counts.set(key!, 1); }'],
+    ["RVN310", '@On({ parameters: ["key"] }) set(key: string | null = ""): void { this.counts.set(key!, 1); }'],
   ])("is refused with %s for `%s`", (code, member) => {
     expect(codesOf(`${COUNTS} ${member}`, ANY_KEY)).toEqual([code]);
   });

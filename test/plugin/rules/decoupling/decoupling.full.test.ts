@@ -91,19 +91,19 @@ describe("mutually independent decoupling", () => {
 
   it("refuses to separate a reader, and notes that the write can cause the read", () => {
     const applied = applySource(lockServer, `plan(Locks, { checking: { moves: ["check"] } })`);
-    expect(only(applied)).toMatchObject({ code: "RVN202", at: "this.holders.get(m.id)" });
+    expect(only(applied)).toMatchObject({ code: "RVN201", at: "this.holders.get(m.id)" });
     expect(applied.diagnostics[0]?.scenario[0]).toContain("a message from `acquire` caused it to run");
   });
 
   it("refuses to separate a writer from a reader that stays", () => {
     expect(only(applySource(lockServer, `plan(Locks, { asking: { moves: ["ask"] } })`))).toMatchObject({
-      code: "RVN202",
+      code: "RVN201",
     });
   });
 
   it("reports a conflict between two new components only once", () => {
     const applied = applySource(lockServer, `plan(Locks, { a: { moves: ["ask"] }, b: { moves: ["answer"] } })`);
-    expect(codesOf(applied)).toEqual(["RVN202"]);
+    expect(codesOf(applied)).toEqual(["RVN201"]);
   });
 
   it("refuses to separate a timer from the state that it guards", () => {
@@ -115,7 +115,7 @@ describe("mutually independent decoupling", () => {
   @Every(100) expire(): void { this.now += 1; for (const [id, until] of this.until) if (until < this.now) this.until.delete(id); }
 }`;
     expect(only(applySource(leases, `plan(Leases, { reaper: { moves: ["expire"] } })`))).toMatchObject({
-      code: "RVN203",
+      code: "RVN201",
     });
     const together = applySource(leases, `plan(Leases, { all: { moves: ["expire", "renew"] } })`);
     expect(together.diagnostics).toEqual([]);
@@ -196,7 +196,7 @@ describe("mutually independent decoupling", () => {
 }`;
 
   it("keeps the @Fifo handlers of a class together", () => {
-    expect(only(applySource(log, `plan(Log, { cutter: { moves: ["truncate"] } })`)).code).toBe("RVN211");
+    expect(only(applySource(log, `plan(Log, { cutter: { moves: ["truncate"] } })`)).code).toBe("RVN210");
     expect(applySource(log, `plan(Log, { log: { moves: ["append", "truncate"] } })`).diagnostics).toEqual([]);
     expect(applySource(log, `plan(Log, { noter: { moves: ["note"] } })`).diagnostics).toEqual([]);
   });
@@ -233,7 +233,7 @@ describe("mutually independent decoupling", () => {
   @On() up(m: { by: number }): void { this.n += m.by; }
   @On() look(m: { by: number }): void { const unused = this.n; }
 }`;
-    expect(only(applySource(dead, `plan(Dead, { looker: { moves: ["look"] } })`)).code).toBe("RVN202");
+    expect(only(applySource(dead, `plan(Dead, { looker: { moves: ["look"] } })`)).code).toBe("RVN201");
   });
 });
 
@@ -378,7 +378,7 @@ describe("functional decoupling", () => {
 
   it("refuses a statement that may compare objects by identity", () => {
     const body = `@On() go(m: { id: string; all: readonly { n: number }[] }): void { const best = m.all[0]; this.n += best?.n ?? 0; for (const one of m.all) this.members.at(m.id).vote({ id: m.id, n: one === best ? 1 : 0 }); }`;
-    expect(only(applySource(withGo(body), OUT)).code).toBe("RVN207");
+    expect(only(applySource(withGo(body), OUT)).code).toBe("RVN205");
     const hoisted = body
       .replace("one === best ? 1 : 0", "one.n === 3 ? 1 : 0")
       .replace("const best = m.all[0]; this.n += best?.n ?? 0;", "");
@@ -430,7 +430,7 @@ describe("functional decoupling", () => {
       `@On() go(m: { id: string }): void { this.n += 1; this.members.ids.forEach((id) => this.members.at(id).vote({ id: m.id, n: Number(BigInt(m.id)) })); }`,
     ],
     [
-      "RVN207",
+      "RVN205",
       "tell(1);",
       `@On() go(m: { id: string }): void { const tell = (n: number): void => { for (const p of this.members) p.vote({ id: m.id, n }); }; this.n += 1; tell(1); }`,
     ],

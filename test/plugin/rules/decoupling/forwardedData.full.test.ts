@@ -28,7 +28,7 @@ it.each([
 });
 
 it.each([
-  ["Reflect.construct(URL, [text])", ["RVN207"]],
+  ["Reflect.construct(URL, [text])", ["RVN205"]],
   ["({ pathname: text })", []],
 ])("forwards the result of a pure function only if it is known to be plain data: %s", (result, codes) => {
   const files = {

@@ -51,7 +51,7 @@ it.each([
     `plan(Ferry, { ramp: { moves: ["permits", "board"${moves}] } })`,
   );
   expect(applied.diagnostics.map(({ code, span }) => [code, textAt(applied.protocol, span)])).toEqual([
-    ["RVN217", `this.permits.has(${boarding})`],
+    ["RVN220", `this.permits.has(${boarding})`],
   ]);
 });
 

@@ -116,9 +116,9 @@ describe("monotonic decoupling", () => {
       "from.ok({ id: m.id });",
       ["votes"],
     ],
-    ["RVN217", "a writer that does not test the threshold", untested, TALLY, ["votes", "done"]],
+    ["RVN220", "a writer that does not test the threshold", untested, TALLY, ["votes", "done"]],
     [
-      "RVN224",
+      "RVN222",
       "a payload that the key does not determine",
       TALLY.replace("done({ id: m.id })", "done({ id: m.voter })"),
       TALLY.replace("done({ id: m.id })", "done({ id: m.voter })"),

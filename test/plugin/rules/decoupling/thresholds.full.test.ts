@@ -8,7 +8,7 @@ const sliced = (name: string, type: string, body: string): string =>
 
 it.each([
   ["readers", "writers", []],
-  ["writers", "readers", ["RVN219"]],
+  ["writers", "readers", ["RVN218"]],
 ])("compares the lists of two loops across handlers: %s, then %s", (outer, inner, codes) => {
   const top = `const FAULTS = 2;
     const pair = injective((k: string, x: string, y: string): string => JSON.stringify([k, x, y]));

@@ -394,7 +394,7 @@ it.each<[title: string, codes: string[], ...edits: Edit[]]>([
   ["both loans", []],
   ["one of two loans", ["RVN360"], borrows('"accept"')],
   ["an unknown handler", ["RVN450"], borrows('"acept"')],
-  ["no loan", ["RVN330", "RVN332"], WITHOUT_LOANS],
+  ["no loan", ["RVN330", "RVN302"], WITHOUT_LOANS],
 ])("reports for a plan that names %s the codes %j", (_, codes, ...edits) => {
   expect(build(ACCEPTOR, edits).codes).toEqual(codes);
 });

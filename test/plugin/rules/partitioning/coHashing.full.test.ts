@@ -215,13 +215,13 @@ describe("co-hashing", () => {
       '"id"',
     ],
     [
-      "RVN306",
+      "RVN304",
       "this.store.set(",
       "@On() put(m: { id: string }): void { this.store.set(m.id.slice(0, 2), 1); }",
       '"id"',
     ],
     [
-      "RVN307",
+      "RVN305",
       "this.store.set(",
       `private readonly owner = new Map<string, string>();
   @On() own(m: { id: string; owner: string }): void { this.owner.set(m.id, m.owner); }
@@ -229,13 +229,13 @@ describe("co-hashing", () => {
       '"id"',
     ],
     [
-      "RVN308",
+      "RVN303",
       "this.store.set(id, 1)",
       `@On() put(m: { id: string; ids: readonly string[] }): void { for (const id of m.ids) this.store.set(id, 1); }`,
       '"id"',
     ],
     [
-      "RVN308",
+      "RVN303",
       "this.store.set(c.id, 1)",
       `@On() put(m: { id: string }): void { for (const c of this.clients) this.store.set(c.id, 1); }`,
       '"id"',
@@ -253,26 +253,26 @@ describe("co-hashing", () => {
       '"id"',
     ],
     [
-      "RVN311",
+      "RVN310",
       "m: { id?: string }",
       `@On() put(m: { id?: string }): void { if (m.id !== undefined) this.store.set(m.id, 1); }`,
       '"id"',
     ],
     ["RVN312", "put", `@Fifo() @On() put(m: { id: string }): void { this.store.set(m.id, 1); }`, '"id"'],
     [
-      "RVN314",
+      "RVN334",
       "this.store.delete(",
       `@On() put(m: { id: string }): void { this.store.set(m.id, 1); } @Every(10) expire(): void { this.store.delete("old"); }`,
       '"id"',
     ],
     [
-      "RVN314",
+      "RVN334",
       'this.store.set("first", 0)',
       `@On() put(m: { id: string }): void { this.store.set(m.id, 1); } @OnStart() begin(): void { this.store.set("first", 0); }`,
       '"id"',
     ],
     ["RVN315", "Symbol(m.id)", `@On() put(m: { id: string }): void { Symbol(m.id); }`, '"id"'],
-    ["RVN316", "", `@Every(10) tick(): void { this.seq += 1; }`, undefined],
+    ["RVN305", "", `@Every(10) tick(): void { this.seq += 1; }`, undefined],
     [
       "RVN301",
       "this.seq",
@@ -294,13 +294,13 @@ describe("co-hashing", () => {
     ],
     [
       "each of two places",
-      ["RVN301 this.seq += 1", "RVN308 this.store.set(id, 1)"],
+      ["RVN301 this.seq += 1", "RVN303 this.store.set(id, 1)"],
       `@On() put(m: { id: string }): void { if (Math.random() < 0.5) this.seq += 1; }
   @On() all(m: { ids: readonly string[] }): void { for (const id of m.ids) this.store.set(id, 1); }`,
     ],
     [
       "two places of which one can be replicated",
-      ["RVN308 this.store.set(id, 1)"],
+      ["RVN303 this.store.set(id, 1)"],
       `@On() put(m: { id: string }): void { this.seq += 1; }
   @On() all(m: { ids: readonly string[] }): void { for (const id of m.ids) this.store.set(id, 1); }`,
     ],
@@ -326,7 +326,7 @@ describe("co-hashing", () => {
   it("refuses to partition sends that have no key", () => {
     const source = node("@Every(9) tick(): void { this.seq += 1; for (const c of this.clients) c.count({ n: 1 }); }");
     const applied = applySource(source, `plan(Node, { out: { moves: ["tick -> Client.count"], into: 2 } })`);
-    expect(refusedBy(applied).map((text) => text.slice(0, 6))).toEqual(["RVN316"]);
+    expect(refusedBy(applied).map((text) => text.slice(0, 6))).toEqual(["RVN305"]);
   });
 
   it("states each fact of the proof once", () => {
@@ -391,7 +391,7 @@ describe("co-hashing", () => {
 }
 @Role() export class Replica { private last = ""; @Fifo() @On() apply(m: { slot: string }): void { this.last = m.slot; } }`;
     const applied = applySource(source, `plan(Leader, { main: { by: "slot", into: 3 } })`);
-    expect(refusedBy(applied)).toEqual(["RVN313 r.apply({ slot: m.slot })"]);
+    expect(refusedBy(applied)).toEqual(["RVN312 r.apply({ slot: m.slot })"]);
   });
 
   it("accepts per-key counters and per-key subscriber sets", () => {

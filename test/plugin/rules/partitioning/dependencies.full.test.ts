@@ -118,7 +118,7 @@ describe("dependencies", () => {
   @On() put(m: { a: string; b: string }): void { this.values.set(m.a, "x"); this.stored.set(JSON.stringify([m.a, m.b]), "x"); }`;
     const applied = applySource(source(body, ""), `plan(Node, { node: { by: "a", into: 3 } })`);
     expect(applied.diagnostics.map(({ code, span }) => [code, textAt(applied.protocol, span)])).toEqual([
-      ["RVN325", 'this.stored.set(JSON.stringify([m.a, m.b]), "x")'],
+      ["RVN321", 'this.stored.set(JSON.stringify([m.a, m.b]), "x")'],
     ]);
     expect(applied.diagnostics[0]?.label).toContain("cannot extract `a`");
   });
@@ -126,7 +126,7 @@ describe("dependencies", () => {
   it("routes by a function of the key", () => {
     const body = `@On() put(m: { value: string }): void { this.values.set(m.value, "x"); this.counts.set(hash(m.value), 1); }`;
     expect(routes(body)).toEqual({ put: "hash(value)" });
-    expect(codes(body, '"value"')).toEqual(["RVN306"]);
+    expect(codes(body, '"value"')).toEqual(["RVN304"]);
   });
 
   it("treats a column as a function of another if all senders compute it", () => {
@@ -135,9 +135,9 @@ describe("dependencies", () => {
       @On() enter(m: { text: string }): void { this.node.keep({ text: m.text, mark: hash(m.text) }); } }`;
     expect(routes(body, '"mark"', frontend)).toEqual({ keep: "mark" });
     const careless = frontend.replace("hash(m.text) }", "m.text.length }");
-    expect(codes(body, '"mark"', careless)).toEqual(["RVN306"]);
+    expect(codes(body, '"mark"', careless)).toEqual(["RVN304"]);
     const lazy = frontend.replace("hash(m.text) }", 'hash("" + m.text.slice(1)) }');
-    expect(codes(body, '"mark"', lazy)).toEqual(["RVN306"]);
+    expect(codes(body, '"mark"', lazy)).toEqual(["RVN304"]);
   });
 
   it("infers no equation from external senders or from state", () => {
@@ -166,7 +166,7 @@ describe("dependencies", () => {
       "a segment that is a number in one handler and a string in another",
       '@On() put(m: { a: number }): void { this.values.set(`k${m.a}`, ""); this.counts.set(m.a, 1); } @On() drop(m: { a: string }): void { this.values.delete(`k${m.a}`); this.counts.delete(m.a); }',
       '"a"',
-      "RVN306",
+      "RVN304",
     ],
   ])("refuses %s", (_, body, by, code) => {
     expect(codes(body, by)).toEqual([code]);
@@ -177,7 +177,7 @@ describe("dependencies", () => {
     expect(routes(vip)).toEqual({ put: 'vip ? "vip" : region' });
     const region = `@On() put(m: { region?: string }): void { this.values.set(m.region ?? "eu", "x"); }`;
     expect(routes(region, '(m) => m.region ?? "eu"')).toEqual({ put: 'region ?? "eu"' });
-    expect(codes(region, '"region"')).toEqual(["RVN311"]);
+    expect(codes(region, '"region"')).toEqual(["RVN310"]);
   });
 
   it("does not treat an uncertain choice as a conditional expression", () => {
@@ -216,7 +216,7 @@ describe("dependencies", () => {
     const body = `@On() put(m: { text: string }): void { this.values.set(m.text.split(":").length, "x"); }`;
     expect(codes(body, '(m) => m.text.split(":").length')).toEqual(["RVN320"]);
     const other = `@On() put(m: { value: string }): void { this.values.set(hash(m.value), "x"); }`;
-    expect(codes(other, "(m) => m.value.length")).toEqual(["RVN322"]);
+    expect(codes(other, "(m) => m.value.length")).toEqual(["RVN304"]);
   });
 
   it("refuses an unexported function", () => {

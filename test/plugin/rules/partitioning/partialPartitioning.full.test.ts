@@ -90,23 +90,23 @@ describe("seals", () => {
   });
 
   it.each([
-    ["from.keys({ slots: [this.log.size] });", "RVN332"],
-    ["from.keys({ slots: [0, ...this.log.keys()] });", "RVN332"],
-    ["from.keys({ slots: [...this.log.keys()].slice(0, 1) });", "RVN332"],
-    ["const [first] = [...this.log.keys()]; from.keys({ slots: [first ?? 0] });", "RVN332"],
+    ["from.keys({ slots: [this.log.size] });", "RVN302"],
+    ["from.keys({ slots: [0, ...this.log.keys()] });", "RVN302"],
+    ["from.keys({ slots: [...this.log.keys()].slice(0, 1) });", "RVN302"],
+    ["const [first] = [...this.log.keys()]; from.keys({ slots: [first ?? 0] });", "RVN302"],
     ["from.keys({ slots: [...this.log.keys()] });", "RVN335"],
     ["from.map({ all: this.log });", "RVN335"],
     ["from.record({ all: Object.fromEntries(this.log) });", "RVN335"],
     ["from.map({ all: new Map([...this.log].sort((a, b) => (a[0] % 2) - (b[0] % 2))) });", "RVN335"],
-    ["from.keys({ slots: [...this.log.values()].map((e, i) => i) });", "RVN332"],
+    ["from.keys({ slots: [...this.log.values()].map((e, i) => i) });", "RVN302"],
     ["if (this.log.has(3)) from.no({ ballot: 1 });", "RVN30"],
-    ["if (this.log.size > 3) from.no({ ballot: 1 });", "RVN332"],
+    ["if (this.log.size > 3) from.no({ ballot: 1 });", "RVN302"],
     ["let n = 0; for (const _ of this.log) n = 7; from.no({ ballot: n });", "RVN33"],
-    ["const r = { ballot: 0 }; for (const _ of this.log) r.ballot = 5; from.no(r);", "RVN332"],
+    ["const r = { ballot: 0 }; for (const _ of this.log) r.ballot = 5; from.no(r);", "RVN302"],
     ["for (const slot of this.log.keys()) { if (slot > 3) break; this.log.delete(slot); }", "RVN334"],
     ["for (const slot of [...this.log.keys()]) this.log.delete(slot - 1);", "RVN334"],
     ["for (const slot of this.log.keys()) this.log.delete(slot - 1);", "RVN301"],
-    ["for (const slot of this.log.keys()) this.ballot = slot;", "RVN332"],
+    ["for (const slot of this.log.keys()) this.ballot = slot;", "RVN302"],
   ])("refuses %s", (prepare, code) => {
     const diagnostics = refused(acceptor(prepare));
     expect(diagnostics.length).toBeGreaterThan(0);
@@ -124,7 +124,7 @@ it("sends one message per entry from the owning partition, and deletes entries b
 });
 
 it("refuses a message that is sent both once and per entry", () => {
-  expect(refused(acceptor("for (const e of this.log.values()) from.no({ ballot: e.ballot });"))[0]).toContain("RVN332");
+  expect(refused(acceptor("for (const e of this.log.values()) from.no({ ballot: e.ballot });"))[0]).toContain("RVN302");
 });
 
 it("refuses the textbook acceptor, which raises its ballot in a keyed handler", () => {

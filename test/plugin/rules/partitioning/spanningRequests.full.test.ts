@@ -269,21 +269,21 @@ it.each([
   [
     "counts distinct values",
     `kinds(): number { return new Set(${ALL}.map((r) => r.seats)).size; }`,
-    "RVN332",
+    "RVN302",
     "this.rooms",
   ],
-  ["adds a constant to a count", "next(): number { return this.rooms.size + 1; }", "RVN332", "this.rooms.size"],
-  ["returns a page", `page(): Room[] { return ${ALL}.${BY_ID}.slice(0, 1); }`, "RVN332", "this.rooms"],
+  ["adds a constant to a count", "next(): number { return this.rooms.size + 1; }", "RVN302", "this.rooms.size"],
+  ["returns a page", `page(): Room[] { return ${ALL}.${BY_ID}.slice(0, 1); }`, "RVN302", "this.rooms"],
   ...[
     ["counts from 1", "let n = 1; for (const _ of this.rooms) n++;"],
     ["stops counting", "let n = 0; for (const _ of this.rooms) { n++; break; }"],
     ["caps a count", "let n = 0; for (const _ of this.rooms) if (n < 1) n++;"],
     ["counts pairs", "let n = 0; for (const _ of this.rooms) for (const __ of this.rooms) n++;"],
-  ].map(([name = "", code = ""]) => [name, `count(): number { ${code} return n; }`, "RVN332", "this.rooms"]),
+  ].map(([name = "", code = ""]) => [name, `count(): number { ${code} return n; }`, "RVN302", "this.rooms"]),
   [
     "returns a count or a constant",
     "count(m: { real: boolean }): number { return m.real ? this.rooms.size : 1; }",
-    "RVN332",
+    "RVN302",
     "this.rooms.size",
   ],
   ...[
@@ -293,10 +293,10 @@ it.each([
   ].map(([name = "", other = ""]) => [
     name,
     `count(m: { real: boolean; n: number }): { n: number } { return m.real ? { n: this.rooms.size } : ${other}; }`,
-    "RVN332",
+    "RVN302",
     "this.rooms.size",
   ]),
-  ["tests for emptiness", "isEmpty(): boolean { return this.rooms.size === 0; }", "RVN332", "this.rooms.size"],
+  ["tests for emptiness", "isEmpty(): boolean { return this.rooms.size === 0; }", "RVN302", "this.rooms.size"],
   [
     "puts a count into an error",
     "reset(m: { force: boolean }): void { if (!m.force) throw new Error(String(this.rooms.size)); this.rooms.clear(); }",
@@ -434,7 +434,7 @@ it("blames a key that one entry supplies for another, and not the request that c
     @Ask() follow(m: { id: string }): string | undefined { return this.links.get(this.links.get(m.id) ?? ""); }
     @Ask() reset(): void { this.links.clear(); }`;
   const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 3 } }'));
-  expect(errors.map(({ code }) => code)).toEqual(["RVN307"]);
+  expect(errors.map(({ code }) => code)).toEqual(["RVN305"]);
 });
 
 it.each(["room.seats", "room.seats > 1 ? room.id : room.seats", "[room.id].slice(1)"])(
@@ -458,7 +458,7 @@ describe("a request that can run on every partition is not blamed", () => {
     const members = `${LIST} @Ask() drop(m: { id: string }): void { this.rooms.delete(m.id); }
     @OnRecover() resume(): void { for (const id of this.rooms.keys()) { setTimeout(() => this.rooms.delete(id), 10); if (id === "a") break; } }`;
     const [error, ...others] = checkFixture(service("recovers", members, { durable: true })).errors;
-    expect([error?.code, others]).toEqual(["RVN318", []]);
+    expect([error?.code, others]).toEqual(["RVN334", []]);
     expect(error?.label).toBe("this ends the loop");
   });
 
@@ -586,7 +586,7 @@ describe("a count in nested loops", () => {
     ["for (const at of users.values()) { n++; if (at < m.before) return n; }"],
     ["for (const at of users.values()) n++;", "1"],
   ])("is refused: %s", (body, initial = "0") => {
-    expect(codesOf(counting(body, initial), PLAN)).toEqual(["RVN332"]);
+    expect(codesOf(counting(body, initial), PLAN)).toEqual(["RVN302"]);
   });
 
   it("is refused if it adds numbers that may be fractions", () => {

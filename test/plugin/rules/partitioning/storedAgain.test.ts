@@ -27,6 +27,6 @@ interface Cart { user: string; next: string; item: { n: number }; last: { n: num
 
 it("blames a store under a key from the state, and not the uses of the stored object", () => {
   expect(refusals("this.carts.set(cart.next, cart); cart.item.n += 1;")).toEqual([
-    ["RVN307", "this.carts.set(cart.next, cart)"],
+    ["RVN305", "this.carts.set(cart.next, cart)"],
   ]);
 });

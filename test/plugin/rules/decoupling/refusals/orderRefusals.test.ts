@@ -41,9 +41,9 @@ function refuse(...blockers: readonly OrderBlocker[]): ReturnType<typeof refuseO
 }
 
 it.each<[string, string, OrderBlocker, OrderBlocker]>([
-  ["a varying payload before the markers that vary with it", "RVN224", marked("something else"), ofKey],
-  ["conflicting markers before an edge-triggered condition", "RVN219", tested, marked("something else")],
-  ["an edge-triggered condition before the markers that follow from it", "RVN217", marked("nothing"), tested],
+  ["a varying payload before the markers that vary with it", "RVN222", marked("something else"), ofKey],
+  ["conflicting markers before an edge-triggered condition", "RVN218", tested, marked("something else")],
+  ["an edge-triggered condition before the markers that follow from it", "RVN220", marked("nothing"), tested],
 ])("reports %s", (_what, code, later, first) => {
   expect(refuse(later, first).code).toBe(code);
 });
@@ -56,8 +56,8 @@ it("prefers a send to its done marker only if both have the same kind of blocker
 
 it("gives timers and random draws different codes", () => {
   const one = { ...at, other: undefined };
-  expect(refuse({ ...one, kind: "timer" }).code).toBe("RVN203");
-  expect(refuse({ ...one, kind: "random" }).code).toBe("RVN225");
+  expect(refuse({ ...one, kind: "timer" }).code).toBe("RVN201");
+  expect(refuse({ ...one, kind: "random" }).code).toBe("RVN220");
 });
 
 it.each(["payload", "destination", "key", "value", "timer"] as const)(

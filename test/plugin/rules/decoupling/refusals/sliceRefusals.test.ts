@@ -29,7 +29,7 @@ it.each([
       this.n += pattern.source.length;
       this.members.at(m.id).vote({ id: m.id, n: pattern.test(m.id) ? 1 : 0 });
     }`,
-    "RVN207",
+    "RVN205",
     "`pattern` is not serializable",
     "use plain data",
   ],

@@ -9,7 +9,7 @@ it("marks the access whose key differs from that of the plan", () => {
     @Ask() create(m: { id: string }): void { this.rooms.set(m.id, 1); }
     @Ask() get(m: { id: string }): number { return this.rooms.get(m.id.toUpperCase()) ?? 0; }`;
   expect(refusalsOf(members, "{ main: { by: (m) => m.id.toUpperCase(), into: 3 } }")).toEqual([
-    'RVN322 at "this.rooms.set(m.id, 1)"',
+    'RVN304 at "this.rooms.set(m.id, 1)"',
   ]);
 });
 
@@ -30,7 +30,7 @@ it.each([
     @On() see(m: { id: string; item: string }): void { this.seen.add(${key}); }`;
   const [error] = checkFixture(serverFixture(members('m.id + ":" + m.item'), BY_ID)).errors;
   expect([error?.code, error?.help?.includes("JSON.stringify")]).toEqual(["RVN321", isAdvised]);
-  expect(codesOf(members("JSON.stringify([m.id, m.item])"), BY_ID)).toEqual(isAdvised ? [] : ["RVN325"]);
+  expect(codesOf(members("JSON.stringify([m.id, m.item])"), BY_ID)).toEqual(isAdvised ? [] : ["RVN321"]);
 });
 
 it("blames the handler whose key includes the clock, also if the plan names no key", () => {

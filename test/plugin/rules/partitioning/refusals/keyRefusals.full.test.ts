@@ -86,7 +86,7 @@ it.each([
 
 it("describes no collision for an injective function", () => {
   const put = (key: string): string => `@On() put(m: { a: string; b: string }): void { this.store.set(${key}, 1); }`;
-  expect(refuse(put("tag(m.a)"), '"b"')).toMatchObject({ code: "RVN306", scenario: [] });
+  expect(refuse(put("tag(m.a)"), '"b"')).toMatchObject({ code: "RVN304", scenario: [] });
   expect(refuse(put("m.a.trim()"), '"b"').scenario[0]).toContain("compute the same key");
 });
 
@@ -103,7 +103,7 @@ it("names the handler that reads the key from state before it forwards", () => {
   }
 }`;
   const { diagnostics } = applySource(source, `plan(Foreman, { ledger: { moves: ["steps"], into: 2 } })`);
-  const forwarded = diagnostics.find(({ code }) => code === "RVN307");
+  const forwarded = diagnostics.find(({ code }) => code === "RVN305");
   expect(forwarded?.message).toBe("cannot partition `ledger`: `report` reads the key from state");
 });
 
@@ -114,7 +114,7 @@ it("shortens a headline that long identifiers would make too long", () => {
 });
 
 it.each([
-  ["RVN308", "(m: { ids: string[] }): void { for (const id of m.ids) this.store.delete(id); }"],
+  ["RVN303", "(m: { ids: string[] }): void { for (const id of m.ids) this.store.delete(id); }"],
   ["RVN303", "(m: { a: string; b: string }): void { this.store.set(m.a, this.store.get(m.b) ?? 0); }"],
   ["RVN305", "(m: { a: string }): void { this.store.set(m.a, this.store.get(m.a) ?? 0); }"],
 ])("asks for a missing column only if one column could route the handler (%s)", (code, handler) => {
@@ -154,7 +154,7 @@ describe("a request that uses a whole collection", () => {
 
   it("is refused if it aggregates the entries without a loan", () => {
     const [refusal] = apply("@Ask() most(): number { return Math.max(0, ...this.store.values()); }");
-    expect(refusal?.code).toBe("RVN332");
+    expect(refusal?.code).toBe("RVN302");
   });
 
   it("is not told to run everywhere if it also uses one key", () => {

@@ -54,7 +54,7 @@ it.each<[string, ReplicationProblem, string, string]>([
     "RVN337",
     "because it uses a whole collection",
   ],
-  ["trim", { kind: "not-a-union", effect: SEND }, "RVN332", "is not a plain collection"],
+  ["trim", { kind: "not-a-union", effect: SEND }, "RVN302", "is not a plain collection"],
   ["trim", { kind: "timer", effect: ARM }, "RVN338", "must happen once"],
 ])("explains why `%s` cannot be replicated: %j", (name, reason, code, text) => {
   const refusal = refuseReplication(partitioningStep(node), division(raise, trim), { handler: name, span, reason });
@@ -73,7 +73,7 @@ it.each<[DivisionBlocker, Division, string, string]>([
   [
     { kind: "recovery", handler: trim, effect: SEND, span },
     division(raise),
-    "RVN318",
+    "RVN334",
     "does not belong to a single partitioned entry",
   ],
   [{ kind: "one-shot", handler: raise, span }, division(raise), "RVN338", "fires on one partition only"],

@@ -498,7 +498,8 @@ function activate(
   }
   refuseStrayObjects(run);
   run.entryLoops = run.loopWatch && describeLoops(run, run.loopWatch);
-  for (const { value, span } of refutedMoves(run)) share(run, value, span);
+  for (const { value, span, from, to } of refutedMoves(run))
+    share(run, value, { span, source: "move", from, field: to });
   accountForUntracked(run);
   // A view outlives its activation only if that activation stores it.
   for (const [object, span] of run.viewed)

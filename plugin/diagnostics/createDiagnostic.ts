@@ -13,7 +13,7 @@ export interface DiagnosticDetails extends Partial<
 /**
  * Creates a diagnostic with the severity that the catalog gives its code.
  *
- * @param span The code that the author should change. With a `path`, it is one of its ends.
+ * @param span The code that the author should change. With a `path`, it is one of its steps.
  */
 export function createDiagnostic(code: Code, message: string, span: Span, details: DiagnosticDetails = {}): Diagnostic {
   const steps = numberSteps(distinctSteps(details.path ?? []));

@@ -1,8 +1,8 @@
 /** The words that all diagnostics about opaque code share, so that each gives the same cause and the same fix. */
 import { reasonParts } from "../model/reason.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
-import { overlap } from "../model/span.ts";
-import type { Related } from "./diagnostic.ts";
+import type { Provenance } from "../model/provenance.ts";
+import { isSameSpan, overlap, type Span } from "../model/span.ts";
 
 const GENERAL_FIX = "replace this code in one of the ways that `riven explain RVN185` lists";
 
@@ -11,18 +11,31 @@ export interface OpaqueExplanation {
   readonly construct: string;
   /** The help, without its full stop. */
   readonly fix: string;
-  readonly related: readonly Related[];
+  /** The code to which the fix applies. */
+  readonly span: Span;
+  readonly label: string;
+  /** Leads from the cause to the construct. */
+  readonly path: Provenance;
 }
 
-/** Words a reason and its fix, and points at a cause that lies elsewhere. */
-export function explainOpaque({ why, cause }: Pick<OpaqueConstruct, "why" | "cause">): OpaqueExplanation {
-  const { what: construct, fix = GENERAL_FIX } = reasonParts(why);
+/**
+ * Words a reason and its fix, and shows a cause that lies elsewhere.
+ *
+ * @param label Describes the construct, unless its reason has a path of its own.
+ */
+export function explainOpaque(
+  { why, span, cause }: Pick<OpaqueConstruct, "why" | "span" | "cause">,
+  label: string,
+): OpaqueExplanation {
+  const { what: construct, fix = GENERAL_FIX, origin = span, path } = reasonParts(why);
+  if (path !== undefined) {
+    const marked = path.find((step) => isSameSpan(step.span, origin));
+    return { construct, fix, span: origin, label: marked?.what ?? label, path };
+  }
   // The values that a constructor leaves in the fields enter the heap at no place in the source.
-  return {
-    construct,
-    fix,
-    related: cause === undefined || cause.file === "" ? [] : [{ message: "the cause is here", span: cause }],
-  };
+  const before =
+    cause === undefined || cause.file === "" ? [] : [{ what: "Riven loses track of the value here", span: cause }];
+  return { construct, fix, span, label, path: [...before, { what: label, span }] };
 }
 
 /** Omits each construct that is opaque only because of another one. */

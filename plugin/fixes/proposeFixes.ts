@@ -11,6 +11,7 @@ import { delayOutputs } from "./delayOutputs.ts";
 import { giveUpOrder } from "./giveUpOrder.ts";
 import { declareUnordered, routeBySender } from "./keepOrder.ts";
 import { nameBorrowers } from "./nameBorrowers.ts";
+import { storeCopy } from "./storeCopy.ts";
 import { nameKeys } from "./nameKeys.ts";
 import { assumeDependency } from "./assumeDependency.ts";
 import { changeKey, dropPartitioning, separateField } from "./changePartitioning.ts";
@@ -45,7 +46,7 @@ export function proposeFixes(diagnostic: Diagnostic, context: FixContext): reado
   // These ignore everything but a refused partitioning.
   const general = [changeKey, separateField, nameBorrowers, dropPartitioning];
   const hasServices = context.protocol.roles.some(({ isService }) => isService);
-  return [...(proposers[diagnostic.code] ?? []), ...general]
+  return [storeCopy, ...(proposers[diagnostic.code] ?? []), ...general]
     .filter((propose) => !hasServices || !NEED_A_PLAN.includes(propose))
     .flatMap((propose) => propose(diagnostic, context));
 }

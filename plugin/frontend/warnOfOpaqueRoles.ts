@@ -1,4 +1,5 @@
 /** Warns of code that runs but rules out decoupling and partitioning, so that an author learns of it before writing a plan. */
+import { catalog } from "../diagnostics/catalog.ts";
 import { followsFrom, reachOf } from "../diagnostics/causes.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
@@ -38,12 +39,12 @@ export function warnOfOpaqueRoles(
     const { role, why, span } = opaque;
     if (reported.some((earlier) => isSameReason(earlier.why, why) || overlap(earlier.span, span))) return [];
     reported.push(opaque);
-    const { construct, fix, related } = explainOpaque(opaque);
+    const { construct, fix, path } = explainOpaque(opaque, catalog.RVN185.label);
     const scenario = [
       `the compiler cannot analyse ${construct}.`,
       `\`${role}\` runs as written, but no rewrite can involve this code.`,
     ];
-    const details = { related, scenario, help: `${fix}.` };
+    const details = { path, scenario, help: `${fix}.` };
     return [createDiagnostic("RVN185", `\`${role}\` contains opaque code`, span, details)];
   });
 }

@@ -99,3 +99,17 @@ export function byStatement(handler: Handler, needsGuards: boolean): Exact<Handl
   const construct = body.opaque[0] ?? body.inexact.find(({ why }) => !LOCAL.some((kind) => hasKind(why, kind)));
   return construct === undefined ? (handler as Exact<Handler>) : { ...construct, handler: handler.name };
 }
+
+/**
+ * Admits a handler to the slicing of sends, which needs no guards, but must know in which activation a statement runs.
+ * A second path blurs only the statements that use the object: in `this.log.push(entry); backup.prepare({ entry })`, the
+ * send is exact whatever else holds `log`.
+ */
+export function bySend(handler: Handler): Exact<Handler> | Inexact {
+  const { body } = handler;
+  if (body === undefined) return handler as Exact<Handler>;
+  const blursOnlyItsStatement = ({ why }: OpaqueConstruct): boolean =>
+    hasKind(why, "aliased") || hasKind(why, "untracked");
+  const construct = body.opaque[0] ?? (body.sequence ?? body).inexact.find((other) => !blursOnlyItsStatement(other));
+  return construct === undefined ? (handler as Exact<Handler>) : { ...construct, handler: handler.name };
+}

@@ -1,3 +1,6 @@
+import type { Provenance } from "./provenance.ts";
+import type { Span } from "./span.ts";
+
 /**
  * Why code is opaque, is inexact or may throw. A reason is a phrase, such as "a generator function". It is a record if
  * it has a fix of its own, or if a pass must recognise it.
@@ -10,7 +13,15 @@ export interface ReasonParts {
   readonly what: string;
   /** An imperative without its full stop, such as "collect the values in an array". */
   readonly fix?: string | undefined;
+  /** The code to which `fix` applies, if that is not the construct itself. It is a step of `path`. */
+  readonly origin?: Span;
+  /** How the reason came about. It ends at the construct. */
+  readonly path?: Provenance;
+  /** Set if `origin` is an expression whose shallow copy would have no second path. */
+  readonly copy?: CopyKind;
 }
+
+export type CopyKind = "array" | "map" | "set" | "record";
 
 export type ReasonKind =
   | "aliased"

@@ -146,6 +146,26 @@ export interface Witnesses {
   viewedAt?: Span;
   /** `this.b = this.a` in a handler. An object that starts with two paths has no such place. */
   sharedAt?: Span;
+  /** The expressions that store the object; see secondPaths.ts. */
+  stores?: Map<Span, Store>;
+  /** `job.done = true`: the change that makes a second path matter. */
+  changedAt?: Span;
   /** `value: unknown`: the declaration to make precise, of the object or of the original of a clone. */
   untypedAt?: Span;
+}
+
+/** An expression whose value the code stores in the state, or in a collection that the analysis only summarises. */
+export interface Store {
+  readonly span: Span;
+  /** Where the value comes from. A `loop` stores one value repeatedly, and a `move` has left a collection in two fields. */
+  readonly source: "new" | "message" | "clone" | "unknown" | "loop" | "move" | "state";
+  /** The field that receives the value, and the field that holds it already. */
+  readonly field?: string | undefined;
+  readonly from?: string | undefined;
+  /** The call of the helper in which the store runs. */
+  readonly call?: Span | undefined;
+  /** The object is a part of the value. */
+  readonly isInside?: boolean;
+  /** The constructor runs the store. */
+  readonly isInitial?: boolean;
 }

@@ -447,11 +447,11 @@ export class Activation {
   }
 
   /** Records that the effects are only a summary. `why` is a noun phrase. */
-  inexact(why: Reason, span = this.span, sequential?: Sequential, cause = span): void {
+  inexact(why: Reason, span = this.span, sequential?: Sequential): void {
     this.log.expectInexact();
     this.record({
       kind: "inexact",
-      construct: { why, span, ...causeOf(span, cause) },
+      construct: { why, span },
       ...(sequential && { sequential }),
     });
   }

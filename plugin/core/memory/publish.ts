@@ -1,6 +1,8 @@
 /** Moves values into the abstract heap: when they are stored, when they are summarised, and when they escape. */
+import type { Span } from "../../model/span.ts";
 import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
+import type { Store } from "../domain/flags.ts";
 import { beyond, isExhaustive, type Conjunct, type Guard } from "../domain/guard.ts";
 import {
   INDEX,
@@ -22,6 +24,7 @@ import {
   type Data,
   type Entry,
   type Local,
+  type Place,
   type Value,
   EVERY_KEY,
 } from "../domain/values.ts";
@@ -33,6 +36,7 @@ import { entryPartsIn, fieldOf, isAt, isDurable, losePlaces, noteUnkeyed, placeA
 import { markReachable } from "./unanalysed/escape.ts";
 import { keptByModule } from "./unanalysed/nativeAliases.ts";
 import { demoteShared } from "./helpers.ts";
+import { noteStore } from "./secondPaths.ts";
 import { isSetting } from "./settings.ts";
 
 interface Walk {
@@ -45,6 +49,8 @@ interface Walk {
   readonly loops?: readonly Iteration[];
   /** Notes that the property being stored holds an input of the constructor. */
   readonly draw?: () => void;
+  /** The expression that has produced the value. */
+  readonly site?: Span;
 }
 
 /**
@@ -55,7 +61,7 @@ interface Walk {
  */
 export function publish(run: Activation, value: Value, path: readonly Term[] | undefined, repeats = false): Type {
   const type = visit({ run, mode: "store", seen: new Map() }, value, path);
-  if (repeats) share(run, type);
+  if (repeats) share(run, type, { span: value.site ?? run.span, source: "loop" });
   return type;
 }
 
@@ -104,20 +110,41 @@ export function loseTrack(run: Activation, values: readonly Value[], cause: Esca
   );
 }
 
-export function share(run: Activation, { objects }: Type, span = run.span): void {
+/** Notes that objects, and all that they hold, may have a second path. */
+export function share(run: Activation, { objects }: Type, store: Store = { span: run.span, source: "unknown" }): void {
   // The paths of `this` and of a helper stay known. The constructor's sharing reaches the inner objects when it has
   // returned.
   const enters = (object: HeapObject): boolean =>
     run.phase !== "constructor" && object !== run.instance.root && object.helper === undefined;
   const reached = reachable(objects, enters);
   for (const object of reached) {
-    if (run.phase === "handler" && !object.flags.has("shared")) object.witnesses.sharedAt = span;
+    if (run.phase === "handler" && !object.flags.has("shared")) object.witnesses.sharedAt = store.span;
+    if (run.phase !== "module") noteStore(object, objects.includes(object) ? store : { ...store, isInside: true });
     run.heap.flag(object, "shared");
   }
   demoteShared(run, reached);
 }
 
-function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Type {
+function storeAt({ run, site }: Walk, path: readonly Term[] | undefined, source: Store["source"], from?: Place): Store {
+  return {
+    span: site ?? run.span,
+    source,
+    field: path && fieldOf({ path }),
+    from: from && fieldOf(from),
+    // The first call is that of the handler.
+    call: run.context.stack.slice(1).at(-1),
+    isInitial: run.phase !== "handler",
+  };
+}
+
+function sourceOf({ place, objects, term }: Data): Store["source"] {
+  if (place !== undefined) return "state";
+  if (term.kind === "payload") return "message";
+  return objects.every(({ flags }) => flags.has("cloned")) ? "clone" : "unknown";
+}
+
+function visit(outer: Walk, given: Value, path: readonly Term[] | undefined): Type {
+  const walk = given.site === undefined ? outer : { ...outer, site: given.site };
   const { run } = walk;
   const value = given.kind === "data" && given.bits & ABSENT ? given : run.refine(given);
   const isInitial = run.phase !== "handler";
@@ -194,7 +221,8 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   const isRepeated =
     loops.length > 0 || run.scope !== undefined || value.objects.some((object) => run.published.has(object));
   // Only the log of a local object proves that no other entry holds the value.
-  if (run.phase === "handler" || isRepeated || draw === undefined) share(run, type);
+  if (run.phase === "handler" || isRepeated || draw === undefined)
+    share(run, type, storeAt(walk, path, sourceOf(value), value.place));
   for (const object of value.objects) run.published.add(object);
   return type;
 }
@@ -223,7 +251,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   run.noteRead(stored);
   // The heap already describes the object. A second reference to it is no second reference to its parts.
   if (run.phase === "constructor" && mode === "store" && stored.value && run.refine(stored.value).kind === "data") {
-    share(run, type);
+    share(run, type, storeAt(walk, path, "state"));
     return type;
   }
   const places = leavesOf(run.terms, run.refine(stored.value ?? run.never)).filter((leaf) => leaf.kind === "data");
@@ -234,7 +262,8 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
     run.heap.flag(site, "copied");
     if (seen.has(object)) run.heap.flag(site, "cyclic");
   } else {
-    if (isElsewhere) share(run, type);
+    if (isElsewhere) share(run, type, storeAt(walk, path, "state", places[0]?.place));
+    else if (mode === "store" && run.phase !== "module") noteStore(site, storeAt(walk, path, "new"));
     run.assign(
       stored,
       path === undefined
@@ -273,8 +302,9 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   const prototype = typeof object.prototype === "object" ? typeOfPrototype(walk, object.prototype) : object.prototype;
   addPrototype(run, site, prototype);
   mergeLog(walk, object, path);
-  if (mode === "store" && (isElsewhere || walk.loops?.some((loop) => !isWithin(object.scope, loop)) === true))
-    share(run, type);
+  const isRepeated = walk.loops?.some((loop) => !isWithin(object.scope, loop)) === true;
+  if (mode === "store" && (isElsewhere || isRepeated))
+    share(run, type, storeAt(walk, path, isElsewhere ? "state" : "loop", places[0]?.place));
   return type;
 }
 

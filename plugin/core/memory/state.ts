@@ -5,8 +5,8 @@
  * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list
  * the accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
  */
-import { consequence, hasKind, type Reason } from "../../model/reason.ts";
-import { DRAWN, ALIASED, type WriteOperation } from "../../model/effect.ts";
+import { consequence, hasKind, type Reason, type ReasonParts } from "../../model/reason.ts";
+import { DRAWN, type WriteOperation } from "../../model/effect.ts";
 import { memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { writtenKey, type Aspect, type Cell, type Primitive, type Term } from "../../model/term.ts";
@@ -30,10 +30,15 @@ import { bitsOf, type Binding, type Data, type Place, type Value, EVERY_KEY } fr
 import { iterationsOf, type Activation } from "./activation.ts";
 import type { Event, Sequential } from "./events.ts";
 import { withGuard } from "./branches.ts";
+import { explainSecondPath } from "./secondPaths.ts";
 import { demote, isHelperOrMissing, ownedBy, pathTo } from "./helpers.ts";
 
-const UNTRACKED: Reason = { kind: "untracked", what: "a mutable object whose place is not tracked" };
-const DETACHED: Reason = { kind: "untracked", what: "an object that is used after its entry may have been replaced" };
+const UNTRACKED: ReasonParts = { kind: "untracked", what: "a mutable object whose place is not tracked" };
+const DETACHED: ReasonParts = {
+  kind: "untracked",
+  what: "an object that is used after its entry may have been replaced",
+  fix: "finish with the object before its entry is replaced or deleted, or look it up again",
+};
 
 const ENTRY_USE: Reason = { kind: "isolated", what: "a use of an isolated entry" };
 
@@ -153,7 +158,7 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
       const own = isReceived ? { ...result, objects: result.objects.filter((object) => !isIsolated(object)) } : result;
       return run.data(constant ?? pure(container.term), own);
     }
-    touch(run, mutable, false, span);
+    touch(run, mutable, false, span, explainLostPlace(run, mutable, false, span));
     return run.data(run.terms.opaque(UNTRACKED, [container.term, ...(key === undefined ? [] : [key])]), result);
   }
   const path = pathTo(run, { objects: container.objects, place }, key);
@@ -164,7 +169,10 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   const aliased = mutable.filter((object) => isAliased(run, object));
   // The rules reason about the keys of a collection by its writes, which an alias would hide.
   const isInEntry = place.path.length > 1 || !container.objects.some((object) => aliased.includes(object));
-  if (aliased.length > 0) touch(run, aliased, false, span, ALIASED, isInEntry ? "alias" : undefined, place);
+  if (aliased.length > 0) {
+    const why = explainSecondPath(aliased, { span: span ?? run.span, writes: false, field });
+    touch(run, aliased, false, span, why, isInEntry ? "alias" : undefined, place);
+  }
   if (!isState(run, { path })) {
     // The log also holds the class of an instance, whereas a record of collections is nothing but its parts.
     const isGroup = run.instance.helpers?.get(field)?.every(({ prototype }) => prototype === "Object") === true;
@@ -344,8 +352,25 @@ export function touch(
   sequential?: Sequential,
   via?: Place,
 ): void {
-  run.inexact(why, span, sequential, objects.find(({ witnesses }) => witnesses.sharedAt)?.witnesses.sharedAt);
+  run.inexact(why, span, sequential);
   run.record({ kind: "touch", objects, writes, guard: run.control.guard, via }, span);
+}
+
+/** Shows where the activation has lost the place of objects, as `[...this.bids.values()].sort(…)` does. */
+function explainLostPlace(run: Activation, objects: readonly HeapObject[], writes: boolean, span = run.span): Reason {
+  // No refusal rests on a summary, which may have thousands of events.
+  if (run.isSummary) return UNTRACKED;
+  const loss = run.log.events.findLast(
+    (event) => event.kind === "lose" && event.objects.some((object) => objects.includes(object)),
+  );
+  if (loss?.kind !== "lose") return UNTRACKED;
+  const field = fieldOf(loss.place) ?? "this";
+  const path = [
+    { what: `from here on, Riven cannot tell where in \`${field}\` the object lies`, span: loss.span },
+    { what: `this ${writes ? "changes" : "reads"} the object`, span },
+  ];
+  const fix = `pass on the key of the object, and look it up in \`${field}\` where you use it`;
+  return { ...UNTRACKED, fix, origin: loss.span, path };
 }
 
 export interface Update {
@@ -381,10 +406,11 @@ export function update(run: Activation, container: Data, { key, name, operation,
       if (object.origin === "module" && !run.speculates)
         heap.markEscaped(object, { why, span: run.span, reported: false });
     } else if (!isUndeclared(object)) heap.markWritten(object, name);
+    if (phase === "handler") object.witnesses.changedAt ??= run.span;
   }
   if (place === undefined) {
     for (const { helper } of objects) demote(run, helper);
-    return touch(run, objects, true);
+    return touch(run, objects, true, run.span, explainLostPlace(run, objects, true));
   }
   const path = pathTo(run, { objects, place }, key);
   const aliased = objects.filter((object) => isAliased(run, object) && isWritten(object));
@@ -393,7 +419,10 @@ export function update(run: Activation, container: Data, { key, name, operation,
       what: "a change to a typed array, which may share its bytes with another",
       fix: "replace the array, or store a `number[]`",
     });
-  if (aliased.length > 0) touch(run, aliased, true, run.span, ALIASED, undefined, place);
+  if (aliased.length > 0) {
+    const why = explainSecondPath(aliased, { span: run.span, writes: true, field: fieldOf(place) });
+    touch(run, aliased, true, run.span, why, undefined, place);
+  }
   detachedAt(run, place, true);
   writeCell(run, path, operation, term);
   if (operation === "clear") replace(run, [...path, run.terms.opaque("any key", [])], undefined);
@@ -518,8 +547,17 @@ function detachedAt(run: Activation, place: Place, writes: boolean): number | un
     if (event.kind !== "effect" || event.id < replaced.id) return false;
     return event.action.kind === "write" && isInside(event.action.cell) && !isExcluded(run, event.guard);
   };
-  if (writes || run.log.isKnownInexact || run.log.events.some(isLaterWrite)) run.inexact(DETACHED);
+  if (writes || run.log.isKnownInexact || run.log.events.some(isLaterWrite))
+    run.inexact(detachedBy(replaced, run.span));
   return replaced.id;
+}
+
+function detachedBy(replacement: Replacement, use: Span): Reason {
+  const path = [
+    { what: "this may replace or delete the entry", span: replacement.span },
+    { what: "this uses the object that the entry held before", span: use },
+  ];
+  return { ...DETACHED, path };
 }
 
 /** Checks the objects that a loop has used by paths from outside it, which a later part of its body may replace. */
@@ -534,10 +572,10 @@ export function checkCarriedPlaces(
     if (event.kind !== "use" || isWithin(event.place.scope, iteration)) continue;
     // Each iteration over the state has a key of its own.
     const own = element?.of.kind === "read" ? event.place.path.indexOf(element) : -1;
-    const isReplaced = replacements.some(
+    const replaced = replacements.find(
       ({ path }) => mayLeadTo(path, event.place.path) && (own < 0 || path[own] !== element),
     );
-    if (isReplaced) run.inexact(DETACHED, event.span);
+    if (replaced !== undefined) run.inexact(detachedBy(replaced, event.span), event.span);
   }
 }
 

@@ -6,6 +6,7 @@
  * - The slice consists of whole statements whose only effects are sends: no writes, journal appends or timers.
  * - The slice observes no mutable state and cannot throw. An expression that does either is hoisted: C1 evaluates it,
  *   under the same conditions as the original, and forwards its value.
+ * - No statement of the slice uses an object that has two paths. The statements that stay may.
  * - The other values that the slice uses are plain data, node references or configuration.
  * - The slice sends to no `@Fifo` handler.
  * - No opaque handler of the role could change the configuration that the slice uses.
@@ -29,7 +30,7 @@
  * activation, a forward leaves C1 only when these are stable, and C2 sends later still. C2 has nothing to recover. It
  * rejects a forward from an earlier incarnation of the node, which is an omission.
  */
-import { byStatement } from "../../model/exact.ts";
+import { bySend } from "../../model/exact.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { names } from "../../analysis/quote.ts";
@@ -78,7 +79,7 @@ function decideFragment(step: DecouplingStep, fragment: MovedFragment): Decided 
   const before = [...refuseOpaqueEffect(step, fragment, handler), ...refuseOrderedFragment(step, fragment, handler)];
   if (before.length > 0) return { refusals: before, slices: [] };
   // `inferSlices` accounts for late throw sites.
-  const exact = byStatement(handler, true);
+  const exact = bySend(handler);
   if ("why" in exact) return { refusals: [refuseInexactSlice(step, fragment, exact)], slices: [] };
   const { slices, refused } = inferSlices(step.protocol, step.role, exact, fragment.effects);
   return {
@@ -105,12 +106,11 @@ export function refuseOpaqueEffect(
     step.component,
     isOwn ? "it contains opaque code" : `\`${culprit}\` is opaque`,
   );
-  const { construct, fix, related } = explainOpaque(why);
+  const { construct, fix, span, path } = explainOpaque(why, "this code may access any field");
   return [
-    createDiagnostic("RVN212", message, why.span, {
-      label: "this code may access any field",
+    createDiagnostic("RVN212", message, span, {
+      path,
       related: [
-        ...related,
         ...(isOwn ? [] : [{ message: `the send is in \`${handler.name}\``, span: handler.nameSpan }]),
         ...requestedAt(fragment.request, "the move"),
       ],

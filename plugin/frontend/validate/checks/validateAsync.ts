@@ -34,10 +34,11 @@ export const validateAsync: Validator = (check) => {
   checkCompletionCallbacks(check);
   const native = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque.filter(({ isNative }) => isNative));
   for (const one of new Map(native.toReversed().map((use) => [printReason(use.why), use])).values()) {
-    const { construct, fix, related } = explainOpaque(one);
+    const label = "this would run code outside the node";
+    const { construct, fix, path } = explainOpaque(one, label);
     check.report("RVN101", `a role cannot use ${construct}`, one.span, {
-      label: "this would run code outside the node",
-      related: related.map(({ message, span }) => ({ message, at: span })),
+      label,
+      related: path.slice(0, -1).map(({ what, span }) => ({ message: what, at: span })),
       help: `${fix}.`,
     });
   }

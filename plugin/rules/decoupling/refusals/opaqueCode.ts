@@ -40,15 +40,14 @@ export function refuseOpaque(
       : `separate \`${opaque.handler}\` from \`${user.handler}\``;
     const code = isSameHandler ? `all of \`${opaque.handler}\`` : `\`${opaque.handler}\` and \`${user.handler}\``;
     const use = `\`${user.handler}\` ${field === undefined ? "may use any field" : `uses ${state}`}`;
-    const { construct, fix, related } = explainOpaque(why);
+    const { construct, fix, span, path } = explainOpaque(why, "this code may access any field");
     return createDiagnostic(
       "RVN212",
       headline(`cannot ${action}: it contains opaque code`, `\`${opaque.handler}\` contains opaque code`),
-      why.span,
+      span,
       {
-        label: "this code may access any field",
+        path,
         related: [
-          ...related,
           ...relatedAt(declaration?.nameSpan, use),
           ...requestedAt(step.handlers[0]?.request, `\`${step.component}\``),
         ],
@@ -74,19 +73,20 @@ export function refuseOpaqueComponents(step: DecouplingStep, split: Split): read
 }
 
 /** Refuses to slice a handler that is opaque, or whose guards and regions are unreliable. */
-export function refuseInexactSlice(
-  step: DecouplingStep,
-  fragment: MovedFragment,
-  { handler, why, span }: Inexact,
-): Diagnostic {
+export function refuseInexactSlice(step: DecouplingStep, fragment: MovedFragment, inexact: Inexact): Diagnostic {
+  const { handler, why } = inexact;
   const declared = findHandler(step.role, handler);
   const footprints = declared === undefined ? [] : [inferFootprint(step.role, declared)];
   const other = step.others.find(({ handlers }) => handlers.includes(handler)) ?? step.others[0];
   const [opaque] = other === undefined ? [] : refuseOpaque(step, footprints, footprints, other.name);
   if (opaque !== undefined) return opaque;
   const { what: construct, fix = `avoid ${construct}` } = reasonParts(why);
+  const { span, path } = explainOpaque(
+    inexact,
+    `this code hides which statements of \`${handler}\` depend on each other`,
+  );
   return createDiagnostic("RVN212", cannotSlice(handler, step.component, "its statements cannot be separated"), span, {
-    label: `this code hides which statements of \`${handler}\` depend on each other`,
+    path,
     related: requestedAt(fragment.request, "the move"),
     scenario: [
       `the compiler cannot analyse ${construct}.`,

@@ -6,7 +6,8 @@ import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
-import { printReason } from "../../../model/reason.ts";
+import type { Provenance } from "../../../model/provenance.ts";
+import { reasonParts } from "../../../model/reason.ts";
 import { findHandler, type Handler } from "../../../model/protocol.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
 import { type Term, sameTerm } from "../../../model/term.ts";
@@ -21,6 +22,9 @@ interface Reason {
   /** The end of the headline. */
   readonly summary: string;
   readonly label: string;
+  /** The code to change, if it is not the blocker's. @defaultValue the blocker's span */
+  readonly span?: Span;
+  readonly path?: Provenance;
   /** The label of the blocker's second span, if its kind has one. */
   readonly otherLabel?: string;
   readonly note: string;
@@ -120,8 +124,8 @@ function refuse(step: DecouplingStep, split: Split, blocker: OrderBlocker): Diag
 function report(
   step: DecouplingStep,
   split: Split,
-  { handler, span, other }: Pick<OrderBlocker, "handler" | "span" | "other">,
-  { code, summary, label, otherLabel, note, help }: Reason,
+  { handler, span: blocked, other }: Pick<OrderBlocker, "handler" | "span" | "other">,
+  { code, summary, span = blocked, label, path = [], otherLabel, note, help }: Reason,
 ): Diagnostic {
   const { component, hold } = step;
   const name = originalOf(split, handler);
@@ -129,6 +133,7 @@ function report(
   const alternative = hold === undefined && code !== "RVN201" && code !== "RVN212" ? `, or ${addHold(component)}` : "";
   return createDiagnostic(code, cannotMove(moved?.field ?? name, component, summary), span, {
     label,
+    path,
     related: [
       ...(other === undefined || isSameSpan(other, span) ? [] : [{ message: otherLabel ?? "", span: other }]),
       ...requestedAt(moved?.request, `\`${component}\``),
@@ -266,16 +271,18 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         summary: "a handler may stop halfway",
         label: "this may throw after an effect",
         note: `the exception would keep the earlier effects and skip the later ones, such as the test of a threshold. Reordered forwards could then change the result in \`${component}\`.`,
-        help: explainOpaque(blocker).fix,
+        help: reasonParts(blocker.why).fix ?? "evaluate it before the first effect",
       };
-    case "opaque":
+    case "opaque": {
+      const { construct, fix, ...place } = explainOpaque(blocker, "this may depend on the order of messages");
       return {
         code: "RVN212",
         summary: "the moved code is opaque",
-        label: "this may depend on the order of messages",
-        note: `the compiler cannot analyse ${printReason(blocker.why)}. Reordered forwards could change its result in \`${component}\`.`,
-        help: "rewrite this code so that the compiler can analyse it",
+        ...place,
+        note: `the compiler cannot analyse ${construct}. Reordered forwards could change its result in \`${component}\`.`,
+        help: fix,
       };
+    }
   }
 }
 

@@ -9,8 +9,8 @@ import { shapeAt } from "../../../analysis/monotonicity/terms/locations.ts";
 import { isEmpty } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
-import { isSameReason, printReason } from "../../../model/reason.ts";
-import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
+import { hasKind, isSameReason, printReason, reasonParts } from "../../../model/reason.ts";
+import { ALIASED, DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
 import {
   effectsIn,
   findColumn,
@@ -42,12 +42,22 @@ import { explainRecovery } from "./recoveryRefusals.ts";
 import { quoteKey, refuse, type Refusal } from "./refusal.ts";
 
 export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
-  return refuse(
-    step,
-    "access" in blocker && blocker.access?.isDrawn === true
-      ? explainInitialInput(blocker.access)
-      : explain(step, blocker),
-  );
+  const access = "access" in blocker ? blocker.access : undefined;
+  if (access?.isDrawn === true) return refuse(step, explainInitialInput(access));
+  const alias = access && aliasBehind(step.role, access);
+  return refuse(step, alias === undefined ? explain(step, blocker) : explainAlias(step.role, alias));
+}
+
+/**
+ * Finds the use of a second path that is to blame for an access without a key. After `users.set(m.id, this.blank)`, a
+ * change to one user's entry counts as a write to `blank`, which would otherwise be a constant that needs no key.
+ */
+function aliasBehind(role: Role, access: StateAccess): StateAccess | undefined {
+  if (access.isAliased === true) return access;
+  const writes = role.handlers
+    .flatMap((handler) => inferFootprint(role, handler).accesses)
+    .filter(({ cell, write }) => write !== undefined && cell.field === access.cell.field);
+  return writes.every(({ isAliased }) => isAliased === true) ? writes[0] : undefined;
 }
 
 export function explainInitialInput({ handler, span }: StateAccess): Refusal {
@@ -65,16 +75,14 @@ export function refuseOpaquePartitioning(
   step: PartitioningStep,
   { handler, span, ...opaque }: OpaqueConstruct & { readonly handler: string },
 ): Diagnostic {
-  const { construct, fix, related } = explainOpaque(opaque);
+  const { fix, ...place } = explainOpaque({ ...opaque, span }, `Riven cannot analyse ${reasonParts(opaque.why).what}`);
   // Every handler's footprint repeats the opaque constructs of its role, so the handler may not be at fault.
   const isOfRole = step.role.opaque.some((own) => isSameReason(own.why, opaque.why) && isSameSpan(own.span, span));
   const user = isOfRole ? "a handler" : `\`${handler}\``;
   const refusal: Refusal = {
     code: "RVN315",
     summary: `\`${isOfRole ? step.role.name : handler}\` contains code that Riven cannot analyse`,
-    span,
-    label: `Riven cannot analyse ${construct}`,
-    related,
+    ...place,
     scenario: [
       `this code may access any entry, including one on another partition, where ${user} would miss it or create a duplicate.`,
     ],
@@ -293,31 +301,31 @@ function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusa
   };
 }
 
+/** Explains an access that counts against a whole field, because its object may have a second path. */
+export function explainAlias(role: Role, access: StateAccess): Refusal {
+  const { field } = access.cell;
+  const isHere = ({ why, span }: OpaqueConstruct): boolean => hasKind(why, "aliased") && isSameSpan(span, access.span);
+  const construct = findHandler(role, access.handler)?.body?.inexact.find(isHere) ?? {
+    why: ALIASED,
+    span: access.span,
+  };
+  const { fix, ...place } = explainOpaque(
+    construct,
+    "this object is mutable, and may be stored in more than one place",
+  );
+  return {
+    code: "RVN302",
+    summary: `\`${access.handler}\` ${verbOf(access)} \`${field}\` through an object that may be shared`,
+    ...place,
+    scenario: [
+      "each partition would have its own copy of the object. A change on partition 0 would not show on partition 1.",
+    ],
+    help: `${fix}, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+  };
+}
+
 function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blocker, { kind: "whole" }>): Refusal {
   const { field } = access.cell;
-  if (access.isAliased === true) {
-    const { cause } =
-      findHandler(role, access.handler)?.body?.inexact.find(({ span }) => isSameSpan(span, access.span)) ?? {};
-    const isSwap = role.handlers
-      .flatMap(effectsIn)
-      .some((one) => one.kind === "write" && one.cell.keys.length === 0 && cause && contains(one.span, cause));
-    const fix = isSwap
-      ? "keep each collection in its own field, and move or delete its entries in a loop of an `@Every()` method"
-      : cause === undefined && !startsEmpty(role, field)
-        ? `let the constructor store each object of \`${field}\` once and outside any loop, or add the entries through messages`
-        : "store a copy instead of storing that object a second time";
-    return {
-      code: "RVN302",
-      summary: `\`${access.handler}\` ${verbOf(access)} \`${field}\` through an object that may be shared`,
-      span: access.span,
-      label: "this object is mutable, and may be stored in more than one place",
-      related: cause === undefined ? [] : [{ message: "this stores the object in another place", span: cause }],
-      scenario: [
-        "each partition would have its own copy of the object. A change on partition 0 would not show on partition 1.",
-      ],
-      help: `${fix}, or keep \`${field}\` and its handlers in an unpartitioned component.`,
-    };
-  }
   if (isPresenceTest(role, access))
     return {
       code: "RVN302",

@@ -1,20 +1,23 @@
 /** Refusals for a recovery or periodic handler that cannot run separately on each partition. */
-import { printReason } from "../../../model/reason.ts";
+import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
+import { reasonParts } from "../../../model/reason.ts";
 import type { RecoveryBlocker, RecoveryProblem } from "../../../analysis/replication/recoveryBlockers.ts";
 import { verbOf } from "../../wording.ts";
 import { describeInitialEntries, labelThrow, type Refusal } from "./refusal.ts";
 
 export function explainRecovery({ handler, span, reason }: RecoveryBlocker, isPeriodic = false): Refusal {
   const { label, consequence, help } = describe(reason);
+  const opaque = reason.kind === "opaque" ? explainOpaque({ why: reason.why, span }, label) : undefined;
   return {
     code: reason.kind === "opaque" ? "RVN315" : "RVN334",
     summary: `\`${handler}\` cannot ${isPeriodic ? "run on" : "recover"} each partition separately`,
-    span,
-    label,
+    span: opaque?.span ?? span,
+    label: opaque?.label ?? label,
+    path: opaque?.path ?? [],
     scenario: [
       `${isPeriodic ? "" : "after a restart, "}every partition runs \`${handler}\` on its own entries. ${consequence}`,
     ],
-    help: `${help ?? `make \`${handler}\` loop over the partitioned collections and use only the current entry in each iteration`}, or remove \`into\` from the plan.`,
+    help: `${opaque?.fix ?? help ?? `make \`${handler}\` loop over the partitioned collections and use only the current entry in each iteration`}, or remove \`into\` from the plan.`,
   };
 }
 
@@ -26,9 +29,8 @@ function describe(reason: RecoveryProblem): {
   switch (reason.kind) {
     case "opaque":
       return {
-        label: `Riven cannot analyse ${printReason(reason.why)}`,
+        label: `Riven cannot analyse ${reasonParts(reason.why).what}`,
         consequence: "Riven cannot show that this code treats each entry independently.",
-        help: "rewrite this code so that the compiler can analyse it",
       };
     case "continues":
       return {

@@ -4,6 +4,7 @@ import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
+import type { Provenance } from "../../../model/provenance.ts";
 import type { Span } from "../../../model/span.ts";
 import { type Term, termsWithin } from "../../../model/term.ts";
 import { printTerm } from "../../../model/printTerm.ts";
@@ -22,6 +23,8 @@ export interface Refusal {
   readonly route?: Term | undefined;
   readonly span: Span;
   readonly label: string;
+  /** How the blocking fact came about. `span` is one of its steps. */
+  readonly path?: Provenance;
   readonly related?: readonly Related[];
   readonly scenario: readonly string[];
   readonly help: string;
@@ -30,7 +33,7 @@ export interface Refusal {
 /** Creates the diagnostic for a refusal. `request` points at the place in the plan that asks for the partitioning. */
 export function refuse(
   step: PartitioningStep,
-  { code, summary, route, span, label, related = [], scenario, help }: Refusal,
+  { code, summary, route, span, label, path = [], related = [], scenario, help }: Refusal,
   request: readonly Related[] = requestedAt(step.by?.span ?? step.request, "the partitioning"),
 ): Diagnostic {
   const subject = `cannot partition \`${step.component}\``;
@@ -54,6 +57,7 @@ export function refuse(
   );
   return createDiagnostic(code, message, span, {
     label: rename(label),
+    path: path.map(({ what, span: place }) => ({ what: rename(what), span: place })),
     related: [...related.map((one) => ({ ...one, message: rename(one.message) })), ...request],
     scenario: [...notes, ...scenario].map(rename),
     help: rename(help),

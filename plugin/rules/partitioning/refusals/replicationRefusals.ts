@@ -11,10 +11,11 @@ import type { DivisionBlocker } from "../../../analysis/replication/divisionBloc
 import { type ReplicationBlocker, type ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { findHandler, shapeOf, type Handler } from "../../../model/protocol.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import type { SealBlocker } from "../sealing.ts";
-import { explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts";
+import { explainAlias, explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts";
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
 import { describeInitialEntries, labelThrow, refuse, type Refusal } from "./refusal.ts";
@@ -62,8 +63,6 @@ const HINTS: ReadonlyMap<ReasonKind | undefined, string> = new Map([
 
 /** Says how to make a handler exact, if the reason has no fix of its own. */
 function helpForInexact(kind: ReasonKind | undefined, { name, trigger }: Handler): string {
-  if (kind === "aliased")
-    return "store a copy, such as `{ ...entry }`, in every place that moves an object to another key or field";
   if (kind !== "isolated") return `rewrite the marked part of \`${name}\`${HINTS.get(kind) ?? ""}`;
   return trigger.kind === "every"
     ? "put a `try` around the work for each key"
@@ -89,6 +88,7 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
   if (handler === undefined || access === undefined || inferFootprint(role, handler).opaque.length > 0)
     return refuseOpaquePartitioning(step, unclear);
   if (access.isDrawn === true) return refuse(step, explainInitialInput(access));
+  if (access.isAliased === true) return refuse(step, explainAlias(role, access));
   const { field } = access.cell;
   const { kind, what, fix } = reasonParts(unclear.why);
   const isReplica = division.replicas.has(field);
@@ -97,7 +97,7 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
     summary: isReplica ? `\`${field}\` has no key` : `\`${access.handler}\` ${verbOf(access)} all of \`${field}\``,
     span: access.span,
     label: `this would make \`${access.handler}\` run on every partition`,
-    related: [{ message: `Riven cannot analyse this part of \`${handler.name}\` exactly`, span: unclear.span }],
+    path: explainOpaque(unclear, `Riven cannot analyse this part of \`${handler.name}\` exactly`).path,
     scenario: [
       access.handler === handler.name
         ? `running a handler on every partition requires an exact analysis, but that code has ${what}.`

@@ -21,7 +21,7 @@ export interface OpaqueExplanation {
 /**
  * Words a reason and its fix, and shows a cause that lies elsewhere.
  *
- * @param label Describes the construct, unless its reason has a path of its own.
+ * @param label Describes the construct, unless its cause lies elsewhere.
  */
 export function explainOpaque(
   { why, span, cause }: Pick<OpaqueConstruct, "why" | "span" | "cause">,
@@ -33,9 +33,15 @@ export function explainOpaque(
     return { construct, fix, span: origin, label: marked?.what ?? label, path };
   }
   // The values that a constructor leaves in the fields enter the heap at no place in the source.
-  const before =
-    cause === undefined || cause.file === "" ? [] : [{ what: "Riven loses track of the value here", span: cause }];
-  return { construct, fix, span, label, path: [...before, { what: label, span }] };
+  if (cause === undefined || cause.file === "") return { construct, fix, span, label, path: [{ what: label, span }] };
+  const atCause = { what: `Riven cannot analyse ${construct}`, span: cause };
+  return {
+    construct,
+    fix,
+    span: cause,
+    label: atCause.what,
+    path: [atCause, { what: "this code depends on it", span }],
+  };
 }
 
 /** Omits each construct that is opaque only because of another one. */

@@ -49,8 +49,9 @@ interface Walk {
   readonly loops?: readonly Iteration[];
   /** Notes that the property being stored holds an input of the constructor. */
   readonly draw?: () => void;
-  /** The expression that has produced the value. */
+  /** The expression that has produced the value, or, with `isInside`, an object that holds the value. */
   readonly site?: Span;
+  readonly isInside?: boolean;
 }
 
 /**
@@ -125,7 +126,12 @@ export function share(run: Activation, { objects }: Type, store: Store = { span:
   demoteShared(run, reached);
 }
 
-function storeAt({ run, site }: Walk, path: readonly Term[] | undefined, source: Store["source"], from?: Place): Store {
+function storeAt(
+  { run, site, isInside = false }: Walk,
+  path: readonly Term[] | undefined,
+  source: Store["source"],
+  from?: Place,
+): Store {
   return {
     span: site ?? run.span,
     source,
@@ -133,6 +139,7 @@ function storeAt({ run, site }: Walk, path: readonly Term[] | undefined, source:
     from: from && fieldOf(from),
     // The first call is that of the handler.
     call: run.context.stack.slice(1).at(-1),
+    isInside,
     isInitial: run.phase !== "handler",
   };
 }
@@ -144,7 +151,7 @@ function sourceOf({ place, objects, term }: Data): Store["source"] {
 }
 
 function visit(outer: Walk, given: Value, path: readonly Term[] | undefined): Type {
-  const walk = given.site === undefined ? outer : { ...outer, site: given.site };
+  const walk = given.site === undefined ? outer : { ...outer, site: given.site, isInside: false };
   const { run } = walk;
   const value = given.kind === "data" && given.bits & ABSENT ? given : run.refine(given);
   const isInitial = run.phase !== "handler";
@@ -401,7 +408,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     const draw = (): unknown => (site.drawn ??= new Set()).add(name ?? EVERY_KEY);
     const member = name === undefined ? undefined : arrowMember(run, object, value);
     if (member !== undefined) return pointerTo(member);
-    const inner = { ...walk, loops: [...(walk.loops ?? []), ...loops], draw };
+    const inner = { ...walk, loops: [...(walk.loops ?? []), ...loops], draw, isInside: true };
     const type = visit(inner, value, isPrimitive(value) || path === undefined ? undefined : [...path, own]);
     // A summary does not say how often it holds an object. A handler shares all of it by storing it.
     if (walk.mode === "copy" && run.phase !== "handler") share(run, type);

@@ -91,35 +91,37 @@ function stepsBefore(object: HeapObject, second: Store): Provenance {
   const others = storesOf(object).filter(({ span }) => !isSameSpan(span, second.span));
   const likelihoodOf = ({ field }: Store): number => Number(field === second.from) + Number(field !== second.field);
   const first = hasOtherPath ? best(others, likelihoodOf) : undefined;
-  if (first !== undefined) {
-    const held = first.isInside === true ? "this value, and with it the object" : "the object";
-    steps.push({ what: `${holderOf(first)} holds ${held}`, span: first.span });
-  }
+  if (first !== undefined) steps.push({ what: `${storing(first)} the object${insideOf(first)}`, span: first.span });
   const isInHelper = second.call !== undefined && !contains(second.call, second.span);
   if (isInHelper) steps.push({ what: "this call leads to the next step", span: second.call });
   return steps;
 }
 
 function describeSecond(store: Store): string {
-  const holder = holderOf(store);
-  switch (store.source) {
+  const { source, field, from } = store;
+  switch (source) {
     case "new":
     case "unknown":
     case "state":
-    case "move":
-      if (store.from !== undefined && store.from === store.field) return `${holder} now holds the object twice`;
-      return `${holder} now holds the same object${store.from === undefined ? "" : ` as \`${store.from}\``}`;
+    case "move": {
+      const other = from === undefined || from === field ? "a second time" : `that \`${from}\` holds`;
+      return `${storing(store)} the same object ${other}${insideOf(store)}`;
+    }
     case "loop":
-      return `each iteration may store the same object in ${holder}`;
+      return `${storing(store)} the same object in each iteration${insideOf(store)}`;
     case "message":
-      return `${holder} takes an object of the message, and Riven cannot tell that nothing else holds it`;
+      return `${storing(store)} an object of the message, and Riven cannot tell that nothing else holds it`;
     case "clone":
-      return `${holder} takes a clone, and Riven cannot tell that nothing else holds it`;
+      return `${storing(store)} a clone, and Riven cannot tell that nothing else holds it`;
   }
 }
 
-function holderOf({ field }: Store): string {
-  return field === undefined ? "a collection" : `\`${field}\``;
+function storing({ field }: Store): string {
+  return field === undefined ? "this stores" : `\`${field}\` receives`;
+}
+
+function insideOf({ isInside }: Store): string {
+  return isInside === true ? ", inside this value" : "";
 }
 
 function stepsAfter({ witnesses: { changedAt } }: HeapObject, { span, writes }: AliasedAccess): Provenance {
@@ -151,11 +153,11 @@ function fixFor({ source, isInitial }: Store, copy: CopyKind | undefined): strin
   if (source === "move")
     return "keep each collection in its own field, and move or delete its entries in a loop of an `@Every()` method";
   if (isInitial === true)
-    return source === "state" ? "keep the object in one field, and use only that" : FIX_FOR_CONSTRUCTOR;
+    return source === "state" ? "store the object once, or create a new one for each place" : FIX_FOR_CONSTRUCTOR;
   const copying =
     copy === undefined
       ? "store a new object, with copies of the parts that change"
       : `store a copy, as in \`${COPIES[copy]}\``;
   const isFirstStore = source === "message" || source === "clone";
-  return isFirstStore ? copying : `${copying}; if both places must see each change, store only its key in one of them`;
+  return isFirstStore ? copying : `${copying} (or only its key, if both places must see each change)`;
 }

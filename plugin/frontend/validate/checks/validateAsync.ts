@@ -38,7 +38,7 @@ export const validateAsync: Validator = (check) => {
     const { construct, fix, path } = explainOpaque(one, label);
     check.report("RVN101", `a role cannot use ${construct}`, one.span, {
       label,
-      related: path.slice(0, -1).map(({ what, span }) => ({ message: what, at: span })),
+      related: path.slice(0, -1).map(({ span }) => ({ message: "the cause is here", at: span })),
       help: `${fix}.`,
     });
   }

@@ -43,6 +43,7 @@ const guide = [
       "test",
       "debug",
       "optimize",
+      "scale-a-leader",
       "measure",
       "editors",
     ]),

@@ -37,7 +37,7 @@ export function parseTutorial(page: string): readonly TutorialStep[] {
 }
 
 /** Applies hunks that are separated by `…`. */
-function applyDiff(file: string, diff: string): string {
+export function applyDiff(file: string, diff: string): string {
   return diff.split(" …\n").reduce((text, hunk) => {
     const parts = text.split(hunk.replace(/^\+.*\n|^./gm, ""));
     if (parts.length !== 2) throw new Error(`This edit must fit exactly one place:\n${hunk}`);

@@ -50,6 +50,10 @@ const parts = {
     command: tsx("test/fuzz/loading/fuzzLoading.ts"),
   },
   "fuzz-plans": { about: "random legal plans for existing protocols", command: tsx("test/fuzz/legalPlans.ts") },
+  causes: {
+    about: "obstacles planted in accepted protocols, to test that the first error shows their line",
+    command: tsx("test/fuzz/causes/plantCauses.ts"),
+  },
   grammar: {
     about: "random role classes, to test the compiler's core against V8",
     command: ["--import", "./test/support/loader/register.mjs", "test/fuzz/grammar/fuzzGrammar.ts", "--count", "1000"],

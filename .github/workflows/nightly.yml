@@ -20,7 +20,7 @@ jobs:
         parts:
           - tests
           - node-versions integrations vscode
-          - fuzz fuzz-order fuzz-rules fuzz-restarts fuzz-aliases fuzz-keys fuzz-loading fuzz-plans grammar
+          - fuzz fuzz-order fuzz-rules fuzz-restarts fuzz-aliases fuzz-keys fuzz-loading fuzz-plans grammar causes
           - crashes
           - faults
     steps:

@@ -62,9 +62,11 @@ declare module "node:crypto" {
   interface Hash { update(data: string | Uint8Array): Hash; copy(): Hash; digest(): Buffer; digest(encoding: string): string }
   export function createHash(name: string): Hash;
   export function createHmac(name: string, key: string | Uint8Array): Hash;
-  interface Decipher { setAuthTag(tag: Uint8Array): void; update(data: string, from: string, to: string): string; final(to: string): string }
+  interface Decipher { setAuthTag(tag: Uint8Array): void; update(data: string | Uint8Array, from: string | undefined, to: string): string; final(to: string): string }
+  interface Cipher { update(data: string, from: string): Buffer; final(): Buffer; getAuthTag(): Buffer }
+  export function createCipheriv(name: string, key: Uint8Array, nonce: Uint8Array): Cipher;
   export function createDecipheriv(name: string, key: Uint8Array, nonce: Uint8Array): Decipher;
-  export class KeyObject { type: string }
+  export class KeyObject { type: string; export(options: object): Buffer }
   export function createPrivateKey(key: string | object): KeyObject;
   export function createPublicKey(key: string | object): KeyObject;
   export function sign(algorithm: string | null, data: Uint8Array, key: string | KeyObject): Buffer;

@@ -26,8 +26,16 @@ const MAX_EXPLAINED = 8;
 export function noteStore(object: HeapObject, store: Store): void {
   if (store.span.file === "" || store.span.file === LIBRARY_FILE) return;
   const stores = (object.witnesses.stores ??= new Map<Span, Store>());
+  // In `this.report = m; this.log = m.log`, the second store has another path to show.
+  const [first = store.span] = stores.keys();
+  const noted = isFirstStore(store) && first !== store.span ? { ...store, source: "unknown" as const } : store;
   const known = stores.get(store.span);
-  if (known === undefined || certaintyOf(known) < certaintyOf(store)) stores.set(store.span, store);
+  if (known === undefined || certaintyOf(known) < certaintyOf(noted)) stores.set(store.span, noted);
+}
+
+/** The analysis counts such a store as a second path only because it does not follow messages and clones exactly. */
+function isFirstStore({ source }: Store): boolean {
+  return source === "message" || source === "clone";
 }
 
 function certaintyOf({ source, isInside }: Store): number {
@@ -73,10 +81,12 @@ function storesOf({ witnesses }: HeapObject): readonly Store[] {
  * whose other path can be shown.
  */
 function relevanceOf(object: HeapObject, store: Store, field: string | undefined): number {
-  const isFirstStore = store.source === "message" || store.source === "clone";
   const involvesField = field !== undefined && (store.field === field || store.from === field);
   return (
-    (isFirstStore ? 0 : 200) + (involvesField ? 100 : 0) + 2 * certaintyOf(store) + Number(storesOf(object).length > 1)
+    (isFirstStore(store) ? 0 : 200) +
+    (involvesField ? 100 : 0) +
+    2 * certaintyOf(store) +
+    Number(storesOf(object).length > 1)
   );
 }
 
@@ -149,7 +159,8 @@ function copyKindOf({ kind, prototype }: HeapObject, { isInside, isInitial, sour
 const FIX_FOR_CONSTRUCTOR =
   "let the constructor store each object once and outside any loop, or add the entries through messages";
 
-function fixFor({ source, isInitial }: Store, copy: CopyKind | undefined): string {
+function fixFor(store: Store, copy: CopyKind | undefined): string {
+  const { source, isInitial } = store;
   if (source === "move")
     return "keep each collection in its own field, and move or delete its entries in a loop of an `@Every()` method";
   if (isInitial === true)
@@ -158,6 +169,5 @@ function fixFor({ source, isInitial }: Store, copy: CopyKind | undefined): strin
     copy === undefined
       ? "store a new object, with copies of the parts that change"
       : `store a copy, as in \`${COPIES[copy]}\``;
-  const isFirstStore = source === "message" || source === "clone";
-  return isFirstStore ? copying : `${copying} (or only its key, if both places must see each change)`;
+  return isFirstStore(store) ? copying : `${copying} (or only its key, if both places must see each change)`;
 }

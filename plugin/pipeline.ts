@@ -42,6 +42,7 @@ import { relativePath } from "./frontend/syntax/source/relativePath.ts";
 import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { validateLanguage } from "./frontend/validate/validateLanguage.ts";
 import { textsOf } from "./frontend/project/withEdits.ts";
+import { isOfLanguage } from "./fixes/checkFix.ts";
 import { offerFixes, withoutBrokenFixes } from "./fixes/offerFixes.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Handler, Protocol, Role } from "./model/protocol.ts";
@@ -55,6 +56,7 @@ import { refuseReordering } from "./rules/messageOrder.ts";
 import { relianceOf } from "./rules/reliance.ts";
 import { refuseSeparatedRejections } from "./rules/separatedRejection.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
+import { speakOfServices } from "./planner/speakOfServices.ts";
 import { warnOfReordering } from "./warnOfReordering.ts";
 import { hasKind } from "./model/reason.ts";
 
@@ -283,7 +285,9 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
     plans: requested.plans,
     rewrite: applied.rewrite,
     exploration: isUnreadable ? [] : exploration,
-    diagnostics: offerIsolation(open, protocol, requested.plans, diagnostics),
+    diagnostics: offerIsolation(open, protocol, requested.plans, diagnostics).map((diagnostic) =>
+      isOfLanguage(diagnostic) ? diagnostic : speakOfServices(protocol, requested.plans, diagnostic),
+    ),
     isUnreadable,
     files: [],
   };

@@ -4,7 +4,7 @@ import { catalog, type Code } from "./catalog.ts";
 import type { Diagnostic, Related } from "./diagnostic.ts";
 
 export interface DiagnosticDetails extends Partial<
-  Pick<Diagnostic, "label" | "related" | "scenario" | "help" | "fixes">
+  Pick<Diagnostic, "label" | "related" | "scenario" | "help" | "planEdits" | "fixes">
 > {
   /** How the blocking fact came about. The step at the diagnostic's own span supplies the default label. */
   readonly path?: Provenance;
@@ -29,6 +29,7 @@ export function createDiagnostic(code: Code, message: string, span: Span, detail
     related: [...steps.filter((step) => step !== own), ...(details.related ?? []).filter(isOffPath)],
     scenario: details.scenario ?? [],
     help: details.help,
+    ...(details.planEdits && { planEdits: details.planEdits }),
     fixes: details.fixes ?? [],
   };
 }

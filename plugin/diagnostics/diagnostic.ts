@@ -29,6 +29,12 @@ export interface Fix {
   readonly suppresses?: true;
 }
 
+/** An edit of a plan that may remove a refusal. `separate` adds an unpartitioned component. */
+export type PlanEdit =
+  | { readonly kind: "hold" | "any-order"; readonly component: string }
+  | { readonly kind: "move"; readonly component: string; readonly moves: readonly string[] }
+  | { readonly kind: "separate"; readonly component: string; readonly moves: readonly string[] };
+
 /** An error, warning or hint about a protocol, its plan or its project. */
 export interface Diagnostic {
   readonly code: Code;
@@ -48,6 +54,8 @@ export interface Diagnostic {
   readonly scenario: readonly string[];
   /** Says what to change. The catalog supplies a default. */
   readonly help: string | undefined;
+  /** Untested alternatives to the help. The planner tries them, and replaces them by advice for those that work. */
+  readonly planEdits?: readonly PlanEdit[] | undefined;
   /** The offered fixes, best first. */
   readonly fixes: readonly Fix[];
 }

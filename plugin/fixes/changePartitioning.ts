@@ -1,11 +1,10 @@
 /** Proposes edits to a refused partitioning: a legal key, a separate component for the blocker, or no partitioning. */
-import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
-import { freshName } from "../analysis/slicing/freshNames.ts";
+import { names } from "../analysis/quote.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import { printPredictors } from "../model/predictor.ts";
 import { findRole } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
-import { contains } from "../model/span.ts";
+import { printSeparation, separationsFor } from "../planner/advisePlanEdits.ts";
 import { findLegalKeys, refusedPartitioning } from "../planner/legalKeys.ts";
 import { printByOption, quoteByOption } from "../rules/partitioning/refusals/refusal.ts";
 import { argumentOfService } from "./addOption.ts";
@@ -29,21 +28,13 @@ export function changeKey(diagnostic: Diagnostic, context: FixContext): readonly
   }));
 }
 
-/** Proposes to move the field that stands in the way, with its handlers, out of the main component. */
-export function separateField(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
-  const { plan, component } = refusedPartitioning(diagnostic, context.plans) ?? {};
-  const role = plan && findRole(context.protocol, plan.role);
-  if (plan === undefined || role === undefined || component?.span === undefined || component.moves !== undefined)
-    return [];
-  const accesses = role.handlers.flatMap((handler) => inferFootprint(role, handler).accesses);
-  const field = accesses.find(({ span }) => contains(diagnostic.span, span))?.cell.field;
-  const users = [...new Set(accesses.filter(({ cell }) => cell.field === field).map(({ handler }) => handler))];
-  // Moving all state would defeat the plan, which `dropPartitioning` does openly.
-  if (field === undefined || accesses.every(({ handler }) => users.includes(handler))) return [];
-  const name = freshName("unpartitioned", new Set(plan.components.map((one) => one.name)));
-  const text = `, ${name}: { moves: [${users.map((user) => JSON.stringify(user)).join(", ")}] }`;
-  const edit = insertAt(context, component.span.file, component.span.end, text);
-  return [{ title: `Move the handlers that use \`${field}\` to an unpartitioned component`, edits: [edit] }];
+export function separateBlocker(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+  const span = refusedPartitioning(diagnostic, context.plans)?.component.span;
+  if (span === undefined) return [];
+  return separationsFor(context.protocol, context.plans, diagnostic).map((separation) => ({
+    title: `Move ${names(separation.moves)} to an unpartitioned component`,
+    edits: [insertAt(context, span.file, span.end, `, ${printSeparation(separation)}`)],
+  }));
 }
 
 export function dropPartitioning(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {

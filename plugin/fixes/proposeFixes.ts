@@ -14,7 +14,7 @@ import { nameBorrowers } from "./nameBorrowers.ts";
 import { storeCopy } from "./storeCopy.ts";
 import { nameKeys } from "./nameKeys.ts";
 import { assumeDependency } from "./assumeDependency.ts";
-import { changeKey, dropPartitioning, separateField } from "./changePartitioning.ts";
+import { changeKey, dropPartitioning, separateBlocker } from "./changePartitioning.ts";
 
 /** The proposers for each code. Fixes that preserve the protocol's behaviour precede those that change it. */
 const proposers: Partial<Record<Code, readonly Proposer[]>> = {
@@ -40,11 +40,11 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
 };
 
 /** A service is one partitioned component with one client, and has no plan file. */
-const NEED_A_PLAN: readonly Proposer[] = [separateField, dropPartitioning, routeBySender, declareUnordered];
+const NEED_A_PLAN: readonly Proposer[] = [dropPartitioning, routeBySender, declareUnordered];
 
 export function proposeFixes(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   // These ignore everything but a refused partitioning.
-  const general = [changeKey, separateField, nameBorrowers, dropPartitioning];
+  const general = [changeKey, separateBlocker, nameBorrowers, dropPartitioning];
   const hasServices = context.protocol.roles.some(({ isService }) => isService);
   return [storeCopy, ...(proposers[diagnostic.code] ?? []), ...general]
     .filter((propose) => !hasServices || !NEED_A_PLAN.includes(propose))

@@ -21,6 +21,8 @@ export function warnOfOpaqueRoles(
   withOnlyFront: readonly string[],
 ): readonly Diagnostic[] {
   const reaches = violations.flatMap((violation) => reachOf(violation) ?? []);
+  // A field that holds a package's object (RVN122) makes each of its uses opaque, wherever that is.
+  if (reaches.includes("uses")) return [];
   // A skipped role may change whatever it shares with the others, which makes those opaque too.
   if (reaches.includes("everything") || roles.some(({ isSkipped }) => isSkipped)) return [];
   const mayBeConsequence = reaches.some((reach) => reach !== "itself");

@@ -54,6 +54,8 @@ export interface RequestedPlan {
   readonly components: readonly RequestedComponent[];
   /** The plan's file has the declaration {@link UNORDERED}. */
   readonly isUnordered?: true;
+  /** `@Service` implies the plan, which has no file. */
+  readonly isService?: true;
 }
 
 /** The statement by which an author says that the protocol tolerates reordering. */

@@ -1,8 +1,9 @@
 /** Prepares the verdicts on a plan for its author. A search for rewrites needs none of this. */
+import { findMerges } from "../analysis/borrowing/mergedNumbers.ts";
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { list, names } from "../analysis/quote.ts";
 import type { Code } from "../diagnostics/catalog.ts";
-import { helpOf, labelOf, type Diagnostic, type Related } from "../diagnostics/diagnostic.ts";
+import { helpOf, type Diagnostic, type Related } from "../diagnostics/diagnostic.ts";
 import type { Region } from "../model/effect.ts";
 import { distinctBy } from "../model/lists.ts";
 import { findRole, type Handler, type Protocol, type Role } from "../model/protocol.ts";
@@ -10,10 +11,10 @@ import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, isSameSpan, keyOf, type Span } from "../model/span.ts";
 import { isQuotable, quoteByOption } from "../rules/partitioning/refusals/refusal.ts";
 import { warnOfUselessSteps } from "../rules/warnOfUselessSteps.ts";
-import { addHold } from "../rules/wording.ts";
+import { advisePlanEdits, notEnough } from "./advisePlanEdits.ts";
 import { applyPlans } from "./applyPlans.ts";
 import { describePrice, printBorrows, tryLoans } from "./findLoans.ts";
-import { componentsConcerned, findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
+import { findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
 
 /**
  * Reports each cause once, adds call sites, legal keys and loans to refusals, and warns of accepted steps that gain nothing.
@@ -28,29 +29,11 @@ export function reviewPlans(
     ({ code, span, label, message }) => `${code} ${keyOf(span)} ${label ?? message}`,
   )
     .map((one) => withLegalKeys(protocol, plans, { ...one, related: [...callSiteOf(protocol, one), ...one.related] }))
-    .map((one) => withTriedHold(protocol, plans, one));
+    .map((one) => advisePlanEdits(protocol, plans, diagnostics, one));
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   return isRefused
     ? withFurtherBlockers(protocol, plans, withLoans(protocol, plans, reviewed))
     : [...reviewed, ...plans.flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))];
-}
-
-/** Tries the `hold: true` that a help names, and says so if the component is refused even then. */
-function withTriedHold(protocol: Protocol, plans: readonly RequestedPlan[], diagnostic: Diagnostic): Diagnostic {
-  const help = helpOf(diagnostic);
-  for (const { role, component } of componentsConcerned(diagnostic, { protocol, plans })) {
-    const plan = plans.find((one) => one.role === role.name);
-    if (plan === undefined || !help.includes(addHold(component.name))) continue;
-    const components = plan.components.map((one) => (one === component ? { ...one, hold: one.nameSpan } : one));
-    const remaining = applyPlans(protocol, [{ ...plan, components }]).diagnostics.find(
-      (one) =>
-        one.severity === "error" &&
-        componentsConcerned(one, { protocol, plans }).some((concerned) => concerned.component === component),
-    );
-    if (remaining !== undefined)
-      return { ...diagnostic, help: `${help} \`hold\` alone is not enough: ${remaining.code} then refuses the plan.` };
-  }
-  return diagnostic;
 }
 
 function withLegalKeys(protocol: Protocol, plans: readonly RequestedPlan[], diagnostic: Diagnostic): Diagnostic {
@@ -95,8 +78,7 @@ function withLoans(
     }
     const isOfLoan = refusal?.code === "RVN360" || refusal?.code === "RVN335";
     if (!isOfLoan || refusals.some(({ code }) => code === refusal.code)) return diagnostic;
-    const note = `\`borrows\` would not be enough (${refusal.code} in line ${String(refusal.span.line)}): ${labelOf(refusal)}.`;
-    return { ...diagnostic, scenario: [...diagnostic.scenario, note] };
+    return { ...diagnostic, scenario: [...diagnostic.scenario, notEnough("borrows", refusal)] };
   });
 }
 
@@ -143,12 +125,13 @@ function withFurtherBlockers(
   });
 }
 
-/** Turns the fields that only some handlers write into configuration. */
+/** Turns the fields that only some handlers write into configuration, and the counters that only they may observe. */
 function withoutWritesOf(role: Role, ignored: readonly string[]): Role {
-  const written = role.handlers
-    .filter(({ name }) => !ignored.includes(name))
+  const others = role.handlers.filter(({ name }) => !ignored.includes(name));
+  const written = others
     .flatMap((handler) => inferFootprint(role, handler).accesses)
-    .flatMap(({ cell, write }) => (write === undefined ? [] : cell.field));
+    .flatMap(({ cell, write }) => (write === undefined ? [] : cell.field))
+    .filter((field) => findMerges(role, field, others) === undefined);
   const fields = role.fields.map((field) =>
     field.is.kind === "state" && !written.includes(field.name)
       ? { ...field, is: { kind: "configuration" } as const }

@@ -192,15 +192,18 @@ export function usersOf(role: Role, fields: readonly string[]): readonly Handler
   return role.handlers.filter((handler) => usedFields(role, [handler]).some((field) => fields.includes(field)));
 }
 
+/** Extends some handlers by all that share state with them, directly or not. */
+export function withSharersOfState(role: Role, handlers: readonly Handler[]): readonly Handler[] {
+  const users = usersOf(role, usedFields(role, handlers));
+  const more = role.handlers.filter((handler) => handlers.includes(handler) || users.includes(handler));
+  return more.length > handlers.length ? withSharersOfState(role, more) : handlers;
+}
+
 /** Lists the handlers that use each field of these handlers, and each of these with all that shares its state. */
 export function handlerSets(role: Role, handlers: readonly Handler[]): readonly (readonly string[])[] {
-  const closure = (some: readonly Handler[]): readonly Handler[] => {
-    const more = usersOf(role, usedFields(role, some));
-    return more.length > some.length ? closure(more) : some;
-  };
   return [
     ...usedFields(role, handlers).map((field) => usersOf(role, [field])),
-    ...handlers.map((handler) => closure([handler])),
+    ...handlers.map((handler) => withSharersOfState(role, [handler])),
   ].map((set) => set.map(({ name }) => name));
 }
 

@@ -170,7 +170,7 @@ function checkLoops({ protocol, role, plan, components }: RoleWithPlan): Diagnos
     if (loop === undefined && !isDivided) continue;
     for (const conflict of conflictsOfOutputs(protocol, [output, output])) {
       const needsSameEntry = loop !== undefined && areEqual(loop.key, loop.key, conflict.equalities);
-      if (!needsSameEntry) return refuseLoop(request, output, loop?.field, conflict);
+      if (!needsSameEntry) return refuseLoop(plan, request, output, { field: loop?.field, isDivided }, conflict);
     }
   }
   return undefined;

@@ -25,7 +25,11 @@ interface Reordering {
   readonly conflict: Conflict;
 }
 
-const OR_DECLARE = `If the whole protocol tolerates reordering, add \`${UNORDERED}\` to the plan.`;
+/** Adds the last resort to a help. A service has no file that could hold the declaration. */
+function orDeclare({ isService }: RequestedPlan, help: string): string {
+  if (isService === true) return help;
+  return `${help} If the whole protocol tolerates reordering, add \`${UNORDERED}\` to the plan.`;
+}
 
 export function describeInput({ handler, request }: Target): Message {
   if (request === undefined) return { name: `\`${handler.name}\``, span: handler.nameSpan };
@@ -68,17 +72,23 @@ export function refuseFork(plan: RequestedPlan, reordering: Reordering): Diagnos
     scenario: [
       `without the plan, one link takes both from \`${sender}\` to \`${receiver}\`. With it, either may arrive first, and ${describeConflict(conflict)}.`,
     ],
-    help: `${helpFor(plan, fork, conflict)} ${OR_DECLARE}`,
+    help: orDeclare(plan, helpFor(plan, fork, conflict)),
   });
 }
 
 export function refuseLoop(
+  plan: RequestedPlan,
   request: RequestedComponent,
   { send, receiver }: Extract<Output, { kind: "send" }>,
-  field: string | undefined,
+  { field, isDivided }: { readonly field: string | undefined; readonly isDivided: boolean },
   conflict: Conflict,
 ): Diagnostic {
   const entries = field === undefined ? "the entries" : `\`${field}\``;
+  // Partitions that each sort their own entries still send in no common order.
+  const sort = isDivided
+    ? "send the entries in one message, as a list that is sorted by key"
+    : "sort the entries by their keys";
+  const place = plan.isService === true ? "`@Service`" : `\`${request.name}\``;
   const refusal = `cannot partition \`${request.name}\``;
   const message = headline(`${refusal}: \`${send.message}\` is sent in the order of ${entries}`, refusal);
   return createDiagnostic("RVN335", message, send.span, {
@@ -88,7 +98,7 @@ export function refuseLoop(
       "two partitions each insert an entry, and neither knows which was first.",
       `\`${receiver.name}\` receives the messages in another order, and ${describeConflict(conflict)}.`,
     ],
-    help: `sort the entries by their keys, or add \`order: "any"\` to \`${request.name}\` if any order will do. ${OR_DECLARE}`,
+    help: orDeclare(plan, `${sort}, or add \`order: "any"\` to ${place} if any order will do.`),
   });
 }
 

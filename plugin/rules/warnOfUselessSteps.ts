@@ -176,6 +176,10 @@ function isBound(handler: Handler | undefined, path: readonly string[]): boolean
   );
 }
 
+/**
+ * Concerns only a key that the state dictates, and that the plan does not name. A handler without state has the sender
+ * as a key, which ranks above every column with few values.
+ */
 function warnOfFewValues({
   role,
   request,
@@ -186,29 +190,23 @@ function warnOfFewValues({
   const found = Object.entries(partitioning?.keys ?? {}).flatMap(([name, [segment, second]]) => {
     const handler = findHandler(role, forwards.find((forward) => forward.name === name)?.handler ?? name);
     if (handler === undefined || segment?.kind !== "column" || second !== undefined) return [];
-    return hasFewValues(handler, { kind: "payload", path: segment.path })
-      ? [{ handler, column: segment.path.join(".") }]
-      : [];
+    return hasFewValues(handler, { kind: "payload", path: segment.path }) ? [{ handler, path: segment.path }] : [];
   });
-  return found.slice(0, 1).map(({ handler, column }) =>
-    createDiagnostic(
-      "RVN351",
-      headline(
-        `\`${component}\` is partitioned by \`${column}\`, which has few values`,
-        "the chosen key has few values",
-      ),
-      span,
-      {
-        label: `the compiler chose \`${column}\` as the key`,
-        related: [
-          {
-            message: `\`${handler.name}\` accepts only a few values of \`${column}\` at a time`,
-            span: handler.nameSpan,
-          },
-        ],
-        scenario: [`nearly all messages would go to the partitions of those values, and the others would stay idle.`],
-        help: `key the state by a column with many values, or write \`by: "${column}"\` if this key is intended.`,
-      },
-    ),
-  );
+  return found.slice(0, 1).map(({ handler, path }) => {
+    const column = path.join(".");
+    const isListed = findColumn(handler, path)?.listed === true;
+    const message = headline(
+      `the state of \`${handler.name}\` is keyed by \`${column}\`, which has few values`,
+      "the key of the state has few values",
+    );
+    return createDiagnostic("RVN351", message, handler.nameSpan, {
+      label: isListed
+        ? `the type of \`${column}\` lists its values`
+        : `this accepts only one value of \`${column}\` at a time`,
+      related: requestedAt(span, "the partitioning"),
+      scenario: [
+        `no key with more values can divide this state. Nearly all messages go to a few partitions of \`${component}\`, and the others stay idle.`,
+      ],
+    });
+  });
 }

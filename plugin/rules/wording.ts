@@ -3,8 +3,10 @@ import type { StateAccess } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
 import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { Related } from "../diagnostics/diagnostic.ts";
+import type { Component } from "../model/component.ts";
 import { distinct } from "../model/lists.ts";
 import type { Handler } from "../model/protocol.ts";
+import type { RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 import type { DecouplingStep } from "./rule.ts";
 import type { Split } from "./split.ts";
@@ -41,11 +43,6 @@ export function neededInBoth(field: string, one: string, other: string): string 
   return headline(`\`${field}\` would be needed in both \`${one}\` and \`${other}\``, brief);
 }
 
-/** Phrases the help that corresponds to the `hold: true` fix. */
-export function addHold(component: string): string {
-  return `add \`hold: true\` to \`${component}\` in the plan`;
-}
-
 /** The help for a key that is the only parameter of its handler, and whose type also admits objects. */
 export function typeSoleParameter(name: string): string {
   return `give \`${name}\` a primitive type, or a constraint such as \`K extends string\`, and then run \`riven check --fix\`.`;
@@ -73,6 +70,14 @@ export function columnsBehind(term: Term): readonly Term[] {
 /** Returns a related span that points at the plan's request, or none in a search without a plan. */
 export function requestedAt(request: Span | undefined, what: string): readonly Related[] {
   return relatedAt(request, `the plan requests ${what} here`);
+}
+
+/** Returns a related span that points at a component in the plan. */
+export function requestOf(
+  { plan }: { readonly plan: RequestedPlan },
+  { name }: Pick<Component, "name">,
+): readonly Related[] {
+  return requestedAt(plan.components.find((request) => request.name === name)?.moves?.[0]?.span, `\`${name}\``);
 }
 
 /** Returns a related span, or none if the place is unknown. */

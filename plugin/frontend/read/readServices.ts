@@ -28,9 +28,14 @@ export function readServicePlan(role: RoleDeclaration, open: OpenProject, report
   const { ahead, ...partitioning } = written;
   const into = { partitions: PARTITIONS, span };
   const main = { ...partitioning, span, into };
-  if (ahead === undefined) return { role: name, span, components: [main] };
+  if (ahead === undefined) return { role: name, span, isService: true, components: [main] };
   const front = { name: "front", nameSpan: span, moves: undefined, by: undefined, into, ahead };
-  return { role: name, span, components: requestedChange(open, role) === "front" ? [front] : [main, front] };
+  return {
+    role: name,
+    span,
+    isService: true,
+    components: requestedChange(open, role) === "front" ? [front] : [main, front],
+  };
 }
 
 /** Models the application as an external role that receives only replies, so that no rule needs to know about services. */

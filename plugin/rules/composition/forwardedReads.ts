@@ -23,7 +23,7 @@ import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../diagnostics/diagnostic.ts";
 import { findHandler, type Handler } from "../../model/protocol.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
-import { addHold, cannotMove } from "../wording.ts";
+import { cannotMove, requestOf } from "../wording.ts";
 import { edgesOf, type Edge } from "./channelGraph.ts";
 import { dependantsOf, findOutput } from "./forwardedRecords.ts";
 import { durableWritesOf } from "./startupDurability.ts";
@@ -52,16 +52,17 @@ function check(composition: Composition, edge: Edge): readonly Diagnostic[] {
   const [ofStartup] = findUnstableReads(downstream, fragment, isStartup);
   const output = forward.channel === "acknowledged" ? undefined : findOutput(composition, edge, upstream, dependants);
   if (ofStartup !== undefined && output !== undefined)
-    return refuse(edge, ofStartup, {
+    return refuse(composition, edge, ofStartup, {
       related: { message: "this does not wait for the record", span: output },
       note: `an output could show that \`${forward.handler}\` ran. A crash could then lose the startup write that it has read.`,
-      help: `${addHold(to.name)}.`,
+      help: "keep the durable state, and the messages that depend on it, in one component.",
+      planEdits: [{ kind: "hold", component: to.name }],
     });
 
   const [read] = findUnstableReads(downstream, fragment, () => true);
   const record = durableWritesOf(role, from, components).find(({ handler }) => dependants.includes(handler));
   if (read === undefined || record === undefined) return [];
-  return refuse(edge, read, {
+  return refuse(composition, edge, read, {
     related: { message: `this write is logged in \`${from.name}\``, span: record.effect.span },
     note: `a crash could keep the record of \`${record.handler}\`, and lose an earlier write that \`${forward.handler}\` has read.`,
     help: "keep all durable state in one component.",
@@ -69,11 +70,23 @@ function check(composition: Composition, edge: Edge): readonly Diagnostic[] {
 }
 
 function refuse(
+  composition: Composition,
   { to }: Edge,
   { cell, span }: StateAccess,
-  { related, note, help }: { readonly related: Related; readonly note: string; readonly help: string },
+  {
+    related,
+    note,
+    ...advice
+  }: { readonly related: Related; readonly note: string } & Pick<Diagnostic, "help" | "planEdits">,
 ): readonly Diagnostic[] {
   const message = cannotMove(cell.field, to.name, "a forward could read an unlogged write");
   const label = `this would run in \`${to.name}\`, and may depend on a record that is not stable`;
-  return [createDiagnostic("RVN213", message, span, { label, related: [related], scenario: [note], help })];
+  return [
+    createDiagnostic("RVN213", message, span, {
+      label,
+      related: [related, ...requestOf(composition, to)],
+      scenario: [note],
+      ...advice,
+    }),
+  ];
 }

@@ -26,7 +26,7 @@ import { findHandler, movedEffects, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { followersOf } from "../decoupling/causes.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
-import { addHold, cannotMove } from "../wording.ts";
+import { cannotMove, requestOf } from "../wording.ts";
 import { edgesOf, isStateful, type Edge } from "./channelGraph.ts";
 
 export const forwardedRecords: CompositionRule = {
@@ -48,7 +48,7 @@ function check(composition: Composition, edges: readonly Edge[], edge: Edge, wri
   const refuse = (summary: string, related: Related, note: string, help: string): readonly Diagnostic[] => [
     createDiagnostic("RVN213", cannotMove(forward.handler, to.name, summary), write.span, {
       label: `this durable write would run in \`${to.name}\``,
-      related: [related],
+      related: [related, ...requestOf(composition, to)],
       scenario: [note],
       help,
     }),
@@ -72,7 +72,11 @@ function check(composition: Composition, edges: readonly Edge[], edge: Edge, wri
       help,
     );
   const output = forward.channel === "acknowledged" ? undefined : findOutput(composition, edge, code, dependants);
-  if (output !== undefined) return reveal(output, `${addHold(to.name)}.`);
+  if (output !== undefined)
+    return reveal(output, "keep the write, and the messages that depend on it, in one component.").map((refusal) => ({
+      ...refusal,
+      planEdits: [{ kind: "hold", component: to.name }],
+    }));
   const early = to.forwards
     .filter((one) => changesState && isStateful(one) && dependants.includes(one.handler))
     .flatMap((one): readonly Pick<Effect, "span">[] =>

@@ -74,7 +74,8 @@ function refuseLogs({ role, plan }: Composition, { from: sender, to: receiver, f
       scenario: [
         `\`${forward.handler}\` runs twice and forwards to two partitions. A crash could keep the later record and lose the earlier one.`,
       ],
-      help: `do not partition \`${receiver.name}\`, or ${isFifo(handler) ? "remove `@Fifo` if the order does not matter" : `add \`${forward.handler}\` to its \`moves\``}.`,
+      help: `do not partition \`${receiver.name}\`${isFifo(handler) ? ", or remove `@Fifo` if the order does not matter" : ""}.`,
+      planEdits: [{ kind: "move", component: receiver.name, moves: [forward.handler] }],
     }),
   ];
 }

@@ -6,7 +6,7 @@ import { exactlyUntilThrow } from "../../model/exact.ts";
 import { printTerm } from "../../model/printTerm.ts";
 import { statefulFragments, type DecouplingRule, type DecouplingStep } from "../rule.ts";
 import type { Split } from "../split.ts";
-import { addHold, cannotMove, describeSplit, relatedAt, requestedAt } from "../wording.ts";
+import { cannotMove, describeSplit, relatedAt, requestedAt } from "../wording.ts";
 import { refuseOrders } from "./refusals/orderRefusals.ts";
 import { awaitedEntry, repeatedKeysOf, uniqueKeysOf, wakesOf } from "./parking.ts";
 import { originalOf } from "./refusals/dependentComponents.ts";
@@ -181,6 +181,7 @@ function refuse(step: DecouplingStep, split: Split, { kind, handler, field, span
       ...requestedAt(slice?.fragment.request, `\`${component}\``),
     ],
     scenario: [kind === "creates" ? note : `${late} ${note}`],
-    help: step.hold === undefined ? `${help}, or ${addHold(component)}.` : `${help}.`,
+    help: `${help}.`,
+    planEdits: [{ kind: "hold", component }],
   });
 }

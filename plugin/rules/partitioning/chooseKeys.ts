@@ -14,19 +14,19 @@ import type { KeyBlocker } from "../../analysis/keys/keyBlockers.ts";
 import {
   findRoutingProblem,
   isRouteTerm,
-  narrowness,
   routableKeys,
   type KeyTerm,
   type RouteTerm,
 } from "../../analysis/keys/keyTerms.ts";
 import { IDENTITY, isSameOwnership } from "../../analysis/dependencies/ownership.ts";
 import { inAnyHandler } from "../../analysis/dependencies/routeFunctions.ts";
-import { rankByCardinality, hasFewValues } from "../../analysis/keys/keyRanking.ts";
+import { isCompared, narrownessInUse, rankByCardinality } from "../../analysis/keys/keyRanking.ts";
 import { findCombinedAccess } from "../../analysis/footprints/combinedAccesses.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Draw, Forward } from "../../model/component.ts";
 import {
+  effectsIn,
   findColumn,
   findHandler,
   hasInitialEntries,
@@ -43,11 +43,11 @@ import {
 } from "../../analysis/replication/recoveryBlockers.ts";
 import type { PartitioningStep } from "../rule.ts";
 import { placeDraws, type DrawBlocker } from "../../analysis/keys/drawnKeys.ts";
-import { withForwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
+import { forwardedColumns, withForwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
 import { leavesOf } from "../../analysis/dependencies/equations.ts";
 import { findSealAround } from "../../analysis/replication/seals.ts";
 import type { SendEffect } from "../../model/effect.ts";
-import { sameTerm } from "../../model/term.ts";
+import { cellsRead, sameTerm, type Cell } from "../../model/term.ts";
 
 export interface ChosenKeys {
   /** The routing key of each handler and forward. An empty key selects the first partition. */
@@ -248,8 +248,7 @@ const NARROW = 3;
 function narrownessOf(step: PartitioningStep, { keys }: KeyPolicy): number {
   const each = Object.entries(keys).map(([name, key]) => {
     const handler = findHandler(step.role, name);
-    if (handler === undefined) return 0;
-    return Math.max(narrowness(handler, key), hasFewValues(handler, key) ? NARROW - 0.5 : 0);
+    return handler === undefined ? 0 : narrownessInUse(handler, key);
   });
   return Math.max(0, ...each);
 }
@@ -276,10 +275,22 @@ function keyOfForward(step: PartitioningStep, forward: Forward): FreeKey {
   if (requested === undefined) {
     // Cuts take the partitions in turn, which no column can beat.
     if (forward.handOff !== undefined) return { key: [], blockers: [] };
-    return { key: anyKey(handler, (key) => keyReachesForward(handler, forward, key)), blockers: [] };
+    const key = anyKey(handler, (column) => keyReachesForward(handler, forward, column));
+    const isDoubtful = key.some((column) => column.kind === "payload" && isCompared(handler, column));
+    return { key: (isDoubtful ? counterOf(handler, forward) : undefined) ?? key, blockers: [] };
   }
   const free = freeKey(withForwardedColumns(handler, forward), requested);
   return { ...free, blockers: [...free.blockers, ...findOutOfScope(step, forward, free.key)] };
+}
+
+/** Returns a forwarded number that the handler takes from state which it advances, as in `const n = this.log.push(entry)`. */
+function counterOf(handler: Handler, forward: Forward): readonly RouteTerm[] | undefined {
+  const advanced = effectsIn(handler).flatMap((effect) => (effect.kind === "write" ? effect.cell.field : []));
+  const isAdvanced = ({ field, keys }: Cell): boolean => keys.length === 0 && advanced.includes(field);
+  const counter = forwardedColumns(handler, forward).find(
+    ({ column, term }) => column.type === "number" && !column.optional && cellsRead(term).some(isAdvanced),
+  );
+  return counter && [{ kind: "payload", path: counter.column.path }];
 }
 
 /** Returns a blocker for each segment of a key that the moved statement cannot see. */

@@ -14,7 +14,7 @@ import { type Term, sameTerm } from "../../../model/term.ts";
 import { originalOf } from "./dependentComponents.ts";
 import type { DecouplingStep, Verdict } from "../../rule.ts";
 import type { Split } from "../../split.ts";
-import { addHold, requestedAt, cannotMove, columnsBehind, printColumn, AMBIGUITIES } from "../../wording.ts";
+import { requestedAt, cannotMove, columnsBehind, printColumn, AMBIGUITIES } from "../../wording.ts";
 import { compoundOf } from "../../../analysis/dependencies/compoundKeys.ts";
 
 interface Reason {
@@ -127,10 +127,9 @@ function report(
   { handler, span: blocked, other }: Pick<OrderBlocker, "handler" | "span" | "other">,
   { code, summary, span = blocked, label, path = [], otherLabel, note, help }: Reason,
 ): Diagnostic {
-  const { component, hold } = step;
+  const { component } = step;
   const name = originalOf(split, handler);
   const moved = split.slices[0]?.fragment;
-  const alternative = hold === undefined && code !== "RVN201" && code !== "RVN212" ? `, or ${addHold(component)}` : "";
   return createDiagnostic(code, cannotMove(moved?.field ?? name, component, summary), span, {
     label,
     path,
@@ -139,7 +138,8 @@ function report(
       ...requestedAt(moved?.request, `\`${component}\``),
     ],
     scenario: [note],
-    help: `${help}${alternative}.`,
+    help: `${help}.`,
+    planEdits: [{ kind: "hold", component }],
   });
 }
 

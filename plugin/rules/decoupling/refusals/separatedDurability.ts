@@ -8,7 +8,7 @@ import { effectsIn, findHandler, type Handler, type Role } from "../../../model/
 import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import { causesOf } from "../causes.ts";
 import type { SplitComponent, Split, SplitSlice } from "../../split.ts";
-import { addHold, requestedAt, cannotMove, verbOf } from "../../wording.ts";
+import { requestedAt, cannotMove, verbOf } from "../../wording.ts";
 import { mayBothRun, runsOnce } from "./splitRefusals.ts";
 
 /**
@@ -142,6 +142,7 @@ interface Reason {
   readonly related: readonly Related[];
   readonly note: string;
   readonly help: string;
+  readonly planEdits?: Diagnostic["planEdits"];
 }
 
 function refuse({ receiver }: Split, slice: SplitSlice, write: Effect, reason: Reason): Diagnostic {
@@ -151,6 +152,7 @@ function refuse({ receiver }: Split, slice: SplitSlice, write: Effect, reason: R
     related: [...reason.related, ...requestedAt(slice.fragment.request, "the move")],
     scenario: [reason.note],
     help: reason.help,
+    planEdits: reason.planEdits,
   });
 }
 
@@ -159,7 +161,8 @@ function refuseEarlySend(split: Split, slice: SplitSlice, write: Effect, send: E
     summary: "a message could precede its durable write",
     related: [{ message: "this send stays behind", span: send.span }],
     note: `\`${slice.handler}\` could send its message, and the node could crash before \`${split.receiver.component}\` logs the write. The receiver would rely on a record that is lost.`,
-    help: `run all of \`${slice.handler}\` in \`${split.receiver.component}\`, so that the write and the send stay together.`,
+    help: "keep the write and the send in one component.",
+    planEdits: [{ kind: "move", component: split.receiver.component, moves: [slice.handler] }],
   });
 }
 
@@ -185,7 +188,11 @@ function refuseOrder(split: Split, slice: SplitSlice, write: Effect): Diagnostic
     summary: "writes could be logged out of order",
     related: [],
     note: `\`${component}\` could log the second of two forwards from \`${slice.handler}\` first. A crash would then keep the later write and lose the earlier one.`,
-    help: `add \`${slice.handler}\` to \`moves\`, or ${addHold(component)}.`,
+    help: "keep the write, and the messages that depend on it, in one component.",
+    planEdits: [
+      { kind: "move", component, moves: [slice.handler] },
+      { kind: "hold", component },
+    ],
   });
 }
 
@@ -195,7 +202,11 @@ function refuseRevealedWrite(split: Split, slice: SplitSlice, write: Effect, acc
     summary: "a message could reveal an unlogged write",
     related: [describeAccess(access)],
     note: `a handler could read \`${access.cell.field}\` and send a message that shows that \`${slice.handler}\` ran. A crash before \`${component}\` logs the write would then undo it.`,
-    help: `add \`${slice.handler}\` to \`moves\`, or ${addHold(component)}.`,
+    help: "keep the write, and the messages that depend on it, in one component.",
+    planEdits: [
+      { kind: "move", component, moves: [slice.handler] },
+      { kind: "hold", component },
+    ],
   });
 }
 

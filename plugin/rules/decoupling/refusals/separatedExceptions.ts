@@ -14,10 +14,8 @@ export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[]
           label: "this may throw",
           related: requestedAt(fragment.request, "the move"),
           scenario: [`${why}.`, describeLateThrow(handler, receiver.component)],
-          help: helpForThrow(
-            `compute the value in a local before the moved statement, or add \`${handler}\` to \`moves\``,
-            fix,
-          ),
+          planEdits: [{ kind: "move", component: receiver.component, moves: [handler] }],
+          help: helpForThrow("compute the value in a local before the moved statement", fix),
         }),
       ),
     );

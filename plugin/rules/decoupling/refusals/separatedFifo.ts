@@ -7,7 +7,7 @@ import type { AwaitedEntry } from "../../../model/component.ts";
 import { findHandler, isFifo, sendsIn, type Handler, type Protocol, type Role } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment, OtherComponent } from "../../rule.ts";
-import { addHold, requestedAt, cannotMove, cannotSlice } from "../../wording.ts";
+import { requestedAt, cannotMove, cannotSlice } from "../../wording.ts";
 
 /** A send that reaches, or may reach, a `@Fifo` handler. */
 export interface OrderedSend {
@@ -44,7 +44,8 @@ function refuseSeparatedReceivers(step: DecouplingStep, other: OtherComponent): 
         scenario: [
           `if a node sends \`${a}\` and then \`${b}\`, the messages go to different processes, and \`${b}\` could be handled first.`,
         ],
-        help: `add \`${a}\` to \`moves\`, or remove \`@Fifo\` if the order does not matter.`,
+        planEdits: [{ kind: "move", component: step.component, moves: [a] }],
+        help: `keep the \`@Fifo\` handlers in one component, or remove \`@Fifo\` if the order does not matter.`,
       },
     ),
   ];
@@ -69,7 +70,8 @@ export function refuseParkedFifo(
         scenario: [
           `while a \`${name}\` message waits for its entry, a later ordered message from the same sender could overtake it.`,
         ],
-        help: `${addHold(step.component)}, or remove \`@Fifo\` from \`${name}\` if the order does not matter.`,
+        planEdits: [{ kind: "hold", component: step.component }],
+        help: `remove \`@Fifo\` from \`${name}\` if the order does not matter.`,
       },
     );
   });
@@ -98,7 +100,8 @@ function refuseSeparatedSenders(step: DecouplingStep, other: OtherComponent): re
         scenario: [
           `the messages would leave two processes, so this \`${movedSend.message}\` message could overtake an earlier \`${otherSend.message}\` message.`,
         ],
-        help: `add \`${otherSend.handler}\` to \`moves\`, or make \`${movedSend.target.name}\` independent of order and remove its \`@Fifo\`.`,
+        planEdits: [{ kind: "move", component: step.component, moves: [otherSend.handler] }],
+        help: `keep both sends in one component, or make \`${movedSend.target.name}\` independent of order and remove its \`@Fifo\`.`,
       },
     ),
   ];

@@ -59,7 +59,8 @@ export function refuseTriggers(step: DecouplingStep, split: Split): readonly Dia
       scenario: [
         `\`${component}\` could handle ${rival} before the forward arrives, as if \`${handler.name}\` had not run.`,
       ],
-      help: `add \`${handler.name}\` to \`moves\`, or write one such handler for each component.`,
+      help: "write one such handler for each component.",
+      planEdits: [{ kind: "move", component: step.component, moves: [handler.name] }],
     });
   });
 }

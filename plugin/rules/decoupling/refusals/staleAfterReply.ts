@@ -9,7 +9,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import type { Split } from "../../split.ts";
-import { addHold, headline, relatedAt, requestedAt } from "../../wording.ts";
+import { headline, relatedAt, requestedAt } from "../../wording.ts";
 
 export function refuseStaleAfterReply(
   step: DecouplingStep,
@@ -46,7 +46,8 @@ export function refuseStaleAfterReply(
         `while the forward from \`${forwarder}\` is in flight, ${list(path.map(describeHop), "and then")}.`,
         `\`${component}\` would handle \`${reader}\` without the update from \`${forwarder}\`, which the original node has already applied.`,
       ],
-      help: `${addHold(component)} to delay the outputs of \`${from.name}\`, or keep \`${reader}\` and \`${forwarder}\` in one component.`,
+      planEdits: [{ kind: "hold", component }],
+      help: `keep \`${reader}\` and \`${forwarder}\` in one component.`,
     },
   );
 }

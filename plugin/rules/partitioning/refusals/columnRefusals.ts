@@ -158,7 +158,7 @@ function explainForwarded(
     scenario: [
       `\`${name}\` forwards this statement to the partition of \`${component}\` that its message selects, but the entry may live on another one.`,
     ],
-    help: `add the key to the message of \`${name}\` and use that column here, or remove \`into\` from the plan.`,
+    help: `add the key to the message of \`${name}\` and use that column here.`,
   };
 }
 

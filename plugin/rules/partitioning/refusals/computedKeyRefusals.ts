@@ -84,7 +84,7 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
         scenario: [
           `one message can involve entries on two partitions. \`${name}\` runs on only one of them, so it would miss the other entry or create a duplicate.`,
         ],
-        help: "send one message per element if the updates need not be atomic. If the collection is an index, drop it, and search the entries in a loop. Otherwise remove `into` from the plan.",
+        help: "send one message per element if the updates need not be atomic. If the collection is an index, drop it, and search the entries in a loop.",
       };
     case "constant":
       if (key.kind === "literal" && key.value === "hasOwnProperty") {
@@ -107,7 +107,7 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
         scenario: [
           `each partition would have its own version of this entry. After a message changes it on partition 0, \`${name}\` on partition 1 would still see the old value.`,
         ],
-        help: "key the entry by a column of the message, or keep the handlers that use it in an unpartitioned component.",
+        help: "key the entry by a column of the message.",
       };
     case "unknown":
       return {

@@ -67,7 +67,7 @@ export function explainInitialInput({ handler, span }: StateAccess): Refusal {
     span,
     label: `this is ${printReason(DRAWN)}`,
     scenario: ["each partition would run the constructor, and could obtain its own value, where the original has one."],
-    help: "pass the value to the constructor in a parameter without a default, or keep the handlers that use it in an unpartitioned component.",
+    help: "pass the value to the constructor in a parameter without a default.",
   };
 }
 
@@ -86,7 +86,7 @@ export function refuseOpaquePartitioning(
     scenario: [
       `this code may access any entry, including one on another partition, where ${user} would miss it or create a duplicate.`,
     ],
-    help: `${fix}, or ${isOfRole ? "leave the role unpartitioned" : `keep ${user} in an unpartitioned component`}.`,
+    help: `${fix}.`,
   };
   return refuse(step, refusal, requestedAt(step.request, "the partitioning"));
 }
@@ -101,7 +101,7 @@ export function refuseMissingKey(step: PartitioningStep): Diagnostic {
     scenario: [
       `every message to \`${step.component}\` would go to partition 0, and the other partitions would stay idle.`,
     ],
-    help: "add a key column to the messages, or remove `into` from the plan.",
+    help: "add a key column to the messages.",
   };
   return refuse(step, refusal, []);
 }
@@ -297,7 +297,7 @@ function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusa
     scenario: [
       `each partition would have its own \`${field}\`. After a message changes it on partition 0, \`${access.handler}\` on partition 1 would still see the old value.`,
     ],
-    help: `${isCounter ? "if the keys only have to be unique, draw them with `randomUUID()`" : byKey}, or keep the handlers that use ${isCounter ? `\`${field}\`` : "it"} in an unpartitioned component.`,
+    help: `${isCounter ? "if the keys only have to be unique, draw them with `randomUUID()`" : byKey}.`,
   };
 }
 
@@ -320,7 +320,7 @@ export function explainAlias(role: Role, access: StateAccess): Refusal {
     scenario: [
       "each partition would have its own copy of the object. A change on partition 0 would not show on partition 1.",
     ],
-    help: `${fix}, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+    help: `${fix}.`,
   };
 }
 
@@ -375,7 +375,7 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
     scenario: [
       `each partition would hold only some entries of \`${field}\`. On partition 0, \`${access.handler}\` would miss the entries on partition 1.`,
     ],
-    help: `${fix}, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+    help: `${fix}.`,
   };
 }
 
@@ -458,7 +458,7 @@ function explainNested({ role }: PartitioningStep, access: StateAccess): Refusal
     scenario: [
       `a handler can run on every partition only if the collection is a field of the role, or of a helper object. Riven treats \`${field}\` as one value, as it does a record that has a getter or a second reference, or that a handler uses as a whole.`,
     ],
-    help: `make ${collection} a field of its own, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+    help: `make ${collection} a field of its own.`,
   };
 }
 
@@ -499,6 +499,6 @@ function explainMessageless({ access, other }: Extract<Blocker, { kind: "timer" 
     scenario: [
       `\`${access.handler}\` would run only on partition 0, so it would never expire, retry or initialise the entries on other partitions.`,
     ],
-    help: `treat each entry independently, in a loop over \`${field}\` in an \`@Every\` handler, and use the key of that loop without converting it. Otherwise keep \`${field}\` and its handlers in an unpartitioned component.`,
+    help: `treat each entry independently, in a loop over \`${field}\` in an \`@Every\` handler, and use the key of that loop without converting it.`,
   };
 }

@@ -162,7 +162,7 @@ function findMixedDurability({ role }: PartitioningStep, { handlers }: Arrangeme
     span: volatile.nameSpan,
     label: "this field is volatile, whereas others are durable",
     because: "a loan that is repeated after a crash could restore what the original has lost.",
-    help: "make all state of the component durable, or move the volatile state to another component.",
+    help: "make all of this state durable, or all of it volatile.",
   };
 }
 
@@ -185,8 +185,9 @@ export function refuseOrder(
         "two partitions each insert an entry, and neither knows which was first.",
         ...(sortBlocker ? [`${describeSortBlocker(sortBlocker, "the list").label}.`] : []),
       ],
+      planEdits: [{ kind: "any-order", component: step.component }],
       help: canGiveUp
-        ? `sort the entries by their keys, or add \`order: "any"\` to \`${step.component}\` if any order will do.`
+        ? "sort the entries by their keys."
         : 'sort the entries by their keys. `order: "any"` covers only a field that is itself a `Map` or a `Set`.',
     });
   });

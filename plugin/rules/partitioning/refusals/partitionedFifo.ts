@@ -64,6 +64,6 @@ export function explainOrderedSend(handler: string): Omit<Refusal, "span"> {
     scenario: [
       `\`${handler}\` could send from partition 0 and then from partition 1, and the receiver could get the second message first.`,
     ],
-    help: `keep \`${handler}\` in an unpartitioned component, or make the receiver tolerate reordering and remove its \`@Fifo\`.`,
+    help: "make the receiver tolerate reordering, and remove its `@Fifo`.",
   };
 }

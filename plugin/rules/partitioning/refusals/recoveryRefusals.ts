@@ -17,7 +17,7 @@ export function explainRecovery({ handler, span, reason }: RecoveryBlocker, isPe
     scenario: [
       `${isPeriodic ? "" : "after a restart, "}every partition runs \`${handler}\` on its own entries. ${consequence}`,
     ],
-    help: `${opaque?.fix ?? help ?? `make \`${handler}\` loop over the partitioned collections and use only the current entry in each iteration`}, or remove \`into\` from the plan.`,
+    help: `${opaque?.fix ?? help ?? `make \`${handler}\` loop over the partitioned collections and use only the current entry in each iteration`}.`,
   };
 }
 

@@ -2,7 +2,7 @@ import { printKey } from "../../../analysis/keys/keyTerms.ts";
 import { forwardedColumns } from "../../../analysis/slicing/forwardedColumns.ts";
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
-import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
+import type { Diagnostic, PlanEdit, Related } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { Provenance } from "../../../model/provenance.ts";
 import type { Span } from "../../../model/span.ts";
@@ -28,12 +28,13 @@ export interface Refusal {
   readonly related?: readonly Related[];
   readonly scenario: readonly string[];
   readonly help: string;
+  readonly planEdits?: readonly PlanEdit[];
 }
 
 /** Creates the diagnostic for a refusal. `request` points at the place in the plan that asks for the partitioning. */
 export function refuse(
   step: PartitioningStep,
-  { code, summary, route, span, label, path = [], related = [], scenario, help }: Refusal,
+  { code, summary, route, span, label, path = [], related = [], scenario, help, planEdits }: Refusal,
   request: readonly Related[] = requestedAt(step.by?.span ?? step.request, "the partitioning"),
 ): Diagnostic {
   const subject = `cannot partition \`${step.component}\``;
@@ -61,6 +62,7 @@ export function refuse(
     related: [...related.map((one) => ({ ...one, message: rename(one.message) })), ...request],
     scenario: [...notes, ...scenario].map(rename),
     help: rename(help),
+    planEdits,
   });
 }
 

@@ -52,7 +52,7 @@ function explainArray(
     summary: `\`${handler}\` uses the array \`${field}\` as a whole`,
     label: "the elements of an array have no keys by which to divide this",
     scenario: [`each partition would have its own \`${field}\`, and would miss the elements of the others.`],
-    help: `store the elements per key in a \`Map\`, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+    help: `store the elements per key in a \`Map\`.`,
   };
 }
 
@@ -187,6 +187,7 @@ function explainReplication(
           "the original node lists entries in insertion order, which no partition knows for the entries of the others.",
         ],
         help: blocker?.help ?? sortByKey("the list"),
+planEdits: [{ kind: "any-order", component: step.component }],
       };
     }
     case "rejection":
@@ -273,7 +274,7 @@ function explainReplication(
         summary: `\`${handler}\` ${action} on every partition`,
         label: "this must happen once, not once per partition",
         scenario: [everywhere, `the ${result} ${String(step.partitions)} times instead of once.`],
-        help: `move this statement to a handler that runs on one partition, or keep \`${handler}\` in an unpartitioned component.`,
+        help: `move this statement to a handler that runs on one partition.`,
       };
     }
     case "fifo":
@@ -285,7 +286,7 @@ function explainReplication(
           everywhere,
           `a later ordered message from the same sender could bypass the coordinator and be handled before \`${handler}\`.`,
         ],
-        help: `remove \`@Fifo\` if the order does not matter, or keep \`${handler}\` in an unpartitioned component.`,
+        help: `remove \`@Fifo\` if the order does not matter.`,
       };
   }
 }
@@ -311,8 +312,8 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         return fields.includes(blocker.volatile) && fields.includes(blocker.durable);
       });
       const otherwise = usesBoth
-        ? `move ${replicated} and its state to another role, or remove \`${blocker.volatile}\``
-        : "move it and its handlers to a separate component";
+        ? `move ${replicated} and its state to another class, or remove \`${blocker.volatile}\``
+        : "move it and its handlers to another class";
       return {
         code: "RVN336",
         summary: "it mixes durable and volatile state",
@@ -404,7 +405,7 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         scenario: [
           `\`${name}\` would update the replica on its own partition, and the other replicas would become stale.`,
         ],
-        help: `make the change in an \`@Every\` handler, or keep \`${name}\` in an unpartitioned component.`,
+        help: `make the change in an \`@Every\` handler.`,
       };
     }
     case "start": {
@@ -417,7 +418,7 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
           whyEverywhere(step, division, name),
           `a partition could handle a message before the coordinator tells it to run \`${name}\`.`,
         ],
-        help: `${blocker.handler.body?.continues === undefined ? "set these values in the field initialisers" : "make a periodic task an `@Every()` method"}, or keep \`${name}\` in an unpartitioned component.`,
+        help: `${blocker.handler.body?.continues === undefined ? "set these values in the field initialisers" : "make a periodic task an `@Every()` method"}.`,
       };
     }
     case "timer":
@@ -474,6 +475,7 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
       `${column} would be merged partition by partition, so \`${receiver}\` could see a newer entry before an older one. The original node lists entries in insertion order.`,
     ],
     help: sortBlocker?.help ?? sortByKey(column),
+planEdits: [{ kind: "any-order", component: step.component }],
   });
 }
 

@@ -43,7 +43,8 @@ export const summedCounters: PartitioningRule = {
     const classified = classify(step);
     const arranged = classified && arrangeLoans(step, classified);
     if (arranged === undefined) return { kind: "refused", refusals: [] };
-    if (!onlyAddsShares(step, arranged)) return { kind: "refused", refusals: refuseQueries(step, arranged), nearMiss: true };
+    if (!onlyAddsShares(step, arranged))
+      return { kind: "refused", refusals: refuseQueries(step, arranged), nearMiss: true };
     const rest = partitionAround(step, arranged.division, keyedPart(step, arranged));
     if (rest?.outcome.replication === undefined || !keepsRoutes(arranged, rest.outcome))
       return { kind: "refused", refusals: [] };

@@ -45,7 +45,8 @@ it("names no key if none is legal, and offers to move the blocker", () => {
   const { diagnostics } = check(counter, '{ main: { by: "key", into: 2 } }');
   expect(diagnostics).toMatchObject([{ code: "RVN338" }]);
   expect(diagnostics[0]?.help).not.toContain("legal");
-  expect(diagnostics[0]?.fixes[0]?.title).toBe("Move the handlers that use `drawn` to an unpartitioned component");
+  expect(diagnostics[0]?.fixes[0]?.title).toBe("Move `draw` to an unpartitioned component");
+  expect(diagnostics[0]?.help).toContain('add `unpartitioned: { moves: ["draw"] }` to the plan');
 });
 
 it("names the handlers that would be refused next", () => {

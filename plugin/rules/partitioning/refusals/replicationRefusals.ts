@@ -187,7 +187,7 @@ function explainReplication(
           "the original node lists entries in insertion order, which no partition knows for the entries of the others.",
         ],
         help: blocker?.help ?? sortByKey("the list"),
-planEdits: [{ kind: "any-order", component: step.component }],
+        planEdits: [{ kind: "any-order", component: step.component }],
       };
     }
     case "rejection":
@@ -475,7 +475,7 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
       `${column} would be merged partition by partition, so \`${receiver}\` could see a newer entry before an older one. The original node lists entries in insertion order.`,
     ],
     help: sortBlocker?.help ?? sortByKey(column),
-planEdits: [{ kind: "any-order", component: step.component }],
+    planEdits: [{ kind: "any-order", component: step.component }],
   });
 }
 

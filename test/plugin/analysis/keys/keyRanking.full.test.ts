@@ -24,7 +24,7 @@ describe("rankByCardinality", () => {
     ["a column that need not equal a field", 'if (m.a !== this.view) return; this.views.set("all", m.b);'],
     ["a column that need not equal an entry", 'if (this.views.get("now") === m.a) this.views.set("all", m.b);'],
   ])("prefers %s", (_, body) => {
-    expect(ranked(body)).toBe("b a from.id");
+    expect(ranked(body)).toBe("b from.id a");
   });
 
   it.each([

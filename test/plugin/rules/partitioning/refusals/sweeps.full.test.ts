@@ -20,7 +20,7 @@ it("does not recommend moving a volatile field that a handler uses together with
     @Ask() purge(): void { for (const id of this.busy) this.records.delete(id); }`;
   const { errors } = checkFixture(serverFixture(members, BY_ID));
   expect(errors.map(({ help }) => help)).toEqual([
-    expect.stringContaining("move `purge` and its state to another role, or remove `busy`"),
+    expect.stringContaining("move `purge` and its state to another class, or remove `busy`"),
   ]);
 });
 

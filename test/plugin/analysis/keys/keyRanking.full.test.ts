@@ -21,9 +21,14 @@ describe("rankByCardinality", () => {
     ["a column that keys a write", 'this.views.set("all", m.a); this.log.set(m.b, m.a);'],
     ["a column that keys a read", 'const old = this.log.get(m.b); this.views.set("all", old ?? "");'],
     ["a column that keys a write, despite an unrelated guard", 'if (this.view !== "") return; this.log.set(m.b, m.a);'],
-    ["a column that need not equal a field", 'if (m.a !== this.view) return; this.views.set("all", m.b);'],
-    ["a column that need not equal an entry", 'if (this.views.get("now") === m.a) this.views.set("all", m.b);'],
   ])("prefers %s", (_, body) => {
+    expect(ranked(body)).toBe("b a from.id");
+  });
+
+  it.each([
+    ["it must equal a field", 'if (m.a !== this.view) return; this.views.set("all", m.b);'],
+    ["it must equal an entry", 'if (this.views.get("now") === m.a) this.views.set("all", m.b);'],
+  ])("prefers even the sender to a column with one value: %s", (_, body) => {
     expect(ranked(body)).toBe("b from.id a");
   });
 

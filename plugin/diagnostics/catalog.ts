@@ -440,12 +440,6 @@ const entries = {
     label: "this must happen once per key, with values that the key determines",
     help: "guard the effect with a `Set` of finished keys, and compute it from the key.",
   },
-  RVN226: {
-    name: "emptied-handler",
-    severity: "error",
-    label: "every effect of this handler would move",
-    help: "add the handler or the field to `moves`.",
-  },
   RVN227: {
     name: "no-single-sequence",
     severity: "error",

@@ -1,5 +1,5 @@
-import { distinctSteps, type Provenance } from "../model/provenance.ts";
-import { isSameSpan, type Span } from "../model/span.ts";
+import { distinctSteps, type Provenance, type ProvenanceStep } from "../model/provenance.ts";
+import { isSameSpan, overlap, type Span } from "../model/span.ts";
 import { catalog, type Code } from "./catalog.ts";
 import type { Diagnostic, Related } from "./diagnostic.ts";
 
@@ -31,6 +31,20 @@ export function createDiagnostic(code: Code, message: string, span: Span, detail
     help: details.help,
     ...(details.planEdits && { planEdits: details.planEdits }),
     fixes: details.fixes ?? [],
+  };
+}
+
+/** Begins the path of a diagnostic one step earlier, unless that place is on it already. */
+export function withEarlierStep(diagnostic: Diagnostic, { what, span }: ProvenanceStep): Diagnostic {
+  const steps = diagnostic.related.filter(({ step }) => step !== undefined);
+  if ([diagnostic, ...steps].some((place) => overlap(place.span, span))) return diagnostic;
+  const later = diagnostic.related
+    .filter((other) => !isSameSpan(other.span, span))
+    .map((other) => (other.step === undefined ? other : { ...other, step: other.step + 1 }));
+  return {
+    ...diagnostic,
+    step: (diagnostic.step ?? steps.length + 1) + 1,
+    related: [{ message: what, span, step: 1 }, ...later],
   };
 }
 

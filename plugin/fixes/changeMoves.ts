@@ -1,7 +1,7 @@
 /**
  * Proposes edits to `moves`: add the conflicting handlers or fields, move only a handler's sends, or remove an entry.
  */
-import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
+import { inferFootprint, usedFields } from "../analysis/footprints/inferFootprints.ts";
 import { names as quoted } from "../analysis/quote.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Handler, Role } from "../model/protocol.ts";
@@ -22,9 +22,12 @@ export function changeMoves(diagnostic: Diagnostic, context: FixContext): readon
     const named = (handlers: readonly Handler[]): readonly string[] =>
       handlers.map(({ name }) => name).filter((name) => !moved.includes(name));
     const additions = distinct([named(involved), named(users), fields.filter((field) => !moved.includes(field))]);
-    // Moving every handler would only rename the role.
+    // Moving every handler that has state would only rename the role.
     const leavesSome = (names: readonly string[]): boolean =>
-      role.handlers.some(({ name }) => !moved.includes(name) && !names.includes(name));
+      usedFields(
+        role,
+        role.handlers.filter(({ name }) => !moved.includes(name) && !names.includes(name)),
+      ).length > 0;
     return [
       ...additions.filter(leavesSome).flatMap((names) => addMoves(context, moves, names)),
       ...narrowings(moves, involved),

@@ -28,7 +28,6 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN218: [delayOutputs, countSenders, changeMoves],
   RVN220: [delayOutputs, changeMoves],
   RVN222: [delayOutputs, deduplicate, assumeDependency],
-  RVN226: [changeMoves],
   RVN227: [delayOutputs, changeMoves],
   RVN228: [changeMoves],
   RVN241: [delayOutputs],

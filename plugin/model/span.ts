@@ -37,3 +37,9 @@ export function overlap(a: Span, b: Span): boolean {
 export function keyOf({ file, start, end }: Span): string {
   return `${String(start)}:${String(end)}:${file}`;
 }
+
+/** Returns the smallest span that contains two spans of one file. */
+export function spanning(a: Span, b: Span): Span {
+  const { end, endLine, endColumn } = a.end >= b.end ? a : b;
+  return { ...(a.start <= b.start ? a : b), end, endLine, endColumn };
+}

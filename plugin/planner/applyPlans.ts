@@ -125,8 +125,9 @@ function applyPlan(
   );
   const built = named.map(({ draft, forwards }): Component => {
     const considered = { ...draft, handlers: draft.handlers.filter((name) => !ignored.includes(name)) };
+    const isUnsettled = draft.isRefused || !draft.isDecided;
     const partitioned =
-      draft.isRefused && !force ? NOT_PARTITIONED : partitionComponent(protocol, role, considered, forwards, force);
+      isUnsettled && !force ? NOT_PARTITIONED : partitionComponent(protocol, role, considered, forwards, force);
     diagnostics.push(...partitioned.diagnostics);
     const { name, handlers, parks, proofs } = draft;
     const component = { role: role.name, name, handlers, forwards, partitioning: partitioned.partitioning };

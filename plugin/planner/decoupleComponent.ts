@@ -5,12 +5,12 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { overlap } from "../model/span.ts";
+import { withTakenState } from "../rules/decoupling/refusals/takenState.ts";
 import { movesState, type DecouplingStep, type HandlerSlice, type MovedFragment } from "../rules/rule.ts";
-import { headline, relatedAt } from "../rules/wording.ts";
 import { decideStep, type Decided } from "./decideStep.ts";
 import { nameForwards, toOtherComponent, type Draft } from "./draft.ts";
 import { forceStep } from "./forceSteps.ts";
-import { inferSplits, type Candidate, type RequestedSplit } from "./inferSplits.ts";
+import { inferSplits, type RequestedSplit } from "./inferSplits.ts";
 import type { ResolvedComponent } from "./resolveMoves.ts";
 import { partitionComponent } from "./partitionComponent.ts";
 
@@ -49,12 +49,12 @@ export function decoupleComponent(
   const candidates = all
     // Earlier steps proved their stateful forwards for the planned entry points, so relaying is no longer an option.
     .filter(
-      ({ step }) => !inSequence || taken.every(({ handler }) => step.handlers.some((one) => one.handler === handler)),
+      (step) => !inSequence || taken.every(({ handler }) => step.handlers.some((one) => one.handler === handler)),
     );
-  const choose = (candidate: Candidate): Choice => decideCandidate(protocol, role, before, request, candidate);
+  const choose = (candidate: DecouplingStep): Choice => decideCandidate(protocol, role, before, request, candidate);
   const divided = candidates
-    .filter(({ step }) => request.into !== undefined && step.handlers.length === 0 && movesState(step))
-    .map((one) => ({ ...one, step: { ...one.step, dividesByKey: true } }));
+    .filter((step) => request.into !== undefined && step.handlers.length === 0 && movesState(step))
+    .map((step) => ({ ...step, dividesByKey: true }));
   const chosen = firstProved([...candidates, ...divided], choose) ?? choose(likely);
   const { step, decided } = chosen;
   if (decided.diagnostics.length > 0) {
@@ -63,7 +63,13 @@ export function decoupleComponent(
       drafts: placeSlices(role, before, request, step, { ...decided, slices }).map((draft) =>
         draft.name === request.name ? { ...draft, isRefused: movesState(step) } : draft,
       ),
-      diagnostics: decided.diagnostics,
+      diagnostics: decided.diagnostics.map((refusal) =>
+        withTakenState(
+          step,
+          fields.map(({ name }) => name),
+          refusal,
+        ),
+      ),
     };
   }
   return { drafts: chosen.drafts, diagnostics: holdWithoutEffect(request, decided.slices) };
@@ -135,7 +141,10 @@ interface Choice {
  * Returns the first candidate that is proved and can be partitioned, or else the first that is proved. Evaluates
  * lazily.
  */
-function firstProved(candidates: readonly Candidate[], choose: (candidate: Candidate) => Choice): Choice | undefined {
+function firstProved(
+  candidates: readonly DecouplingStep[],
+  choose: (candidate: DecouplingStep) => Choice,
+): Choice | undefined {
   let first: Choice | undefined;
   for (const candidate of candidates) {
     const choice = choose(candidate);
@@ -152,10 +161,9 @@ function decideCandidate(
   role: Role,
   before: readonly Draft[],
   request: RequestedComponent,
-  candidate: Candidate,
+  step: DecouplingStep,
 ): Choice {
-  const { step } = candidate;
-  const proved = decide(role, candidate);
+  const proved = decideStep(step);
   const drafts = placeSlices(role, before, request, step, proved);
   const decided = { ...proved, diagnostics: [...proved.diagnostics, ...crossingSlices(drafts)] };
   const placed = nameForwards(role, drafts).find(({ draft }) => draft.name === request.name);
@@ -163,29 +171,6 @@ function decideCandidate(
     placed !== undefined &&
     partitionComponent(protocol, role, placed.draft, placed.forwards, false).diagnostics.length === 0;
   return { step, decided, drafts, canPartition };
-}
-
-function decide(role: Role, { step, emptied }: Candidate): Decided {
-  if (emptied === undefined) return decideStep(step);
-  const handler = findHandler(role, emptied.handler);
-  const { component } = step;
-  const diagnostic = createDiagnostic(
-    "RVN226",
-    headline(
-      `moving \`${emptied.field}\` to \`${component}\` would leave \`${emptied.handler}\` empty`,
-      `the plan would leave \`${emptied.handler}\` empty`,
-    ),
-    handler?.nameSpan ?? role.nameSpan,
-    {
-      label: `every effect of this handler depends on \`${emptied.field}\``,
-      related: relatedAt(emptied.request, `this takes \`${emptied.field}\` with it`),
-      scenario: [
-        `\`${emptied.handler}\` would only relay its messages to \`${component}\`. That may be safe, but the plan does not request it.`,
-      ],
-      help: `add \`${emptied.handler}\` or \`${emptied.field}\` to \`moves\`.`,
-    },
-  );
-  return { slices: [], parks: {}, proofs: [], diagnostics: [diagnostic] };
 }
 
 function holdWithoutEffect({ name, hold }: RequestedComponent, slices: readonly HandlerSlice[]): readonly Diagnostic[] {

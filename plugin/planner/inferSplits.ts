@@ -21,17 +21,10 @@ export interface RequestedSplit extends Omit<ResolvedComponent, "request"> {
   readonly left: readonly PlacedSlice[];
 }
 
-export interface Candidate {
-  readonly step: DecouplingStep;
-  /** A handler that the plan does not name but that would lose all its effects, and the field that causes this. */
-  readonly emptied:
-    { readonly handler: string; readonly field: string; readonly request: Span | undefined } | undefined;
-}
-
 export interface Candidates {
-  readonly all: readonly Candidate[];
+  readonly all: readonly DecouplingStep[];
   /** The candidate that the author most likely meant. Its refusal is reported if no candidate is proved. */
-  readonly likely: Candidate;
+  readonly likely: DecouplingStep;
 }
 
 export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit): Candidates {
@@ -39,18 +32,18 @@ export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit
   const relayed = move.taken.length === 0 ? [] : [move.handlers];
   const stepWith = (handlers: readonly MovedHandler[]): DecouplingStep => plainStep(protocol, role, move, handlers);
   const all = [whole, ...relayed].flatMap((handlers) => candidatesOf(stepWith(handlers), move.fields));
-  const plain: Candidate = { step: stepWith(whole), emptied: undefined };
+  const plain = stepWith(whole);
   // A plan that names the fields of the new component leaves the shared ones behind on purpose.
   // A reply can lead to any direct input, so its state usually moves only behind the sequence.
   const sequenced = all.find(
-    ({ step }) =>
+    (step) =>
       step.handlers.length === 0 &&
       step.hold === undefined &&
       step.fragments.some(({ effects }) => effects.length === 0),
   );
   const likely =
     sequenced ??
-    all.find(({ step }) => step.returned.length === 0) ??
+    all.find((step) => step.returned.length === 0) ??
     (move.fields.length > 0 ? all[0] : undefined) ??
     plain;
   return { all: all.length === 0 ? [plain] : all, likely };
@@ -70,7 +63,7 @@ function plainStep(
   return { protocol, role, component, handlers, left, fragments: sends, returned: [], owned: [], hold, others };
 }
 
-function candidatesOf(plain: DecouplingStep, fields: RequestedSplit["fields"]): readonly Candidate[] {
+function candidatesOf(plain: DecouplingStep, fields: RequestedSplit["fields"]): readonly DecouplingStep[] {
   const { role, handlers, left, others } = plain;
   const names = handlers.map(({ handler }) => handler);
   const staying = others.flatMap((other) => projectComponent(role, other).handlers);
@@ -86,14 +79,14 @@ function candidatesOf(plain: DecouplingStep, fields: RequestedSplit["fields"]): 
 }
 
 /**
- * Returns the candidate in which the new component owns the fields, or undefined if that empties every handler that
- * shares them.
+ * Returns the candidate in which the new component owns the fields, or undefined if a field that the plan does not
+ * name would take all effects of a handler, which could then only relay its messages.
  */
 function withState(
   step: DecouplingStep,
   staying: readonly Handler[],
   fields: RequestedSplit["fields"],
-): Candidate | undefined {
+): DecouplingStep | undefined {
   const { owned, handlers } = step;
   const named = fields.map(({ name }) => name);
   const stateful = staying.flatMap((handler) => {
@@ -104,13 +97,13 @@ function withState(
     const isEmptied = !named.includes(field) && effects.length === effectsIn(handler).length;
     return [{ handler: handler.name, effects, field, request, isEmptied }];
   });
-  if (stateful.length > 0 && stateful.every(({ isEmptied }) => isEmptied)) return undefined;
+  if (stateful.some(({ isEmptied }) => isEmptied)) return undefined;
   const sends = step.fragments.flatMap((fragment) => {
     const sliced = stateful.flatMap(({ handler, effects }) => (handler === fragment.handler ? effects : []));
     const effects = fragment.effects.filter((id) => !sliced.includes(id));
     return effects.length === 0 ? [] : [{ ...fragment, effects }];
   });
-  return { step: { ...step, fragments: [...stateful, ...sends] }, emptied: stateful.find((one) => one.isEmptied) };
+  return { ...step, fragments: [...stateful, ...sends] };
 }
 
 /** Returns the candidate in which the shared fields stay behind, or undefined if that empties a moved handler. */
@@ -118,7 +111,7 @@ function withReturns(
   step: DecouplingStep,
   moved: readonly Handler[],
   shared: readonly string[],
-): Candidate | undefined {
+): DecouplingStep | undefined {
   const returned: MovedFragment[] = [];
   for (const { handler, request } of step.handlers) {
     const code = moved.find(({ name }) => name === handler);
@@ -128,7 +121,7 @@ function withReturns(
     if (effects.length === effectsIn(code).length) return undefined;
     if (effects.length > 0) returned.push({ handler, request, effects, field });
   }
-  return returned.length === 0 ? undefined : { step: { ...step, returned }, emptied: undefined };
+  return returned.length === 0 ? undefined : { ...step, returned };
 }
 
 /** Returns the fields that both sides use and at least one writes. */

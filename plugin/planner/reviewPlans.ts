@@ -2,8 +2,8 @@
 import { findMerges } from "../analysis/borrowing/mergedNumbers.ts";
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { list, names } from "../analysis/quote.ts";
-import type { Code } from "../diagnostics/catalog.ts";
-import { helpOf, type Diagnostic, type Related } from "../diagnostics/diagnostic.ts";
+import { catalog, type Code } from "../diagnostics/catalog.ts";
+import { helpOf, isError, type Diagnostic, type Related } from "../diagnostics/diagnostic.ts";
 import type { Region } from "../model/effect.ts";
 import { distinctBy } from "../model/lists.ts";
 import { findRole, type Handler, type Protocol, type Role } from "../model/protocol.ts";
@@ -15,6 +15,7 @@ import { advisePlanEdits, notEnough } from "./advisePlanEdits.ts";
 import { applyPlans } from "./applyPlans.ts";
 import { describePrice, printBorrows, tryLoans } from "./findLoans.ts";
 import { findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
+import { reviewCollectors } from "./reviewCollectors.ts";
 
 /**
  * Reports each cause once, adds call sites, legal keys and loans to refusals, and warns of accepted steps that gain nothing.
@@ -24,9 +25,8 @@ export function reviewPlans(
   plans: readonly RequestedPlan[],
   { rewrite, diagnostics }: ReturnType<typeof applyPlans>,
 ): readonly Diagnostic[] {
-  const reviewed = distinctBy(
-    diagnostics,
-    ({ code, span, label, message }) => `${code} ${keyOf(span)} ${label ?? message}`,
+  const reviewed = distinctBy(reviewCollectors(protocol, plans, diagnostics), (diagnostic) =>
+    causeOf(protocol, diagnostic),
   )
     .map((one) => withLegalKeys(protocol, plans, { ...one, related: [...callSiteOf(protocol, one), ...one.related] }))
     .map((one) => advisePlanEdits(protocol, plans, diagnostics, one));
@@ -34,6 +34,17 @@ export function reviewPlans(
   return isRefused
     ? withFurtherBlockers(protocol, plans, withLoans(protocol, plans, reviewed))
     : [...reviewed, ...plans.flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))];
+}
+
+/**
+ * Identifies the cause of a diagnostic. A refusal marks the code to change, so all refusals of that code have one cause,
+ * whichever handler has reached it and whichever rule has objected. One place in a plan can have several faults.
+ */
+function causeOf({ modules }: Protocol, diagnostic: Diagnostic): string {
+  const { code, span, label, message } = diagnostic;
+  const marksCode =
+    isError(diagnostic) && catalog[code].group !== "plan" && modules.some(({ file }) => file === span.file);
+  return marksCode ? keyOf(span) : `${keyOf(span)} ${code} ${label ?? message}`;
 }
 
 function withLegalKeys(protocol: Protocol, plans: readonly RequestedPlan[], diagnostic: Diagnostic): Diagnostic {
@@ -147,6 +158,8 @@ const MAX_ROUNDS = 6;
 function callSiteOf({ roles }: Protocol, diagnostic: Diagnostic): readonly Related[] {
   const handlers = roles.flatMap((role) => role.handlers);
   if (handlers.some((handler) => contains(handler.span, diagnostic.span))) return [];
+  // The steps between the ends of a path show the calls that matter, for every handler that makes them.
+  if (diagnostic.related.filter(({ step }) => step !== undefined).length > 1) return [];
   const found = siteOf(handlers, diagnostic);
   // A site of several lines, or one that is marked already, would only clutter the excerpt.
   if (
@@ -182,5 +195,10 @@ function siteOf(
     sites.find(({ name }) => words.includes(`\`${name}\``));
   // A timer of the constructor has no statement of its own, and another handler that shares its code is not to blame.
   const isNamed = handlers.some(({ name }) => message.includes(`\`${name}\``));
-  return namedIn(text) ?? namedIn(related.map((one) => one.message).join()) ?? (isNamed ? undefined : sites[0]);
+  return (
+    namedIn(label) ??
+    namedIn(text) ??
+    namedIn(related.map((one) => one.message).join()) ??
+    (isNamed ? undefined : sites[0])
+  );
 }

@@ -100,12 +100,6 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
     },
   },
-  RVN226: {
-    client: {
-      request: 'this.broker.subscribe({ topic: "news" });',
-      subscribed: "this.broker.leave(m); this.broker.publish(m);",
-    },
-  },
   RVN227: {
     client: {
       request: 'if (n === 0) this.library.buy({ title: "Emma" }); else this.library.find({ title: "Emma" });',

@@ -17,7 +17,7 @@ import { cellsRead, writtenKey, type Cell } from "../../model/term.ts";
 import { spansOf } from "../footprints/regionReads.ts";
 import { isCopyable } from "./captures.ts";
 import { freshName } from "./freshNames.ts";
-import type { Slice, SliceContext } from "./slice.ts";
+import type { Slice, SliceContext, Sliced } from "./slice.ts";
 
 /** Lists the downstream cells that a region accesses. */
 export function ownedCells({ body, owned }: SliceContext, { reads, effects }: Region): readonly Cell[] {
@@ -31,8 +31,8 @@ export function ownedCells({ body, owned }: SliceContext, { reads, effects }: Re
 export function sliceWithCopy(
   context: SliceContext,
   region: Region,
-  trySlice: (copied: ReadonlySet<Access>, region: Region) => Slice | undefined,
-): Slice | undefined {
+  trySlice: (copied: ReadonlySet<Access>, region: Region) => Sliced,
+): Sliced | undefined {
   const inKeys = ownedCells(context, region).flatMap(({ keys }) => keys.flatMap(cellsRead));
   const keys = region.reads.filter(({ cell }) => inKeys.includes(cell) && !context.owned.has(cell.field));
   if (keys.length === 0) return undefined;
@@ -42,17 +42,20 @@ export function sliceWithCopy(
   const reads = new Set(region.reads.filter(({ cell }) => isInside(entry, cell)));
   const ifMissing = region.throws.filter(({ unless }) => unless?.kind === "read" && unless.cell === entry);
   const [site] = ifMissing;
-  const slice = trySlice(reads, site === undefined ? region : withoutThrows(region, ifMissing));
-  const copied = slice && locateReads(slice, reads);
-  if (slice === undefined || copied === undefined) return undefined;
-  if (site === undefined) return { ...slice, copied };
+  const sliced = trySlice(reads, site === undefined ? region : withoutThrows(region, ifMissing));
+  // A forced plan builds the slice of a late exception, which would lack its copied reads.
+  if ("blocker" in sliced) return sliced.blocker.kind === "late-throw" ? undefined : sliced;
+  const { slice } = sliced;
+  const copied = locateReads(slice, reads);
+  if (copied === undefined) return undefined;
+  if (site === undefined) return { slice: { ...slice, copied } };
 
   // `this.apply(this.log[i])` throws for a missing entry. If nothing precedes that, the sender can throw instead.
   const [carrier, property] = copied[0]?.path ?? [];
   const isFirst = throwsAtOnce(context, region, site) && slice.hoisted.every(({ operand }) => isHarmless(operand));
   if (!isFirst || carrier === undefined || property === undefined) return undefined;
   const name = freshName("probe", new Set([...context.taken, ...slice.hoisted.map((one) => one.name)]));
-  return { ...slice, copied, probe: { name, carrier, property } };
+  return { slice: { ...slice, copied, probe: { name, carrier, property } } };
 }
 
 /** Tests whether a region always reaches a throw site, before any effect or other exception. */

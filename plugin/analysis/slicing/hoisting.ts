@@ -31,8 +31,13 @@ export function findReordering(
         ),
       ),
     );
-    const earlier = [...captured.flatMap(carriedValues), ...hoisted.slice(0, i).map(({ value }) => value)];
-    const changesCopy = (mutates || effects.some(changesObject)) && earlier.some((v) => !v.primitive && !v.received);
+    const copiesObject = (variables: readonly LocalUse[]): boolean =>
+      [...variables.flatMap(carriedValues), ...hoisted.slice(0, i).map(({ value }) => value)].some(
+        ({ primitive, received }) => !primitive && !received,
+      );
+    const changesCopy =
+      (effects.some(changesObject) && copiesObject(captured)) ||
+      (mutates && copiesObject(captured.filter((use) => !isEntryOfState(use))));
     return isOutOfOrder || changesCopy || (mutates && captured.some(({ isReassigned }) => isReassigned));
   });
   return operand === undefined ? undefined : { kind: "reordered", operand, region };
@@ -65,6 +70,11 @@ export function findDisplacedThrow(
     if (late !== undefined || actsEarly || !isInSourceOrder) return late ?? first;
   }
   return undefined;
+}
+
+/** Only a write changes an object of the state. A getter that sorts a list of its own leaves `this.log[i]` alone. */
+function isEntryOfState({ term, creations = [] }: LocalUse): boolean {
+  return term?.kind === "read" && creations.length === 0;
 }
 
 /** Replacing or counting in a field leaves every object as it was. */

@@ -16,8 +16,8 @@ import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
 import { printTerm } from "../../model/printTerm.ts";
 import { cellsRead } from "../../model/term.ts";
-import type { Slice, SliceBlocker, Slices, RefusedEffect, SliceContext } from "./slice.ts";
-import { sliceStatements, namesDeclaredAt, type Run, type Sliced } from "./sliceStatements.ts";
+import type { Slice, SliceBlocker, Slices, RefusedEffect, SliceContext, Sliced } from "./slice.ts";
+import { sliceStatements, namesDeclaredAt, type Run } from "./sliceStatements.ts";
 import { allAnswers, sliceArgument, sliceWithReply } from "./sliceReplies.ts";
 import { ownedCells } from "./copiedReads.ts";
 import { visibleNames } from "./freshNames.ts";
@@ -40,9 +40,54 @@ export function inferSlices(
   owned: readonly string[] = [],
   dividesByKey = false,
 ): Slices {
+  const context = contextOf(protocol, role, handler, effects, owned);
+  if (context === undefined) return { slices: [], refused: [] };
+  const isComplete = (found: Slices): boolean =>
+    found.refused.length === 0 && findUnmovedRead(context, found) === undefined;
+  const lazy = sliceByKeyOrWhole(context, dividesByKey);
+  // A smaller slice forwards less, so a branch moves with its upstream reads only if it needs the downstream state.
+  if (owned.length === 0 || isComplete(lazy)) return lazy;
+  const eager = sliceByKeyOrWhole({ ...context, readsEagerly: true }, dividesByKey);
+  return isComplete(eager) || lazy.refused.length > 0 ? eager : lazy;
+}
+
+/**
+ * Finds why a read of downstream state stays, although the effects that depend on it can move: the statements from the
+ * read to those effects cannot move together.
+ */
+export function findBlockerOfRead(
+  protocol: Protocol,
+  role: Role,
+  handler: Handler,
+  { effects, owned, read }: { effects: readonly number[]; owned: readonly string[]; read: Access },
+): SliceBlocker | undefined {
+  const context = contextOf(protocol, role, handler, effects, owned);
+  if (context === undefined) return undefined;
+  const dependent = context.body.effects.filter(({ reads }) => reads.includes(read)).map(({ id }) => id);
+  const search = (parent: Region): SliceBlocker | undefined => {
+    const statement = parent.children.find(({ reads }) => reads.includes(read));
+    if (statement === undefined || !dependent.every((id) => parent.effects.includes(id))) return undefined;
+    const sequence = sequencesOf(parent, parent.children).find((each) => each.includes(statement)) ?? [];
+    const first = sequence.indexOf(statement);
+    const last = sequence.findLastIndex((region) => region.effects.some((id) => dependent.includes(id)));
+    const run = runOf(sequence, first, Math.max(first, last) + 1, false);
+    const sliced = run && sliceStatements({ ...context, readsEagerly: true }, run);
+    return search(statement) ?? (sliced && "blocker" in sliced ? sliced.blocker : undefined);
+  };
+  return dependent.length === 0 ? undefined : search(context.body.root);
+}
+
+function contextOf(
+  protocol: Protocol,
+  role: Role,
+  handler: Handler,
+  effects: readonly number[],
+  owned: readonly string[],
+): SliceContext | undefined {
   const { body } = handler;
-  if (body === undefined) return { slices: [], refused: [] };
-  const context: SliceContext = {
+  if (body === undefined) return undefined;
+  return {
+    protocol,
     role,
     handler,
     body,
@@ -51,6 +96,14 @@ export function inferSlices(
     taken: visibleNames(protocol, role, handler),
     quote: ({ file, start, end }) => protocol.modules.find((one) => one.file === file)?.text.slice(start, end) ?? "",
   };
+}
+
+function findUnmovedRead({ body, owned }: SliceContext, { slices }: Slices): Access | undefined {
+  const moved = new Set(slices.flatMap(({ region, encodingReads = [] }) => [...region.reads, ...encodingReads]));
+  return body.reads.find((read) => owned.has(read.cell.field) && !moved.has(read));
+}
+
+function sliceByKeyOrWhole(context: SliceContext, dividesByKey: boolean): Slices {
   const divided = dividesByKey ? sliceHandler({ ...context, dividesByKey }) : undefined;
   return divided?.refused.length === 0 ? divided : sliceHandler(context);
 }
@@ -61,16 +114,12 @@ function sliceHandler(context: SliceContext): Slices {
   const plain = longestSlices(context);
   const [construct] = body.inexact;
   if (construct === undefined || owned.size === 0) return plain;
-  const unmoved = ({ slices }: Slices): Access | undefined => {
-    const moved = new Set(slices.flatMap(({ region, encodingReads = [] }) => [...region.reads, ...encodingReads]));
-    return body.reads.find((read) => owned.has(read.cell.field) && !moved.has(read));
-  };
-  if (plain.refused.length === 0 && unmoved(plain) === undefined) return plain;
+  if (plain.refused.length === 0 && findUnmovedRead(context, plain) === undefined) return plain;
   const replying = longestSlices({ ...context, movesReplies: true });
   const encoded = replying.slices.flatMap(({ encodingReads = [] }) => encodingReads.map(({ span }) => span));
   const refused = replying.refused.filter(({ effect }) => effect.kind !== "read" || !encoded.includes(effect.span));
   // A recursive call and a stored function have no regions, although they may run the statements of a slice.
-  const hidden = unmoved(replying);
+  const hidden = findUnmovedRead(context, replying);
   if (refused.length > 0 || hidden === undefined) return { ...replying, refused: refused.slice(0, 1) };
   const blocker = { kind: "inexact", construct, region: body.root } as const;
   return { ...replying, refused: [{ effect: { kind: "read", span: hidden.span }, blocker }] };

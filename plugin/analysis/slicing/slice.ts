@@ -11,7 +11,7 @@ import type {
   ThrowSite,
   WriteEffect,
 } from "../../model/effect.ts";
-import type { Handler, Role } from "../../model/protocol.ts";
+import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 
 /** One or more consecutive statements that can move out of their handler. */
@@ -76,6 +76,8 @@ export type SliceBlocker =
   /** The statement may throw outside every operand, for example in a pattern. */
   | { readonly kind: "throws"; readonly site: ThrowSite; readonly region: Region };
 
+export type Sliced = { readonly slice: Slice } | { readonly blocker: SliceBlocker };
+
 export interface RefusedEffect {
   /** In a handler that replies, a read must move although no effect depends on it. */
   readonly effect: Effect | { readonly kind: "read"; readonly span: Span };
@@ -92,6 +94,8 @@ export interface Slices {
 export interface SliceContext {
   /** No slice may include a dead statement that names upstream state. */
   readonly avoidsDeadCode?: true;
+  /** A slice may hoist a field that only some of its branches read; see `isEagerField`. */
+  readonly readsEagerly?: true;
   /** A slice may compute a reply, and so every read of downstream state must move. */
   readonly movesReplies?: true;
   /** A slice uses either one key of the downstream state, or all keys alike. */
@@ -105,6 +109,7 @@ export interface SliceContext {
   readonly owned: ReadonlySet<string>;
   /** The names that are unavailable for hoisted values. */
   readonly taken: ReadonlySet<string>;
+  readonly protocol: Protocol;
   /** Returns source text, for diagnostics only. */
   readonly quote: (span: Span) => string;
 }

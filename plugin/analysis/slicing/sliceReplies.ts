@@ -21,15 +21,8 @@ import {
 import { contains } from "../../model/span.ts";
 import { writtenKey } from "../../model/term.ts";
 import { freshName } from "./freshNames.ts";
-import type { SliceContext } from "./slice.ts";
-import {
-  joinRegions,
-  namesDeclaredIn,
-  sliceRegion,
-  sliceStatements,
-  type Run,
-  type Sliced,
-} from "./sliceStatements.ts";
+import type { SliceContext, Sliced } from "./slice.ts";
+import { joinRegions, namesDeclaredIn, sliceRegion, sliceStatements, type Run } from "./sliceStatements.ts";
 
 /** @param later The statements that follow the run in its block. */
 export function sliceWithReply(context: SliceContext, run: Run, later: readonly Region[]): Sliced {

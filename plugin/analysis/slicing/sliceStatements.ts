@@ -1,15 +1,17 @@
 /** Decides whether consecutive statements can move out of their handler together, and which values they capture. */
-import type { LocalUse, Operand, Region } from "../../model/effect.ts";
+import type { Access, LocalUse, Operand, Region } from "../../model/effect.ts";
 import { isFieldAccess, isHarmless, joinValues, UNKNOWN } from "../../model/effect.ts";
+import { memberOfField, shapeOf } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
 import { writeOf } from "../footprints/inferFootprints.ts";
 import { capture, isCopyable } from "./captures.ts";
 import { findMisusedCopy, mayLoseAliasing } from "./copies.ts";
 import { sliceWithCopy } from "./copiedReads.ts";
-import { nameOperands } from "./freshNames.ts";
+import { handlersRunning } from "./executions.ts";
+import { nameOperands, visibleNames } from "./freshNames.ts";
 import { findDisplacedThrow, findReordering } from "./hoisting.ts";
-import type { Slice, SliceBlocker, SliceContext } from "./slice.ts";
+import type { Slice, SliceBlocker, SliceContext, Sliced } from "./slice.ts";
 import { chooseOperands, type FoundOperand } from "./sliceOperands.ts";
 
 /** Consecutive statements and their position in the handler. */
@@ -111,8 +113,6 @@ export function namesDeclaredAt({ kind, declares }: Region): readonly string[] {
   return kind === "statement" ? declares : [];
 }
 
-export type Sliced = { readonly slice: Slice } | { readonly blocker: SliceBlocker };
-
 export function sliceStatements(context: SliceContext, { regions, isBody }: Run): Sliced {
   return sliceRegion(context, joinRegions(regions), isBody);
 }
@@ -120,11 +120,13 @@ export function sliceStatements(context: SliceContext, { regions, isBody }: Run)
 /** @param isLast No code of the handler follows the region, not even a reply. */
 export function sliceRegion(context: SliceContext, region: Region, isLast: boolean): Sliced {
   if (region.inexact !== undefined) return { blocker: { kind: "inexact", construct: region.inexact, region } };
-  const slice = sliceWithCopy(context, region, (copied, rest) => {
-    const sliced = hoistAndCapture({ ...context, copied }, rest, isLast);
-    return "slice" in sliced ? sliced.slice : undefined;
-  });
-  return slice === undefined ? hoistAndCapture(context, region, isLast) : { slice };
+  const withCopy = sliceWithCopy(context, region, (copied, rest) =>
+    hoistAndCapture({ ...context, copied }, rest, isLast),
+  );
+  if (withCopy !== undefined && "slice" in withCopy) return withCopy;
+  const plain = hoistAndCapture(context, region, isLast);
+  // Without the copy, the first blocker would be a read of the entry, which the copy can serve.
+  return "slice" in plain ? plain : (withCopy ?? plain);
 }
 
 function hoistAndCapture(context: SliceContext, region: Region, isLast: boolean): Sliced {
@@ -147,7 +149,7 @@ function hoistAndCapture(context: SliceContext, region: Region, isLast: boolean)
   if (guard !== undefined) return { blocker: { kind: "guard", operand: guard.operand, region } };
   const declared = namesDeclaredIn(region);
   for (const one of found) {
-    const blocker = operandBlocker(one, region, declared);
+    const blocker = operandBlocker(context, one, region, declared);
     if (blocker !== undefined) return { blocker };
   }
   const blocker =
@@ -183,6 +185,7 @@ function mixedReadBlocker(
 }
 
 function operandBlocker(
+  context: SliceContext,
   { operand, evaluated, helper }: FoundOperand,
   region: Region,
   declared: ReadonlySet<string>,
@@ -196,11 +199,27 @@ function operandBlocker(
   // cannot.
   const leavesGuard = (inner: Span): boolean => contains(region.span, inner) && !contains(operand.span, inner);
   const isGuarded = !isFieldAccess(operand) && operand.reads.some(({ guardedBy = [] }) => guardedBy.some(leavesGuard));
-  if (evaluated === "sometimes" || isEarly || isGuarded || operand.conditional)
-    return { kind: "conditional", operand, region };
+  const isConditional = evaluated === "sometimes" || isEarly || isGuarded || operand.conditional;
+  if (isConditional && !isEagerField(context, operand)) return { kind: "conditional", operand, region };
   return operand.value.unserializable === undefined && operand.value.node === undefined
     ? undefined
     : { kind: "no-data", what: operand, region };
+}
+
+/**
+ * Tests for `this.view` in `const result = this.execute(op); if (this.isPrimary) reply(this.view, result)`. Reading a field
+ * of `this` cannot throw and has no effect, whatever the branch has tested, and a primitive can always be forwarded. Only a
+ * hoisted operand can change the field within the slice, and `findReordering` keeps the order of those.
+ */
+function isEagerField({ role, readsEagerly }: SliceContext, operand: Operand): boolean {
+  const holdsPrimitive = ({ cell }: Access): boolean => {
+    const shape = shapeOf(role, cell.field);
+    // In a function with another receiver, `this.count` may be the field `stats.count`.
+    const isOfNode = cell.keys.length === 0 && memberOfField(cell.field) === cell.field;
+    return isOfNode && shape?.kind === "scalar" && shape.gives !== undefined;
+  };
+  const isPlainRead = isFieldAccess(operand) && isHarmless(operand) && operand.value.primitive;
+  return readsEagerly === true && isPlainRead && operand.reads.length > 0 && operand.reads.every(holdsPrimitive);
 }
 
 export function namesDeclaredIn(region: Region): ReadonlySet<string> {
@@ -268,6 +287,19 @@ function makeSlice(context: SliceContext, region: Region, whole: boolean, operan
     whole,
     effects: region.effects.filter((id) => context.moving.has(id)),
     ...capture(uses),
-    hoisted: nameOperands(context, region, operands, uses),
+    hoisted:
+      operands.length === 0
+        ? []
+        : nameOperands({ ...context, taken: namesAround(context, region) }, region, operands, uses),
   };
+}
+
+/** One forward replaces a statement of a shared helper for all callers, so its names must be free in each of them. */
+function namesAround({ protocol, role, handler, taken }: SliceContext, region: Region): ReadonlySet<string> {
+  const [statement = region] = region.kind === "block" ? region.children : [];
+  const running = handlersRunning(role, statement.span);
+  const others = role.handlers.filter(({ name }) => name !== handler.name && running.includes(name));
+  return others.length === 0
+    ? taken
+    : new Set([...taken, ...others.flatMap((other) => [...visibleNames(protocol, role, other)])]);
 }

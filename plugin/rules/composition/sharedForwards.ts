@@ -16,13 +16,17 @@ import type { CompositionRule } from "../rule.ts";
 export const sharedForwards: CompositionRule = {
   name: "shared forwards",
   needsValidPlan: true,
-  check: ({ role, components }) =>
+  check: ({ role, plan, components }) =>
     components.flatMap((component) =>
       component.forwards.flatMap((forward) => {
         const [first = forward] = twinsOf(component, forward);
-        return routeOf(role, component, first) === routeOf(role, component, forward)
-          ? []
-          : [refuseSharedStatement(role, component.name, first.handler, forward.handler, forward.region)];
+        if (routeOf(role, component, first) === routeOf(role, component, forward)) return [];
+        const request = plan.components.find(({ name }) => name === component.name);
+        const isKeyChosen = request?.into !== undefined && request.by === undefined;
+        const edit = isKeyChosen
+          ? "give `by` a variable of this statement, so that both handlers route it alike"
+          : undefined;
+        return [refuseSharedStatement(role, component.name, first.handler, forward.handler, forward.region, edit)];
       }),
     ),
 };
@@ -40,19 +44,19 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
   const handler = findHandler(role, forward.handler);
   const carriers = [
     ...(handler === undefined ? [] : forwardedColumns(handler, forward)).map(
-      ({ column, place }) => [place.join("."), column.path] as const,
+      ({ column, place }) => [place, column.path] as const,
     ),
-    ...live.flatMap((use) => (use.term?.kind === "payload" ? [[use.name, use.term.path] as const] : [])),
+    ...live.flatMap((use) => (use.term?.kind === "payload" ? [[[use.name], use.term.path] as const] : [])),
   ];
   const describe = (segment: KeySegment): unknown => {
     const held = handler === undefined ? [] : holdersOf(handler, forward, segment);
-    if (held.length > 0) return held.map(({ path: [carrier, ...below] }) => [carrier, below]);
+    if (held.length > 0) return held.map(({ path }) => path);
     if (segment.kind === "applied") return [segment.name, ...segment.args.map(describe)];
     if (segment.kind !== "column") return segment;
     const holders = carriers.filter(([, prefix]) => prefix.every((step, i) => step === segment.path[i]));
     return holders.length === 0
       ? name
-      : holders.map(([carrier, prefix]) => [carrier, segment.path.slice(prefix.length)]);
+      : holders.map(([place, prefix]) => [...place, ...segment.path.slice(prefix.length)]);
   };
   const key = lookUp(partitioning?.keys, name) ?? [];
   return JSON.stringify([

@@ -62,7 +62,7 @@ export const functional: DecouplingRule = {
     const refusals = decided.flatMap((one) => one.refusals);
     if (refusals.length > 0) return { kind: "refused", refusals };
     const slices = decided.flatMap((one) => one.slices);
-    const uneven = refuseUnevenSlices(step.role, step.component, slices);
+    const uneven = refuseUnevenSlices(step, slices);
     if (uneven.length > 0) return { kind: "refused", refusals: uneven };
     return { kind: "proved", proof: prove(step, slices), outcome: { slices, parks: {} } };
   },

@@ -134,6 +134,6 @@ function sliceFragments(
       return { name, handler: handler.name, slice, fragment };
     }),
   );
-  const uneven = refuseUnevenSlices(role, step.component, slices);
+  const uneven = refuseUnevenSlices(step, slices);
   return uneven.length > 0 ? { refusals: uneven } : { slices };
 }

@@ -2,16 +2,22 @@
 import {
   inferEffectFootprint,
   inferFootprint,
+  stateFields,
+  writeOf,
   type StateAccess,
 } from "../../../analysis/footprints/inferFootprints.ts";
-import { names } from "../../../analysis/quote.ts";
+import { findFlow, pathOf, type Flow } from "../../../analysis/footprints/flows.ts";
+import { findCompanions } from "../../../analysis/footprints/ties.ts";
+import { findBlockerOfRead } from "../../../analysis/slicing/inferSlices.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findHandler, type Role } from "../../../model/protocol.ts";
+import type { Diagnostic, PlanEdit } from "../../../diagnostics/diagnostic.ts";
+import { guideTo } from "../../../diagnostics/guideTo.ts";
+import { effectsIn, findHandler, type Role } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import { statefulFragments, type DecouplingStep } from "../../rule.ts";
 import type { SplitComponent, Split } from "../../split.ts";
-import { neededInBoth, requestedAt, verbOf } from "../../wording.ts";
+import { headline, neededInBoth, requestedAt, verbOf } from "../../wording.ts";
+import { refuseSlice } from "./sliceRefusals.ts";
 
 /**
  * Refuses code that stays behind and accesses moved state. This runs before slicing, whose refusals would be less
@@ -26,13 +32,12 @@ export function refuseUpstreamAccess(step: DecouplingStep): readonly Diagnostic[
   return step.others.flatMap(({ name, handlers }) =>
     handlers.flatMap((handler) => {
       const fragment = fragments.find((one) => one.handler === handler);
-      const access = accessesIn(step.role, handler, (id) => fragment?.effects.includes(id) !== true).find(({ cell }) =>
-        step.owned.includes(cell.field),
-      );
+      const stays = (id: number): boolean => fragment?.effects.includes(id) !== true;
+      const access = accessesIn(step.role, handler, stays).find(({ cell }) => step.owned.includes(cell.field));
       const other = access === undefined ? undefined : findWriter([...sliced, ...moved], access.cell.field);
       if (access === undefined || other === undefined) return [];
       const request = (fragment ?? fragments[0] ?? step.handlers[0])?.request;
-      return [refuse(step, { offending: access, here: name, other, there: step.component, request })];
+      return [refuse(step, { offending: access, here: name, other, there: step.component, request }, stays)];
     }),
   );
 }
@@ -65,10 +70,25 @@ export function refuseDependentComponents(step: DecouplingStep, split: Split): r
       const offending = sending.find(({ cell }) => cell.field === field);
       const other = findWriter(receiving, field);
       if (offending === undefined || other === undefined) return [];
+      const blocked = refuseStayingRead(step, split, offending);
+      if (blocked !== undefined) return [blocked];
       const [here, there] = [sender.component, split.receiver.component];
-      return [refuse(step, { offending, here, other, there, request: split.slices[0]?.fragment.request })];
+      const stays = (id: number): boolean =>
+        effectsIn(findHandler(sender.role, offending.handler)).some((effect) => effect.id === id);
+      return [refuse(step, { offending, here, other, there, request: split.slices[0]?.fragment.request }, stays)];
     });
   });
+}
+
+/** Reports what keeps a read from moving with the effects that depend on it, because the read is only the victim. */
+function refuseStayingRead(step: DecouplingStep, split: Split, access: StateAccess): Diagnostic | undefined {
+  const { protocol, role, owned } = step;
+  const handler = findHandler(role, access.handler);
+  const fragment = split.slices.find((slice) => slice.handler === access.handler)?.fragment;
+  const read = handler?.body?.reads.find(({ cell }) => cell === access.cell);
+  if (!handler || !fragment || !read || !owned.includes(read.cell.field)) return undefined;
+  const blocker = findBlockerOfRead(protocol, role, handler, { effects: fragment.effects, owned, read });
+  return blocker && refuseSlice(step, fragment, { effect: { kind: "read", span: read.span }, blocker });
 }
 
 /** Returns a component's accesses, attributed to the original handlers. */
@@ -92,20 +112,66 @@ interface Dependence {
   readonly request: Span | undefined;
 }
 
-function refuse({ component }: DecouplingStep, { offending, here, other, there, request }: Dependence): Diagnostic {
+/** @param stays Tests whether an effect of the offending handler runs in `here`. */
+function refuse(step: DecouplingStep, dependence: Dependence, stays: (effect: number) => boolean): Diagnostic {
+  const { offending, here, other, there, request } = dependence;
   const { field } = offending.cell;
-  const handlers = [...new Set([offending.handler, other.handler])];
+  const body = findHandler(step.role, offending.handler)?.body;
+  const flows = body?.effects.filter(({ id }) => stays(id)).flatMap((effect) => findFlow(body, effect, field) ?? []);
+  const flow = flows?.find(({ condition }) => condition === undefined) ?? flows?.[0];
+  if (flow !== undefined) return refuseFlow(step, dependence, flow);
   return createDiagnostic("RVN216", neededInBoth(field, here, there), offending.span, {
     label: `\`${offending.handler}\` ${verbOf(offending)} \`${field}\` in \`${here}\``,
     related: [
       { message: `\`${other.handler}\` ${verbOf(other)} \`${field}\` in \`${there}\``, span: other.span },
-      ...requestedAt(request, `\`${component}\``),
+      ...requestedAt(request, `\`${step.component}\``),
     ],
     scenario: [
       `a forward is one-way, so neither component can query the other. Each would have its own \`${field}\` and miss the other's updates.`,
     ],
-    help: `keep every use of \`${field}\` in one component: add ${names(handlers)} to \`moves\`, or do not move \`${field}\`.`,
+    help: `keep all uses of \`${field}\` in one component.`,
+    planEdits: moveCompanions(step, field),
   });
+}
+
+/** Marks the place where the state of one component reaches an effect in the other, because the read itself could move. */
+function refuseFlow(step: DecouplingStep, { here, there, request }: Dependence, flow: Flow): Diagnostic {
+  const { read, effect, condition } = flow;
+  const { field } = read.cell;
+  const written = writeOf(effect)?.cell.field;
+  const target = written === undefined ? `a ${effect.kind}` : `\`${written}\``;
+  const how = condition === undefined ? "flows into" : "controls";
+  const keepsResult = step.handlers.length === 0 && condition === undefined && written !== undefined;
+  const edit = keepsResult
+    ? `leave in ${target} only what does not depend on \`${field}\`. Keep this value in a new field, and add that field to \`moves\`, as ${guideTo("executor")} shows.`
+    : `keep \`${field}\` in \`${here}\`. Alternatively, send the node itself a message at this point, and let its handler ${written === undefined ? "do the rest" : `write ${target}`}. Other messages may then come between the two.`;
+  return createDiagnostic(
+    "RVN216",
+    headline(
+      `\`${field}\` in \`${there}\` ${how} ${target} in \`${here}\``,
+      `the state of one component ${how} an effect in another`,
+    ),
+    condition?.span ?? effect.span,
+    {
+      path: pathOf(flow, `this ${effect.kind} would stay in \`${here}\`, and depends on \`${field}\``),
+      related: requestedAt(request, `\`${step.component}\``),
+      scenario: [`a forward is one-way, so \`${here}\` cannot wait for a value of \`${field}\` from \`${there}\`.`],
+      help: edit,
+      planEdits: moveCompanions(step, field),
+    },
+  );
+}
+
+/** Proposes to move all handlers that a field ties together, unless they are the whole role. */
+function moveCompanions({ role, handlers, component }: DecouplingStep, field: string): readonly PlanEdit[] {
+  const isNamed = (name: string): boolean => handlers.some(({ handler }) => handler === name);
+  const footprints = role.handlers.map((handler) => inferFootprint(role, handler));
+  const moved = footprints.filter((footprint) => isNamed(footprint.handler) || stateFields(footprint).includes(field));
+  const staying = footprints.filter((footprint) => !moved.includes(footprint));
+  const companions = findCompanions(moved, staying);
+  if (companions === undefined) return [];
+  const added = [...moved.map(({ handler }) => handler), ...companions].filter((name) => !isNamed(name));
+  return added.length === 0 ? [] : [{ kind: "move", component, moves: added }];
 }
 
 /** Maps the name of a slice to the handler that contains it. A handler name maps to itself. */

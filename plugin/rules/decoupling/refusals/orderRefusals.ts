@@ -1,4 +1,5 @@
 /** Explains why a component cannot tolerate forwards that are reordered or duplicated. */
+import { findFlow, findFlowThrough, pathOf, type Flow } from "../../../analysis/footprints/flows.ts";
 import type { OrderBlocker, RepeatedKey } from "../../../analysis/monotonicity/orderBlocker.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Divergence } from "../../../analysis/reordering/findDivergence.ts";
@@ -9,8 +10,9 @@ import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import type { Provenance } from "../../../model/provenance.ts";
 import { reasonParts } from "../../../model/reason.ts";
 import { findHandler, type Handler } from "../../../model/protocol.ts";
-import { isSameSpan, type Span } from "../../../model/span.ts";
-import { type Term, sameTerm } from "../../../model/term.ts";
+import type { Effect, HandlerBody } from "../../../model/effect.ts";
+import { contains, isSameSpan, type Span } from "../../../model/span.ts";
+import { cellsRead, type Term, sameTerm } from "../../../model/term.ts";
 import { originalOf } from "./dependentComponents.ts";
 import type { DecouplingStep, Verdict } from "../../rule.ts";
 import type { Split } from "../../split.ts";
@@ -118,7 +120,30 @@ export function refuseDivergence(step: DecouplingStep, split: Split, divergence:
 }
 
 function refuse(step: DecouplingStep, split: Split, blocker: OrderBlocker): Diagnostic {
-  return report(step, split, blocker, reasonOf(step, split, blocker, originalOf(split, blocker.handler)));
+  const name = originalOf(split, blocker.handler);
+  const reason = reasonOf(step, split, blocker, name);
+  const body = findHandler(step.role, name)?.body;
+  const flow = body && flowOf(body, blocker);
+  if (flow === undefined) return report(step, split, blocker, reason);
+  const path = pathOf(flow, flow.condition === undefined ? reason.label : "the condition guards this effect");
+  return report(step, split, { ...blocker, other: undefined }, { ...reason, path });
+}
+
+/** Traces the state that a blocker has found in an operand or a condition. */
+function flowOf(body: HandlerBody, blocker: OrderBlocker): Flow | undefined {
+  const effectAt = (span: Span): Effect | undefined => body.effects.find((effect) => isSameSpan(effect.span, span));
+  if (blocker.kind === "state-in-output") {
+    const effect = effectAt(blocker.span);
+    const flow = effect && findFlow(body, effect, blocker.cell.field);
+    // Without steps between them, the blocker's own two places say more.
+    return flow?.condition === undefined && flow?.steps.length !== 0 ? flow : undefined;
+  }
+  if (blocker.kind !== "not-monotone") return undefined;
+  const effect = effectAt(blocker.other);
+  const condition = effect?.guard.find(({ span }) => isSameSpan(span, blocker.span));
+  const [cell] = cellsRead(blocker.condition);
+  const flow = effect && condition && cell && findFlowThrough(body, effect, condition, cell.field);
+  return flow && !contains(blocker.span, flow.read.span) ? flow : undefined;
 }
 
 function report(

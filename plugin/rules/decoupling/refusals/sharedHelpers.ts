@@ -3,26 +3,31 @@ import { handlersRunning } from "../../../analysis/slicing/executions.ts";
 import type { PlacedSlice } from "../../../analysis/slicing/projectComponent.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { regionsIn } from "../../../model/effect.ts";
-import { findHandler, type Role } from "../../../model/protocol.ts";
+import { printSend, regionsIn, type Region } from "../../../model/effect.ts";
+import { findHandler, sendsIn, type Role } from "../../../model/protocol.ts";
 import { keyOf, type Span } from "../../../model/span.ts";
-import { cannotSlice } from "../../wording.ts";
+import type { DecouplingStep } from "../../rule.ts";
+import { cannotSlice, requestedAt } from "../../wording.ts";
 
 /** @param slices All slices that one rule moves in one step. */
 export function refuseUnevenSlices(
-  role: Role,
-  component: string,
+  { role, component, fragments }: DecouplingStep,
   slices: readonly PlacedSlice[],
 ): readonly Diagnostic[] {
   const refusals = slices.flatMap((one) => {
-    const root = findHandler(role, one.handler)?.body?.root;
-    const statements = root === undefined ? [] : regionsIn(root, one.slice.region.span);
+    const statements = statementsOf(role, one.handler, one.slice.region.span);
     const isAlike = (name: string): boolean =>
       slices.some((other) => other.handler === name && textOf(other) === textOf(one));
     const other = statements.flatMap(({ span }) => handlersRunning(role, span)).find((name) => !isAlike(name));
-    return other === undefined
-      ? []
-      : [refuseSharedStatement(role, component, one.handler, other, one.slice.region.span)];
+    if (other === undefined) return [];
+    const { span } = one.slice.region;
+    const effects = statementsOf(role, other, span).flatMap((region) => region.effects);
+    const sends = sendsIn(findHandler(role, other)).filter(({ id }) => effects.includes(id));
+    const moves = sends.map((send) => printSend(other, send));
+    const refusal = refuseSharedStatement(role, component, one.handler, other, span);
+    const request = fragments.find(({ handler }) => handler === one.handler)?.request;
+    const planEdits = moves.length === 0 ? [] : [{ kind: "move", component, moves } as const];
+    return [{ ...refusal, related: [...refusal.related, ...requestedAt(request, "the move")], planEdits }];
   });
   return refusals.slice(0, 1);
 }
@@ -40,12 +45,14 @@ function textOf({ slice: { region, live, references, hoisted, probe, yields } }:
   ]);
 }
 
+/** @param edit A smaller change than a copy of the helper, if one is known. */
 export function refuseSharedStatement(
   role: Role,
   component: string,
   handler: string,
   other: string,
   span: Span,
+  edit?: string,
 ): Diagnostic {
   return createDiagnostic("RVN209", cannotSlice(handler, component, `\`${other}\` runs the same statement`), span, {
     label: `this would not move in the same way for \`${other}\``,
@@ -55,6 +62,11 @@ export function refuseSharedStatement(
     scenario: [
       "one forward would replace the statement for both handlers, with the same values and the same routing key.",
     ],
-    help: `move the same statement for \`${other}\` too, or give that handler its own copy of the helper.`,
+    help: `${edit === undefined ? "" : `${edit}, or `}give \`${other}\` its own copy of the helper.`,
   });
+}
+
+function statementsOf(role: Role, handler: string, span: Span): readonly Region[] {
+  const root = findHandler(role, handler)?.body?.root;
+  return root === undefined ? [] : regionsIn(root, span);
 }

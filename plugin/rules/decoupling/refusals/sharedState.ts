@@ -2,74 +2,92 @@
 import { accessesBy, type Footprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { inferMessageFlow } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { findPath } from "../../../analysis/footprints/inferStaleReads.ts";
+import { findCompanions, findTies, isKeyed, type Tie } from "../../../analysis/footprints/ties.ts";
+import { names } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findHandler, findTimer, type Role } from "../../../model/protocol.ts";
+import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
+import { guideTo } from "../../../diagnostics/guideTo.ts";
+import { printSend } from "../../../model/effect.ts";
+import { distinctBy } from "../../../model/lists.ts";
+import { findHandler, findTimer, sendsIn, type Role } from "../../../model/protocol.ts";
 import type { DecouplingStep } from "../../rule.ts";
 import { requestedAt, cannotMove, verbOf } from "../../wording.ts";
 
-/** Two accesses to one field from two components, at least one of them a write. */
-interface Conflict {
-  readonly moved: StateAccess;
-  readonly staying: StateAccess;
-}
+/** Further fields are only named. */
+const MAX_SHOWN = 3;
 
-/** Refuses to separate handlers that use a common field which one of them writes. One diagnostic per field. */
+/** Refuses to separate handlers that use a common field which one of them writes. One diagnostic per moved handler. */
 export function refuseSharedState(
   step: DecouplingStep,
   moved: readonly Footprint[],
   staying: readonly Footprint[],
   other: string,
 ): readonly Diagnostic[] {
-  const fields = new Set(moved.flatMap(({ accesses }) => accesses.map(({ cell }) => cell.field)));
-  return [...fields].flatMap((field) => {
-    const conflict = clearestConflict(accessesTo(moved, field), accessesTo(staying, field));
-    return conflict === undefined ? [] : [refuse(step, conflict, other)];
+  // Forwards can often serve the entries under a message's key, so a field without one is the likelier cause.
+  const ties = findTies(moved, staying).toSorted(
+    (a, b) => Number(isKeyed(a.moved.cell)) - Number(isKeyed(b.moved.cell)),
+  );
+  return distinctBy(ties, (tie) => tie.moved.handler).map((first) => {
+    const further = ties.filter((tie) => tie !== first && tie.moved.handler === first.moved.handler);
+    return refuse(step, [first, ...further], other, findCompanions(moved, staying));
   });
 }
 
-function accessesTo(footprints: readonly Footprint[], field: string): readonly StateAccess[] {
-  return footprints.flatMap(({ accesses }) => accesses.filter(({ cell }) => cell.field === field));
-}
-
-/** Prefers two writes, which are the clearest conflict, to a write and a read. */
-function clearestConflict(moved: readonly StateAccess[], staying: readonly StateAccess[]): Conflict | undefined {
-  const isWrite = ({ write }: StateAccess): boolean => write !== undefined;
-  const [m] = moved;
-  const [s] = staying;
-  if (m === undefined || s === undefined) return undefined;
-  const movedWrite = moved.find(isWrite);
-  const stayingWrite = staying.find(isWrite);
-  if (movedWrite === undefined && stayingWrite === undefined) return undefined;
-  return { moved: movedWrite ?? m, staying: stayingWrite ?? s };
-}
-
-function refuse(step: DecouplingStep, conflict: Conflict, other: string): Diagnostic {
+function refuse(
+  step: DecouplingStep,
+  ties: readonly [Tie, ...Tie[]],
+  other: string,
+  companions: readonly string[] | undefined,
+): Diagnostic {
   const { role, component } = step;
-  const { moved, staying } = conflict;
-  const { field } = moved.cell;
-  const timer = findTimer(role, field)?.timer;
-  const describe = (access: StateAccess): string =>
-    `\`${access.handler}\` ${timer === undefined ? `${verbOf(access)} \`${field}\`` : describeTimerUse(role, timer, access)}`;
-  const shared = timer === undefined ? `\`${field}\`` : `the timer \`${timer}\``;
+  const [first, ...further] = ties;
+  const { moved, staying } = first;
+  const timer = findTimer(role, moved.cell.field)?.timer;
+  const place = (access: StateAccess, where: string): Related => ({
+    message: `\`${access.handler}\` ${describeUse(role, access)} in \`${where}\``,
+    span: access.span,
+  });
+  const ends = [place(moved, component), place(staying, other)];
+  const shared = timer === undefined ? `\`${moved.cell.field}\`` : `the timer \`${timer}\``;
+  const fields = ties.map(({ moved: { cell } }) => findTimer(role, cell.field)?.timer ?? cell.field);
   return createDiagnostic(
     "RVN201",
     cannotMove(moved.handler, component, `it shares ${shared} with \`${staying.handler}\``),
     moved.span,
     {
-      label: `${describe(moved)} in \`${component}\``,
+      path: (staying.write === undefined ? ends : ends.toReversed()).map(({ message, span }) => ({
+        what: message,
+        span,
+      })),
+      label: place(moved, component).message,
       related: [
-        { message: `${describe(staying)} in \`${other}\``, span: staying.span },
+        ...further.slice(0, MAX_SHOWN - 1).flatMap((tie) => [place(tie.moved, component), place(tie.staying, other)]),
         ...requestedAt(step.handlers.find(({ handler }) => handler === moved.handler)?.request, "the move"),
       ],
       scenario: [
         timer === undefined
-          ? describeFailure(step, conflict)
+          ? describeFailure(step, first)
           : `each component would have its own \`${timer}\`. A timer armed in one would not fire in the other, and could not be disarmed from there.`,
+        ...offerBroadcaster(role, moved.handler),
       ],
-      help: `keep both handlers in one component: add \`${staying.handler}\` to \`moves\`, or remove \`${moved.handler}\`.`,
+      help: `remove \`${moved.handler}\` from \`moves\`, or change it so that it does not use ${names(fields)}.`,
+      planEdits: companions === undefined ? [] : [{ kind: "move", component, moves: companions }],
     },
   );
+}
+
+/** A broadcast needs no state of its own, so it is the part of a tied handler that can still move. */
+function offerBroadcaster(role: Role, name: string): readonly string[] {
+  const broadcast = sendsIn(findHandler(role, name)).find(({ destination }) => destination.kind === "all");
+  if (broadcast === undefined) return [];
+  return [
+    `a plan can also name only the broadcast, as \`"${printSend(name, broadcast)}"\`. See ${guideTo("broadcaster")}`,
+  ];
+}
+
+function describeUse(role: Role, access: StateAccess): string {
+  const timer = findTimer(role, access.cell.field)?.timer;
+  return timer === undefined ? `${verbOf(access)} \`${access.cell.field}\`` : describeTimerUse(role, timer, access);
 }
 
 function describeTimerUse(role: Role, timer: string, { handler, write }: StateAccess): string {
@@ -78,7 +96,7 @@ function describeTimerUse(role: Role, timer: string, { handler, write }: StateAc
   return `${trigger?.kind === "after" && trigger.timer === timer ? "handles" : "disarms"} \`${timer}\``;
 }
 
-function describeFailure({ protocol, role }: DecouplingStep, { moved, staying }: Conflict): string {
+function describeFailure({ protocol, role }: DecouplingStep, { moved, staying }: Tie): string {
   const [writer, other] = staying.write === undefined ? [moved, staying] : [staying, moved];
   const { field } = writer.cell;
   const premise = `each component would have its own \`${field}\``;

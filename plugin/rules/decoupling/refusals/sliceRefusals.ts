@@ -1,11 +1,15 @@
 /** Explains why an effect cannot be sliced out of its handler. */
+import { stepsBefore } from "../../../analysis/footprints/flows.ts";
 import type { SliceBlocker, RefusedEffect } from "../../../analysis/slicing/inferSlices.ts";
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type Access, type LocalUse, type Operand, type Region, type ThrowSite } from "../../../model/effect.ts";
+import type { Access, HandlerBody, LocalUse, Operand, Region, ThrowSite } from "../../../model/effect.ts";
+import { findHandler } from "../../../model/protocol.ts";
+import type { Provenance } from "../../../model/provenance.ts";
 import { hasKind, withDefaultFix } from "../../../model/reason.ts";
 import { contains, type Span } from "../../../model/span.ts";
+import { cellsRead } from "../../../model/term.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
 import { refuseInexactSlice } from "./opaqueCode.ts";
@@ -43,9 +47,11 @@ export function refuseSlice(
     return refuseInexactSlice(step, fragment, { why: withDefaultFix(why, fix), span, handler });
   }
   const { code, summary, span, label, notes, help } = reasonOf({ handler, component }, field, blocker);
-  const moved = `this ${effect.kind} would move to \`${component}\``;
+  const start = effect.kind === "read" ? ", with the code that depends on it" : "";
+  const moved = `this ${effect.kind} would move to \`${component}\`${start}`;
   return createDiagnostic(code, cannotSlice(handler, component, summary), span, {
     label,
+    path: pathToVariable(findHandler(step.role, handler)?.body, blocker),
     related: [
       ...(span === effect.span ? [] : [{ message: moved, span: effect.span }]),
       ...requestedAt(request, "the move"),
@@ -119,7 +125,7 @@ function reasonOf(
         help: `assign \`${blocker.name}\` in a separate statement.`,
       };
     case "conditional":
-      return operandReason(move, blocker.operand, "it is evaluated only conditionally");
+      return withPlace(blocker.region, operandReason(move, blocker.operand, "it is evaluated only conditionally"));
     case "guard":
       return operandReason(move, blocker.operand, "it decides whether the statement is reached");
     case "inner-name":
@@ -128,11 +134,16 @@ function reasonOf(
       const { operand, helper } = blocker;
       // A helper without a name is described by a phrase.
       const place = helper.includes(" ") ? helper : `the helper \`${helper}\``;
+      const entry = findEntryVariable(blocker.region, operand);
+      const edit =
+        entry === undefined
+          ? `compute the value before the moved code, and pass it to ${place} as a parameter`
+          : `\`${entry}\` refers to an object of the state. Read this property before the moved code, and pass its value to ${place} instead`;
       return {
-        ...operandReason(move, operand, `it is inside ${place}`),
+        ...withPlace(blocker.region, operandReason(move, operand, `it is inside ${place}`)),
         code: "RVN208",
         summary: operand.throws === undefined ? "a helper reads state" : "a helper may throw",
-        help: helpForThrow(`compute the value in \`${handler}\` and pass it as a parameter`, operand.throws?.fix),
+        help: helpForThrow(edit, operand.throws?.fix),
       };
     }
     case "mixed":
@@ -216,6 +227,34 @@ function reasonOf(
   }
 }
 
+/** Finds the variable through which an operand reads the state, such as the parameter `op` in `op.key`. */
+function findEntryVariable(region: Region, operand: Operand): string | undefined {
+  const leadsToRead = ({ value }: LocalUse): boolean =>
+    operand.reads.some(({ cell }) => value.state?.includes(cell.field) === true);
+  const use = region.uses.find(
+    (local) => leadsToRead(local) && local.occurrences.some((at) => contains(operand.span, at)),
+  );
+  return (
+    use?.name ?? region.children.map((child) => findEntryVariable(child, operand)).find((name) => name !== undefined)
+  );
+}
+
+/** Traces a variable of a statement back to the moved state that it depends on. */
+function pathToVariable(body: HandlerBody | undefined, blocker: SliceBlocker): Provenance {
+  if (body === undefined || blocker.kind !== "owned-name") return [];
+  const { name, field, region } = blocker;
+  const use = region.uses.find((local) => local.name === name);
+  const cells = use?.term === undefined ? [] : cellsRead(use.term);
+  const read = body.reads.find(({ cell }) => cell.field === field && cells.includes(cell));
+  const [occurrence] = use?.occurrences ?? [];
+  if (read === undefined || occurrence === undefined) return [];
+  return [
+    { what: `this reads \`${field}\``, span: read.span },
+    ...stepsBefore(body, read, occurrence),
+    { what: `this uses \`${name}\``, span: region.span },
+  ];
+}
+
 /** Returns the name of a helper with several callers that performs all effects of a statement, including `effect`. */
 function sharedHelperAround({ children, effects }: Region, effect: number): string | undefined {
   return children.find(
@@ -231,6 +270,13 @@ function operandReason(move: Move, { span, reads: [read], throws }: Operand, bec
     ...reason,
     notes: [...reason.notes, `the compiler cannot evaluate this before forwarding, because ${because}.`],
   };
+}
+
+/** Says where the moved code begins, because a local directly before the marked line would move too. */
+function withPlace({ span: start }: Region, reason: Reason): Reason {
+  if (start.line === reason.span.line) return reason;
+  const note = `the moved code begins in line ${String(start.line)}, so compute the value before that line.`;
+  return { ...reason, notes: [...reason.notes, note] };
 }
 
 function readsState({ handler, component }: Move, span: Span, read: Access | undefined): Reason {

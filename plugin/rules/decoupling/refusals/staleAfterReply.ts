@@ -36,12 +36,15 @@ export function refuseStaleAfterReply(
     headline(`\`${reader}\` could see a stale \`${field}\` in \`${component}\``, `\`${reader}\` could see stale state`),
     first.from.span,
     {
-      label: `this can leave \`${from.name}\` before the forward reaches \`${component}\``,
-      related: [
+      path: [
         ...relatedAt(slice?.slice.region.span, `this is forwarded to \`${component}\``),
+        {
+          message: `this can leave \`${from.name}\` before the forward reaches \`${component}\``,
+          span: first.from.span,
+        },
         ...relatedAt(found?.span ?? input?.nameSpan, `\`${reader}\` ${use} in \`${component}\``),
-        ...requestedAt(slice?.fragment.request ?? step.handlers[0]?.request, `\`${component}\``),
-      ],
+      ].map(({ message, span }) => ({ what: message, span })),
+      related: requestedAt(slice?.fragment.request ?? step.handlers[0]?.request, `\`${component}\``),
       scenario: [
         `while the forward from \`${forwarder}\` is in flight, ${list(path.map(describeHop), "and then")}.`,
         `\`${component}\` would handle \`${reader}\` without the update from \`${forwarder}\`, which the original node has already applied.`,

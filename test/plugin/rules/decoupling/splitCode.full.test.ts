@@ -271,7 +271,7 @@ describe("state machine decoupling", () => {
 }`;
     expect(refused(split(store, `plan(Store, { stock: { moves: ["stock"] } })`))).toMatchObject({
       code: "RVN216",
-      at: "this.stock.get(m.id)",
+      at: "left === 0",
     });
   });
 
@@ -358,8 +358,8 @@ describe("inseparable fields and handlers", () => {
       `@On() leave(m: { id: string }, from: Ref<Client>): void { this.topics.get(m.id)?.delete(from.id); }`,
     );
     expect(refused(split(two, `plan(Broker, { publisher: { moves: ["publish"] } })`))).toMatchObject({
-      code: "RVN226",
-      at: "leave",
+      code: "RVN201",
+      at: "this.topics.get(m.id)",
     });
   });
 

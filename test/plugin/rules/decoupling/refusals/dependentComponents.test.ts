@@ -14,13 +14,17 @@ const ADD = `@On() add(m: { id: string }): void { this.notes.set(m.id, "x"); thi
 const SEE = `@On() see(m: { id: string }, from: Ref<Client>): void { from.count({ n: this.book.length }); }`;
 const [PUSH, SET] = ["this.book.push(m.id)", 'this.notes.set(m.id, "x")'];
 
-it.each<[string, string, readonly (readonly [at: string, changed: string])[]]>([
-  ["reads it", "this.refused = this.book.length;", [["this.book.length", PUSH]]],
-  ["reads it twice", "this.refused = this.book.length; this.total = this.book.length;", [["this.book.length", PUSH]]],
+it.each<[string, string, readonly (readonly [at: string, other: string])[]]>([
+  ["reads it", "const n = this.book.length; this.refused = n;", [["this.refused = n", "this.book.length"]]],
+  [
+    "reads it twice",
+    "const n = this.book.length; this.refused = n; this.total = n;",
+    [["this.refused = n", "this.book.length"]],
+  ],
   [
     "branches on it around a moved write",
     "if (this.book.length > 3) this.refused += 1; else this.book.push(m.id);",
-    [["this.book.length", PUSH]],
+    [["this.book.length > 3", "this.refused += 1"]],
   ],
   [
     "reads it and discards the value",
@@ -34,10 +38,10 @@ it.each<[string, string, readonly (readonly [at: string, changed: string])[]]>([
   check(put, refused, "notes", "book");
 });
 
-it("points at the write in a handler that moves whole", () => {
+it("marks the condition if another handler moves whole", () => {
   check(
     'if (this.book.length > 3) this.refused += 1; else this.notes.set(m.id, "y");',
-    [["this.book.length", PUSH]],
+    [["this.book.length > 3", "this.refused += 1"]],
     "notes",
     "book",
     "add",

@@ -64,11 +64,10 @@ it("describes a lost update for a blind write, and a stale read otherwise", () =
   ]);
 });
 
-it("does not count a read of another field as a stale read", () => {
+it("reports all fields of one handler in one error", () => {
   const sum = "@On() sum(m: { id: string }): void { this.total += 1; if (this.total > 4) this.items.delete(m.id); }";
   const { diagnostic, others } = refuse(`${WRITERS} ${sum}`, ["trim"]);
-  expect([diagnostic, ...others].map(({ scenario }) => scenario[0])).toEqual([
-    expect.stringContaining("`trim` would miss the writes of `sum`"),
-    expect.stringContaining("would never be combined"),
-  ]);
+  expect(others).toEqual([]);
+  expect(diagnostic.scenario[0]).toContain("`trim` would miss the writes of `sum`");
+  expect(diagnostic.related.map(({ message }) => message)).toContain("`trim` writes `items` in `worker`");
 });

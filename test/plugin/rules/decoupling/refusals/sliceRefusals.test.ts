@@ -19,9 +19,9 @@ it.each([
     inHelper("Number(BigInt(id))"),
     "RVN209",
     "`again` runs the same",
-    "for `again` too",
+    "its own copy",
   ],
-  ["a state read in a shared helper", inHelper("this.n"), "RVN209", "`again` runs the same", "for `again` too"],
+  ["a state read in a shared helper", inHelper("this.n"), "RVN209", "`again` runs the same", "its own copy"],
   [
     "a value that is not serializable",
     `@On() go(m: { id: string }): void {

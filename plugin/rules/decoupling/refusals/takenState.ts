@@ -1,0 +1,25 @@
+/** A moved handler takes its state along. A refusal about that state begins at the access that has taken it. */
+import { accessesBy } from "../../../analysis/footprints/inferFootprints.ts";
+import { withEarlierStep } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { catalog } from "../../../diagnostics/catalog.ts";
+import { overlap } from "../../../model/span.ts";
+import { statefulFragments, type DecouplingStep } from "../../rule.ts";
+import { verbOf } from "../../wording.ts";
+
+/** @param named The fields that the plan moves itself. */
+export function withTakenState(step: DecouplingStep, named: readonly string[], refusal: Diagnostic): Diagnostic {
+  const { role, handlers, component } = step;
+  if (catalog[refusal.code].reportsOpacity === true) return refusal;
+  const forwarding = statefulFragments(step).flatMap(({ handler }) => accessesBy(role, handler));
+  const concerned = [refusal, ...refusal.related]
+    .flatMap(({ span }) => forwarding.filter((access) => overlap(span, access.span)))
+    .map(({ cell }) => cell.field)
+    .filter((field) => step.owned.includes(field) && !named.includes(field));
+  const moved = handlers.flatMap(({ handler }) => accessesBy(role, handler));
+  const uses = moved.filter(({ cell }) => cell.field === concerned[0]);
+  const taker = uses.find(({ write }) => write !== undefined) ?? uses[0];
+  if (taker === undefined) return refusal;
+  const what = `\`${taker.handler}\` ${verbOf(taker)} \`${taker.cell.field}\`, which therefore moves to \`${component}\``;
+  return withEarlierStep(refusal, { what, span: taker.span });
+}

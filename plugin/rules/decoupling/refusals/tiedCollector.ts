@@ -1,0 +1,161 @@
+/** Explains why a handler that counts votes cannot become a collector, and names the edit that lets it. */
+import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { spansOf } from "../../../analysis/footprints/regionReads.ts";
+import { findQuorum, findTies, isKeyed, type Quorum } from "../../../analysis/footprints/ties.ts";
+import { names } from "../../../analysis/quote.ts";
+import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
+import { guideTo } from "../../../diagnostics/guideTo.ts";
+import type { HandlerBody, Region } from "../../../model/effect.ts";
+import { distinctBy } from "../../../model/lists.ts";
+import type { Handler, Role } from "../../../model/protocol.ts";
+import type { RequestedComponent } from "../../../model/requestedPlan.ts";
+import { contains, keyOf, spanning, type Span } from "../../../model/span.ts";
+import { argumentsOf, cellsRead, termsWithin } from "../../../model/term.ts";
+import { cannotMove, printColumn, requestedAt, verbOf } from "../../wording.ts";
+
+/** A handler that counts votes, and also uses state of the node as a whole, such as its view. */
+export interface TiedCollector {
+  readonly handler: Handler;
+  readonly quorum: Quorum;
+  /** Its accesses to shared state other than the votes, apart from those in `decisions`. */
+  readonly tests: readonly StateAccess[];
+  /** The statements that run at the quorum, with their accesses to that state. */
+  readonly decisions: readonly { readonly statement: Region; readonly accesses: readonly StateAccess[] }[];
+  /** The accesses to the votes that would run in the other component after the edit. */
+  readonly cleanups: readonly StateAccess[];
+}
+
+/** @param staying The handlers that the plan does not move with this one. */
+export function findTiedCollector(
+  role: Role,
+  handler: Handler,
+  staying: readonly Handler[],
+): TiedCollector | undefined {
+  const quorum = findQuorum(handler);
+  if (quorum === undefined || handler.body === undefined) return undefined;
+  const own = inferFootprint(role, handler);
+  const others = staying.map((other) => inferFootprint(role, other));
+  const isVote = ({ cell }: StateAccess): boolean => cell.field === quorum.votes.field;
+  const shared = findTies([own], others).map(({ moved }) => moved.cell.field);
+  const tied = own.accesses.filter((access) => shared.includes(access.cell.field) && !isVote(access));
+  // Other rules can move the entries that belong to one vote, such as its proposal.
+  if (tied.every(({ cell }) => isKeyed(cell))) return undefined;
+  const statements = statementsAt(handler.body, quorum, handler.body.root);
+  const isIn = (statement: Region, { span }: StateAccess): boolean =>
+    spansOf(statement).some((part) => contains(part, span));
+  const isAtQuorum = (access: StateAccess): boolean => statements.some((statement) => isIn(statement, access));
+  const late = own.accesses.filter((access) => isAtQuorum(access) && !isVote(access));
+  // A field that only this handler uses must follow the statements that use it together with shared state.
+  const following = statements
+    .filter((statement) => tied.some((access) => isIn(statement, access)))
+    .flatMap((statement) => fieldsOf(late.filter((access) => isIn(statement, access))));
+  const decided = late.filter(({ cell }) => following.includes(cell.field));
+  const cleanups = [...own.accesses.filter(isAtQuorum), ...others.flatMap(({ accesses }) => accesses)].filter(isVote);
+  return {
+    handler,
+    quorum,
+    tests: tied.filter((access) => !isAtQuorum(access)),
+    decisions: statements
+      .map((statement) => ({ statement, accesses: decided.filter((access) => isIn(statement, access)) }))
+      .filter(({ accesses }) => accesses.length > 0),
+    cleanups: distinctBy(cleanups, ({ span }) => keyOf(span)),
+  };
+}
+
+/** Finds the outermost statements all of whose effects wait for the quorum. */
+function statementsAt(body: HandlerBody, quorum: Quorum, region: Region): readonly Region[] {
+  const { term, span } = quorum.condition;
+  const waits = (id: number): boolean => body.effects[id]?.guard.some((condition) => condition.term === term) === true;
+  if (!region.effects.some(waits)) return [];
+  const hasTest = spansOf(region).some((part) => contains(part, span));
+  if (region.effects.every(waits) && !hasTest) return [region];
+  return region.children.flatMap((child) => statementsAt(body, quorum, child));
+}
+
+/** More places of one kind would only repeat the first ones. */
+const MAX_PLACES = 3;
+
+export function refuseTiedCollector(request: RequestedComponent, main: string, collector: TiedCollector): Diagnostic {
+  const { handler, quorum, tests, decisions, cleanups } = collector;
+  const { field } = quorum.votes;
+  const places = [
+    ...byLine(tests).map(({ span, accesses }) => ({ span, message: `\`${handler.name}\` ${describe(accesses)}` })),
+    ...decisions.slice(0, MAX_PLACES).map(({ statement, accesses }) => ({
+      span: statement.span,
+      message: `at the quorum, ${calleeOf(statement)} ${describe(accesses)}`,
+    })),
+  ];
+  const [marked = { span: handler.nameSpan, message: "" }, ...others] = places;
+  const removals = cleanups.slice(0, MAX_PLACES).map((access): Related => ({
+    span: access.span,
+    message: `this ${verbOf(access)} \`${field}\` too, and would stay in \`${main}\``,
+  }));
+  const columns = comparedColumns(collector);
+  const key = columns.length === 0 ? "" : `, under a key that includes ${names(columns)}`;
+  const work = decisions.slice(0, MAX_PLACES).map(({ statement, accesses }) => {
+    const helper = helperOf(statement);
+    return helper === undefined ? describe(accesses) : `calls \`${helper}\``;
+  });
+  const steps = [...(tests.length === 0 ? [] : [describe(tests)]), ...new Set(work)];
+  return createDiagnostic(
+    "RVN201",
+    cannotMove(handler.name, request.name, "it does more than count votes"),
+    marked.span,
+    {
+      label: `${marked.message}, which \`${main}\` needs too`,
+      related: [...others, ...removals, ...requestedAt(request.nameSpan, `\`${request.name}\``)],
+      scenario: [
+        `a field lives in one component, so \`${request.name}\` could neither see nor change the state of \`${main}\`.`,
+      ],
+      help: [
+        `let \`${handler.name}\` only count in \`${field}\`${key}.`,
+        `At the quorum, send the node itself a new message, whose handler ${steps.join(", then ")}.`,
+        ...(cleanups.length === 0 ? [] : [`Use \`${field}\` only in \`${handler.name}\`.`]),
+        `See ${guideTo("collector")}`,
+      ].join(" "),
+    },
+  );
+}
+
+function byLine(all: readonly StateAccess[]): readonly { span: Span; accesses: readonly StateAccess[] }[] {
+  const lineOf = ({ span }: StateAccess): string => `${String(span.line)}:${span.file}`;
+  return distinctBy(all, lineOf)
+    .slice(0, MAX_PLACES)
+    .map((first) => {
+      const accesses = all.filter((access) => lineOf(access) === lineOf(first));
+      return { span: accesses.map(({ span }) => span).reduce(spanning), accesses };
+    });
+}
+
+function describe(accesses: readonly StateAccess[]): string {
+  const written = fieldsOf(accesses.filter(({ write }) => write !== undefined));
+  return written.length > 0 ? `writes ${names(written)}` : `reads ${names(fieldsOf(accesses))}`;
+}
+
+function fieldsOf(accesses: readonly StateAccess[]): readonly string[] {
+  return [...new Set(accesses.map(({ cell }) => cell.field))];
+}
+
+/** Names the helper that performs all effects of a statement. */
+function helperOf({ kind, children, effects }: Region): string | undefined {
+  if (kind !== "statement") return undefined;
+  return children.find((child) => child.effects.length === effects.length)?.helper?.name;
+}
+
+function calleeOf(statement: Region): string {
+  const helper = helperOf(statement);
+  return helper === undefined ? "this" : `\`${helper}\``;
+}
+
+/** Lists the columns that must equal shared state, as in `m.view !== this.view`, and are not yet part of the votes' key. */
+function comparedColumns({ handler, quorum, tests }: TiedCollector): readonly string[] {
+  const fields = fieldsOf(tests);
+  const inKey = quorum.votes.keys.flatMap((key) => termsWithin(key));
+  const columns = (handler.body?.effects ?? [])
+    .flatMap(({ guard }) => guard.flatMap(({ term }) => termsWithin(term)))
+    .map((term) => argumentsOf(term, "===", "!=="))
+    .filter((sides) => sides.flatMap(cellsRead).some(({ field }) => fields.includes(field)))
+    .flatMap((sides) => sides.filter((side) => side.kind === "payload" && !inKey.includes(side)));
+  return [...new Set(columns.map((column) => printColumn(handler, column)))];
+}

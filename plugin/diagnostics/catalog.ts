@@ -727,7 +727,7 @@ const entries = {
     name: "counterexample",
     severity: "error",
     label: "the verifier found a counterexample for this plan",
-    help: "remove the step from the plan, or simplify the handlers involved.",
+    help: "if these handlers rely on `pure`, `injective` or `@Determines`, correct the declaration that is false. If none is, remove the step from the plan, and please report a bug.",
   },
   RVN433: {
     name: "unstable-routing",

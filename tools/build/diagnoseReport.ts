@@ -1,14 +1,16 @@
 /** Converts the verifier's report to diagnostics, which every integration can display. */
-import { createDiagnostic, type Diagnostic } from "../../plugin/diagnostics/index.ts";
+import { catalog, createDiagnostic, type Diagnostic } from "../../plugin/diagnostics/index.ts";
 import { messageOf, type Span } from "../../plugin/model/index.ts";
 import type { CompileResult } from "../../plugin/internal.ts";
-import { mayComeFromSharing, type Problem } from "../verify/verdict.ts";
+import { abbreviate, LONGEST_SENTENCE } from "../verify/abbreviate.ts";
+import { isDifference, mayComeFromSharing, printHeadline, type Problem } from "../verify/verdict.ts";
 import type { FoundCounterexample, VerificationReport } from "../verify/worker/job.ts";
 
 type Compiled = Pick<CompileResult, "protocol" | "plans">;
 
-/** A counterexample that could not be shrunk may have hundreds of events; the last ones are next to the difference. */
-const LONGEST_HISTORY = 12;
+const LONGEST_HEADLINE = 100;
+const MAX_HANDLERS = 3;
+const MAX_DETAILS = 3;
 
 export function diagnoseReport(report: VerificationReport, compiled: Compiled): readonly Diagnostic[] {
   const { counterexample, unstableRoute, brokenOutput, caveats, skipped, runs, unfinishedRuns } = report;
@@ -120,43 +122,39 @@ export function diagnoseFailure(message: string, compiled: Compiled): Diagnostic
   });
 }
 
-function diagnoseCounterexample(
-  { problem, handlers, history, workload, seed, faults }: FoundCounterexample,
-  compiled: Compiled,
-): Diagnostic {
-  const isProtocolsFault = problem.kind === "invariant" || problem.kind === "assumption";
-  const headline = isProtocolsFault
-    ? "the protocol violates one of its own declarations in a simulated run"
-    : ["crash", "ownership", "timer"].includes(problem.kind)
-      ? "a simulated run of the rewritten protocol fails"
-      : "the rewritten protocol behaves differently from the original";
-  const omitted = history.length - LONGEST_HISTORY;
-  const events = [
-    ...(omitted > 0 ? [`(${String(omitted)} earlier messages)`] : []),
-    ...history.slice(-LONGEST_HISTORY),
-  ];
+function diagnoseCounterexample(counterexample: FoundCounterexample, compiled: Compiled): Diagnostic {
+  const { headline, problem, handlers, history, workload, seed, faults } = counterexample;
+  const sentence = printHeadline(headline);
+  const fits = sentence.length <= LONGEST_HEADLINE;
+  const message = fits ? sentence : abbreviate(headline.seen, LONGEST_HEADLINE - 1);
+  const rest = message === headline.seen ? headline.inOriginal : sentence;
+  const hasDetails = problem.kind === "replay mismatch" && headline.inOriginal === undefined;
+  const details = hasDetails ? problem.trace.filter(isDifference) : [];
   const replay = `riven verify --workload ${workload} --seed ${String(seed)} ${faults ? "--faults" : "--no-faults"}`;
   const blamed = blameIsolation(problem, isolatedSpan(compiled, problem.handler ?? handlers.at(-1)));
-  const help = isProtocolsFault
-    ? "correct the protocol, its clients in `run.ts`, or the declaration."
-    : problem.kind === "crash" && history.length === 0
-      ? "follow the note if it names a call to avoid. Otherwise, remove the step from the plan."
-      : "remove the step from the plan, or simplify the handlers involved.";
-  return createDiagnostic("RVN432", headline, blamed?.span ?? planSpan(compiled, handlers.at(-1)), {
+  const help = blamed?.help ?? adviseOn(problem, history.length > 0);
+  return createDiagnostic("RVN432", message, blamed?.span ?? planSpan(compiled, handlers.at(-1)), {
     ...(blamed && { label: blamed.label }),
-    related: handlers.flatMap((handler) => {
+    related: handlers.slice(-MAX_HANDLERS).flatMap((handler) => {
       const span = handlerSpan(compiled, handler);
       return span === undefined ? [] : [{ message: `\`${handler}\` takes part in the counterexample`, span }];
     }),
     scenario: [
-      ...(events.length > 0 ? [["the clients observe this history:", ...events].join("\n")] : []),
-      asNote(problem.summary),
-      ...(problem.kind === "replay mismatch"
-        ? problem.trace.filter((line) => line.startsWith("the ")).map(asNote)
-        : []),
+      ...(fits || rest === undefined ? [] : [asNote(rest)]),
+      ...(history.length > 0 ? [["the clients observe this history:", ...history].join("\n")] : []),
+      ...[abbreviate(problem.summary, LONGEST_SENTENCE), ...details.slice(0, MAX_DETAILS)].map(asNote),
     ],
-    help: `${blamed?.help ?? help} To inspect the run, build with \`--no-verify\`, then run \`${replay}\`.`,
+    help: `${help} To see all activations, build with \`--no-verify\`, then run \`${replay} --verbose\`.`,
   });
+}
+
+function adviseOn({ kind }: Problem, hasHistory: boolean): string {
+  if (kind === "invariant" || kind === "assumption")
+    return "correct the protocol, its clients in `run.ts`, or the declaration.";
+  if (kind === "ownership") return "remove the access that the note names from its handler, or the step from the plan.";
+  if (kind === "crash" && !hasHistory)
+    return "follow the note if it names a call to avoid. Otherwise, remove the step from the plan.";
+  return catalog.RVN432.help;
 }
 
 /** Points at the declaration `isolated` if it may be what the run has refuted. */

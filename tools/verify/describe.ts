@@ -1,8 +1,7 @@
 /** Describes instances, messages and activations, using the protocol's names. */
 import { decodePayload, type DeployedInstance, printPayload, type Deployment } from "../../runtime/index.ts";
 import { nameOfTimer, type Activation, type LogicalMessage, type SimulatedRun } from "../simulator/index.ts";
-
-const LONGEST_PAYLOAD = 90;
+import { abbreviate, LONGEST_PAYLOAD } from "./abbreviate.ts";
 
 /** Returns for example `leader collector.1`, or only the node id if the node has a single instance. */
 export function describeInstance({ deployment }: SimulatedRun, instance: DeployedInstance): string {
@@ -12,8 +11,7 @@ export function describeInstance({ deployment }: SimulatedRun, instance: Deploye
 
 /** Returns for example `voted({ id: "b1" })`. */
 export function describeMessage({ handler, payload }: LogicalMessage, longest = LONGEST_PAYLOAD): string {
-  const text = printPayload(decodePayload(payload));
-  return `${handler}(${text.length > longest ? `${text.slice(0, longest)}…` : text})`;
+  return `${handler}(${abbreviate(printPayload(decodePayload(payload)), longest)})`;
 }
 
 /**

@@ -14,4 +14,4 @@ export {
 } from "./counterexample/counterexample.ts";
 export type { RunSetup } from "./counterexample/recordedRun.ts";
 export type { Diagram } from "./counterexample/diagram/diagram.ts";
-export type { Problem } from "./verdict.ts";
+export type { Headline, Problem } from "./verdict.ts";

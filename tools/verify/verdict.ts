@@ -62,6 +62,23 @@ export interface Caveat {
 /** A violation, without the details of the run in which it was found. */
 export type Problem = Omit<Violation, "seed" | "runs">;
 
+/** Tests for a line of a trace that says what "the original" or "the rewritten system" did differently. */
+export function isDifference(line: string): boolean {
+  return line.startsWith("the ");
+}
+
+/** What the clients saw of a violation. A report begins with it. */
+export interface Headline {
+  /** For example "client-1 received `counted` with `n: 1`". */
+  readonly seen: string;
+  /** For example "the original sends `n: 2`". Absent unless a replay has shown it. */
+  readonly inOriginal?: string;
+}
+
+export function printHeadline({ seen, inOriginal }: Headline): string {
+  return inOriginal === undefined ? seen : `${seen}; ${inOriginal}`;
+}
+
 /**
  * - `refines`: no run had a violation, and at least one exercised the rewrite.
  * - `counterexample`: a run had a violation.

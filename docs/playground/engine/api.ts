@@ -58,8 +58,14 @@ export type Verdict = { readonly diagnostics: readonly Diagnostic[] } &
   /** Each gap is a sentence about something that the runs left unchecked. */
   (
     | { readonly kind: "pass"; readonly runs: number; readonly steps: number; readonly gaps: readonly string[] }
-    /** `run` is null if the run cannot be drawn. It belongs in `Picture.run`. */
-    | { readonly kind: "counterexample"; readonly summary: string; readonly run: Recording | null }
+    | {
+        readonly kind: "counterexample";
+        /** What the clients saw. Undefined if the failure is an unstable key, which has no run. */
+        readonly headline: string | undefined;
+        readonly summary: string;
+        /** Null if the run cannot be drawn. It belongs in `Picture.run`. */
+        readonly run: Recording | null;
+      }
     | { readonly kind: "inconclusive"; readonly summary: string }
   );
 

@@ -3,6 +3,7 @@ import { findUnstableRoute } from "../../build/verifyOutput.ts";
 import { verifyStages, totalsOf, type Stage, type VerifiedStage, MAX_STEPS } from "../../verify/campaign/campaign.ts";
 import type { VerifyProgress } from "../../verify/campaign/verifyOptions.ts";
 import { shrinkIfRepeatable, asUnrepeatable } from "../../verify/counterexample/counterexample.ts";
+import { describeKind } from "../../verify/counterexample/observation/headline.ts";
 import type { ShrinkProgress } from "../../verify/counterexample/shrinkRun.ts";
 import { comparedRuns } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
@@ -14,7 +15,7 @@ import { loadProbedWorkloads, type LoadedWorkloads } from "../loadModules.ts";
 import { withUsageErrors } from "../../usageError.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
-import { checkOutputs, type OutputOptions } from "../verify/outputs.ts";
+import { checkOutputs } from "../verify/outputs.ts";
 import {
   renderUnstableRoute,
   isInconclusive,
@@ -22,9 +23,9 @@ import {
   renderViolation,
 } from "../verify/renderVerification.ts";
 import { replayFile } from "../verify/replayFile.ts";
-import { reportCounterexample } from "../verify/reportCounterexample.ts";
+import { reportCounterexample, type ReportOptions } from "../verify/reportCounterexample.ts";
 
-interface VerifyCommandOptions extends OutputOptions {
+interface VerifyCommandOptions extends ReportOptions {
   readonly seeds: number;
   readonly seed?: number;
   readonly workload?: WorkloadName;
@@ -43,8 +44,8 @@ export function declare(command: RivenCommand): void {
   command
     .description(
       "Runs the rewritten protocol in a simulator that delivers messages in any order, and replays the original against " +
-        "each run to check refinement. The verifier is independent of the static analysis. It shrinks a counterexample " +
-        "and shows it beside the original's run.",
+        "each run to check refinement. The verifier is independent of the static analysis. It shrinks a counterexample, " +
+        "says what a client saw, and shows the activations that matter. --verbose shows all, with their code.",
     )
     .argument(
       "[folder]",
@@ -172,10 +173,11 @@ function explain(violation: Violation, stage: Stage, folder: string, options: Ve
   const { system, rewritten } = stage.options;
   const report =
     shrunk && reportCounterexample({ folder, workload: stage.name, system, rewritten, ...shrunk }, options, context);
-  if (report === undefined) return { violation: asUnrepeatable(violation), text: "", result: null };
-  // The diagram already explains each edge of a cycle.
-  const trace = report.problem.kind === "cycle" ? [] : report.problem.trace;
-  return { ...report, violation: { ...violation, ...report.problem, trace } };
+  if (report === undefined) {
+    const headline = { seen: describeKind(violation) };
+    return { violation: { ...asUnrepeatable(violation), headline }, text: "", result: null };
+  }
+  return { ...report, violation: { ...violation, ...report.problem } };
 }
 
 function checkRouting(

@@ -2,6 +2,7 @@
 import { codeFrameColumns } from "@babel/code-frame";
 import { count, indented, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { Diagram, RunSetup, ShrinkEffort } from "../../verify/index.ts";
+import { excerptOf } from "../../verify/counterexample/diagram/excerpt.ts";
 import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
 import type { InvolvedFragment, InvolvedHandler, SourceLocation } from "./sourceLocations.ts";
 
@@ -16,6 +17,8 @@ export interface CounterexampleView {
 export interface CounterexampleStyle {
   readonly colours: Colours;
   readonly width: number;
+  /** Shows all activations, and the code of the handlers. */
+  readonly verbose: boolean;
   /** Returns the path to display for a file. */
   readonly name: (file: string) => string;
   readonly text: (file: string) => string | undefined;
@@ -28,12 +31,22 @@ const MAX_HANDLERS = 6;
 
 export function renderCounterexample(view: CounterexampleView, style: CounterexampleStyle): string {
   const { setup, effort, diagram, handlers } = view;
-  const { colours, width } = style;
-  return [
-    colours.dim(wrap(describeSize(setup, effort))),
-    ...(diagram === undefined ? [] : [renderDiagramAsText(diagram, { width, colours })]),
-    ...handlers.slice(0, MAX_HANDLERS).map((handler) => renderHandler(handler, style)),
-  ].join("\n\n");
+  const { colours, width, verbose } = style;
+  const size = colours.dim(wrap(describeSize(setup, effort)));
+  if (diagram === undefined) return size;
+  const shown = handlers.slice(0, MAX_HANDLERS);
+  if (verbose) {
+    const code = shown.map((handler) => renderHandler(handler, style));
+    return [size, renderDiagramAsText(diagram, { width, colours }), ...code].join("\n\n");
+  }
+  const { diagram: excerpt, omitted } = excerptOf(diagram);
+  const leftOut = omitted === 0 ? "" : `${count(omitted, "other activation")} left out. `;
+  const legend = [
+    ...shown.map((handler) => renderHandler({ ...handler, fragments: [] }, { ...style, text: () => undefined })),
+    size,
+    colours.dim(`${leftOut}--verbose shows both runs in full, and the code.`),
+  ];
+  return [renderDiagramAsText(excerpt, { width, colours }), legend.join("\n")].join("\n\n");
 }
 
 function describeSize({ clients, operations, partitions, faults }: RunSetup, effort: ShrinkEffort | undefined): string {

@@ -1,9 +1,9 @@
 /** Renders the result of `riven verify` for the terminal. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { Totals, VerifiedStage } from "../../verify/campaign/campaign.ts";
-import { comparedRuns } from "../../verify/verdict.ts";
+import { comparedRuns, printHeadline } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
-import type { Coverage, Problem, Violation } from "../../verify/index.ts";
+import type { Coverage, Headline, Problem, Violation } from "../../verify/index.ts";
 import { gradeOf, HOW_TO_EXERCISE, renderGaps } from "./renderReach.ts";
 
 interface Summary extends Totals {
@@ -118,8 +118,16 @@ function renderFaults(coverage: Coverage): readonly string[] {
   ];
 }
 
+/** A problem, and what the clients saw of it. */
+export type Explained<T extends Problem> = T & { readonly headline: Headline };
+
 /** @param command The command that reproduces the violation, without its `--seed`. */
-export function renderViolation(violation: Violation, details: string, command: string, colours: Colours): string {
+export function renderViolation(
+  violation: Explained<Violation>,
+  details: string,
+  command: string,
+  colours: Colours,
+): string {
   const { seed } = violation;
   return [
     renderProblem(violation, `in the run of seed ${seed}`, colours),
@@ -129,12 +137,16 @@ export function renderViolation(violation: Violation, details: string, command: 
 }
 
 /** @param where Identifies the run, for example "in the run of seed 7". */
-export function renderProblem({ kind, summary, trace }: Problem, where: string, colours: Colours): string {
+export function renderProblem(problem: Explained<Problem>, where: string, colours: Colours): string {
+  const { headline, kind, summary, trace } = problem;
   return [
-    `${colours.red("violated")} ${colours.bold(kind)} ${where}\n${wrap(summary)}`,
-    ...(trace.length === 0 ? [] : [trace.map((line, i) => wrap(`${i + 1}. ${line}`, "  ", "     ")).join("\n")]),
-  ].join("\n\n");
+    `${colours.red(LABEL)}${colours.bold(wrap(printHeadline(headline), " ".repeat(LABEL.length), "  ").slice(LABEL.length))}`,
+    wrap(`${kind} ${where}: ${summary}`),
+    ...trace.map((line, i) => wrap(`${i + 1}. ${line}`, "  ", "     ")),
+  ].join("\n");
 }
+
+const LABEL = "counterexample: ";
 
 function runs(n: number): string {
   return count(n, "run");

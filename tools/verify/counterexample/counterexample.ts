@@ -1,9 +1,11 @@
 /** A recorded run together with the violation that it exhibits. */
 import { type Activation, type SimulatedRun, withHostTraps } from "../../simulator/index.ts";
-import type { Problem, Violation } from "../verdict.ts";
+import type { Headline, Problem, Violation } from "../verdict.ts";
 import type { VerifyOptions } from "../campaign/verifyOptions.ts";
 import type { Diagram } from "./diagram/diagram.ts";
 import { drawRun } from "./diagram/drawRun.ts";
+import { describeKind } from "./observation/headline.ts";
+import { observe } from "./observation/observe.ts";
 import { RunReplayer, type RecordedRun, type RunSetup, type SystemUnderTest } from "./recordedRun.ts";
 import { shrinkRun, stepsOf, type ShrinkOptions } from "./shrinkRun.ts";
 
@@ -27,7 +29,7 @@ export interface ShrinkEffort {
 export type ShrinkViolationOptions = VerifyOptions & ShrinkOptions;
 
 /**
- * Shrinks the run of a violation to a small counterexample. The result is deterministic.
+ * Shrinks the run of a violation to a small counterexample, if possible one that a client sees. The result is deterministic.
  *
  * @param options The options with which `verifySystem` found the violation, and a budget.
  * @throws Error if the run of the seed has no violation.
@@ -72,6 +74,8 @@ export function shrinkIfRepeatable(
 
 /** A replayed counterexample with its diagram. */
 export interface ExplainedCounterexample {
+  /** What the clients saw. */
+  readonly headline: Headline;
   readonly problem: Problem;
   /** Undefined, like `diagram`, when a host call such as reading the clock aborted the run. */
   readonly run: SimulatedRun | undefined;
@@ -95,17 +99,15 @@ export function explainCounterexample(
   { setup, choices }: RecordedRun,
 ): ExplainedCounterexample | undefined {
   const replayer = new RunReplayer(verified);
-  const { problem, run, evidence } = replayer.verify(setup, choices);
+  const outcome = replayer.verify(setup, choices);
+  const { problem, run, evidence } = outcome;
   if (problem === undefined) return undefined;
-  if (run === undefined) return { problem, run, diagram: undefined, involved: new Map() };
-  const { diagram, involved } = drawRun({
-    title: `${verified.system.name}: ${problem.kind}`,
-    run,
-    original: replayer.original(setup),
-    problem,
-    evidence,
-  });
-  return { problem, run, diagram, involved };
+  if (run === undefined)
+    return { headline: { seen: describeKind(problem) }, problem, run, diagram: undefined, involved: new Map() };
+  const original = replayer.original(setup);
+  const title = `${verified.system.name}: ${problem.kind}`;
+  const observation = observe(outcome, original);
+  return { problem, run, ...drawRun({ title, run, original, problem, evidence, observation }) };
 }
 
 export interface ReplayOptions extends Pick<VerifyOptions, "system" | "rewritten">, RunSetup {

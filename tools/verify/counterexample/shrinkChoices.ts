@@ -12,6 +12,8 @@ export interface Trial {
 export interface ShrinkChoicesOptions<T extends Trial> {
   /** Runs a candidate. Returns undefined if it does not fail in the expected way. */
   readonly runCandidate: (candidate: Choices) => T | undefined;
+  /** A further condition, which is tested only for a candidate that would be the smallest so far. */
+  readonly accepts?: (trial: T) => boolean;
   /** The maximum number of candidates. */
   readonly budget: number;
 }
@@ -33,7 +35,7 @@ const ORDER: readonly Concern[] = ["faults", "workload", "network", "schedule"];
  */
 export function shrinkChoices<T extends Trial>(
   start: T,
-  { runCandidate, budget }: ShrinkChoicesOptions<T>,
+  { runCandidate, accepts = () => true, budget }: ShrinkChoicesOptions<T>,
 ): ShrunkChoices<T> {
   let smallest = normalised(start);
   let tried = 0;
@@ -49,7 +51,7 @@ export function shrinkChoices<T extends Trial>(
     if (found === undefined) return false;
     const trial = normalised(found);
     seen.add(print(trial.choices));
-    if (compareSizes(sizeOf(trial), sizeOf(smallest)) >= 0) return false;
+    if (compareSizes(sizeOf(trial), sizeOf(smallest)) >= 0 || !accepts(trial)) return false;
     smallest = trial;
     return true;
   };

@@ -1,11 +1,13 @@
 /** Shrinks a run that violates refinement until it is short enough to read. */
 import type { Choices, SimulatedRun } from "../../simulator/index.ts";
+import { MAX_CLIENTS, MAX_OPERATIONS } from "../campaign/limits.ts";
 import type { ViolationKind } from "../verdict.ts";
+import { isSeenByClient, type Observation, observe } from "./observation/observe.ts";
 import type { VerifiedRun, RunReplayer, RunSetup } from "./recordedRun.ts";
 import { shrinkChoices, type Trial } from "./shrinkChoices.ts";
 
 export interface ShrinkOptions {
-  /** The maximum number of candidate runs. 0 disables shrinking. */
+  /** The maximum number of candidate runs. If no client sees the result, as many may look for a run that one sees. */
   readonly budget: number;
   readonly onShrink?: ((progress: ShrinkProgress) => void) | undefined;
 }
@@ -35,7 +37,8 @@ const MAX_RUNAWAYS = 2;
 
 /**
  * Returns a smaller run with the same family of violation. It first reduces the setup (faults, clients, operations,
- * partitions) and then the choices. The result is deterministic.
+ * partitions) and then the choices. The smallest run often ends before a client asks for the wrong state, and is then
+ * extended until one does. The result is deterministic.
  */
 export function shrinkRun(
   replayer: RunReplayer,
@@ -45,7 +48,7 @@ export function shrinkRun(
   // Every candidate would wait for the watchdog.
   if (failing.ranAway) return { smallest: failing, tried: 0 };
   const share = failing.setup.operations > MANY ? SHARE_IF_MANY : 1;
-  const budget = Math.ceil(offered * share);
+  let budget = Math.ceil(offered * share);
   let [tried, runaways] = [0, 0];
   let smallest = failing;
   const maxSteps = STEP_FACTOR * (failing.run?.steps ?? EXTRA_STEPS) + EXTRA_STEPS;
@@ -61,34 +64,58 @@ export function shrinkRun(
     return fails ? result : undefined;
   };
 
-  const findIn = (setup: RunSetup): VerifiedRun | undefined => {
+  const observationOf = (result: VerifiedRun): Observation => observe(result, replayer.original(result.setup));
+
+  const findIn = (setup: RunSetup, accepts: Accepts): VerifiedRun | undefined => {
     if (tried >= budget) return undefined;
     const repeated = runCandidate(setup, smallest.choices);
-    if (repeated !== undefined) return repeated;
+    if (repeated !== undefined && accepts(repeated)) return repeated;
     for (let i = 0; i < SEEDS_PER_SETUP * share && tried < budget; i++) {
       const found = runCandidate({ ...setup, seed: smallest.setup.seed + i });
-      if (found !== undefined) return found;
+      if (found !== undefined && accepts(found)) return found;
     }
     return undefined;
   };
 
-  for (const smallerSetups of [withoutFaults, fewerClients, fewerOperations, fewerPartitions]) {
-    for (const setup of smallerSetups(smallest.setup, replayer)) {
-      const found = findIn(setup);
-      if (found === undefined) continue;
-      smallest = found;
-      break;
-    }
-  }
-  const { setup } = smallest;
-  const shrunk = shrinkChoices(withSize(smallest), {
-    budget: budget - tried,
-    runCandidate: (candidate) => {
-      const found = runCandidate(setup, candidate);
-      return found && withSize(found);
-    },
-  });
-  return { smallest: shrunk.smallest, tried };
+  const changeSetup = (setups: readonly RunSetup[], accepts: Accepts): boolean =>
+    setups.some((setup) => {
+      const found = findIn(setup, accepts);
+      smallest = found ?? smallest;
+      return found !== undefined;
+    });
+
+  const reduceChoices = (accepts: Accepts): void => {
+    const { setup } = smallest;
+    smallest = shrinkChoices(withSize(smallest), {
+      budget: budget - tried,
+      runCandidate: (candidate) => {
+        const found = runCandidate(setup, candidate);
+        return found && withSize(found);
+      },
+      accepts,
+    }).smallest;
+  };
+
+  for (const smallerSetups of [withoutFaults, fewerClients, fewerOperations, fewerPartitions])
+    changeSetup(smallerSetups(smallest.setup, replayer), () => true);
+  reduceChoices(() => true);
+  if (budget === 0 || observationOf(smallest).kind !== "same history") return { smallest, tried };
+  budget += tried;
+  const isSeen: Accepts = (result) => isSeenByClient(observationOf(result));
+  if (changeSetup(largerSetups(smallest.setup), isSeen)) reduceChoices(isSeen);
+  return { smallest, tried };
+}
+
+type Accepts = (failing: VerifiedRun) => boolean;
+
+/** Lists the setup and then those with more operations or another client, smallest first. */
+function largerSetups(setup: RunSetup): readonly RunSetup[] {
+  const { clients, operations } = setup;
+  const longer = [0, 1, 2, 4].map((more) => ({ ...setup, operations: operations + more }));
+  const wider = [0, 2, 6].map((more) => ({ ...setup, clients: clients + 1, operations: operations + more }));
+  return [...longer, ...wider]
+    .filter((larger) => larger.clients <= MAX_CLIENTS && larger.operations <= MAX_OPERATIONS)
+    .sort((a, b) => a.clients * a.operations - b.clients * b.operations);
 }
 
 /**

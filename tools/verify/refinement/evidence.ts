@@ -1,6 +1,6 @@
 /** The cycles and replays behind a verdict, from which diagrams are built. */
 import type { Difference } from "./compareActivation.ts";
-import type { Vertex } from "./order/activationGraph.ts";
+import type { Reason, Vertex } from "./order/activationGraph.ts";
 import type { Replayed } from "./replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 
@@ -21,7 +21,9 @@ export interface CycleEvidence {
 export interface CycleEdge {
   readonly from: Vertex;
   readonly to: Vertex;
-  /** The reason why `from` must precede `to`. */
+  /** Why `from` must precede `to`. A path through external steps has the reason of its last edge. */
+  readonly reason: Reason;
+  /** The reason as a sentence. */
   readonly text: string;
 }
 

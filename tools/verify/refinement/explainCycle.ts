@@ -1,6 +1,7 @@
 /** Explains a cycle in the activation order, using the protocol's names. */
 import type { Access, LogicalMessage, SimulatedRun } from "../../simulator/index.ts";
 import type { ActivationGraph, Reason, ActivationAccess, Vertex } from "./order/activationGraph.ts";
+import { abbreviate } from "../abbreviate.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
 import { findShortestCycle } from "./order/findCycle.ts";
 import type { Problem } from "../verdict.ts";
@@ -19,6 +20,7 @@ export function explainShortestCycle(
   const trace = edges.map(({ text }) => text);
   const summary =
     describeStaleRead(run, graph, cycle) ??
+    describeReversedConflict(edges) ??
     `The activation order has a cycle: each of these ${String(trace.length)} activations must precede the next, and the last must precede the first.`;
   const problem: Problem = { kind: "cycle", summary, trace };
   attempts.push({ kind: "cycle", problem, edges });
@@ -40,6 +42,21 @@ function describeStaleRead(run: SimulatedRun, graph: ActivationGraph, cycle: rea
   return undefined;
 }
 
+/** The rest of the cycle leads from the second activation of a conflict back to the first. */
+function describeReversedConflict(edges: readonly CycleEdge[]): string | undefined {
+  const conflict = edges.map(({ reason }) => reason).find((reason) => reason.kind === "conflict");
+  if (conflict === undefined) return undefined;
+  const [first, second] = [conflict.first.activation.handler, conflict.second.activation.handler];
+  const other = first === second ? `another ${second}` : second;
+  return `An activation of ${describeConflict(conflict, first, other)}, but the original must run the latter first.`;
+}
+
+/** Describes the two accesses of a conflict, with the given names for their activations. */
+export function describeConflict(conflict: Reason & { kind: "conflict" }, first: string, second: string): string {
+  const [earlier, later] = [describeAccess(conflict.first.access), describeAccess(conflict.second.access)];
+  return `${first} ${earlier}, ${conflict.seen ? "before" : "without seeing that"} ${second} ${later}`;
+}
+
 /** Returns one sentence per edge. A path through external steps counts as one edge of the external order. */
 function explainCycle(run: SimulatedRun, graph: ActivationGraph, cycle: readonly number[]): readonly CycleEdge[] {
   const start = cycle.findIndex((vertex) => graph.vertices[vertex]?.kind === "activation");
@@ -53,9 +70,9 @@ function explainCycle(run: SimulatedRun, graph: ActivationGraph, cycle: readonly
     if (reason === undefined || first === undefined || second === undefined) continue;
     if (reason.kind === "output") output = { message: reason.message, from: first };
     else if (reason.kind === "input" && output !== undefined)
-      edges.push({ from: output.from, to: second, text: explainExternal(run, output.message, reason.message, second) });
+      edges.push({ from: output.from, to: second, reason, text: explainExternal(run, output.message, reason.message, second) });
     else if (reason.kind !== "time")
-      edges.push({ from: first, to: second, text: explainEdge(run, reason, first, second) });
+      edges.push({ from: first, to: second, reason, text: explainEdge(run, reason, first, second) });
   }
   return edges;
 }
@@ -95,9 +112,9 @@ function explainConflict(run: SimulatedRun, first: ActivationAccess, second: Act
 function describeAccess({ cell, kind, value }: Access): string {
   switch (kind) {
     case "read":
-      return `read ${cell.name} (${value})`;
+      return `read ${cell.name} (${abbreviate(value)})`;
     case "write":
-      return cell.aspect === "order" ? `changed ${cell.name}` : `set ${cell.name} to ${value}`;
+      return cell.aspect === "order" ? `changed ${cell.name}` : `set ${cell.name} to ${abbreviate(value)}`;
     case "commute":
       return `changed ${cell.name}`;
   }

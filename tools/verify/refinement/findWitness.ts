@@ -30,6 +30,7 @@
  */
 import type { DeployedInstance, Deployment, ExternalEvent, SnapshotInvariant } from "../../../runtime/index.ts";
 import type { Activation, LogicalMessage, SimulatedRun, Step } from "../../simulator/index.ts";
+import { abbreviate } from "../abbreviate.ts";
 import { describeActivation, describeMessage } from "../describe.ts";
 import { compareJournals, DurableHistory, hasWritten } from "../durability/durableHistory.ts";
 import { explainShortestCycle } from "./explainCycle.ts";
@@ -217,8 +218,8 @@ class WitnessReplay {
       const sender = senders.find((one) => !this.#isExcused(one));
       if (sender === undefined) continue;
       const description = describeActivation(this.#run, sender);
-      const summary = `${description}; the original then sends ${content}, but the rewritten system never did.`;
-      return { kind: "lost wake-up", summary, trace: [description, `the original sends ${content}`] };
+      const summary = `${description}; the original then sends ${abbreviate(content)}, but the rewritten system never did.`;
+      return { kind: "lost wake-up", summary, trace: [description, `the original sends ${abbreviate(content)}`] };
     }
     return undefined;
   }

@@ -1,5 +1,6 @@
 /** Checks a system's invariants over the history of its clients. */
 import { type ExternalEvent, type Invariant, printPayload } from "../../../runtime/index.ts";
+import { abbreviate } from "../abbreviate.ts";
 import type { Problem } from "../verdict.ts";
 
 /** Attributes a violated invariant to the protocol. Use it only for a run that refines the original. */
@@ -43,7 +44,7 @@ export function evaluateInvariant(holds: () => boolean): string | undefined {
 function printHistory(history: readonly ExternalEvent[]): string[] {
   return history.map(({ kind, node, other, message, payload }) =>
     kind === "sent"
-      ? `${node.id} sent ${message}(${printPayload(payload)}) to ${other.id}`
-      : `${node.id} received ${message}(${printPayload(payload)}) from ${other.id}`,
+      ? `${node.id} sent ${message}(${abbreviate(printPayload(payload))}) to ${other.id}`
+      : `${node.id} received ${message}(${abbreviate(printPayload(payload))}) from ${other.id}`,
   );
 }

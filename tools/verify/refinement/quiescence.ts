@@ -7,6 +7,7 @@ import {
   type Step,
   nameOfTimer,
 } from "../../simulator/index.ts";
+import { abbreviate } from "../abbreviate.ts";
 import { describeActivation } from "../describe.ts";
 import { compareDurableAtQuiescence } from "../durability/durableAtQuiescence.ts";
 import { printMessage } from "./inFlight.ts";
@@ -86,7 +87,7 @@ function wasDrawn({ activations }: SimulatedRun, name: string | undefined): bool
 export function findLostWakeUp(run: SimulatedRun, activation: Activation, step: Step): Problem | undefined {
   const sent = step.sent.map((message) => printMessage(asSent(message)));
   const changed = step.accesses.filter(({ kind }) => kind !== "read").map(({ cell }) => `changes ${cell.name}`);
-  const effects = [...sent.map((message) => `sends ${message}`), ...changed];
+  const effects = [...sent.map((message) => `sends ${abbreviate(message)}`), ...changed];
   const [first] = effects;
   if (first === undefined) return undefined;
   const description = describeActivation(run, activation);

@@ -166,11 +166,9 @@ function perform(
       const instance = instanceOf(original, activation.node);
       const { cause, handler } = activation;
       if (cause.kind === "start" || cause.kind === "recover") starts.record(instance, handler);
-      permute(cluster.hostOf(instance), ordersOf(activation));
-      const inputs = ("inputs" in action ? action.inputs : undefined) ?? inputsOf(observer.rewritten, activation);
+      const inputs = "inputs" in action ? action.inputs : undefined;
       const command = withOwnTimer(orderOf(activation, observer), cluster.pendingTimers(instance));
-      const given = hasCuts(observer.rewritten, instance.role) ? inputs : inputs.map(({ named: _, ...rest }) => rest);
-      const activate = (): Step => cluster.perform(instance, command, activation, given);
+      const activate = (): Step => repeatActivation(cluster, instance, command, activation, observer.rewritten, inputs);
       const whole = codeOf(original)?.cover(activate) ?? activate();
       const accesses = withoutSinks(whole.accesses, observer.rewritten, { role: instance.role }, handler);
       const step = { ...whole, accesses };
@@ -197,6 +195,20 @@ function perform(
       return true;
     }
   }
+}
+
+/** Runs a command of the original with the clock readings, draws and key orders that an activation had in its run. */
+export function repeatActivation<Owner>(
+  cluster: SimulatedCluster<Activation | Owner>,
+  instance: DeployedInstance,
+  command: Command,
+  activation: Activation,
+  rewritten: Deployment,
+  inputs = inputsOf(rewritten, activation),
+): Step {
+  permute(cluster.hostOf(instance), ordersOf(activation));
+  const given = hasCuts(rewritten, instance.role) ? inputs : inputs.map(({ named: _, ...rest }) => rest);
+  return cluster.perform(instance, command, activation, given);
 }
 
 /**
@@ -238,14 +250,8 @@ function ordersOf({ fragments }: Activation): ReadonlyMap<string, readonly unkno
 
 function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Command {
   switch (cause.kind) {
-    case "message": {
-      const { message } = cause;
-      const ask = message.ask && { ...message.ask, component: 0, partition: 0 };
-      return {
-        kind: "deliver",
-        incoming: { handler: message.handler, from: message.from, payload: observer.payloadOf(message), ask },
-      };
-    }
+    case "message":
+      return deliveryOf(cause.message, observer.payloadOf(cause.message));
     case "timer":
       return cause.timer === undefined ? { kind: "fire", handler } : { kind: "expire", timer: cause.timer };
     case "start":
@@ -254,8 +260,16 @@ function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Comm
   }
 }
 
+/** A node of the original has one instance, so every reply goes there. */
+export function deliveryOf(
+  { handler, from, ask }: Pick<LogicalMessage, "handler" | "from" | "ask">,
+  payload: Uint8Array,
+): Command {
+  return { kind: "deliver", incoming: { handler, from, payload, ask: ask && { ...ask, component: 0, partition: 0 } } };
+}
+
 /** Returns the only instance of a node of the original, or the copy that stands for one of its partitions. */
-function instanceOf({ instances }: Deployment, node: LogicalAddress): DeployedInstance {
+export function instanceOf({ instances }: Deployment, node: LogicalAddress): DeployedInstance {
   const { role, id } = node;
   const instance =
     instances.find((one) => one.node === node) ?? instances.find((one) => one.role === role && one.id === id);

@@ -8,6 +8,7 @@ import {
   type LogicalMessage,
 } from "../../simulator/index.ts";
 import { compareActivation, type Difference } from "./compareActivation.ts";
+import { abbreviate } from "../abbreviate.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
 import { DurableHistory } from "../durability/durableHistory.ts";
 import { explainShortestCycle } from "./explainCycle.ts";
@@ -21,6 +22,8 @@ import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
 import type { Evidence, ReplayEvidence } from "./evidence.ts";
 import { replayWithBestInputs } from "./entryInputs.ts";
+
+const LONGEST_ERROR = 300;
 
 export interface StrictReplay {
   readonly problem: Problem | undefined;
@@ -57,7 +60,6 @@ function replayOnce(
   const observed = new Set(run.external.map(({ message }) => message));
   const durable = new DurableHistory(original, run, true);
   const watch = new InvariantWatch(run, original, invariants, events);
-  const handled: Activation[] = [];
   let problem: Problem | undefined;
   let difference: Difference | undefined;
   const replay: ReplayObserver = {
@@ -68,9 +70,8 @@ function replayOnce(
       unspecified.add(activation, step);
       difference = compareActivation(run.deployment, activation, step, sealed, unspecified);
       events.push(...externalEventsOf(activation, observed, sealed));
-      if (difference !== undefined) problem = explainDifference(run, activation, difference, handled);
-      else problem = explainDurability(run, activation, durable.add(activation, step), handled);
-      handled.push(activation);
+      if (difference !== undefined) problem = explainDifference(run, activation, difference);
+      else problem = explainDurability(run, activation, durable.add(activation, step));
       return problem === undefined;
     },
     onParked(activation, step) {
@@ -80,7 +81,7 @@ function replayOnce(
     onCrash({ node }, writers) {
       const surviving = durable.crash(node, writers);
       if (typeof surviving === "number") return surviving;
-      problem = explainDurability(run, surviving.activation, surviving.reason, handled);
+      problem = explainDurability(run, surviving.activation, surviving.reason);
       return undefined;
     },
     onEnd(final) {
@@ -114,12 +115,11 @@ function explainDurability(
   run: SimulatedRun,
   activation: Activation,
   description: string | undefined,
-  before: readonly Activation[],
 ): Problem | undefined {
   if (description === undefined) return undefined;
   const summary = `${describeActivation(run, activation)} ${description}.`;
   const fragments = activation.fragments.map((fragment) => describeDurability(run, activation, fragment));
-  return { kind: "durability", summary, trace: [...contextOf(run, activation, before), ...fragments] };
+  return { kind: "durability", summary, trace: fragments };
 }
 
 function describeDurability(run: SimulatedRun, activation: Activation, fragment: Fragment): string {
@@ -138,53 +138,43 @@ function describeDurability(run: SimulatedRun, activation: Activation, fragment:
   return [name, wroteRecord ? `wrote a record, ${fate}` : "wrote no record", ...releases].join("; ");
 }
 
-function contextOf(run: SimulatedRun, activation: Activation, before: readonly Activation[]): readonly string[] {
-  return before
-    .filter(({ node }) => node === activation.node)
-    .slice(-3)
-    .map((earlier) => `before: ${describeActivation(run, earlier)}`);
-}
-
 function explainDifference(
   run: SimulatedRun,
   activation: Activation,
   difference: Difference,
-  before: readonly Activation[],
 ): Problem {
   const description = describeActivation(run, activation);
-  const context = contextOf(run, activation, before);
   switch (difference.kind) {
     case "crash":
       return {
         kind: "crash",
         summary:
           difference.at === undefined
-            ? `${description}; the original throws: ${String(difference.error)}`
-            : `${describeActivation(run, activation, difference.at)} and threw ${String(difference.error)}; the original does not throw.`,
-        trace: [...context, description],
+            ? `${description}; the original throws: ${abbreviate(String(difference.error), LONGEST_ERROR)}`
+            : `${describeActivation(run, activation, difference.at)} and threw ${abbreviate(String(difference.error), LONGEST_ERROR)}; the original does not throw.`,
+        trace: [description],
       };
     case "missing":
       return {
         kind: "lost wake-up",
-        summary: `${description}; the original then sends ${difference.messages.join(", ")}, but the rewritten system never did.`,
-        trace: [...context, description, ...difference.messages.map((message) => `the original sends ${message}`)],
+        summary: `${description}; the original then sends ${abbreviate(difference.messages.join(", "))}, but the rewritten system never did.`,
+        trace: [description, ...difference.messages.map((message) => `the original sends ${abbreviate(message)}`)],
       };
     case "messages":
       return {
         kind: "replay mismatch",
         summary: `${description} and sent different messages than the original.`,
         trace: [
-          ...context,
           description,
-          ...difference.extra.map((message) => `the rewritten system sent ${message}`),
-          ...difference.missing.map((message) => `the original sends ${message}`),
+          ...difference.extra.map((message) => `the rewritten system sent ${abbreviate(message)}`),
+          ...difference.missing.map((message) => `the original sends ${abbreviate(message)}`),
         ],
       };
     case "read":
       return {
         kind: "replay mismatch",
-        summary: `${description} and ${difference.isFinal ? "left" : "read"} ${difference.rewritten} in ${difference.cell}; the original reads ${difference.original}.`,
-        trace: [...context, description],
+        summary: `${description} and ${difference.isFinal ? "left" : "read"} ${abbreviate(difference.rewritten)} in ${abbreviate(difference.cell)}; the original reads ${abbreviate(difference.original)}.`,
+        trace: [description],
       };
   }
 }

@@ -2,7 +2,7 @@
 import type { WorkloadSpec } from "../../../decorators/schema.ts";
 import type { Totals } from "../campaign/campaign.ts";
 import type { Diagram } from "../counterexample/diagram/diagram.ts";
-import type { Problem } from "../verdict.ts";
+import type { Headline, Problem } from "../verdict.ts";
 import type { WorkloadName } from "../campaign/workloads.ts";
 import type { UnstableRoute } from "./routingStability.ts";
 
@@ -39,10 +39,11 @@ export interface FoundCounterexample {
   readonly workload: WorkloadName;
   readonly seed: number;
   readonly faults: boolean;
+  readonly headline: Headline;
   readonly problem: Problem;
   /** The `Role.handler` of each activation that the explanation names. */
   readonly handlers: readonly string[];
-  /** The messages that clients sent and received in the shrunk run, in order. */
+  /** What clients sent to and received from the relevant activations, in order. A last line counts the other events. */
   readonly history: readonly string[];
   readonly diagram?: Diagram;
 }

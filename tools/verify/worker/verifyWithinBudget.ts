@@ -1,10 +1,6 @@
 /** The verification that every build performs: all workloads, with and without faults, for a fixed number of steps. */
-import {
-  type ExternalEvent,
-  printPayload,
-  type RewrittenSystem,
-  type SystemDefinition,
-} from "../../../runtime/index.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
+import { abbreviate } from "../abbreviate.ts";
 import { type Stage, totalsOf, MAX_STEPS, verifyStages } from "../campaign/campaign.ts";
 import {
   explainCounterexample,
@@ -12,6 +8,9 @@ import {
   asUnrepeatable,
   type Counterexample,
 } from "../counterexample/counterexample.ts";
+import type { Diagram, Panel } from "../counterexample/diagram/diagram.ts";
+import { excerptOf } from "../counterexample/diagram/excerpt.ts";
+import { describeKind } from "../counterexample/observation/headline.ts";
 import type { Violation } from "../verdict.ts";
 import { findStartFailure, type Workload } from "../campaign/workloads.ts";
 import type { FoundCounterexample, VerificationJob, VerificationReport } from "./job.ts";
@@ -28,6 +27,10 @@ const LONG_BUDGET = 5000;
 
 /** Only handlers that are slow by design, such as those that hash passwords, reach this limit before the budget. */
 const MILLISECONDS = 90_000;
+
+/** A counterexample that could not be shrunk may have hundreds of events; the last ones are next to the difference. */
+const LONGEST_HISTORY = 10;
+const LONGEST_EVENT = 92;
 
 /** Receives a counterexample together with the systems on which it can be replayed. */
 export type OnShrunk = (run: Counterexample & { system: SystemDefinition; rewritten: RewrittenSystem }) => void;
@@ -83,19 +86,23 @@ function explain(
   counterexample: Counterexample | undefined,
 ): FoundCounterexample {
   const found = { workload: name, seed: violation.seed, faults: options.faults === true };
-  if (counterexample === undefined) return { ...found, problem: asUnrepeatable(violation), handlers: [], history: [] };
-  const explained = explainCounterexample(options, counterexample);
-  const involved = [...(explained?.involved.values() ?? [])].map(({ node, handler }) => `${node.role}.${handler}`);
-  return {
-    ...found,
-    problem: explained?.problem ?? counterexample.problem,
-    handlers: [...new Set(involved)],
-    history: explained?.run?.external.map(({ event }) => describeEvent(event)) ?? [],
-    ...(explained?.diagram && { diagram: explained.diagram }),
-  };
+  const explained = counterexample && explainCounterexample(options, counterexample);
+  if (explained === undefined)
+    return { ...found, headline: { seen: describeKind(violation) }, problem: asUnrepeatable(violation), handlers: [], history: [] };
+  const { headline, problem, involved, diagram } = explained;
+  const handlers = [...involved.values()].map(({ node, handler }) => `${node.role}.${handler}`);
+  const history = diagram === undefined ? [] : describeHistory(diagram);
+  return { ...found, headline, problem, handlers: [...new Set(handlers)], history, ...(diagram && { diagram }) };
 }
 
-function describeEvent({ kind, node, other, message, payload }: ExternalEvent): string {
-  const call = `${message}(${payload === undefined ? "" : printPayload(payload)})`;
-  return kind === "sent" ? `${node.id} sends ${call} to ${other.id}.` : `${node.id} receives ${call} from ${other.id}.`;
+/** Lists the clients' events that belong to the relevant activations, and counts the others. */
+function describeHistory(diagram: Diagram): readonly string[] {
+  const eventsOf = ({ rows, lifelines }: Panel): readonly string[] =>
+    rows.flatMap(({ at, lost, text }) => {
+      const client = lifelines[at];
+      return client?.external === true && !lost ? [abbreviate(`${client.node} ${text}`, LONGEST_EVENT)] : [];
+    });
+  const shown = eventsOf(excerptOf(diagram).diagram.rewritten).slice(-LONGEST_HISTORY);
+  const omitted = eventsOf(diagram.rewritten).length - shown.length;
+  return omitted === 0 ? shown : [...shown, `(left out: ${String(omitted)} more)`];
 }

@@ -5,6 +5,7 @@ import { count } from "../../../plugin/diagnostics/index.ts";
 import { drawRun } from "../../verify/counterexample/diagram/drawRun.ts";
 import { rewrittenPanel } from "../../verify/counterexample/diagram/rewrittenPanel.ts";
 import { NOTHING_UNMATCHED } from "../../verify/counterexample/diagram/unmatched.ts";
+import { observe } from "../../verify/counterexample/observation/observe.ts";
 import { RunReplayer, type RunSetup } from "../../verify/counterexample/recordedRun.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Recording } from "./recording.ts";
@@ -24,7 +25,8 @@ const MAX_STEPS = 3000;
 export function recordRun({ system, rewritten, setup, choices }: RecordRunOptions): Recording {
   const reruns = new RunReplayer({ system, rewritten });
   const states = new StateRecorder();
-  const { run, problem, evidence } = reruns.verify(setup, choices, { maxSteps: MAX_STEPS, watch: states.watch });
+  const outcome = reruns.verify(setup, choices, { maxSteps: MAX_STEPS, watch: states.watch });
+  const { run, problem, evidence } = outcome;
   if (run === undefined)
     throw new UsageError(`Cannot record a run: ${problem?.summary ?? "the simulation ended early"}`);
   const title = [
@@ -42,7 +44,8 @@ export function recordRun({ system, rewritten, setup, choices }: RecordRunOption
     const panel = rewrittenPanel({ run, numbers, ...nothing });
     return { title, roles, problem: null, run: panel, original: null, changes };
   }
-  const { diagram } = drawRun({ title, run, original: reruns.original(setup), problem, evidence });
-  const { rewritten: panel, original } = diagram;
-  return { title, roles, problem, run: panel, original, changes };
+  const original = reruns.original(setup);
+  const { diagram } = drawRun({ title, run, original, problem, evidence, observation: observe(outcome, original) });
+  const { summary, rewritten: panel } = diagram;
+  return { title, roles, problem: { ...problem, summary }, run: panel, original: diagram.original, changes };
 }

@@ -4,6 +4,7 @@ import { compileProject, type CompileResult } from "../../../../plugin/pipeline.
 import { diagnoseReport } from "../../../../tools/build/diagnoseReport.ts";
 import { jobForOutput } from "../../../../tools/build/verificationJob.ts";
 import { renderGaps } from "../../../../tools/cli/verify/renderReach.ts";
+import { printHeadline } from "../../../../tools/verify/verdict.ts";
 import type { Files, Verdict } from "../api.ts";
 import type { SandboxJob, SandboxResult } from "../messages.ts";
 import { FOLDER, type Project } from "./project.ts";
@@ -37,7 +38,10 @@ export function conclude(json: string, compiled: CompileResult, files: Files): V
     const { counterexample, unstableRoute, runs, steps, skipped } = report;
     const diagnostics = diagnoseReport(report, compiled).map((one) => ({ ...one, scenario: one.scenario.map(asText) }));
     const problem = counterexample?.problem ?? unstableRoute;
-    if (problem !== undefined) return { kind: "counterexample", summary: asText(problem.summary), run, diagnostics };
+    if (problem !== undefined) {
+      const headline = counterexample && asText(printHeadline(counterexample.headline));
+      return { kind: "counterexample", headline, summary: asText(problem.summary), run, diagnostics };
+    }
     const gaps = renderGaps(report).map((gap) => gap.replaceAll(/\s+/g, " ").trim());
     // Node might be able to start a workload that was skipped here.
     const isComplete = [runs, steps].every(Number.isInteger) && runs > 0 && skipped.length === 0;

@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
+import { Prose } from "../../../../tools/viz/page/prose.tsx";
 import { Tabs } from "../../../../tools/viz/page/tabs.tsx";
 import type { Engine, Files } from "../../engine/api.ts";
 import { ErrorBoundary } from "../notice.tsx";
@@ -52,7 +53,7 @@ export function Results({ engine, analysis, onFix, onReveal }: ResultsProps): JS
         <div role="status">
           <h2>{status.title}</h2>
           <p>{status.detail}</p>
-          <p class="announced">{verification && headlineOf(verification)}</p>
+          <p class="announced">{verification && <Prose text={headlineOf(verification)} />}</p>
         </div>
         {action !== undefined && (
           <button type="button" class="button primary" onClick={action.run}>

@@ -34,7 +34,9 @@ export function VerificationView({ verification, picture, onReveal }: Verificati
   return (
     <>
       <div class="outcome" ref={outcome}>
-        <h3>{headlineOf(verification)}</h3>
+        <h3>
+<Prose text={headlineOf(verification)} />
+</h3>
         <p>
           <Prose text={explanationOf(verification)} />
         </p>
@@ -55,8 +57,10 @@ export function headlineOf(verification: Verification): string {
   switch (verdict.kind) {
     case "pass":
       return forced ? "No failure found" : "Every run matches the original";
-    case "counterexample":
-      return forced ? "The forced plan fails" : "The verifier found a failure";
+    case "counterexample": {
+      const failure = forced ? "The forced plan fails" : "The verifier found a failure";
+      return verdict.headline === undefined ? failure : `${failure}: ${verdict.headline}`;
+    }
     case "inconclusive":
       return forced ? "The failure cannot be shown" : "The verifier reached no verdict";
   }

@@ -60,8 +60,10 @@ export interface Panel {
 
 export interface Diagram {
   readonly title: string;
-  /** The violation, in one sentence. */
+  /** What the clients saw, and then the violation. */
   readonly summary: string;
+  /** The numbers of the activations that explain the violation. */
+  readonly relevant: readonly number[];
   readonly rewritten: Panel;
   /** Has no rows when the activation order has a cycle. Its remarks then explain each edge. */
   readonly original: Panel;

@@ -1,11 +1,15 @@
 /** Builds the diagram of a run that has a violation. */
 import type { Deployment } from "../../../../runtime/index.ts";
-import type { Activation, SimulatedRun } from "../../../simulator/index.ts";
+import type { Activation, ExternalStep, SimulatedRun } from "../../../simulator/index.ts";
 import type { Vertex } from "../../refinement/order/activationGraph.ts";
-import type { Problem } from "../../verdict.ts";
-import type { CycleEvidence, Evidence, ReplayEvidence } from "../../refinement/evidence.ts";
+import { type Headline, printHeadline, type Problem } from "../../verdict.ts";
+import { describeConflict } from "../../refinement/explainCycle.ts";
+import { findTwin, headlineOf } from "../observation/headline.ts";
+import type { Observation } from "../observation/observe.ts";
+import type { CycleEdge, CycleEvidence, Evidence, ReplayEvidence } from "../../refinement/evidence.ts";
 import type { Detail, Diagram, Mark, Panel } from "./diagram.ts";
 import { completedActions, originalPanel } from "./originalPanel.ts";
+import { findRelevant } from "./relevance.ts";
 import { rewrittenPanel } from "./rewrittenPanel.ts";
 import { findUnmatched, NOTHING_UNMATCHED, type Unmatched } from "./unmatched.ts";
 
@@ -16,24 +20,32 @@ export interface DrawOptions {
   readonly problem: Problem;
   /** Undefined when the violation was found before the activation order was built. */
   readonly evidence: Evidence | undefined;
+  readonly observation: Observation;
 }
 
 export interface DrawnRun {
+  readonly headline: Headline;
   readonly diagram: Diagram;
   /** The activations that the explanation mentions, by their numbers in the diagram. */
   readonly involved: ReadonlyMap<number, Activation>;
 }
 
-export function drawRun({ title, run, original, problem, evidence }: DrawOptions): DrawnRun {
+export function drawRun({ title, run, original, problem, evidence, observation }: DrawOptions): DrawnRun {
   const numbers = numberActivations(run, evidence);
   const unmatched =
     evidence?.kind === "replay" && evidence.ended ? findUnmatched(run, evidence.steps) : NOTHING_UNMATCHED;
   const marks = marksOf(evidence, unmatched);
+  const headline = headlineOf(problem, observation, run);
+  const observed = observedSteps(observation, run);
+  const outputs = observation.kind === "missing" ? [observation.expected] : observed.map(({ message }) => message);
+  const relevant = findRelevant(run, evidence, [...outputs.flatMap(({ sender }) => sender ?? []), ...marks.keys()]);
   const drawn = (panel: Panel, difference?: DifferenceAt): DrawnRun => ({
+    headline,
     diagram: {
       title,
-      summary: problem.summary,
-      rewritten: rewrittenPanel({ run, numbers, marks, unmatched, difference }),
+      summary: `${printHeadline(headline)}. ${problem.summary}`,
+      relevant: [...relevant].flatMap((activation) => numbers.get(activation) ?? []),
+      rewritten: rewrittenPanel({ run, numbers, marks, unmatched, difference, observed }),
       original: panel,
     },
     involved: new Map([...marks.keys()].map((activation) => [numbers.get(activation) ?? 0, activation])),
@@ -51,6 +63,14 @@ export function drawRun({ title, run, original, problem, evidence }: DrawOptions
       return drawn({ ...panel, remarks: [...panel.remarks, ...finalRemarks] }, difference);
     }
   }
+}
+
+function observedSteps(observation: Observation, { external }: SimulatedRun): readonly ExternalStep[] {
+  if (!("received" in observation)) return [];
+  const { received } = observation;
+  const instead = observation.kind === "unexpected" ? observation.instead : undefined;
+  const twin = instead && findTwin(received, instead, external);
+  return twin === undefined ? [received] : [received, twin];
 }
 
 type DifferenceAt = { readonly activation: Activation; readonly difference: NonNullable<ReplayEvidence["difference"]> };
@@ -111,7 +131,18 @@ function activationsIn({ edges }: CycleEvidence): readonly Activation[] {
 function explainEdges({ edges }: CycleEvidence, numbers: ReadonlyMap<Activation, number>): readonly string[] {
   const printEnd = (vertex: Vertex): string =>
     vertex.kind === "activation" ? `(${String(numbers.get(vertex.activation))})` : "an external node";
-  return edges.map(({ from, to, text }) => `${printEnd(from)} before ${printEnd(to)}: ${text}.`);
+  return edges.map((edge) => {
+    const [first, second] = [printEnd(edge.from), printEnd(edge.to)];
+    return `${first} before ${second}: ${explainBriefly(edge, first, second)}.`;
+  });
+}
+
+/** The rows already show what each activation handled, and where. */
+function explainBriefly({ reason, text }: CycleEdge, first: string, second: string): string {
+  if (reason.kind === "cause") return `${first} sent the message that ${second} handled`;
+  if (reason.kind === "input") return `a client heard from ${first} before ${reason.message.from.id} sent ${second}'s message`;
+  if (reason.kind !== "conflict") return text;
+  return describeConflict(reason, first, second);
 }
 
 function withoutRows(heading: string, remarks: readonly string[]): Panel {

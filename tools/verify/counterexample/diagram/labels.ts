@@ -9,8 +9,11 @@ import {
   type Fragment,
   type Step,
 } from "../../../simulator/index.ts";
+import { abbreviate } from "../../abbreviate.ts";
 import type { Sent } from "../../refinement/sealedMessages.ts";
 import type { Detail } from "./diagram.ts";
+
+const LONGEST_DETAIL = 140;
 
 /** Formats a message without truncation, for example `voted({ id: "b1" })`. */
 export function formatMessage({ handler, payload }: Pick<LogicalMessage, "handler" | "payload">): string {
@@ -73,6 +76,7 @@ export function formatEffects({ accesses, failure }: Fragment | Step, sent: read
   ];
 }
 
+/** The row's `full` has the whole text. */
 export function asDifference(text: string): Detail {
-  return { text, mark: "difference" };
+  return { text: abbreviate(text, LONGEST_DETAIL), mark: "difference" };
 }

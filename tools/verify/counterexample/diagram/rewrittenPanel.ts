@@ -19,6 +19,8 @@ import {
 
 export interface RewrittenPanelOptions extends Annotations {
   readonly run: SimulatedRun;
+  /** The receipts in which the clients saw the violation. */
+  readonly observed?: readonly ExternalStep[];
 }
 
 /** The numbers and highlights that both panels show. */
@@ -36,7 +38,7 @@ interface Timed {
 }
 
 export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
-  const { run } = options;
+  const { run, observed = [] } = options;
   const arrived = arrivedMessages(run);
   const timed: Timed[] = [
     ...run.restarts.map(({ node, partition, at }): Timed => ({
@@ -45,7 +47,8 @@ export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
     })),
     ...run.external.flatMap((step): Timed[] => {
       const { message, at, event } = step;
-      const panelEvent = externalEvent(step, run.deployment);
+      const mark = observed.includes(step) ? "difference" : undefined;
+      const panelEvent = { ...externalEvent(step, run.deployment), mark } as const;
       return [
         { time: at, panelEvent },
         ...(event.kind === "sent" ? lostMessageEvents([message], arrived, run, at) : []),

@@ -13,11 +13,12 @@ export interface TextOptions {
 /** Bounds on the width of the text to the right of the lifelines. */
 const MIN_TEXT_WIDTH = 30;
 const MAX_TEXT_WIDTH = 76;
+const MAX_REMARK_WIDTH = 100;
+/** With less, two panels side by side would cut most payloads. */
+const SHARED_TEXT_WIDTH = 50;
 const PANEL_GAP = "   ";
 /** The width of the activation number column, as in `(12) `. */
 const NUMBER_WIDTH = 5;
-/** A long run is truncated to its last rows, where the violation occurs. */
-const MAX_ROWS = 60;
 
 export function renderDiagramAsText({ rewritten, original }: Diagram, options: TextOptions): string {
   const { colours } = options;
@@ -45,7 +46,7 @@ function visibleLength(line: string): number {
 }
 
 function minWidth({ lifelines }: Panel): number {
-  return lifelines.length === 0 ? MIN_TEXT_WIDTH : NUMBER_WIDTH + centresOf(lifelines).end + MIN_TEXT_WIDTH;
+  return SHARED_TEXT_WIDTH + (lifelines.length === 0 ? 0 : NUMBER_WIDTH + centresOf(lifelines).end);
 }
 
 function renderPanel(panel: Panel, width: number, colours: Colours): readonly string[] {
@@ -53,16 +54,11 @@ function renderPanel(panel: Panel, width: number, colours: Colours): readonly st
   const centres = centresOf(lifelines);
   // With many lifelines, exceed the requested width rather than truncate the text beyond recognition.
   const textWidth = Math.max(Math.min(width - NUMBER_WIDTH - centres.end, MAX_TEXT_WIDTH), MIN_TEXT_WIDTH);
-  const hidden = Math.max(rows.length - MAX_ROWS, 0);
-  const before = `${String(hidden)} earlier rows omitted`;
   return [
     colours.bold(fit(heading, width)),
-    "",
     ...(lifelines.length === 0 ? [] : headers(lifelines, centres, colours)),
-    ...(hidden === 0 ? [] : [colours.dim(before)]),
-    ...rows.slice(hidden).flatMap((row) => renderRow(row, panel, centres, textWidth, colours)),
-    ...(rows.length === 0 ? [] : [""]),
-    ...remarks.flatMap((remark) => renderRemark(remark, Math.min(width, MAX_TEXT_WIDTH), colours)),
+    ...rows.flatMap((row) => renderRow(row, panel, centres, textWidth, colours)),
+    ...remarks.flatMap((remark) => renderRemark(remark, Math.min(width, MAX_REMARK_WIDTH), colours)),
   ];
 }
 

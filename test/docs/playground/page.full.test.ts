@@ -91,9 +91,13 @@ describe("a first visit", () => {
 
   it("draws the failure after one click", async () => {
     await button("Show me the failure").click();
-    await heading("The forced plan fails");
+    await heading("The forced plan fails: client-1 received two decided messages with serial: 1");
     await shows(page.getByRole("paragraph"), /read of decisions on leader collector.\d missed a change/);
     await shows(region("Counterexample"), /collector.*serial/s);
+    // The descriptions have no room beside six lifelines, and must not be cut off there.
+    await page.waitForFunction(
+      `(({ scrollWidth, clientWidth }) => scrollWidth <= clientWidth)(document.querySelector(".timeline"))`,
+    );
     const position = await page.locator("output").innerText();
     await button("Previous").click();
     await lacks(page.locator("output"), position);

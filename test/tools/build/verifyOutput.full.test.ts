@@ -62,7 +62,9 @@ it("writes nothing for a counterexample, and prints the command to inspect it", 
   const [, command = ""] = /`riven (verify[^`]*)`/.exec(refused.out) ?? [];
   const saving = ["--save", "found.json", "--save-test", "found.test.ts"];
   expect(await run(...command.split(/\s+/), ...saving)).toMatchObject({ exitCode: 1, err: "" });
-  expect((await run("verify", "--replay", "found.json")).out).toMatch(/^violated cycle/);
+  expect((await run("verify", "--replay", "found.json")).out).toMatch(
+    /^counterexample: .*visitor-\d received two `counted`[^]*\ncycle saved in/,
+  );
   expect(readFileSync(join(root, "found.test.ts"), "utf8")).toMatch(
     /generateWorkload\(\{.*\}, \[roles0\], "generated"\)/,
   );

@@ -143,7 +143,7 @@ test("verify reports a violation with the seed that reproduces it", async () => 
   try {
     const { exitCode, out } = await inFolder("verify", "--seeds", "5");
     expect(exitCode).toBe(1);
-    expect(out).toMatch(/^violated replay mismatch in the run of seed 1\n/);
+    expect(out).toMatch(/^counterexample: .*; the original [^]*\nreplay mismatch in the run of seed 1: /);
     expect(out).toMatch(/\nTo reproduce: riven verify \. --seed 1\n$/);
   } finally {
     writeFileSync(component, right);

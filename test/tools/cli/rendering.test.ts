@@ -170,12 +170,13 @@ test("renders a violation with the command that reproduces it", () => {
     kind: "cycle",
     seed: 17,
     runs: 17,
+    headline: { seen: "client-1 received `a()`", inOriginal: "the original sends `b()`" },
     summary: "A comes before itself.",
     trace: ["A before B", "B before A"],
   } as const;
-  expect(renderViolation(violation, "", "riven verify samples/echo", plain)).toBe(`violated cycle in the run of seed 17
-A comes before itself.
-
+  expect(renderViolation(violation, "", "riven verify samples/echo", plain))
+    .toBe(`counterexample: client-1 received \`a()\`; the original sends \`b()\`
+cycle in the run of seed 17: A comes before itself.
   1. A before B
   2. B before A
 

@@ -57,7 +57,8 @@ function expectSymptom(options: VerifyOptions, symptom: RegExp): void {
 }
 
 describe("catches", () => {
-  const STALE = /has a cycle|missed a change|different messages|the original reads|has stored/;
+  const STALE =
+    /has a cycle|must run the latter first|missed a change|different messages|the original reads|has stored/;
   const EARLY = /had already been sent|on stable storage/;
   const DISAGREEING = /but its coordinator has decided/;
   it.each<[string, Sketch, InterceptorFactory | undefined, RegExp]>([

@@ -70,7 +70,12 @@ function explainCycle(run: SimulatedRun, graph: ActivationGraph, cycle: readonly
     if (reason === undefined || first === undefined || second === undefined) continue;
     if (reason.kind === "output") output = { message: reason.message, from: first };
     else if (reason.kind === "input" && output !== undefined)
-      edges.push({ from: output.from, to: second, reason, text: explainExternal(run, output.message, reason.message, second) });
+      edges.push({
+        from: output.from,
+        to: second,
+        reason,
+        text: explainExternal(run, output.message, reason.message, second),
+      });
     else if (reason.kind !== "time")
       edges.push({ from: first, to: second, reason, text: explainEdge(run, reason, first, second) });
   }

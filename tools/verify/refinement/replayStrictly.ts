@@ -138,11 +138,7 @@ function describeDurability(run: SimulatedRun, activation: Activation, fragment:
   return [name, wroteRecord ? `wrote a record, ${fate}` : "wrote no record", ...releases].join("; ");
 }
 
-function explainDifference(
-  run: SimulatedRun,
-  activation: Activation,
-  difference: Difference,
-): Problem {
+function explainDifference(run: SimulatedRun, activation: Activation, difference: Difference): Problem {
   const description = describeActivation(run, activation);
   switch (difference.kind) {
     case "crash":

@@ -88,7 +88,13 @@ function explain(
   const found = { workload: name, seed: violation.seed, faults: options.faults === true };
   const explained = counterexample && explainCounterexample(options, counterexample);
   if (explained === undefined)
-    return { ...found, headline: { seen: describeKind(violation) }, problem: asUnrepeatable(violation), handlers: [], history: [] };
+    return {
+      ...found,
+      headline: { seen: describeKind(violation) },
+      problem: asUnrepeatable(violation),
+      handlers: [],
+      history: [],
+    };
   const { headline, problem, involved, diagram } = explained;
   const handlers = [...involved.values()].map(({ node, handler }) => `${node.role}.${handler}`);
   const history = diagram === undefined ? [] : describeHistory(diagram);

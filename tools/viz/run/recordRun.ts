@@ -7,6 +7,7 @@ import { rewrittenPanel } from "../../verify/counterexample/diagram/rewrittenPan
 import { NOTHING_UNMATCHED } from "../../verify/counterexample/diagram/unmatched.ts";
 import { observe } from "../../verify/counterexample/observation/observe.ts";
 import { RunReplayer, type RunSetup } from "../../verify/counterexample/recordedRun.ts";
+import { printHeadline } from "../../verify/verdict.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Recording } from "./recording.ts";
 import { StateRecorder } from "./stateRecorder.ts";
@@ -45,7 +46,15 @@ export function recordRun({ system, rewritten, setup, choices }: RecordRunOption
     return { title, roles, problem: null, run: panel, original: null, changes };
   }
   const original = reruns.original(setup);
-  const { diagram } = drawRun({ title, run, original, problem, evidence, observation: observe(outcome, original) });
-  const { summary, rewritten: panel } = diagram;
-  return { title, roles, problem: { ...problem, summary }, run: panel, original: diagram.original, changes };
+  const observation = observe(outcome, original);
+  const { diagram, headline } = drawRun({ title, run, original, problem, evidence, observation });
+  return {
+    title,
+    roles,
+    headline: printHeadline(headline),
+    problem,
+    run: diagram.rewritten,
+    original: diagram.original,
+    changes,
+  };
 }

@@ -9,6 +9,8 @@ export interface Recording {
   readonly roles: { readonly [node: string]: string };
   /** The violation that the run exhibits, if any. */
   readonly problem: Problem | null;
+  /** What the clients saw of that violation. */
+  readonly headline?: string | undefined;
   readonly run: Panel;
   /** The original protocol's run in the same order, as far as it can follow. Present only with a violation. */
   readonly original: Panel | null;

@@ -61,7 +61,8 @@ export const parseRecording = recordOf<Recording>({
   title: asString,
   roles: (roles, path) =>
     Object.fromEntries(Object.entries(asObject(roles, path)).map(([node, role]) => [node, asString(role, path)])),
-  // The verdict already states it.
+  // The verdict already states these.
+  headline: () => undefined,
   problem: () => null,
   run: asPanel,
   original: orElse(null, asPanel),

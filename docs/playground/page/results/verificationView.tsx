@@ -35,8 +35,8 @@ export function VerificationView({ verification, picture, onReveal }: Verificati
     <>
       <div class="outcome" ref={outcome}>
         <h3>
-<Prose text={headlineOf(verification)} />
-</h3>
+          <Prose text={headlineOf(verification)} />
+        </h3>
         <p>
           <Prose text={explanationOf(verification)} />
         </p>

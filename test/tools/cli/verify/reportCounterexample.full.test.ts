@@ -35,10 +35,18 @@ function written(): readonly string[] {
   return readdirSync(scratch).filter((name) => name !== "acks");
 }
 
-test("prints both runs and the handlers' code for a violation, and writes no file", async () => {
-  const { exitCode, out } = await verify("acks");
+test("begins with what the client saw, and fits on one screen", async () => {
+  const { out } = await verify("acks");
+  expect(out).toMatch(
+    /^counterexample: client-1 never received `stored\(.*\)`; the original sends it\ncycle in the run/,
+  );
+  expect(out).toMatch(/\(1\) Store\.write {2}acks\/protocol\.ts:\d+\n\(2\) /);
+  expect(out.split("\n").length).toBeLessThan(40);
+});
+
+test("prints both runs and the handlers' code with --verbose, and writes no file", async () => {
+  const { exitCode, out } = await verify("acks", "--verbose");
   expect(exitCode).toBe(1);
-  expect(out).toContain("violated cycle in the run of seed");
   expect(out).toMatch(/Shrunk from \d+ steps to 4 in \d+ runs: 1 client, 1 operation, no faults\./);
   expect(out).toContain("the rewritten system");
   expect(out).toContain("no run of the original has this order");
@@ -61,7 +69,7 @@ test("saves a counterexample, a test and a diagram, and replays the counterexamp
 
   const again = await verify("--replay", "lost.json");
   expect(again.exitCode).toBe(1);
-  expect(again.out).toContain("violated cycle saved in lost.json");
+  expect(again.out).toContain("cycle saved in lost.json");
   const diagramOf = (text: string): string =>
     text.slice(text.indexOf("the rewritten system"), text.indexOf("\n\nwrote"));
   expect(again.out.trimEnd().endsWith(diagramOf(saved.out).trimEnd())).toBe(true);
@@ -91,6 +99,7 @@ test("prints the counterexample as JSON", async () => {
     verdict: "counterexample",
     violations: [{ kind: "cycle" }],
     counterexample: {
+      headline: expect.stringContaining("client-1 never received") as unknown,
       setup: { clients: 1, operations: 1, partitions: null, faults: false },
       choices: { schedule: expect.any(Array) as unknown },
       problem: { kind: "cycle" },

@@ -140,7 +140,8 @@ function explainEdges({ edges }: CycleEvidence, numbers: ReadonlyMap<Activation,
 /** The rows already show what each activation handled, and where. */
 function explainBriefly({ reason, text }: CycleEdge, first: string, second: string): string {
   if (reason.kind === "cause") return `${first} sent the message that ${second} handled`;
-  if (reason.kind === "input") return `a client heard from ${first} before ${reason.message.from.id} sent ${second}'s message`;
+  if (reason.kind === "input")
+    return `a client heard from ${first} before ${reason.message.from.id} sent ${second}'s message`;
   if (reason.kind !== "conflict") return text;
   return describeConflict(reason, first, second);
 }

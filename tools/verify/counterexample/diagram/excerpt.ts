@@ -11,7 +11,8 @@ export interface Excerpt {
 /** Keeps the relevant activations with their inputs and outputs, and of the original only those that differ. */
 export function excerptOf(diagram: Diagram): Excerpt {
   const { rows } = diagram.rewritten;
-  const isRelevant = (row: Row | undefined): boolean => row?.number !== undefined && diagram.relevant.includes(row.number);
+  const isRelevant = (row: Row | undefined): boolean =>
+    row?.number !== undefined && diagram.relevant.includes(row.number);
   const inputs = new Set(rows.filter(isRelevant).map(({ arrow }) => arrow?.row));
   const isShown = (row: Row, index: number): boolean => {
     if (row.number !== undefined) return isRelevant(row) && !isOnlyCoordination(row);
@@ -43,5 +44,10 @@ function withRows({ heading, lifelines, rows, remarks }: Panel, isShown: (row: R
     const from = arrow && { lifeline: used.indexOf(arrow.lifeline), row: source < 0 ? undefined : source };
     return { ...rest, at: used.indexOf(at), arrow: from };
   };
-  return { heading, lifelines: lifelines.filter((_, index) => used.includes(index)), rows: shown.map(renumber), remarks };
+  return {
+    heading,
+    lifelines: lifelines.filter((_, index) => used.includes(index)),
+    rows: shown.map(renumber),
+    remarks,
+  };
 }

@@ -79,7 +79,7 @@ function describeChanged(received: ExternalStep, instead: OriginalMessage, histo
     return { seen: `${to.id} received \`${handler}\` with ${actual}`, inOriginal: `the original sends ${expected}` };
   const receivers = first === to.id ? first : `${first} and ${to.id}`;
   return {
-    seen: `${receivers} received two \`${handler}\` with ${actual}`,
+    seen: `${receivers} received two \`${handler}\` messages with ${actual}`,
     inOriginal: `the original's second has ${expected}`,
   };
 }

@@ -60,15 +60,18 @@ export function renderDiagramAsSvg({ title, summary, rewritten, original }: Diag
   ].join("\n");
 }
 
-/** Renders the sequence diagram of one run. The page of `riven viz` also calls this function, in a browser. */
-export function renderPanel(panel: Panel): RenderedPanel {
-  const { heading, lifelines, rows, remarks } = panel;
+/**
+ * Renders the sequence diagram of one run. The page of `riven viz` also calls this function, in a browser.
+ *
+ * @param hasDescriptions False omits the column to the right of the lifelines.
+ */
+export function renderPanel(panel: Panel, hasDescriptions = true): RenderedPanel {
+  const { heading, lifelines, remarks } = panel;
+  const rows = hasDescriptions ? panel.rows : panel.rows.map((row) => ({ ...row, details: [] }));
+  const describe = (row: Row): string => (hasDescriptions ? textOf(row, rows, MAX_TEXT) : "");
   const columns = columnsOf(lifelines);
   const textAt = columns.end + TEXT_GAP;
-  const texts = rows.flatMap((row) => [
-    textOf(row, rows, MAX_TEXT),
-    ...row.details.flatMap((detail) => linesOf(detail, MAX_TEXT)),
-  ]);
+  const texts = rows.flatMap((row) => [describe(row), ...row.details.flatMap((detail) => linesOf(detail, MAX_TEXT))]);
   const remarkLines = remarks.flatMap(({ text, mark }) =>
     fold(text, REMARK_WIDTH).map((line, i) => ({ line, mark, first: i === 0 })),
   );
@@ -99,7 +102,7 @@ export function renderPanel(panel: Panel): RenderedPanel {
     ...rows.map((row, i) => renderBackground(row, tops[i] ?? 0, width)),
     ...lifelinesTo(end),
     ...rows.map((row, i) => renderArrow(row, columns.at, tops, i)),
-    ...rows.map((row, i) => renderRow(row, rows, columns.at, tops[i] ?? 0, textAt)),
+    ...rows.map((row, i) => renderRow(row, describe(row), columns.at, tops[i] ?? 0, textAt)),
     ...remarkSvg,
   ].join("\n");
   const header = [label(heading, 0, 10, "heading"), ...lifelinesTo(HEADER_BOTTOM)].join("\n");
@@ -166,13 +169,13 @@ function renderArrow(row: Row, at: readonly number[], tops: readonly number[], i
   return lost ? line + cross(endX, endY, kind) : line;
 }
 
-function renderRow(row: Row, rows: readonly Row[], at: readonly number[], top: number, textAt: number): string {
+function renderRow(row: Row, text: string, at: readonly number[], top: number, textAt: number): string {
   const { mark, details, full } = row;
   const [x, y] = [at[row.at] ?? 0, middleOf(top)];
   return [
     `<g class="row"><title>${escape(full.join("\n"))}</title>`,
     row.lost ? "" : renderDot(row, x, y),
-    label(textOf(row, rows, MAX_TEXT), textAt, y + 4.5, `text ${mark ?? ""}`),
+    label(text, textAt, y + 4.5, `text ${mark ?? ""}`),
     ...details
       .flatMap((detail) => linesOf(detail, MAX_TEXT))
       .map((line, i) => label(line, textAt, y + 4.5 + (i + 1) * LINE, `text ${mark ?? "detail"}`)),

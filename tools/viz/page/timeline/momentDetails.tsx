@@ -13,7 +13,7 @@ interface MomentDetailsProps {
 }
 
 export function MomentDetails({ picture, recording, moment }: MomentDetailsProps): JSX.Element {
-  const { run, problem, roles } = recording;
+  const { run, headline, problem, roles } = recording;
   const row = run.rows[moment];
   const lifeline = run.lifelines[row?.at ?? -1];
   const held = stateAt(recording, run.steps?.[moment] ?? 0);
@@ -29,6 +29,11 @@ export function MomentDetails({ picture, recording, moment }: MomentDetailsProps
       {problem !== null && (
         <section class="problems">
           <h2>{problem.kind}</h2>
+          {headline !== undefined && (
+            <p>
+              <Prose text={headline} />
+            </p>
+          )}
           <p>
             <Prose text={problem.summary} />
           </p>

@@ -1,14 +1,22 @@
 /** Makes the counterexample renderer's sequence diagram interactive: rows can be selected, and the header stays in view. */
-import type { JSX } from "preact";
-import { useEffect, useMemo, useRef } from "preact/hooks";
+import type { JSX, RefObject } from "preact";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Panel } from "../../../verify/counterexample/diagram/diagram.ts";
 import { fit } from "../../../verify/counterexample/render/fit.ts";
-import { ARROW_HEADS, CHARACTER, HEADER_BOTTOM, renderPanel } from "../../../verify/counterexample/render/renderSvg.ts";
+import {
+  ARROW_HEADS,
+  CHARACTER,
+  HEADER_BOTTOM,
+  renderPanel,
+  type RenderedPanel,
+} from "../../../verify/counterexample/render/renderSvg.ts";
 
 const MARGIN = 16;
 /** The space that stays visible on each side of the selected dot. */
 const LABEL_ROOM = 140;
 const LONGEST_LABEL = 52;
+/** The column of descriptions is shown only if this many of its characters are in view. */
+const SHORTEST_DESCRIPTION = 36;
 
 interface TimelineProps {
   readonly panel: Panel;
@@ -18,11 +26,17 @@ interface TimelineProps {
 }
 
 export function Timeline({ panel, current, onChoose }: TimelineProps): JSX.Element {
-  // The page shows the remarks outside the scrolling area.
-  const { svg, header, bands, height, ...rendered } = useMemo(() => renderPanel({ ...panel, remarks: [] }), [panel]);
-  const width = rendered.width + 2 * MARGIN;
-  const headerHeight = MARGIN + HEADER_BOTTOM + 2;
   const area = useRef<HTMLDivElement>(null);
+  const available = useWidth(area);
+  // The page shows the remarks outside the scrolling area.
+  const render = (hasDescriptions: boolean): RenderedPanel => renderPanel({ ...panel, remarks: [] }, hasDescriptions);
+  const full = useMemo(() => render(true), [panel]);
+  const hasDescriptions = available >= Math.min(full.width, full.textAt + SHORTEST_DESCRIPTION * CHARACTER) + MARGIN;
+  const rendered = useMemo(() => (hasDescriptions ? full : render(false)), [full, hasDescriptions]);
+  const { svg, header, bands, height, textAt } = rendered;
+  const width = Math.max(rendered.width + (hasDescriptions ? 2 * MARGIN : 0), available);
+  const labelsEnd = hasDescriptions ? textAt : width - MARGIN;
+  const headerHeight = MARGIN + HEADER_BOTTOM + 2;
   useEffect(() => {
     const band = bands[current ?? -1];
     if (area.current === null || band === undefined) return;
@@ -32,7 +46,7 @@ export function Timeline({ panel, current, onChoose }: TimelineProps): JSX.Eleme
     const lowest = headerHeight + top + band.height + MARGIN - clientHeight;
     area.current.scrollTop = Math.min(Math.max(scrollTop, lowest), top);
     area.current.scrollLeft = Math.min(Math.max(scrollLeft, band.x + LABEL_ROOM - clientWidth), band.x - LABEL_ROOM);
-  }, [current]);
+  }, [current, bands]);
   const stateOf = (row: number): string =>
     current === undefined || row < current ? "past" : row === current ? "present" : "future";
   const arrivesFromRight = (row: number): boolean => {
@@ -50,10 +64,9 @@ export function Timeline({ panel, current, onChoose }: TimelineProps): JSX.Eleme
       <svg class="lifelines" {...viewport(-MARGIN, headerHeight)} dangerouslySetInnerHTML={{ __html: header }} />
       <svg {...viewport(HEADER_BOTTOM + 2, height - HEADER_BOTTOM)} role="img" aria-label={panel.heading}>
         <g dangerouslySetInnerHTML={{ __html: ARROW_HEADS + svg }} />
-        {/* The full descriptions are to the right of all lifelines, which is often out of view. */}
         {bands.map(({ x, y }, row) => (
           <text key={`name ${String(row)}`} class="event" x={x + 13} y={arrivesFromRight(row) ? y + 13 : y - 5}>
-            {labelOf(panel, row, rendered.textAt - x - 13)}
+            {labelOf(panel, row, labelsEnd - x - 13, hasDescriptions)}
           </text>
         ))}
         {bands.map((band, row) => (
@@ -71,11 +84,21 @@ export function Timeline({ panel, current, onChoose }: TimelineProps): JSX.Eleme
   );
 }
 
+function useWidth(element: RefObject<HTMLElement>): number {
+  const [width, setWidth] = useState(0);
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(() => setWidth(element.current?.clientWidth ?? 0));
+    if (element.current !== null) observer.observe(element.current);
+    return () => observer.disconnect();
+  }, []);
+  return width;
+}
+
 /** Names an event within `room` pixels. That of a client includes the payload, because a failure shows there. */
-function labelOf({ rows, lifelines }: Panel, index: number, room: number): string {
+function labelOf({ rows, lifelines }: Panel, index: number, room: number, hasDescriptions: boolean): string {
   const { at = 0, text = "", name = "" } = rows[index] ?? {};
   const characters = Math.min(Math.floor(room / CHARACTER), LONGEST_LABEL);
   // With less room, the full description is close enough.
-  const showsPayload = lifelines[at]?.external === true && characters === LONGEST_LABEL;
+  const showsPayload = lifelines[at]?.external === true && (characters === LONGEST_LABEL || !hasDescriptions);
   return fit(showsPayload ? text : name.replace(/^#(\w+).*$/, "$1"), characters);
 }

@@ -43,7 +43,7 @@ function Problem({
       </summary>
       <ul>
         {placesOf(diagnostic).map((place, index) => (
-          <li key={index}>
+          <li key={index} class={place.isMarked && place.step !== undefined ? "marked" : undefined}>
             <button type="button" class="link" onClick={() => onReveal(place.span)}>
               <code>{printPlace(place.span)}</code>
             </button>{" "}

@@ -71,8 +71,8 @@ test("saves a counterexample, a test and a diagram, and replays the counterexamp
   expect(again.exitCode).toBe(1);
   expect(again.out).toContain("cycle saved in lost.json");
   const diagramOf = (text: string): string =>
-    text.slice(text.indexOf("the rewritten system"), text.indexOf("\n\nwrote"));
-  expect(again.out.trimEnd().endsWith(diagramOf(saved.out).trimEnd())).toBe(true);
+    text.slice(text.indexOf("the rewritten system"), text.indexOf("\nShrunk"));
+  expect(again.out).toContain(diagramOf(saved.out));
 });
 
 /** A rewrite that changes nothing. */

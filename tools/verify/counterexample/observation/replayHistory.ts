@@ -29,6 +29,7 @@ import {
 import { isFifo } from "../../refinement/order/messageOrder.ts";
 import { deliveryOf, instanceOf, isSameCallback, repeatActivation } from "../../refinement/replayOriginal.ts";
 import { asSent } from "../../refinement/sealedMessages.ts";
+import { mayHaveLostSends } from "../../refinement/visibleRun.ts";
 
 /** Of the enabled events, the one with the lowest rank happens next. */
 export type Ranking = (event: Activation | Restart) => number;
@@ -103,26 +104,27 @@ class HistoryReplay {
     const limit = STEP_FACTOR * this.#run.activations.length + EXTRA_STEPS;
     for (let steps = 0; steps < limit && !this.#ranAway; steps++) {
       // An early external step disables nothing, because the network may delay its message.
-      while (this.#takeExternalStep()) this.#matched++;
+      while (this.#takeExternalStep(isSameRequest)) this.#matched++;
       const [next] = this.#enabledMoves().sort((a, b) => a.rank - b.rank);
-      if (next === undefined) return { matched: this.#matched, difference: this.#difference() };
-      next.make();
+      if (next !== undefined) next.make();
+      else if (this.#takeExternalStep(isSameMessage)) this.#matched++;
+      else return { matched: this.#matched, difference: this.#difference() };
     }
     return undefined;
   }
 
-  #takeExternalStep(): boolean {
+  #takeExternalStep(isSame: Relation): boolean {
     const step = this.#run.external[this.#matched];
     if (step === undefined) return false;
     const { ask } = step.message;
     if (step.event.kind === "sent") {
-      const consumer = [...this.#unmatched].find((activation) => consumedBy(activation) === step.message);
       const renamed = ask && isReply(step.message) ? { ...ask, id: this.#requests.get(ask.id) ?? ask.id } : ask;
-      this.#send({ ...step.message, ask: renamed }, consumer);
+      this.#send({ ...step.message, ask: renamed }, this.#consumerOf(step.message));
       return true;
     }
-    const same = [...this.#network].find((message) => isSameMessage(message, step.message));
-    if (same === undefined || this.#overtakenBy(same) !== undefined) return false;
+    const arrivable = [...this.#network].filter((message) => this.#overtakenBy(message) === undefined);
+    const same = arrivable.find((message) => isSame(message, step.message));
+    if (same === undefined) return false;
     if (ask && same.ask) this.#requests.set(ask.id, same.ask.id);
     return this.#network.delete(same);
   }
@@ -169,7 +171,9 @@ class HistoryReplay {
 
   #restart({ node, ended }: Restart): void {
     const instance = instanceOf(this.#original, node);
-    this.#cluster.crash(instance, this.#cluster.storageOf(instance).length, ended + 1);
+    const writers = this.#cluster.storageOf(instance).ownersFrom(0);
+    const firstLost = writers.findIndex((writer) => typeof writer === "object" && isLostUnnoticed(writer));
+    this.#cluster.crash(instance, firstLost < 0 ? writers.length : firstLost, ended + 1);
     this.#start(instance, ended + 1);
   }
 
@@ -191,14 +195,28 @@ class HistoryReplay {
         : repeatActivation(this.#cluster, instance, command, counterpart, this.#run.deployment);
     if (counterpart !== undefined) this.#unmatched.delete(counterpart);
     this.#ranAway ||= isRunaway(step.failure?.error);
+    const released = new Set(counterpart?.fragments.flatMap(({ sent }) => sent));
     for (const outgoing of step.sent) {
       const message = { ...asSent(outgoing), sender: counterpart };
-      const consumers = [...this.#unmatched].flatMap((activation) => {
-        const consumed = consumedBy(activation);
-        return consumed === undefined ? [] : [{ activation, message: consumed }];
-      });
-      this.#send(message, closestTo(message, consumers, isSameRoute)?.activation);
+      const same = [...released].find((other) => isSameMessage(other, message));
+      if (same !== undefined) released.delete(same);
+      this.#send(message, same === undefined ? this.#guessConsumer(message) : this.#consumerOf(same));
     }
+  }
+
+  #consumerOf(message: LogicalMessage): Activation | undefined {
+    return [...this.#unmatched].find((activation) => consumedBy(activation) === message);
+  }
+
+  /** Finds the consumer of a message that the rewritten system sent with other content, or in another activation. */
+  #guessConsumer(message: OriginalMessage): Activation | undefined {
+    // A message that a crash kept back must not take the place of a later one.
+    const wasKeptBack = message.sender !== undefined && mayHaveLostSends(message.sender);
+    const candidates = [...this.#unmatched]
+      .flatMap((activation) => consumedBy(activation) ?? [])
+      .filter(({ sender }) => !wasKeptBack || sender === message.sender);
+    const closest = closestTo(message, candidates, isSameRoute);
+    return closest && this.#consumerOf(closest);
   }
 
   #send(message: OriginalMessage, consumer: Activation | undefined): void {
@@ -225,10 +243,8 @@ class HistoryReplay {
     const same = [...this.#network].find((message) => isSameMessage(message, received.message));
     const earlier = same && this.#overtakenBy(same);
     if (earlier !== undefined) return { kind: "reordered", received, earlier };
-    const others = [...this.#network]
-      .filter((message) => !later.some((step) => isSameMessage(step.message, message)))
-      .map((message) => ({ message }));
-    const instead = closestTo(received.message, others, mayReplace)?.message;
+    const others = [...this.#network].filter((message) => !later.some((step) => isSameMessage(step.message, message)));
+    const instead = closestTo(received.message, others, mayReplace);
     return { kind: "unexpected", received, instead };
   }
 
@@ -239,17 +255,16 @@ class HistoryReplay {
 
 type Relation = (a: OriginalMessage, b: OriginalMessage) => boolean;
 
-/** Finds the candidate whose message is equal, or else the related one that has the same sender. */
-function closestTo<T extends { readonly message: OriginalMessage }>(
+/** Finds the related message that is equal, or else has the same handler, or else the same sender. */
+function closestTo<T extends OriginalMessage>(
   message: OriginalMessage,
   candidates: readonly T[],
   isRelated: Relation,
 ): T | undefined {
-  const related = candidates.filter((candidate) => isRelated(candidate.message, message));
-  const equal = related.filter((candidate) => isSameMessage(candidate.message, message));
-  const hasSameSender = (candidate: T): boolean => candidate.message.sender === message.sender;
-  const hasSameHandler = (candidate: T): boolean => candidate.message.handler === message.handler;
-  const alike = related.filter(hasSameHandler);
+  const related = candidates.filter((candidate) => isRelated(candidate, message));
+  const equal = related.filter((candidate) => isSameMessage(candidate, message));
+  const alike = related.filter(({ handler }) => handler === message.handler);
+  const hasSameSender = ({ sender }: T): boolean => sender === message.sender;
   return equal.find(hasSameSender) ?? equal[0] ?? alike.find(hasSameSender) ?? alike[0] ?? related.find(hasSameSender);
 }
 
@@ -268,6 +283,11 @@ export function isSameMessage(a: OriginalMessage, b: OriginalMessage): boolean {
   return isSameRoute(a, b) && (Buffer.compare(a.payload, b.payload) === 0 || print(a) === print(b));
 }
 
+/** Two equal requests may wake different continuations, so one stands for the other only as a last resort. */
+function isSameRequest(a: OriginalMessage, b: OriginalMessage): boolean {
+  return a.ask?.id === b.ask?.id && isSameMessage(a, b);
+}
+
 export function isReply({ handler }: Pick<OriginalMessage, "handler">): boolean {
   return resumptionOf(handler)?.kind === "reply";
 }
@@ -278,6 +298,11 @@ function hasSameEnds(a: OriginalMessage, b: OriginalMessage): boolean {
 
 function isSameNode(a: LogicalAddress, b: LogicalAddress): boolean {
   return a.id === b.id && a.role === b.role;
+}
+
+/** The original can lose a log record only before it has released a message that depends on it. */
+function isLostUnnoticed({ fragments }: Activation): boolean {
+  return fragments.some(({ durability: { wroteRecord, lost, hasSent } }) => wroteRecord && lost && !hasSent);
 }
 
 function consumedBy({ cause }: Activation): LogicalMessage | undefined {

@@ -144,7 +144,7 @@ function diagnoseCounterexample(counterexample: FoundCounterexample, compiled: C
       ...(history.length > 0 ? [["the clients observe this history:", ...history].join("\n")] : []),
       ...[abbreviate(problem.summary, LONGEST_SENTENCE), ...details.slice(0, MAX_DETAILS)].map(asNote),
     ],
-    help: `${help} To see all activations, build with \`--no-verify\`, then run \`${replay} --verbose\`.`,
+    help: `${help} To inspect the run, build with \`--no-verify\`, then run \`${replay}\`. Add \`--verbose\` to leave nothing out.`,
   });
 }
 

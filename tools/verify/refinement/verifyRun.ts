@@ -100,7 +100,10 @@ function chooseProblem(
   { inAnyOrder, why }: { readonly inAnyOrder?: Problem; readonly why: string },
 ): Problem {
   return (
-    inAnyOrder ?? { ...strict, trace: [...strict.trace, `Reordering commutative activations gave no witness: ${why}`] }
+    inAnyOrder ?? {
+      ...strict,
+      trace: [...strict.trace, `the original differs in other orders of commutative activations too: ${why}`],
+    }
   );
 }
 

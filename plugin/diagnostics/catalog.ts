@@ -462,7 +462,7 @@ const entries = {
     name: "move-leaves-a-relay",
     severity: "warning",
     label: "this component takes nearly all of the work",
-    help: "partition the component, or move less.",
+    help: "move less.",
   },
   RVN251: {
     name: "forward-per-receiver",

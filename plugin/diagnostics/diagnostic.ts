@@ -31,7 +31,7 @@ export interface Fix {
 
 /** An edit of a plan that may remove a refusal. `separate` adds an unpartitioned component. */
 export type PlanEdit =
-  | { readonly kind: "hold" | "any-order"; readonly component: string }
+  | { readonly kind: "hold" | "any-order" | "partition"; readonly component: string }
   | { readonly kind: "move"; readonly component: string; readonly moves: readonly string[] }
   | { readonly kind: "separate"; readonly component: string; readonly moves: readonly string[] };
 

@@ -10,8 +10,8 @@ import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.t
 import { contains, isSameSpan } from "../model/span.ts";
 import { memoise } from "../model/term.ts";
 import { applyPlans } from "./applyPlans.ts";
-import { componentsConcerned, refusedPartitioning } from "./legalKeys.ts";
-import { withSharersOfState } from "./steps.ts";
+import { refusedPartitioning } from "./legalKeys.ts";
+import { STEP_PARTITIONS, withSharersOfState } from "./steps.ts";
 
 /**
  * Adds each edit of the plan that removes a refusal, and causes no other, to its help.
@@ -24,8 +24,8 @@ export function advisePlanEdits(
   before: readonly Diagnostic[],
   { planEdits = [], ...refusal }: Diagnostic,
 ): Diagnostic {
-  const [concerned] = componentsConcerned(refusal, { protocol, plans });
-  const plan = plans.find(({ role }) => role === concerned?.role.name);
+  const places = [refusal, ...refusal.related].map(({ span }) => span);
+  const plan = plans.find(({ span }) => places.some((place) => contains(span, place)));
   if (plan === undefined) return refusal;
   const isOpen = (error: Diagnostic): boolean =>
     isSameRefusal(error, refusal) || !before.some((earlier) => isSameRefusal(earlier, error));
@@ -108,6 +108,8 @@ function edited({ components, span }: RequestedPlan, edit: PlanEdit): readonly R
       return change(() => ({ hold: span }));
     case "any-order":
       return change(() => ({ order: span }));
+    case "partition":
+      return change(() => ({ into: { partitions: STEP_PARTITIONS, span } }));
     case "move":
       return change(({ moves = [] }) => ({ moves: [...moves, ...requested(edit.moves)] }));
     case "separate":
@@ -125,6 +127,8 @@ function describe({ isService }: RequestedPlan, edit: PlanEdit): string {
       return `add \`hold: true\` to ${place}`;
     case "any-order":
       return `add \`order: "any"\` to ${place} if any order will do`;
+    case "partition":
+      return `partition \`${edit.component}\` with \`into\``;
     case "move":
       return `add ${names(edit.moves)} to the \`moves\` of \`${edit.component}\``;
     case "separate":

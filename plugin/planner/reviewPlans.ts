@@ -33,7 +33,12 @@ export function reviewPlans(
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   return isRefused
     ? withFurtherBlockers(protocol, plans, withLoans(protocol, plans, reviewed))
-    : [...reviewed, ...plans.flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))];
+    : [
+        ...reviewed,
+        ...plans
+          .flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))
+          .map((warning) => advisePlanEdits(protocol, plans, diagnostics, warning)),
+      ];
 }
 
 /**

@@ -76,7 +76,7 @@ function warnOfRelay({ role, request, component, components }: Step): readonly D
       scenario: [
         `\`${component.name}\` would receive and send as many messages as \`${role.name}\` does now, after one more hop.`,
       ],
-      help: `partition \`${component.name}\` with \`into\`, or move less.`,
+      planEdits: [{ kind: "partition", component: component.name }],
     }),
   ];
 }

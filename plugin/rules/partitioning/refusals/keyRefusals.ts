@@ -356,13 +356,12 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
   const isQuery =
     handler?.trigger.kind === "message" &&
     handler.trigger.replies === true &&
-    single === undefined &&
-    access.write === undefined;
+    accessesBy(role, access.handler).every(
+      ({ cell, write }) => write === undefined && cell.keys[0]?.kind !== "payload",
+    );
   const fix = tie
     ? `split \`${access.handler}\` into one handler for ${isLoop ? "the loop" : "the whole collection"} and one for the single entry`
-    : access.write === "set"
-      ? `change single entries instead of assigning \`${field}\``
-      : `access one entry of \`${field}\` by its key${isQuery ? ", or only return a count or a sorted list of its entries" : ""}`;
+    : helpForWhole(access, keyed, isQuery);
   return {
     code: "RVN302",
     summary: `\`${access.handler}\` ${verbOf(access)} all of \`${field}\``,
@@ -377,6 +376,13 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
     ],
     help: `${fix}.`,
   };
+}
+
+function helpForWhole({ handler, cell, write }: StateAccess, keyed: StateAccess, isQuery: boolean): string {
+  if (write === "set") return `change single entries instead of assigning \`${cell.field}\``;
+  if (keyed.handler === handler) return `let \`${handler}\` use nothing of \`${cell.field}\` but the entry for its key`;
+  const byKey = `access one entry of \`${cell.field}\` by its key`;
+  return isQuery && cell.aspect !== "size" ? `${byKey}, or only return a count or a sorted list of its entries` : byKey;
 }
 
 /** Tests for the read of a collection that may be missing, within an access to one of its entries. */

@@ -112,12 +112,27 @@ export function refuseDivision(step: PartitioningStep, division: Division, block
 }
 
 const COMBINATIONS = {
-  "replica-from-entries": "this write to a replica depends on partitioned entries",
-  "not-a-union": "this is not a plain collection of entries",
-  "reply-aggregates": "the reply depends on these entries, and is neither a list nor a count of them",
-  "sent-by-entries": "this send may depend on several entries at once",
-  "two-ways": "another send of this message depends on the entries in another way",
-  input: "this differs between partitions",
+  "replica-from-entries": {
+    label: "this write to a replica depends on partitioned entries",
+    help: "compute this value without reading the entries, or store it in each entry.",
+  },
+  "not-a-union": {
+    label: "this is not a plain collection of entries",
+    help: "send the entries themselves, and let the receiver combine them.",
+  },
+  "reply-aggregates": {
+    label: "the reply depends on these entries, and is neither a list nor a count of them",
+    help: "return all entries that matter as a list that is sorted by key, and let the caller compute the result.",
+  },
+  "sent-by-entries": {
+    label: "this send may depend on several entries at once",
+    help: "send a message for each entry, or a list of the entries whatever it holds, and let the receiver decide.",
+  },
+  "two-ways": {
+    label: "another send of this message depends on the entries in another way",
+    help: "give each of these sends a message of its own.",
+  },
+  input: { label: "this differs between partitions", help: "let the sender put this value in the message." },
 } as const;
 
 function explainReplication(
@@ -161,9 +176,8 @@ function explainReplication(
       return {
         code: "RVN302",
         summary: `\`${handler}\` cannot run on each partition separately`,
-        label: COMBINATIONS[reason.kind],
+        ...COMBINATIONS[reason.kind],
         scenario: [everywhere, "each partition would reach a result of its own, whereas the original node has one."],
-        help: "treat each entry independently.",
       };
     case "reply-rounds":
       return {
@@ -480,7 +494,7 @@ export function refuseSealing(step: PartitioningStep, { send, seal, receiver, se
 }
 
 function sortByKey(column: string): string {
-  return `include the key of each entry in ${column}, and sort by it last: \`a.key - b.key\` for numbers, or \`a.key < b.key ? -1 : 1\` for strings (\`localeCompare\` has ties).`;
+  return `sort ${column}, last by the key of each entry, which its elements must hold: \`a.key - b.key\` for numbers, or \`a.key < b.key ? -1 : 1\` for strings (\`localeCompare\` has ties).`;
 }
 
 export function describeSortBlocker(

@@ -55,6 +55,8 @@ export {
 export type { KeyOptions, RoleRewrites } from "./planner/inferRewrites.ts";
 export { decouplingRules, partitioningRules } from "./rules/rules.ts";
 export {
+  type BlockedStep,
+  type BlockedSteps,
   type Limit,
   type PredictedComponent,
   type PredictedPlan,
@@ -74,8 +76,25 @@ export type { OpenProject } from "./frontend/project/project.ts";
 export { type Fragment, describeFragments } from "./planner/describeFragments.ts";
 export { enumeratePlans, type Guide, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
-export { aheadSteps } from "./planner/steps.ts";
-export { type ComponentRequest, type Trial, keepingOrder, ordersOnlyByKey, tryPlan } from "./planner/trial.ts";
+export {
+  accessedColumns,
+  columnsOfMessage,
+  mapsOf,
+  type Sketch,
+  sketchCollector,
+  sketchDownstream,
+  sketchPartitioning,
+  stateMachineIn,
+} from "./planner/sketchSteps.ts";
+export { aheadSteps, sendsOf } from "./planner/steps.ts";
+export {
+  type ComponentRequest,
+  type Trial,
+  keepingOrder,
+  ordersOnlyByKey,
+  tryPlan,
+  uselessStepsOf,
+} from "./planner/trial.ts";
 export {
   type PlanFile,
   compileWithFix,

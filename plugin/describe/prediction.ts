@@ -5,6 +5,8 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { ScalingEdit } from "../diagnostics/guideTo.ts";
 import { readText } from "../diagnostics/sourceFiles.ts";
 import { replaceFiles } from "../emit/output/replaceFiles.ts";
 import { folderWith } from "../frontend/config/nearestConfig.ts";
@@ -29,6 +31,8 @@ export interface Prediction {
   readonly withMoreMachines: { readonly machines: number; readonly speedup: number } | null;
   /** The legal moves that the best plan does not use. */
   readonly notChosen: readonly { readonly role: string; readonly moves: readonly string[] }[];
+  /** The refused steps that would gain most, if any would gain clearly. */
+  readonly blocked: BlockedSteps | null;
   readonly limit: Limit | null;
   /** The largest gain comes first. */
   readonly suggestions: readonly Suggestion[];
@@ -85,11 +89,34 @@ export interface Imbalance {
   readonly keys: readonly { readonly value: string; readonly share: number }[];
 }
 
+/** Steps that an edit of the protocol could make legal. Their gain is priced as if they were. */
+export interface BlockedSteps {
+  /** There are several if equally busy components gain only together. */
+  readonly steps: readonly BlockedStep[];
+  /** The best plans with these steps, for the budget and for a larger one. */
+  readonly withinBudget: { readonly machines: number; readonly speedup: number };
+  readonly atMost: { readonly machines: number; readonly speedup: number };
+  /** The figures include legal steps that the plan may take only if it declares the network unordered. */
+  readonly needsUnordered: boolean;
+}
+
+export interface BlockedStep {
+  readonly role: string;
+  readonly edit: ScalingEdit;
+  /** The component to create or to partition, and its moves. */
+  readonly component: string;
+  readonly moves: readonly string[];
+  readonly by: string | null;
+  readonly refusals: readonly Diagnostic[];
+  /** The section of the guide that shows the edit. */
+  readonly guide: string;
+}
+
 /** A fact that keeps the bottleneck in one process. There may be others. */
 export interface Limit {
   readonly message: string;
   /** Null if the fact comes from the profile, and not from a refusal. */
-  readonly code: string | null;
+  readonly refusal: Diagnostic | null;
   readonly span: Span;
 }
 
@@ -174,7 +201,7 @@ function cacheFile(folder: string, kind: string): string {
 }
 
 /** Changes with the format of any stored value. */
-const FORMAT = 3;
+const FORMAT = 4;
 
 function hash(value: unknown): string {
   return createHash("sha256")

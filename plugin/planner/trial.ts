@@ -6,6 +6,7 @@ import type { Protocol, Role } from "../model/protocol.ts";
 import { requestedColumn, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 import { refuseReordering } from "../rules/messageOrder.ts";
+import { warnOfUselessSteps } from "../rules/warnOfUselessSteps.ts";
 import { applyPlans } from "./applyPlans.ts";
 
 /** A component of a plan, with the options that `riven.plan.ts` would give it. */
@@ -45,6 +46,13 @@ export function keepingOrder(protocol: Protocol, role: Role, trial: Trial): Tria
   return { ...trial, refusals: refuseReordering(protocol, [toRequestedPlan(role, trial.requests)], rewrite) };
 }
 
+/** Returns the warnings that a build would give because a step of a legal trial gains nothing. */
+export function uselessStepsOf(protocol: Protocol, role: Role, { requests, components }: Trial): readonly Diagnostic[] {
+  const plan = toRequestedPlan(role, requests);
+  const warnings = warnOfUselessSteps(protocol, plan, { roles: [{ role: role.name, components }] });
+  return warnings.map((warning) => withoutRequests(warning, plan));
+}
+
 /**
  * Tests whether a trial that keeps the order of messages does so for a client only within each key. An author says by
  * writing `by` that this is enough, so a tool that writes it must tell the author.
@@ -60,8 +68,12 @@ export function decidePlan(protocol: Protocol, plan: RequestedPlan, force = fals
     components: rewrite.roles.find(({ role }) => role === plan.role)?.components ?? [],
     refusals: diagnostics
       .filter(({ severity }) => severity === "error" || severity === "warning")
-      .map((one) => ({ ...one, related: one.related.filter(({ span }) => span !== plan.span) })),
+      .map((refusal) => withoutRequests(refusal, plan)),
   };
+}
+
+function withoutRequests(diagnostic: Diagnostic, plan: RequestedPlan): Diagnostic {
+  return { ...diagnostic, related: diagnostic.related.filter(({ span }) => span !== plan.span) };
 }
 
 export function isLegal({ refusals }: Decision): boolean {

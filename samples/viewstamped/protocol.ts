@@ -186,7 +186,7 @@ export class Replica {
   private enterView(view: number, log: Entry[], commit: number): void {
     this.view = this.lastNormalView = view;
     this.status = "normal";
-    this.log = [...log];
+    this.log = log;
     this.heardFromPrimary = true;
     this.buffered.clear();
     this.commitUpTo(commit);

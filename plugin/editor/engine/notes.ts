@@ -1,6 +1,6 @@
 /** Code lenses and inlay hints. */
 import { join } from "node:path";
-import { readPrediction } from "../../describe/prediction.ts";
+import { type BlockedSteps, readPrediction } from "../../describe/prediction.ts";
 import type { Component } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -41,7 +41,7 @@ export function predictionLensesOf({ root, folder, protocol }: CompileResult, fi
     (path) => protocol.modules.find((one) => join(root, one.file) === path)?.text,
   );
   if (prediction === undefined) return [];
-  const { best, budget, limit, suggestions } = prediction;
+  const { best, budget, blocked, limit, suggestions } = prediction;
   const busiest = best.components[best.bottleneck];
   const role = protocol.roles.find(({ name }) => name === busiest?.role);
   const handler = role?.handlers.find(({ name }) => name === busiest?.busiestHandler);
@@ -50,6 +50,7 @@ export function predictionLensesOf({ root, folder, protocol }: CompileResult, fi
     ...(limit === null
       ? []
       : [{ span: limit.span, text: "this keeps the bottleneck in one process", detail: limit.message }]),
+    ...(blocked === null ? [] : blockedLenses(blocked)),
     ...suggestions.map(({ span, change, speedup }) => ({
       span,
       text: `next change, for a speedup of ${speedup.toFixed(1)}`,
@@ -58,6 +59,13 @@ export function predictionLensesOf({ root, folder, protocol }: CompileResult, fi
   ];
   const bottleneck = role === undefined ? [] : [{ span: (handler ?? role).nameSpan, text, detail: "" }];
   return [...bottleneck, ...changes].filter(({ span }) => span.file === file);
+}
+
+function blockedLenses({ steps, atMost }: BlockedSteps): readonly Note[] {
+  const text = `this prevents a speedup of up to ${atMost.speedup.toFixed(1)}`;
+  return steps.flatMap(({ refusals }) =>
+    refusals.slice(0, 1).map(({ span, message }) => ({ span, text, detail: message })),
+  );
 }
 
 /** Returns hints that name the planned component of each handler, for the roles that the plan changes. */

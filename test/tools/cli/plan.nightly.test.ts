@@ -83,8 +83,8 @@ it("refuses options that would be ignored", async () => {
 it("explains a workload in which nothing completes", async () => {
   const cwd = project(store.replace(/^.*from\.stored.*\n/m, ""));
   expect(await riven(["plan"], { cwd })).toMatchObject({
-    exitCode: 2,
-    err: expect.stringContaining("No command completed.") as string,
+    exitCode: 1,
+    out: expect.stringContaining("No command completed.") as string,
   });
 });
 

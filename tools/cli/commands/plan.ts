@@ -16,6 +16,7 @@ import {
   suggestUnordered,
 } from "../../../plugin/internal.ts";
 import { availableCores } from "../../../runtime/index.ts";
+import { FailedWorkload } from "../../performance/measure/failedWorkload.ts";
 import type { Profile } from "../../performance/measure/measurements.ts";
 import { MOST_MACHINES } from "../../performance/optimizer/allocate.ts";
 import { optimize } from "../../performance/optimizer/optimize.ts";
@@ -28,6 +29,7 @@ import { displayPath, existingFolder } from "../folder.ts";
 import { wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { planServices } from "../plan/planServices.ts";
+import { refusalsToJson } from "../plan/renderBlockedSteps.ts";
 import { renderPrediction } from "../plan/renderPrediction.ts";
 import { describeCheapHandlers } from "../plan/renderThreads.ts";
 
@@ -82,6 +84,7 @@ export function declare(command: RivenCommand): void {
       const interruption = new AbortController();
       void context.io.interrupted().then(() => interruption.abort());
       return plan(folder, options, context, interruption.signal).catch((error: unknown): Outcome => {
+        if (error instanceof FailedWorkload) return refuseProfile(error);
         if (!interruption.signal.aborted) throw error;
         return { text: "Interrupted. Nothing was written.", result: null, failed: true };
       });
@@ -165,11 +168,8 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const costly = protocol.roles.filter(({ name }) => hasCostlyHandler(name, profiled, tooCheap));
   const offers = costly.flatMap((role) => isolationOffers(open, role));
   const shortfall = options.check === true ? (violation ?? findShortfall(prediction)) : undefined;
-  const rendering = {
-    showsCurve: (machines ?? options.check) === undefined,
-    name: sourceFiles(root, io.cwd).name,
-    colours,
-  };
+  const sources = sourceFiles(root, io.cwd);
+  const rendering = { showsCurve: (machines ?? options.check) === undefined, sources, colours };
   const closing =
     options.check === true
       ? (shortfall ?? "The existing plan is within 15 % of the best.")
@@ -192,6 +192,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     ].join("\n\n"),
     result: {
       ...prediction,
+      ...refusalsToJson(prediction, sources),
       tooCheap,
       offers,
       plan: keepsExisting ? (open.plan?.getFullText() ?? null) : (file?.text ?? null),
@@ -200,6 +201,11 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     },
     failed: shortfall !== undefined,
   };
+}
+
+function refuseProfile({ message, help = "" }: FailedWorkload): Outcome {
+  const text = [wrap(message), wrap(`help: ${help}`, "", "      "), "No plan was predicted or written."].join("\n");
+  return { text, result: { failedWorkload: { message, help } }, failed: true };
 }
 
 function requireUsableOptions(options: PlanOptions, path: string): void {

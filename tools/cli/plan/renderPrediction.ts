@@ -1,14 +1,14 @@
 /** Renders the result of `riven plan`. */
-import { count, renderTable, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
+import { count, renderTable, wrap, type Colours, type Sources } from "../../../plugin/diagnostics/index.ts";
 import type { Limit, PredictedComponent, PredictedPlan, Prediction, Suggestion } from "../../../plugin/internal.ts";
 import { printPlace, type Span } from "../../../plugin/model/index.ts";
 import { printComponent, printSpeedup } from "../../performance/optimizer/describeAllocation.ts";
+import { renderBlockedSteps, renderRefusals } from "./renderBlockedSteps.ts";
 import { describeImbalance, describeWorkload } from "./renderThreads.ts";
 
 export interface RenderOptions {
   readonly showsCurve: boolean;
-  /** Maps the path of a protocol file to the name that users see. */
-  readonly name: (file: string) => string;
+  readonly sources: Sources;
   readonly colours: Colours;
 }
 
@@ -19,7 +19,7 @@ const PAUSES =
   "A pause also lasts for the network's round trip, and for two syncs if the state is durable. Neither is priced.";
 
 export function renderPrediction(prediction: Prediction, options: RenderOptions): string {
-  const { best, existing, nodes, curve, limit, suggestions, caveats } = prediction;
+  const { best, existing, nodes, curve, blocked, limit, suggestions, caveats } = prediction;
   const { showsCurve, colours } = options;
   const rows = curve.map(({ machines, speedup }) => [
     String(machines),
@@ -31,14 +31,15 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
     [wrap(`${colours.bold(headline(prediction))} ${outlook(prediction)}`), renderComponents(best, colours)].join("\n"),
     [
       wrap(bottleneckOf(best)),
-      ...(limit === null ? [] : [wrap(renderLimit(limit, options), "", "  ")]),
       ...best.components.flatMap(pausesOf),
       ...best.components.flatMap(hotKeyOf).map((line) => wrap(line)),
       ...best.components.flatMap(imbalanceOf).map((line) => wrap(line)),
       ...(best.machines === nodes ? [] : notChosen(prediction).map((line) => wrap(line, "", "  "))),
       ...(existing === null ? [] : [wrap(existingOf(existing, best))]),
     ].join("\n"),
+    limit === null ? "" : renderLimit(limit, options),
     suggestions.map((suggestion, i) => renderSuggestion(suggestion, i, options)).join("\n"),
+    blocked === null ? "" : renderBlockedSteps(blocked, best.speedup, options),
     [methodOf(prediction), ...(best.components.some(({ pauses }) => pauses.length > 0) ? [PAUSES] : []), ...caveats]
       .map((line) => colours.dim(wrap(line)))
       .join("\n"),
@@ -46,13 +47,11 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
   return sections.filter((section) => section !== "").join("\n\n");
 }
 
-function headline({ best, nodes, budget, withMoreMachines, limit, suggestions }: Prediction): string {
+function headline({ best, nodes, budget, withMoreMachines }: Prediction): string {
   if (best.machines > nodes) return `Speedup ${printSpeedup(best)}.`;
   if (withMoreMachines !== null)
     return `No plan for ${count(budget, "machine")} is faster than the protocol as written.`;
-  if (limit?.code === null && suggestions.length === 0)
-    return "The bottleneck has no parallel work under this workload, so the protocol is fastest as written.";
-  return "No legal rewrite relieves the bottleneck, so the protocol is fastest as written.";
+  return "No legal rewrite relieves the bottleneck.";
 }
 
 function outlook({ withMoreMachines: more, best, nodes, oneAddress }: Prediction): string {
@@ -137,12 +136,13 @@ function pausesOf({ role, name, pauses }: PredictedComponent): readonly string[]
   return lines.length === 0 ? [] : [`These handlers pause all partitions of ${role}.${name}:`, ...lines];
 }
 
-function renderLimit({ message, code, span }: Limit, options: RenderOptions): string {
-  return `Limit: ${message} (${placeOf(span, options)}${code === null ? "" : `, ${code}`}).`;
+function renderLimit({ message, refusal, span }: Limit, options: RenderOptions): string {
+  if (refusal === null) return wrap(`Limit: ${message} (${placeOf(span, options)}).`, "", "  ");
+  return `Limit: the compiler refuses to partition it.\n\n${renderRefusals([refusal], options)}`;
 }
 
-function placeOf(span: Span, { name }: RenderOptions): string {
-  return printPlace({ ...span, file: name(span.file) });
+function placeOf(span: Span, { sources }: RenderOptions): string {
+  return printPlace({ ...span, file: sources.name(span.file) });
 }
 
 function renderSuggestion(

@@ -3,6 +3,7 @@
  * machine has too few cores for that, so each process is measured alone, on its recorded traffic.
  */
 import { chooseCores } from "../measure/cores.ts";
+import { MOST_FAILURES } from "../measure/failedWorkload.ts";
 import type { Workload } from "../measure/measurements.ts";
 import { withMeasuringProgram } from "../measure/measuringProgram.ts";
 import { recordSystem, replayInTurns, type RecordedSystem, type ReplayableProcess } from "../measure/recordedSystem.ts";
@@ -27,10 +28,6 @@ const WINDOWS = { recording: 20, warmUp: 1.25, replay: 0.25 };
 /** Launches of one process differ, so one that is this close to the slowest may be slower the next time. */
 const CLOSE = 0.85;
 const MOST_FINALISTS = 2;
-/**
- * A real workload has some rejected requests. Above this share, the result would be the cost of an error.
- */
-export const MOST_FAILURES = 0.5;
 
 interface Subject {
   readonly contender: string;

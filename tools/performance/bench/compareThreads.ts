@@ -7,7 +7,8 @@ import { UsageError, withUsageErrors } from "../../usageError.ts";
 import type { TimedCalls } from "../measure/measurements.ts";
 import { withMeasuringProgram, type MeasuringProgram } from "../measure/measuringProgram.ts";
 import { Turns } from "../measure/turns.ts";
-import { MOST_FAILURES, workloadOf } from "./capacity.ts";
+import { MOST_FAILURES } from "../measure/failedWorkload.ts";
+import { workloadOf } from "./capacity.ts";
 import type { Contender } from "./contenders.ts";
 import type { Settings, ThreadComparison } from "./result.ts";
 

@@ -155,6 +155,18 @@ export interface Profile {
   readonly coversPeriod: boolean;
   /** Describes the failed activations and undeliverable messages, if there were any. */
   readonly problem?: string | undefined;
+  readonly failures: Failures;
+}
+
+/** The commands of a profile that failed. The shares are from 0 to 1. */
+export interface Failures {
+  /** The share that threw or was rejected, and the most common error. */
+  readonly rejected: number;
+  readonly error: string | undefined;
+  readonly unanswered: number;
+  /** The share that got no answer because a handler did nothing with it, and the most common such `Role.handler`. */
+  readonly ignored: number;
+  readonly ignoredBy: string | undefined;
 }
 
 /** The speed of this machine, in microseconds of CPU time. */

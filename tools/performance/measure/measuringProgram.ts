@@ -9,6 +9,7 @@ import { temporaryDirectory } from "../../../runtime/index.ts";
 import { bundleModules } from "../../cluster/bundleModules.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { nodeOn } from "./cores.ts";
+import { FailedWorkload } from "./failedWorkload.ts";
 import type { Job, Report, Results, Workload } from "./measurements.ts";
 import type { Turns } from "./turns.ts";
 
@@ -115,7 +116,7 @@ async function runJob<J extends Job>(
   }
   if ("result" in answer) return answer.result as Results[J["kind"]];
   if (!answer.isStalled) throw new UsageError(`The workload cannot be run: ${answer.error}`);
-  throw new UsageError(
+  throw new FailedWorkload(
     `The workload cannot be measured. ${answer.error}`,
     "A command completes when a handler of the client's driver returns the id that request() returned. Generated clients " +
       "complete one whenever they receive a message. Fix any problem that is named above, and check that the protocol reaches " +

@@ -47,8 +47,8 @@ interface Lane {
 
 export class Station {
   readonly host: ComponentHost;
-  /** The numbers of timer operations and of log records so far. */
-  readonly counts = { timers: 0, records: 0 };
+  /** The numbers of timer operations, of log records and of failed activations so far. */
+  readonly counts = { timers: 0, records: 0, failures: 0 };
   readonly #surroundings: Surroundings;
   readonly #lanes = new Map<string, Lane>();
   readonly #ticks: { readonly handler: string; readonly period: number; due: number }[];
@@ -66,7 +66,10 @@ export class Station {
       emit,
       observer,
       callPure: surroundings.callPure,
-      onFailure: ({ handler, error }) => onProblem(`${instance.role}.${handler} threw: ${String(error)}`),
+      onFailure: ({ handler, error }) => {
+        this.counts.failures++;
+        onProblem(`${instance.role}.${handler} threw: ${String(error)}`);
+      },
       onDeadLetter: ({ handler, reason }) => onProblem(`a message to ${handler} was dropped, because ${reason}`),
       onRejected: onProblem,
       inputs: seededInputs(instance.number, surroundings.now),

@@ -5,6 +5,7 @@
  * fire them arbitrarily.
  */
 import type { DeployedInstance, Deployment, Outgoing, StateObserver } from "../../../runtime/index.ts";
+import { entry } from "../../collections.ts";
 import { Station, type Input } from "./station.ts";
 import type { CallPure } from "../../../decorators/ambient.ts";
 
@@ -42,12 +43,15 @@ export interface Probe {
 export interface RunSummary {
   /** The mean number of rounds from the start of a command to its completion. */
   readonly hops: number;
-  /** The first failed activation or undeliverable message, if there was one. */
+  /** The most common kind of failed activation or undeliverable message, if there was any. */
   readonly problem: string | undefined;
   /** The number of such failures, divided by that of the completed commands. A rejected request also completes. */
   readonly failuresPerCommand: number;
   /** The same for each request, if a command makes several. One of them may be a lookup that is meant to fail. */
   readonly failedShare: number;
+  /** The commands that completed, and those that were abandoned without an answer. */
+  readonly completed: number;
+  readonly unanswered: number;
   /** False if the run was too short to spread the clients over a `PERIOD`. */
   readonly coversPeriod: boolean;
 }
@@ -77,10 +81,10 @@ interface Client {
   readonly pending: Map<string, { readonly time: number; readonly round: number }>;
 }
 
-/** Describes the failures of a run, for example `12 failures for every 100 commands. The first: …`. */
+/** Describes the failures of a run, for example `12 failures for every 100 commands. The most common: …`. */
 export function describeFailures({ problem, failuresPerCommand }: RunSummary): string | undefined {
   const rate = Number((100 * failuresPerCommand).toPrecision(2));
-  return problem && `${String(rate)} failures for every 100 commands. The first: ${problem}`;
+  return problem && `${String(rate)} failures for every 100 commands. The most common: ${problem}`;
 }
 
 export function inFlightOf({ commands, inFlight }: Load): number {
@@ -105,7 +109,9 @@ class SteadyRun {
   #inFlight = 0;
   #completed = 0;
   #hops = 0;
-  #problem: string | undefined;
+  /** The first line and the number of each kind of failure. */
+  readonly #problems = new Map<string, { readonly line: string; count: number }>();
+  #unanswered = 0;
   #failures = 0;
   #requests = 0;
 
@@ -151,7 +157,9 @@ class SteadyRun {
     return {
       failedShare,
       hops: this.#hops / this.#completed,
-      problem: this.#problem,
+      completed: this.#completed,
+      unanswered: this.#unanswered,
+      problem: this.#commonProblem(),
       failuresPerCommand,
       coversPeriod,
     };
@@ -165,7 +173,8 @@ class SteadyRun {
       observer: probe?.observer,
       callPure: probe?.callPure,
       onProblem: (line) => {
-        this.#problem ??= line;
+        // Words with digits and quoted texts, such as the id in `no account user-17`, do not tell failures apart.
+        entry(this.#problems, line.replaceAll(/"[^"]*"|\S*\d\S*/g, ""), () => ({ line, count: 0 })).count++;
         this.#failures++;
       },
       emit: (messages) => {
@@ -247,6 +256,7 @@ class SteadyRun {
       for (const [id, { time }] of pending) {
         if (time > this.#now - GIVE_UP_MILLISECONDS) break;
         pending.delete(id);
+        this.#unanswered++;
         this.#inFlight--;
       }
     }
@@ -255,6 +265,11 @@ class SteadyRun {
   #stalled(): Stalled {
     const what =
       this.#completed === 0 ? "No command completed" : `Commands stopped completing after ${String(this.#completed)}`;
-    return new Stalled(this.#problem === undefined ? `${what}.` : `${what}. The first problem: ${this.#problem}`);
+    const problem = this.#commonProblem();
+    return new Stalled(problem === undefined ? `${what}.` : `${what}. The most common problem: ${problem}`);
+  }
+
+  #commonProblem(): string | undefined {
+    return [...this.#problems.values()].sort((a, b) => b.count - a.count)[0]?.line;
   }
 }

@@ -9,9 +9,26 @@ import {
 } from "../../../runtime/index.ts";
 import { sum, entry } from "../../collections.ts";
 import { median } from "./statistics.ts";
-import type { Copy, HandlerProfile, HotValue, Profile, RoleProfile, Variant, Workload } from "./measurements.ts";
+import type {
+  Copy,
+  Failures,
+  HandlerProfile,
+  HotValue,
+  Profile,
+  RoleProfile,
+  Variant,
+  Workload,
+} from "./measurements.ts";
 import type { Input, Station } from "./station.ts";
-import { describeFailures, FIRST_MEASURED, PERIOD, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";
+import {
+  describeFailures,
+  FIRST_MEASURED,
+  PERIOD,
+  steadyRun,
+  WINDOWS,
+  type Probe,
+  type RunSummary,
+} from "./steadyRun.ts";
 import { cpuTime, Stopwatch } from "./stopwatch.ts";
 import { countCall, outermost, type CallCounts } from "./pureCalls.ts";
 import { StateHistory, type StateUse } from "./stateUse.ts";
@@ -44,7 +61,7 @@ export function takeProfile(
     const affordable = Math.min(commands, Math.floor(BUDGET_MICROSECONDS / timed.totalMicroseconds));
     if (affordable >= 2 * timed.commands) timed = time(deployment, affordable, variants);
   }
-  const counter = new Counter(variants, parts);
+  const counter = new Counter(variants, parts, deployment);
   const commands = COUNTED_COMMANDS.findLast((one, i) => i === 0 || one <= timed.commands) ?? 0;
   const run = steadyRun(deployment, { commands, inFlight: Infinity }, counter);
   const { hops, coversPeriod } = run;
@@ -61,7 +78,22 @@ export function takeProfile(
       const sizes = counter.sizesOf(busiest);
       return [name, { node: busiest.id, nodes: instances.length, handlers, sizes, ran, range: timed.rangeOf(busiest) }];
     });
-  return { roles: Object.fromEntries(roles), hops, totalMicroseconds: timed.totalMicroseconds, problem, coversPeriod };
+  const failures = failuresOf(run, counter.ignored, deployment.system.generated !== undefined);
+  const { totalMicroseconds } = timed;
+  return { roles: Object.fromEntries(roles), hops, totalMicroseconds, problem, failures, coversPeriod };
+}
+
+function failuresOf(run: RunSummary, ignored: ReadonlyMap<string, number>, hasGeneratedClients: boolean): Failures {
+  const issued = run.completed + run.unanswered;
+  const dropped = Math.min(run.unanswered, sum(ignored.values())) / issued;
+  return {
+    rejected: Math.min(1, run.failedShare, (run.failuresPerCommand * run.completed) / issued),
+    error: run.problem,
+    // A generated client also waits after a message that needs no answer, such as `record(sample)`.
+    unanswered: hasGeneratedClients ? dropped : run.unanswered / issued,
+    ignored: dropped,
+    ignoredBy: [...ignored].sort((a, b) => b[1] - a[1])[0]?.[0],
+  };
 }
 
 interface Timed {
@@ -181,12 +213,14 @@ class HandlerCounts {
 /** Counts what each handler of each instance does in the measured windows. */
 class Counter implements Probe {
   readonly ran = new Map<string, Set<string>>();
+  /** The number of clients' messages after which each `Role.handler` has not written, sent or thrown anything. */
+  readonly ignored = new Map<string, number>();
   readonly #counts = new Map<number, Map<string, HandlerCounts>>();
   readonly #histories = new Map<DeployedInstance, StateHistory>();
   readonly #heartbeats = new WeakSet<Outgoing>();
   #window = 0;
   #commands = 0;
-  #before = { timers: 0, records: 0 };
+  #before = { timers: 0, records: 0, failures: 0 };
   #accesses: StateUse[] = [];
   #sent: Outgoing[] = [];
   #calls: (readonly [name: string, counts: CallCounts])[] = [];
@@ -196,6 +230,7 @@ class Counter implements Probe {
   constructor(
     variants: readonly Variant[],
     private readonly parts: readonly string[],
+    private readonly deployment: Deployment,
   ) {
     this.#variants = variants;
   }
@@ -229,6 +264,11 @@ class Counter implements Probe {
     for (const name of input.kind === "start" ? station.host.startHandlers : [handler]) ran.add(name);
     const history = entry(this.#histories, station.host.instance, () => new StateHistory(station.host, this.parts));
     const effects = new Set(history.effectsOf(this.#accesses));
+    const isFromClient =
+      input.kind === "message" && this.deployment.roles.get(input.message.from.role)?.external === true;
+    const hasThrown = station.counts.failures > this.#before.failures;
+    const hasEffect = hasThrown || this.#sent.length > 0 || this.#accesses.some(({ isWrite }) => isWrite);
+    if (isFromClient && !hasEffect) add(this.ignored, `${role}.${handler}`, 1);
     // A tick that sends several messages to one node flushes a batch, whose size follows the load.
     if (input.kind === "tick" && new Set(this.#sent.map((one) => one.destination)).size === this.#sent.length)
       for (const message of this.#sent) this.#heartbeats.add(message);

@@ -6,6 +6,7 @@ import { basename } from "node:path";
 import { setImmediate as yieldToSignals } from "node:timers/promises";
 import { count } from "../../../plugin/diagnostics/index.ts";
 import {
+  type BlockedSteps,
   type CompileResult,
   compileWithFix,
   compileWithPlan,
@@ -15,6 +16,7 @@ import {
   planFile,
   type PlanFile,
   type Prediction,
+  type Suggestion,
 } from "../../../plugin/internal.ts";
 import { predictedFunctions, type Protocol } from "../../../plugin/model/index.ts";
 import { askForPredictors } from "./askForPredictors.ts";
@@ -32,12 +34,13 @@ import {
   type Conditions,
   type RoleOption,
 } from "./allocate.ts";
+import { findBlockedSteps, LEAST_GAIN } from "./blockedSteps.ts";
 import { describeAllocation, plannedRoles, printComponent, printSpeedup } from "./describeAllocation.ts";
 import type { Profile } from "../measure/measurements.ts";
 import type { ProgramOptions } from "../measure/measuringProgram.ts";
 import { busiestPartition, FITTED_MACHINES } from "./price.ts";
 import { entriesOf, optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
-import { findLimit, suggest, type Fixer } from "./suggest.ts";
+import { findLimit, optionsIfUnordered, suggest, type Fixer } from "./suggest.ts";
 import { RARE_ONE_IN } from "../../simulator/workload/generateDriver.ts";
 
 /** Ends a search in which the compiler refuses one plan after another. */
@@ -141,7 +144,10 @@ export async function optimize(request: Request): Promise<Optimized> {
   const isWhole = (_: unknown, i: number): boolean => winner.choices[i]?.partitions.every((n) => n === 1) === true;
   caveats.push(...profiled.filter(isWhole).flatMap(askForPredictors));
   if (winner === found) caveats.push(...caveatsOfOrder(found, profiled));
-  const suggestions = suggest({ roles, best: found, speedup: speedupOf(found), budget, conditions, fix });
+  const unordered = roles.map(optionsIfUnordered);
+  const suggestions = suggest({ roles, unordered, best: found, speedup: speedupOf(found), budget, conditions, fix });
+  const refused = findBlockedSteps({ roles, options: unordered, original, budget, horizon, conditions });
+  const blocked = refused !== null && isWorthAnEdit(refused, best.speedup, suggestions) ? refused : null;
   const prediction: Prediction = {
     nodes,
     budget,
@@ -159,7 +165,8 @@ export async function optimize(request: Request): Promise<Optimized> {
         ? { machines: larger.machines, speedup: speedupOf(larger) }
         : null,
     notChosen: notChosen(roles, winner),
-    limit: winner === found ? findLimit(roles, found) : null,
+    blocked,
+    limit: winner === found ? findLimit(roles, found, blocked !== null) : null,
     suggestions: suggestions.filter(({ speedup }) => speedup > best.speedup),
     caveats,
   };
@@ -167,6 +174,17 @@ export async function optimize(request: Request): Promise<Optimized> {
   const keepsExisting = winner !== found && winner !== original;
   const file = keepsExisting || winner === original ? undefined : planFile(open, protocol, text);
   return { prediction, file, keepsExisting, violation };
+}
+
+/** Tests whether refused steps promise more than the best plan, and than a partitioning that Riven has tried. */
+function isWorthAnEdit(
+  { steps, withinBudget, atMost }: BlockedSteps,
+  speedup: number,
+  tried: readonly Suggestion[],
+): boolean {
+  const onlyPartitions = steps.every(({ edit }) => edit === "partitions");
+  const isMatched = tried.some((change) => change.speedup * LEAST_GAIN >= withinBudget.speedup);
+  return atMost.speedup >= speedup * LEAST_GAIN && !(onlyPartitions && isMatched);
 }
 
 /** Returns the best of the plans that help, or else the original. Among equals, it returns the first. */

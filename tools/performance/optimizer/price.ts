@@ -94,6 +94,11 @@ export interface ComponentLoad {
   readonly keyCopies: readonly (readonly [route: string, columns: readonly string[]])[];
 }
 
+/** Tests whether more partitions would keep relieving a component. */
+export function scales({ isDivisible, coordinator }: ComponentLoad): boolean {
+  return isDivisible && (coordinator?.pauses ?? []).every(({ rounds }) => rounds === 0);
+}
+
 const knownFragments = new WeakMap<readonly Component[], readonly Fragment[]>();
 
 export function loadsOf(

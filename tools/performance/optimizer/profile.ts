@@ -20,6 +20,7 @@ import {
 import type { Protocol, Role } from "../../../plugin/model/index.ts";
 import { deadlineHandler, replyHandler, timerHandler } from "../../../runtime/index.ts";
 import type { HandlerProfile, MethodTimes, Profile, RoleProfile } from "../measure/measurements.ts";
+import { requireSuccess } from "../measure/failedWorkload.ts";
 import { withMeasuringProgram, type MeasuringProgram, type ProgramOptions } from "../measure/measuringProgram.ts";
 import { UsageError } from "../../usageError.ts";
 
@@ -65,7 +66,7 @@ function resumptionsOf({ name, variant, body }: Role["handlers"][number]): reado
   ];
 }
 
-/** @throws UsageError when the workload cannot be run, or completes no command. */
+/** @throws UsageError when the workload cannot be run, or most of its commands fail. */
 export async function profile(options: ProfileOptions): Promise<Profile> {
   const { open, workload, version, usesCache } = options;
   const { folder } = open;
@@ -82,6 +83,7 @@ export async function profile(options: ProfileOptions): Promise<Profile> {
   const hasServices = options.protocol.roles.some(({ isService }) => isService);
   const measured = await withMeasuringProgram(options, async (program): Promise<Profile> => {
     const profiled = await program.run({ kind: "profile", workload });
+    requireSuccess(profiled);
     return hasServices ? { ...profiled, plain: await timePlainClasses(program, options) } : profiled;
   });
   writeCached(folder, "profile", key, measured);

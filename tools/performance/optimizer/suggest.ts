@@ -9,6 +9,7 @@ import {
   keepingOrder,
   type Limit,
   named,
+  PLAN_FILE,
   printOptions,
   type Suggestion,
   tryPlan,
@@ -16,23 +17,22 @@ import {
 } from "../../../plugin/internal.ts";
 import { type Component, contains, findHandler, type Protocol } from "../../../plugin/model/index.ts";
 import { total } from "../../collections.ts";
-import { allocate, type Allocation, type Conditions, type Process, type RoleOption } from "./allocate.ts";
+import { allocate, type Allocation, type Conditions, type Options, type Process, type RoleOption } from "./allocate.ts";
+import { LEAST_GAIN } from "./blockedSteps.ts";
 import { requestsOf } from "./describeAllocation.ts";
-import type { ComponentLoad } from "./price.ts";
+import { type ComponentLoad, scales } from "./price.ts";
 import { activationsWith, handlerProfile, isMeasured, skewOf } from "./profile.ts";
 import { optionOf, searchRole, type SearchedRole } from "./search.ts";
 
 /** The number of keys, and of refused moves, for which a quick fix is sought. */
 const FIXES_TRIED = 3;
-/** A smaller gain is within the error of the prices. */
-const LEAST_GAIN = 1.1;
 
 /** This option gives up a guarantee, so only the author may choose it. */
 const GIVE_UP_ORDER =
   'Write `order: "any"` in the plan. Handlers then see the entries in any order, not in that of their insertion.';
 
 /** Only the author knows whether this is true. */
-const DECLARE_UNORDERED = `If the protocol tolerates reordered messages, add \`${UNORDERED}\` to the plan, and run riven plan again.`;
+const DECLARE_UNORDERED = `If the protocol tolerates reordered messages, add \`${UNORDERED}\` to ${PLAN_FILE}, and run riven plan again. A new file also needs \`export default [];\`.`;
 
 /** Applies a quick fix in memory that makes a role's refused plan legal, and returns the changed protocol. */
 export type Fixer = (
@@ -42,6 +42,8 @@ export type Fixer = (
 
 export interface Situation {
   readonly roles: readonly SearchedRole[];
+  /** The legal plans of each role if the network were declared unordered. */
+  readonly unordered: Options;
   /** The best legal allocation. */
   readonly best: Allocation;
   /** The speedup that is reported for `best`. Gains are relative to it. */
@@ -61,7 +63,7 @@ interface Bottleneck {
 }
 
 export function suggest(situation: Situation): readonly Suggestion[] {
-  const { roles, best, speedup, budget, conditions, fix } = situation;
+  const { roles, unordered, best, speedup, budget, conditions, fix } = situation;
   const bottleneck = bottleneckOf(roles, best);
   if (bottleneck === undefined) return [];
   const { index, searched, partitioned } = bottleneck;
@@ -75,7 +77,9 @@ export function suggest(situation: Situation): readonly Suggestion[] {
   const outcomeOf = (allocation: Allocation): Omit<Suggestion, "change" | "span"> => {
     const { load, name } = busiestOf(allocation);
     const choice = allocation.choices[index];
-    const components = (choice ? requestsOf(choice) : []).map((one) => `${one.name}: { ${printOptions(one)} }`);
+    const components = (choice ? requestsOf(choice) : [])
+      .filter((request) => printOptions(request) !== "")
+      .map((request) => `${request.name}: { ${printOptions(request)} }`);
     const plan = `plan(${role.name}, { ${components.join(", ")} })`;
     return {
       role: role.name,
@@ -94,7 +98,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
   const declarations = faster.map((allocation) => ({ ...outcomeOf(allocation), change: GIVE_UP_ORDER, span }));
   const reordering = searched.reordering ?? roles.find((other) => other.reordering !== undefined)?.reordering;
   if (reordering !== undefined) {
-    for (const allocation of ifAllFaster(roles.map(optionsIfUnordered)))
+    for (const allocation of ifAllFaster(unordered))
       declarations.push({ ...outcomeOf(allocation), change: DECLARE_UNORDERED, span: reordering.span });
   }
   declarations.sort((a, b) => b.speedup - a.speedup);
@@ -112,7 +116,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
   return declarations;
 }
 
-function optionsIfUnordered(searched: SearchedRole): readonly RoleOption[] {
+export function optionsIfUnordered(searched: SearchedRole): readonly RoleOption[] {
   return searched.reordering === undefined ? searched.options : searchRole({ ...searched, isUnordered: true }).options;
 }
 
@@ -128,10 +132,6 @@ function bottleneckOf(roles: readonly SearchedRole[], best: Allocation): Bottlen
 
 function busiestOf({ processes }: Allocation): Process {
   return processes.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
-}
-
-function scales({ isDivisible, coordinator }: ComponentLoad): boolean {
-  return isDivisible && (coordinator?.pauses ?? []).every(({ rounds }) => rounds === 0);
 }
 
 /** Lists the plans for which a quick fix is worth seeking. A fix for a partitioning needs to know the key. */
@@ -159,8 +159,12 @@ function refusedPlans(
   return [...partitionings, ...moves.slice(0, FIXES_TRIED).map(({ requests }) => requests)];
 }
 
-/** Says why the busiest component has one partition, unless only the budget or `--one-address` is the reason. */
-export function findLimit(roles: readonly SearchedRole[], best: Allocation): Limit | null {
+/**
+ * Says why the busiest component has one partition, unless only the budget or `--one-address` is the reason.
+ *
+ * @param namesEdit The output shows a refused step. A log that has no key is then not what the author should change.
+ */
+export function findLimit(roles: readonly SearchedRole[], best: Allocation, namesEdit: boolean): Limit | null {
   const bottleneck = bottleneckOf(roles, best);
   if (bottleneck === undefined) return null;
   const { searched, load, partitioned } = bottleneck;
@@ -170,14 +174,15 @@ export function findLimit(roles: readonly SearchedRole[], best: Allocation): Lim
   if (pause !== undefined) {
     const rate = String(Number((100 * pause.rounds).toPrecision(2)));
     const message = `\`${pause.handler}\` would pause all partitions ${rate} times in 100 commands`;
-    return { message, code: null, span: pause.cause ?? (findHandler(role, pause.handler) ?? role).nameSpan };
+    return { message, refusal: null, span: pause.cause ?? (findHandler(role, pause.handler) ?? role).nameSpan };
   }
+  if (namesEdit) return null;
   const trial = tryPlan(protocol, role, partitioned({}));
   const [refusal] = (searched.isUnordered ? trial : keepingOrder(protocol, role, trial)).refusals;
   if (refusal === undefined) return null;
-  const { message, code, span } = refusal;
+  const { message, span } = refusal;
   // A trial's requests are located at the role's name, so a refusal there is about a plan that the author has not seen.
-  const refused = contains(role.nameSpan, span) ? null : { message, code, span };
+  const refused = contains(role.nameSpan, span) ? null : { message, refusal, span };
   return findSequentialWork(bottleneck) ?? findUnmeasuredLoan(bottleneck) ?? refused;
 }
 
@@ -193,7 +198,7 @@ function findUnmeasuredLoan({
   for (const [handler, { cause }] of Object.entries(partitioning?.replication?.borrowing?.handlers ?? {})) {
     if (isMeasured(profile, handler)) continue;
     const message = `\`${handler}\` would borrow, and the load must call it to show how often`;
-    return { message, code: null, span: cause };
+    return { message, refusal: null, span: cause };
   }
   return undefined;
 }
@@ -219,6 +224,10 @@ function findSequentialWork({ searched: { role, profile }, load, components }: B
     .toSorted((a, b) => b.rate - a.rate)
     .find(({ field }) => !isCollection(field) && rateOf(field) > 0.5);
   return (
-    change && { message: `most commands change \`${change.field}\`, which has no key`, code: null, span: change.span }
+    change && {
+      message: `most commands change \`${change.field}\`, which has no key`,
+      refusal: null,
+      span: change.span,
+    }
   );
 }

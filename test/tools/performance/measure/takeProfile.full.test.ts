@@ -58,7 +58,7 @@ class Driver extends Client {
 it("reports a workload in which nothing completes, with the first failure", () => {
   const broken = system({ name: "broken", roles: [instances(Server, 1)], clients: { driver: Driver } });
   expect(() => fixedProfile(broken)).toThrow(
-    "No command completed. The first problem: Server.work threw: Error: out of order",
+    "No command completed. The most common problem: Server.work threw: Error: out of order",
   );
 });
 

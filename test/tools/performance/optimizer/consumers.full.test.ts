@@ -33,7 +33,7 @@ it("shows the bottleneck, its limit and the loads until the protocol changes", a
        ],
        [
          "this.values.size",
-         "this keeps the bottleneck in one process",
+         "this prevents a speedup of up to 17.7",
        ],
      ]
     `);

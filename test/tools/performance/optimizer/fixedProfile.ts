@@ -1,6 +1,6 @@
 /** Runs the optimizer in this process, with real counts and fixed times, so that its results are deterministic. */
 import { join } from "node:path";
-import { coloursFor } from "../../../../plugin/diagnostics/index.ts";
+import { coloursFor, sourceFiles } from "../../../../plugin/diagnostics/index.ts";
 import { compileProject, type OpenProject, openProject, type Prediction } from "../../../../plugin/internal.ts";
 import { deploy, type SystemDefinition } from "../../../../runtime/index.ts";
 import type { Prices, Profile, Variant, Workload } from "../../../../tools/performance/measure/measurements.ts";
@@ -120,7 +120,7 @@ export async function plannerOfFixture(name: string, extra?: { readonly [handler
 }
 
 /** Returns the output of `riven plan` on one line. */
-export function render(prediction: Prediction): string {
-  const options = { showsCurve: false, name: (file: string) => file, colours: coloursFor(false) };
+export function render(prediction: Prediction, root = process.cwd()): string {
+  const options = { showsCurve: false, sources: sourceFiles(root, root), colours: coloursFor(false) };
   return renderPrediction(prediction, options).replaceAll(/\s+/g, " ");
 }

@@ -1,0 +1,133 @@
+/**
+ * Sketches the components that a role would have if an edit of its code made a refused step legal. A sketch has no
+ * proof and cannot be emitted. It only says where each effect would run, which is enough to price it.
+ */
+import { inferEffectFootprint, inferFootprint } from "../analysis/footprints/inferFootprints.ts";
+import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
+import type { Component, Forward, Partitioning, RoutingKey } from "../model/component.ts";
+import type { Effect } from "../model/effect.ts";
+import { effectsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+
+/** Returns the components of a plan after one more step, or undefined if the plan has no place for it. */
+export type Sketch = (components: readonly Component[]) => readonly Component[] | undefined;
+
+/** Some effects of one handler. */
+export interface Part {
+  readonly handler: Handler;
+  readonly effects: readonly Effect[];
+}
+
+/** Moves effects to a new component, whose partitions share them evenly. */
+export function sketchDownstream(name: string, parts: readonly Part[], channel?: Forward["channel"]): Sketch {
+  return (components) => {
+    const forwards = parts.flatMap((part) => forwardOf(part, components, channel));
+    const [first] = components;
+    if (first === undefined || forwards.length === 0) return undefined;
+    return [...components, partitioned({ role: first.role, name, handlers: [], forwards }, "")];
+  };
+}
+
+/** Moves a handler to a new component, which reports to the old one whenever the effects of `report` are due. */
+export function sketchCollector(name: string, report: Part, by: string | undefined): Sketch {
+  const moved = report.handler.name;
+  return (components) => {
+    const host = components.find(({ handlers }) => handlers.includes(moved));
+    if (host === undefined) return undefined;
+    const reports = forwardOf(report, components).map((forward) => ({ ...forward, from: name }));
+    const rest = {
+      ...host,
+      handlers: host.handlers.filter((handler) => handler !== moved),
+      forwards: [...host.forwards, ...reports],
+    };
+    const collector = partitioned({ role: host.role, name, handlers: [moved], forwards: [] }, by ?? "");
+    return [...components.with(components.indexOf(host), rest), collector];
+  };
+}
+
+/** Partitions a component by a column. A message that lacks the column is assumed to get it. */
+export function sketchPartitioning(name: string, by: string): Sketch {
+  return (components) => {
+    const index = components.findIndex((component) => component.name === name);
+    const whole = components[index];
+    return whole && components.with(index, partitioned(whole, by));
+  };
+}
+
+function partitioned(component: Pick<Component, "role" | "name" | "handlers" | "forwards">, by: string): Component {
+  const key: RoutingKey = [by === "from.id" ? { kind: "sender" } : { kind: "column", path: by.split(".") }];
+  const routes = [...component.handlers, ...component.forwards.map(({ name }) => name)];
+  const keys = Object.fromEntries(routes.map((route) => [route, key]));
+  const partitioning: Partitioning = { partitions: 2, keys, positions: {} };
+  return { ...component, partitioning, proofs: [] };
+}
+
+/** Returns the forward of the effects that the plan has not moved yet, if there are any. */
+function forwardOf({ handler, effects }: Part, components: readonly Component[], channel?: Forward["channel"]) {
+  const earlier = components.flatMap(({ forwards }) => forwards.filter((other) => other.handler === handler.name));
+  const left = effects.filter(({ id }) => !earlier.some((other) => other.effects.includes(id)));
+  const host = components.find(({ handlers }) => handlers.includes(handler.name));
+  if (host === undefined || left[0] === undefined) return [];
+  const forward: Forward = {
+    name: `${handler.name} ${String(earlier.length)}`,
+    handler: handler.name,
+    from: host.name,
+    // The name lies in no loop, so one forward serves all iterations.
+    region: handler.nameSpan,
+    effects: left.map(({ id }) => id),
+    live: [],
+    hoisted: [],
+    ...(channel && { channel }),
+  };
+  return [forward];
+}
+
+/** Lists the columns of a handler's message, and `from.id`. */
+export function columnsOfMessage(handler: Handler): readonly string[] {
+  return routableKeys(handler).map(printKey);
+}
+
+/**
+ * Returns the column of each access that selects an entry of a map. A member of a set, as in `seen.add(m.id)`, and an inner
+ * key, as in `acks.get(slot).add(from.id)`, do not say what a command is about.
+ */
+export function accessedColumns(role: Role, handler: Handler): readonly string[] {
+  const columns = columnsOfMessage(handler);
+  return inferFootprint(role, handler)
+    .accesses.filter(({ cell }) => mapsOf(role).includes(cell.field))
+    .flatMap(({ cell }) => cell.keys.slice(0, 1).map(printKey))
+    .filter((column) => columns.includes(column));
+}
+
+export function mapsOf({ fields }: Role): readonly string[] {
+  return fields.filter(({ is }) => is.kind === "state" && is.shape.kind === "map").map(({ name }) => name);
+}
+
+/**
+ * Returns the fields and the code that a state machine in `field` would take with it: its writes, the messages to clients
+ * that depend on it, and the maps that only save its results. Returns undefined if a message to a server depends on the
+ * field, which is then a part of the protocol.
+ */
+export function stateMachineIn(
+  protocol: Protocol,
+  role: Role,
+  field: string,
+): { readonly fields: readonly string[]; readonly parts: readonly Part[] } | undefined {
+  const effects = role.handlers.flatMap(effectsIn);
+  const reads = (effect: Effect, name: string): boolean =>
+    inferEffectFootprint(effect).reads.some(({ cell }) => cell.field === name);
+  const isServer = (name: string): boolean => protocol.roles.some((other) => other.name === name && !other.external);
+  const reachesServer = (name: string): boolean =>
+    effects.some((effect) => effect.kind === "send" && effect.roles.some(isServer) && reads(effect, name));
+  if (reachesServer(field)) return undefined;
+  const savesResults = (name: string): boolean =>
+    effects.some((effect) => effect.kind === "write" && effect.cell.field === name && reads(effect, field));
+  const fields = [
+    field,
+    ...mapsOf(role).filter((name) => name !== field && savesResults(name) && !reachesServer(name)),
+  ];
+  const isAbout = (effect: Effect): boolean =>
+    effect.kind === "write"
+      ? fields.includes(effect.cell.field)
+      : effect.kind === "send" && fields.some((name) => reads(effect, name));
+  return { fields, parts: role.handlers.map((handler) => ({ handler, effects: effectsIn(handler).filter(isAbout) })) };
+}

@@ -1,0 +1,69 @@
+/** Renders the steps that `riven plan` would take if the compiler did not refuse them. */
+import {
+  count,
+  type Diagnostic,
+  diagnosticToJson,
+  renderDiagnostic,
+  type Sources,
+  wrap,
+} from "../../../plugin/diagnostics/index.ts";
+import { type BlockedStep, type BlockedSteps, type Prediction, UNORDERED } from "../../../plugin/internal.ts";
+import type { RenderOptions } from "./renderPrediction.ts";
+
+/** The most refusals that are shown for a step. `--json` lists all of them. */
+const REFUSALS = 3;
+
+/** @param reached The speedup of the best legal plan. */
+export function renderBlockedSteps(blocked: BlockedSteps, reached: number, options: RenderOptions): string {
+  const { steps } = blocked;
+  const lead = options.colours.bold(steps.length === 1 ? "An edit would help." : "These edits would help together.");
+  const sections = steps.flatMap((step) => [
+    wrap(`${describeStep(step)} ${step.guide} shows the edit. This prevents it now:`),
+    renderRefusals(step.refusals, options),
+  ]);
+  return [wrap(`${lead} ${describeGain(blocked, reached)}`), ...sections].join("\n\n");
+}
+
+function describeGain({ steps, withinBudget, atMost, needsUnordered }: BlockedSteps, reached: number): string {
+  const gainsWithinBudget = withinBudget.speedup.toFixed(1) !== reached.toFixed(1) && withinBudget.speedup > reached;
+  const points = [...(gainsWithinBudget ? [withinBudget] : []), atMost]
+    .filter(({ speedup }, i, all) => i === 0 || speedup.toFixed(1) !== all[0]?.speedup.toFixed(1))
+    .map(({ speedup, machines }) => `${speedup.toFixed(1)} on ${count(machines, "machine")}`);
+  const condition = steps.length === 1 ? "If the step below were legal" : "If the steps below were legal";
+  const network = needsUnordered ? `, and the plan had \`${UNORDERED}\`` : "";
+  return `${condition}${network}, the predicted speedup would be ${points.join(", and ")}.`;
+}
+
+function describeStep({ role, edit, component, moves, by }: BlockedStep): string {
+  const moved = moves.map((move) => `\`${move}\``).join(", ");
+  const key = by === null ? "" : `, partitioned by \`${by}\``;
+  switch (edit) {
+    case "broadcaster":
+      return `Move the send ${moved} of ${role} to a broadcaster.`;
+    case "collector":
+      return `Move ${moved} of ${role} to a collector${key}, which reports only the outcome of each vote.`;
+    case "executor":
+      return `Move ${moved} of ${role} to an executor, and partition that by the key of the commands.`;
+    case "partitions": {
+      const contents = moves.length === 0 ? "" : `, which has ${moved},`;
+      return `Partition ${role}.${component}${contents} by \`${by ?? ""}\`, if commands with different keys need no common order.`;
+    }
+  }
+}
+
+export function renderRefusals(refusals: readonly Diagnostic[], { sources, colours }: RenderOptions): string {
+  const colour = colours.bold("text") !== "text";
+  const shown = refusals.slice(0, REFUSALS).map((refusal) => renderDiagnostic(refusal, sources, { colour }));
+  const hidden = refusals.length - shown.length;
+  return [...shown, ...(hidden > 0 ? [`--json lists ${count(hidden, "more refusal")}.`] : [])].join("\n\n");
+}
+
+/** Gives the refusals of a prediction the form that diagnostics have in all JSON output. */
+export function refusalsToJson({ blocked, limit }: Prediction, { name }: Sources): object {
+  const convert = (refusal: Diagnostic) => diagnosticToJson(refusal, name);
+  const steps = blocked?.steps.map((step) => ({ ...step, refusals: step.refusals.map(convert) }));
+  return {
+    blocked: blocked && { ...blocked, steps },
+    limit: limit && { ...limit, refusal: limit.refusal && convert(limit.refusal) },
+  };
+}

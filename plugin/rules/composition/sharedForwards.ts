@@ -7,6 +7,7 @@ import { holdersOf } from "../../analysis/keys/forwardKeys.ts";
 import { forwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
 import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { type Component, type Forward, type KeySegment } from "../../model/component.ts";
+import { distinct, samePath } from "../../model/lists.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { findHandler, reservedNames, type Role } from "../../model/protocol.ts";
 import { keyOf } from "../../model/span.ts";
@@ -54,9 +55,9 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
     if (segment.kind === "applied") return [segment.name, ...segment.args.map(describe)];
     if (segment.kind !== "column") return segment;
     const holders = carriers.filter(([, prefix]) => prefix.every((step, i) => step === segment.path[i]));
-    return holders.length === 0
-      ? name
-      : holders.map(([place, prefix]) => [...place, ...segment.path.slice(prefix.length)]);
+    const paths = holders.map(([place, prefix]) => [...place, ...segment.path.slice(prefix.length)]);
+    // Each read of `entry.key` has a column of its own.
+    return paths.length === 0 ? name : distinct(paths, samePath);
   };
   const key = lookUp(partitioning?.keys, name) ?? [];
   return JSON.stringify([

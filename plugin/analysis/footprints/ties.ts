@@ -2,7 +2,7 @@
 import type { Condition } from "../../model/effect.ts";
 import { effectsIn, type Handler } from "../../model/protocol.ts";
 import { argumentsOf, cellsRead, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
-import { stateFields, type Footprint, type StateAccess } from "./inferFootprints.ts";
+import { stateFields, writeOf, type Footprint, type StateAccess } from "./inferFootprints.ts";
 
 /** Two accesses to one field from two groups of handlers, at least one of them a write. */
 export interface Tie {
@@ -22,6 +22,17 @@ export function findTies(moved: readonly Footprint[], staying: readonly Footprin
 /** Tests whether a cell is one of many entries, rather than state of the node as a whole, such as `highest.view`. */
 export function isKeyed({ keys }: Cell): boolean {
   return keys.some(({ kind }) => kind !== "literal");
+}
+
+/**
+ * Tests whether a handler uses a field only to update it, as in `if (m.ballot > this.highest) this.highest = m.ballot`. Such
+ * a statement can be forwarded to the field's component, so it is unlikely to be the cause of a refusal.
+ */
+export function onlyUpdates(handler: Handler | undefined, field: string): boolean {
+  const users = effectsIn(handler).filter(
+    (effect) => writeOf(effect)?.cell.field === field || effect.reads.some(({ cell }) => cell.field === field),
+  );
+  return users.length > 0 && users.every((effect) => effect.kind === "write" && effect.cell.field === field);
 }
 
 function clearestAccess(footprints: readonly Footprint[], field: string): StateAccess | undefined {

@@ -2,7 +2,7 @@
 import { accessesBy, type Footprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { inferMessageFlow } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { findPath } from "../../../analysis/footprints/inferStaleReads.ts";
-import { findCompanions, findTies, isKeyed, type Tie } from "../../../analysis/footprints/ties.ts";
+import { findCompanions, findTies, isKeyed, onlyUpdates, type Tie } from "../../../analysis/footprints/ties.ts";
 import { names } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
@@ -23,10 +23,11 @@ export function refuseSharedState(
   staying: readonly Footprint[],
   other: string,
 ): readonly Diagnostic[] {
-  // Forwards can often serve the entries under a message's key, so a field without one is the likelier cause.
-  const ties = findTies(moved, staying).toSorted(
-    (a, b) => Number(isKeyed(a.moved.cell)) - Number(isKeyed(b.moved.cell)),
-  );
+  // Forwards can often serve a mere update, and the entries under a message's key. Another tie is the likelier cause.
+  const rank = ({ moved: own, staying: theirs }: Tie): number =>
+    2 * Number(onlyUpdates(findHandler(step.role, own.handler), own.cell.field)) +
+    Number(isKeyed(own.cell) && isKeyed(theirs.cell));
+  const ties = findTies(moved, staying).toSorted((a, b) => rank(a) - rank(b));
   return distinctBy(ties, (tie) => tie.moved.handler).map((first) => {
     const further = ties.filter((tie) => tie !== first && tie.moved.handler === first.moved.handler);
     return refuse(step, [first, ...further], other, findCompanions(moved, staying));

@@ -1,7 +1,7 @@
 /** Explains why a handler that counts votes cannot become a collector, and names the edit that lets it. */
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { spansOf } from "../../../analysis/footprints/regionReads.ts";
-import { findQuorum, findTies, isKeyed, type Quorum } from "../../../analysis/footprints/ties.ts";
+import { findQuorum, findTies, isKeyed, onlyUpdates, type Quorum } from "../../../analysis/footprints/ties.ts";
 import { names } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
@@ -20,6 +20,8 @@ export interface TiedCollector {
   readonly quorum: Quorum;
   /** Its accesses to shared state other than the votes, apart from those in `decisions`. */
   readonly tests: readonly StateAccess[];
+  /** An access of another handler to the first of those fields. */
+  readonly rival: StateAccess | undefined;
   /** The statements that run at the quorum, with their accesses to that state. */
   readonly decisions: readonly { readonly statement: Region; readonly accesses: readonly StateAccess[] }[];
   /** The accesses to the votes that would run in the other component after the edit. */
@@ -37,27 +39,33 @@ export function findTiedCollector(
   const own = inferFootprint(role, handler);
   const others = staying.map((other) => inferFootprint(role, other));
   const isVote = ({ cell }: StateAccess): boolean => cell.field === quorum.votes.field;
-  const shared = findTies([own], others).map(({ moved }) => moved.cell.field);
-  const tied = own.accesses.filter((access) => shared.includes(access.cell.field) && !isVote(access));
-  // Other rules can move the entries that belong to one vote, such as its proposal.
-  if (tied.every(({ cell }) => isKeyed(cell))) return undefined;
   const statements = statementsAt(handler.body, quorum, handler.body.root);
   const isIn = (statement: Region, { span }: StateAccess): boolean =>
     spansOf(statement).some((part) => contains(part, span));
   const isAtQuorum = (access: StateAccess): boolean => statements.some((statement) => isIn(statement, access));
-  const late = own.accesses.filter((access) => isAtQuorum(access) && !isVote(access));
+  const ties = findTies([own], others);
+  const tied = own.accesses
+    .filter((access) => !isVote(access) && ties.some(({ moved }) => moved.cell.field === access.cell.field))
+    .filter((access) => isAtQuorum(access) || !onlyUpdates(handler, access.cell.field));
+  // Other rules can move the entries that belong to one vote, such as its proposal.
+  if (tied.every(({ cell }) => isKeyed(cell))) return undefined;
+  const accessesIn = (statement: Region): readonly StateAccess[] =>
+    own.accesses.filter((access) => isIn(statement, access));
+  const late = statements.filter((statement) => tied.some((access) => isIn(statement, access))).flatMap(accessesIn);
   // A field that only this handler uses must follow the statements that use it together with shared state.
-  const following = statements
-    .filter((statement) => tied.some((access) => isIn(statement, access)))
-    .flatMap((statement) => fieldsOf(late.filter((access) => isIn(statement, access))));
-  const decided = late.filter(({ cell }) => following.includes(cell.field));
-  const cleanups = [...own.accesses.filter(isAtQuorum), ...others.flatMap(({ accesses }) => accesses)].filter(isVote);
+  const following = fieldsOf(late.filter((access) => !isVote(access)));
+  const cleanups = [...late, ...others.flatMap(({ accesses }) => accesses)].filter(isVote);
+  const tests = tied.filter((access) => !isAtQuorum(access));
   return {
     handler,
     quorum,
-    tests: tied.filter((access) => !isAtQuorum(access)),
+    tests,
+    rival: ties.find(({ moved }) => moved.cell.field === (tests[0] ?? tied[0])?.cell.field)?.staying,
     decisions: statements
-      .map((statement) => ({ statement, accesses: decided.filter((access) => isIn(statement, access)) }))
+      .map((statement) => ({
+        statement,
+        accesses: accessesIn(statement).filter(({ cell }) => following.includes(cell.field)),
+      }))
       .filter(({ accesses }) => accesses.length > 0),
     cleanups: distinctBy(cleanups, ({ span }) => keyOf(span)),
   };
@@ -77,7 +85,7 @@ function statementsAt(body: HandlerBody, quorum: Quorum, region: Region): readon
 const MAX_PLACES = 3;
 
 export function refuseTiedCollector(request: RequestedComponent, main: string, collector: TiedCollector): Diagnostic {
-  const { handler, quorum, tests, decisions, cleanups } = collector;
+  const { handler, quorum, tests, rival, decisions, cleanups } = collector;
   const { field } = quorum.votes;
   const places = [
     ...byLine(tests).map(({ span, accesses }) => ({ span, message: `\`${handler.name}\` ${describe(accesses)}` })),
@@ -103,6 +111,12 @@ export function refuseTiedCollector(request: RequestedComponent, main: string, c
     cannotMove(handler.name, request.name, "it does more than count votes"),
     marked.span,
     {
+      path: [
+        ...(rival === undefined
+          ? []
+          : [{ what: `\`${rival.handler}\` ${describe([rival])} in \`${main}\``, span: rival.span }]),
+        { what: `${marked.message}, which \`${main}\` needs too`, span: marked.span },
+      ],
       label: `${marked.message}, which \`${main}\` needs too`,
       related: [...others, ...removals, ...requestedAt(request.nameSpan, `\`${request.name}\``)],
       scenario: [

@@ -55,11 +55,12 @@ export const CASES: readonly (readonly [body: string, found: readonly string[], 
     "this.epoch += 1; if (this.done.has(m.id)) return; from.decided({ id: m.id, n: this.next++ });",
     ["from.decided({ id: m.id, n: this.next++ }); after next = this.next++"],
   ],
+  ['this.epoch += 1; this.done.add(this.done.size > 1 ? String(this.next) : "x");', ["conditional"]],
+  // A plain field is hoisted all the same, if the test of downstream state could not move otherwise.
   [
     "this.epoch += 1; if (this.done.has(m.id)) return; from.decided({ id: m.id, n: this.next });",
-    ["from.decided({ id: m.id, n: this.next }); after next = this.next"],
+    ["if (this.done.has(m.id)) return; from.decided({ id: m.id, n: this.next }); after next = this.next"],
   ],
-  ['this.epoch += 1; this.done.add(this.done.size > 1 ? String(this.next) : "x");', ["conditional"]],
   [
     'this.epoch += 1; this.done.add(this.open.has(m.id) ? String(this.done.size) : "x");',
     ['this.done.add(this.open.has(m.id) ? String(this.done.size) : "x"); after isInOpen = this.open.has(m.id)'],

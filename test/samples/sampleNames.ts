@@ -20,6 +20,7 @@ export const SAMPLES = [
   "paxos-textbook",
   "saga",
   "raft",
+  "viewstamped",
 ] as const;
 
 /** These samples keep no durable state, so a crash breaks their invariants in the original too. */

@@ -60,6 +60,12 @@ describe("the derived rewrite", () => {
     expect(rulesOf(result, "Acceptor", "main")).toEqual(["borrowing"]);
   });
 
+  it("of Viewstamped Replication has a broadcaster and a collector", () => {
+    const result = compiled("viewstamped");
+    expect(rulesOf(result, "Replica", "broadcaster")).toEqual([FUNCTIONAL]);
+    expect(rulesOf(result, "Replica", "collector")).toEqual([INDEPENDENT]);
+  });
+
   it("of the lock server partitions by lock and decouples the announcements", () => {
     const result = compiled("lock-server");
     expect(rulesOf(result, "LockServer", "main")).toEqual([BY_KEY]);

@@ -13,10 +13,16 @@ import { applyPlans } from "./applyPlans.ts";
 import { refusedPartitioning } from "./legalKeys.ts";
 import { STEP_PARTITIONS, withSharersOfState } from "./steps.ts";
 
+/** The pages recommend these options widely, so an author should learn why a help does not. */
+const OPTIONS: ReadonlyMap<PlanEdit["kind"], string> = new Map([
+  ["hold", "hold: true"],
+  ["any-order", 'order: "any"'],
+]);
+
 /**
  * Adds each edit of the plan that removes a refusal, and causes no other, to its help.
  *
- * @param before The verdicts on the unedited plans.
+ * @param before The verdicts on the unedited plans that the author sees.
  */
 export function advisePlanEdits(
   protocol: Protocol,
@@ -34,12 +40,11 @@ export function advisePlanEdits(
     remaining: errorsAfter(protocol, plan, edit).find(isOpen),
   }));
   const advice = trials.filter(({ remaining }) => remaining === undefined).map(({ edit }) => describe(plan, edit));
-  // The pages recommend `hold` widely, so an author should learn why this help does not.
-  const notes = trials.flatMap(({ edit, remaining }) =>
-    edit.kind === "hold" && remaining !== undefined && !isSameRefusal(remaining, refusal)
-      ? notEnough("hold: true", remaining)
-      : [],
-  );
+  const notes = trials.flatMap(({ edit, remaining }) => {
+    const option = OPTIONS.get(edit.kind);
+    const isReplaced = remaining !== undefined && !isSameRefusal(remaining, refusal);
+    return option !== undefined && isReplaced ? notEnough(option, remaining) : [];
+  });
   return {
     ...refusal,
     scenario: [...refusal.scenario, ...notes],

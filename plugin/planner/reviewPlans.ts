@@ -25,11 +25,12 @@ export function reviewPlans(
   plans: readonly RequestedPlan[],
   { rewrite, diagnostics }: ReturnType<typeof applyPlans>,
 ): readonly Diagnostic[] {
-  const reviewed = distinctBy(reviewCollectors(protocol, plans, diagnostics), (diagnostic) =>
+  const causes = distinctBy(reviewCollectors(protocol, plans, diagnostics), (diagnostic) =>
     causeOf(protocol, diagnostic),
-  )
+  );
+  const reviewed = causes
     .map((one) => withLegalKeys(protocol, plans, { ...one, related: [...callSiteOf(protocol, one), ...one.related] }))
-    .map((one) => advisePlanEdits(protocol, plans, diagnostics, one));
+    .map((one) => advisePlanEdits(protocol, plans, causes, one));
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   return isRefused
     ? withFurtherBlockers(protocol, plans, withLoans(protocol, plans, reviewed))
@@ -37,7 +38,7 @@ export function reviewPlans(
         ...reviewed,
         ...plans
           .flatMap((plan) => warnOfUselessSteps(protocol, plan, rewrite))
-          .map((warning) => advisePlanEdits(protocol, plans, diagnostics, warning)),
+          .map((warning) => advisePlanEdits(protocol, plans, causes, warning)),
       ];
 }
 

@@ -400,7 +400,9 @@ it.each<[title: string, codes: string[], ...edits: Edit[]]>([
 });
 
 it("offers to give up the order, but leaves that choice to the author", () => {
-  const [refusal] = build(ACCEPTOR, [["a.slot - b.slot", "0"]], { fixes: true }).diagnostics;
+  const [refusal] = build(ACCEPTOR, [["a.slot - b.slot", "0"], borrows('"accept", "lastSlot", "prepare"')], {
+    fixes: true,
+  }).diagnostics;
   expect(refusal?.fixes[0]).toMatchObject({ edits: [{ newText: ', order: "any"' }], addsAssumption: true });
 });
 

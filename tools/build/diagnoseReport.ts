@@ -11,6 +11,7 @@ type Compiled = Pick<CompileResult, "protocol" | "plans">;
 const LONGEST_HEADLINE = 100;
 const MAX_HANDLERS = 3;
 const MAX_DETAILS = 3;
+const LONGEST_DETAIL = 180;
 
 export function diagnoseReport(report: VerificationReport, compiled: Compiled): readonly Diagnostic[] {
   const { counterexample, unstableRoute, brokenOutput, caveats, skipped, runs, unfinishedRuns } = report;
@@ -142,9 +143,12 @@ function diagnoseCounterexample(counterexample: FoundCounterexample, compiled: C
     scenario: [
       ...(fits || rest === undefined ? [] : [asNote(rest)]),
       ...(history.length > 0 ? [["the clients observe this history:", ...history].join("\n")] : []),
-      ...[abbreviate(problem.summary, LONGEST_SENTENCE), ...details.slice(0, MAX_DETAILS)].map(asNote),
+      ...[
+        abbreviate(problem.summary, LONGEST_SENTENCE),
+        ...details.slice(0, MAX_DETAILS).map((line) => abbreviate(line, LONGEST_DETAIL)),
+      ].map(asNote),
     ],
-    help: `${help} To inspect the run, build with \`--no-verify\`, then run \`${replay}\`. Add \`--verbose\` to leave nothing out.`,
+    help: `${help} \`riven build --verbose\` draws the whole run. To save or replay it, build with \`--no-verify\`, then run \`${replay}\`.`,
   });
 }
 

@@ -21,6 +21,7 @@ interface SharedOptions {
 export interface Context {
   readonly io: Io;
   readonly colours: Colours;
+  readonly verbose: boolean;
   /**
    * Reports progress: on one self-overwriting line of a terminal, occasionally in a log, or line by line with
    * --verbose.
@@ -74,7 +75,7 @@ export async function perform(
     line.end();
     io.err(`${wrap(text)}\n\n`);
   };
-  const context = { io, colours: coloursFor(colour), progress: line.show, advise, show };
+  const context = { io, colours: coloursFor(colour), verbose, progress: line.show, advise, show };
   const outcome = await Promise.resolve(context).then(work).finally(line.end);
   const code = exitCodeOf(outcome);
   if (options.json === true) {

@@ -55,6 +55,8 @@ it("writes nothing for a counterexample, and prints the command to inspect it", 
   const refused = await run("build");
   expect(refused.exitCode).toBe(1);
   expect(refused.out).toMatch(/RVN432[^]*sends visit\(\{ page: "\w" \}\)[^]*Nothing was written/);
+  expect(refused.out).toMatch(/^error RVN432 counterexample: visitor-1 received two `counted` messages with `n: 1`/);
+  expect(refused.out.split("\n").length).toBeLessThan(40);
   expect(existsSync(join(root, "rewritten"))).toBe(false);
 
   const forced = await run("build", "--no-verify");

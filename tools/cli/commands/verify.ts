@@ -15,7 +15,7 @@ import { loadProbedWorkloads, type LoadedWorkloads } from "../loadModules.ts";
 import { withUsageErrors } from "../../usageError.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
-import { checkOutputs } from "../verify/outputs.ts";
+import { checkOutputs, type OutputOptions } from "../verify/outputs.ts";
 import {
   renderUnstableRoute,
   isInconclusive,
@@ -23,9 +23,9 @@ import {
   renderViolation,
 } from "../verify/renderVerification.ts";
 import { replayFile } from "../verify/replayFile.ts";
-import { reportCounterexample, type ReportOptions } from "../verify/reportCounterexample.ts";
+import { reportCounterexample } from "../verify/reportCounterexample.ts";
 
-interface VerifyCommandOptions extends ReportOptions {
+interface VerifyCommandOptions extends OutputOptions {
   readonly seeds: number;
   readonly seed?: number;
   readonly workload?: WorkloadName;

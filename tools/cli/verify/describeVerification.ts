@@ -11,7 +11,7 @@ import { gradeOf, renderGaps } from "./renderReach.ts";
  */
 export function describeVerification(
   verified: VerifiedOutput | undefined,
-  { colours, io }: Context,
+  { colours, io, verbose }: Context,
 ): { readonly text: string; readonly result: object } {
   if (verified === undefined)
     return { text: "not verified: --no-verify skipped the test against the original.", result: { verdict: "skipped" } };
@@ -19,7 +19,7 @@ export function describeVerification(
   const { inputs: _inputs, ...details } = report ?? { inputs: [] };
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   if (isRefused || report === undefined || gradeOf(report) === "not verified") {
-    const diagram = report?.counterexample?.diagram;
+    const diagram = verbose ? report?.counterexample?.diagram : undefined;
     return {
       text: diagram === undefined ? "" : renderDiagramAsText(diagram, { width: io.columns ?? 100, colours }),
       result: { verdict: isRefused && report !== undefined ? "counterexample" : "not verified", cached, ...details },

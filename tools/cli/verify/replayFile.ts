@@ -10,15 +10,15 @@ import { existingFolder, displayPath } from "../folder.ts";
 import { loadProbedWorkloads } from "../loadModules.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
-import { checkOutputs } from "./outputs.ts";
+import { checkOutputs, type OutputOptions } from "./outputs.ts";
 import { renderProblem } from "./renderVerification.ts";
-import { reportCounterexample, type ReportOptions } from "./reportCounterexample.ts";
+import { reportCounterexample } from "./reportCounterexample.ts";
 
 /** @param folder Overrides the protocol folder that the file names. */
 export async function replayFile(
   file: string,
   folder: string | undefined,
-  options: ReportOptions,
+  options: OutputOptions,
   context: Context,
 ): Promise<Outcome> {
   const { io, colours, progress } = context;

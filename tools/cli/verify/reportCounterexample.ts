@@ -8,11 +8,6 @@ import { renderCounterexample } from "./renderCounterexample.ts";
 import type { Explained } from "./renderVerification.ts";
 import { involvedHandlers, type SourceLocation } from "./sourceLocations.ts";
 
-export interface ReportOptions extends OutputOptions {
-  /** Shows all activations, the whole trace and the handlers' code. */
-  readonly verbose?: true;
-}
-
 export interface Report {
   /** The problem that the replay found, which may differ from the saved one. */
   readonly problem: Explained<Problem>;
@@ -27,15 +22,14 @@ export interface Report {
  */
 export function reportCounterexample(
   reported: ReportedCounterexample,
-  options: ReportOptions,
-  { io, colours }: Context,
+  options: OutputOptions,
+  { io, colours, verbose }: Context,
 ): Report | undefined {
   const { folder, system, rewritten, counterexample, effort } = reported;
   const explained = explainCounterexample({ system, rewritten }, counterexample);
   if (explained === undefined) return undefined;
   const { headline, problem, diagram, involved, run } = explained;
   const handlers = run === undefined ? [] : involvedHandlers(folder, involved, run);
-  const verbose = options.verbose === true;
   const sources = sourceFiles(folder, io.cwd);
   const text = renderCounterexample(
     { setup: counterexample.setup, effort, diagram, handlers },

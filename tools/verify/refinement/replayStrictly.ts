@@ -154,7 +154,7 @@ function explainDifference(run: SimulatedRun, activation: Activation, difference
       return {
         kind: "lost wake-up",
         summary: `${description}; the original then sends ${abbreviate(difference.messages.join(", "))}, but the rewritten system never did.`,
-        trace: [description, ...difference.messages.map((message) => `the original sends ${abbreviate(message)}`)],
+        trace: [description, ...difference.messages.map((message) => `the original sends ${message}`)],
       };
     case "messages":
       return {
@@ -162,8 +162,8 @@ function explainDifference(run: SimulatedRun, activation: Activation, difference
         summary: `${description} and sent different messages than the original.`,
         trace: [
           description,
-          ...difference.extra.map((message) => `the rewritten system sent ${abbreviate(message)}`),
-          ...difference.missing.map((message) => `the original sends ${abbreviate(message)}`),
+          ...difference.extra.map((message) => `the rewritten system sent ${message}`),
+          ...difference.missing.map((message) => `the original sends ${message}`),
         ],
       };
     case "read":

@@ -133,7 +133,7 @@ function diagnoseCounterexample(counterexample: FoundCounterexample, compiled: C
   const details = hasDetails ? problem.trace.filter(isDifference) : [];
   const replay = `riven verify --workload ${workload} --seed ${String(seed)} ${faults ? "--faults" : "--no-faults"}`;
   const blamed = blameIsolation(problem, isolatedSpan(compiled, problem.handler ?? handlers.at(-1)));
-  const help = blamed?.help ?? adviseOn(problem, history.length > 0);
+  const help = blamed?.help ?? helpFor(problem, history.length > 0);
   return createDiagnostic("RVN432", message, blamed?.span ?? planSpan(compiled, handlers.at(-1)), {
     ...(blamed && { label: blamed.label }),
     related: handlers.slice(-MAX_HANDLERS).flatMap((handler) => {
@@ -152,7 +152,7 @@ function diagnoseCounterexample(counterexample: FoundCounterexample, compiled: C
   });
 }
 
-function adviseOn({ kind }: Problem, hasHistory: boolean): string {
+function helpFor({ kind }: Problem, hasHistory: boolean): string {
   if (kind === "invariant" || kind === "assumption")
     return "correct the protocol, its clients in `run.ts`, or the declaration.";
   if (kind === "ownership") return "remove the access that the note names from its handler, or the step from the plan.";

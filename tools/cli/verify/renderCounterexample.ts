@@ -40,11 +40,11 @@ export function renderCounterexample(view: CounterexampleView, style: Counterexa
     return [size, renderDiagramAsText(diagram, { width, colours }), ...code].join("\n\n");
   }
   const { diagram: excerpt, omitted } = excerptOf(diagram);
-  const leftOut = omitted === 0 ? "" : `${count(omitted, "other activation")} left out. `;
+  const omission = omitted === 0 ? "" : `${count(omitted, "other activation")} omitted. `;
   const legend = [
     ...shown.map((handler) => renderHandler({ ...handler, fragments: [] }, { ...style, text: () => undefined })),
     size,
-    colours.dim(`${leftOut}--verbose shows both runs in full, and the code.`),
+    colours.dim(`${omission}--verbose shows both runs in full, and the code.`),
   ];
   return [renderDiagramAsText(excerpt, { width, colours }), legend.join("\n")].join("\n\n");
 }

@@ -110,5 +110,5 @@ function describeHistory(diagram: Diagram): readonly string[] {
     });
   const shown = eventsOf(excerptOf(diagram).diagram.rewritten).slice(-LONGEST_HISTORY);
   const omitted = eventsOf(diagram.rewritten).length - shown.length;
-  return omitted === 0 ? shown : [...shown, `(left out: ${String(omitted)} more)`];
+  return omitted === 0 ? shown : [...shown, `(${String(omitted)} more omitted)`];
 }

@@ -84,7 +84,7 @@ export function Timeline({ panel, current, onChoose }: TimelineProps): JSX.Eleme
   );
 }
 
-function useWidth(element: RefObject<HTMLElement>): number {
+function useWidth(element: RefObject<HTMLElement | null>): number {
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
     const observer = new ResizeObserver(() => setWidth(element.current?.clientWidth ?? 0));

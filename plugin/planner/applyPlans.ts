@@ -29,6 +29,8 @@ export interface ApplyOptions {
    * @defaultValue false
    */
   readonly force?: boolean;
+  /** An author will read the refusals. See `blameStrays`. */
+  readonly explains?: boolean;
   /** Decides the partitionings as if these handlers did not exist. Only the diagnostics are then meaningful. */
   readonly ignored?: readonly string[];
 }
@@ -65,7 +67,7 @@ export function applyWrittenPlans(
   written: readonly RequestedPlan[],
   force: boolean,
 ): ReturnType<typeof applyPlans> {
-  const applied = applyPlans(protocol, written, { force });
+  const applied = applyPlans(protocol, written, { force, explains: true });
   if (force || !hasError(applied.diagnostics)) return applied;
   const refusalOf = (plan: RequestedPlan): Diagnostic | undefined =>
     applyPlans(protocol, [plan]).diagnostics.find(({ severity }) => severity === "error");
@@ -89,7 +91,7 @@ function applyPlan(
   protocol: Protocol,
   role: Role,
   plan: RequestedPlan,
-  { force = false, ignored = [] }: ApplyOptions,
+  { force = false, explains = false, ignored = [] }: ApplyOptions,
 ): { readonly role: RewrittenRole; readonly diagnostics: readonly Diagnostic[] } {
   const resolved = resolveMoves(role, plan.components);
   const diagnostics = [
@@ -127,7 +129,9 @@ function applyPlan(
     const considered = { ...draft, handlers: draft.handlers.filter((name) => !ignored.includes(name)) };
     const isUnsettled = draft.isRefused || !draft.isDecided;
     const partitioned =
-      isUnsettled && !force ? NOT_PARTITIONED : partitionComponent(protocol, role, considered, forwards, force);
+      isUnsettled && !force
+        ? NOT_PARTITIONED
+        : partitionComponent(protocol, role, considered, forwards, { force, explains });
     diagnostics.push(...partitioned.diagnostics);
     const { name, handlers, parks, proofs } = draft;
     const component = { role: role.name, name, handlers, forwards, partitioning: partitioned.partitioning };

@@ -168,8 +168,7 @@ function decideCandidate(
   const decided = { ...proved, diagnostics: [...proved.diagnostics, ...crossingSlices(drafts)] };
   const placed = nameForwards(role, drafts).find(({ draft }) => draft.name === request.name);
   const canPartition = (): boolean =>
-    placed !== undefined &&
-    partitionComponent(protocol, role, placed.draft, placed.forwards, false).diagnostics.length === 0;
+    placed !== undefined && partitionComponent(protocol, role, placed.draft, placed.forwards).diagnostics.length === 0;
   return { step, decided, drafts, canPartition };
 }
 

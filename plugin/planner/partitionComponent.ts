@@ -6,6 +6,7 @@ import type { Forward, Partitioning, Proof } from "../model/component.ts";
 import { forwardedColumns } from "../analysis/slicing/forwardedColumns.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
+import { blameStrays } from "../rules/partitioning/blameStrays.ts";
 import type { PartitioningStep } from "../rules/rule.ts";
 import { partitioningRules } from "../rules/rules.ts";
 import { withOtherRefusals } from "./decideStep.ts";
@@ -23,12 +24,18 @@ export interface PartitionedComponent {
 
 export const NOT_PARTITIONED: PartitionedComponent = { partitioning: undefined, proofs: [], diagnostics: [] };
 
+interface PartitionOptions {
+  readonly force?: boolean;
+  /** An author will read the refusals, so finding their cause is worth another analysis. */
+  readonly explains?: boolean;
+}
+
 export function partitionComponent(
   protocol: Protocol,
   role: Role,
   draft: Draft,
   forwards: readonly Forward[],
-  force: boolean,
+  { force = false, explains = false }: PartitionOptions = {},
 ): PartitionedComponent {
   const { request, name, left } = draft;
   if (request?.into === undefined) return NOT_PARTITIONED;
@@ -69,7 +76,8 @@ export function partitionComponent(
     else refusals.push(verdict.refusals);
     if (verdict.isFinal === true) break;
   }
-  const diagnostics = withOtherRefusals(refusals.find((one) => one.length > 0) ?? [], refusals);
+  const closest = refusals.find(({ length }) => length > 0) ?? [];
+  const diagnostics = withOtherRefusals(explains ? blameStrays(step, closest) : closest, refusals);
   return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], diagnostics };
 }
 

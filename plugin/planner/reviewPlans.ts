@@ -130,7 +130,7 @@ function withFurtherBlockers(
       known = blamed.size;
       const ignored = [...blamed.keys()];
       const roles = protocol.roles.map((one) => (one === role ? withoutWritesOf(role, ignored) : one));
-      const { diagnostics } = applyPlans({ ...protocol, roles }, [refused.plan], { ignored });
+      const { diagnostics } = applyPlans({ ...protocol, roles }, [refused.plan], { ignored, explains: true });
       for (const [name, code] of blamedBy(diagnostics)) if (!blamed.has(name)) blamed.set(name, code);
     }
     const further = [...blamed].slice(reported).map(([name, code]) => `\`${name}\` (${code})`);

@@ -55,7 +55,7 @@ export function statementAccessing({ root, effects }: HandlerBody, cell: Cell): 
 }
 
 /** Lists a region, its last child that passes a test, and so on. */
-function pathTo(region: Region, holds: (child: Region) => boolean): readonly Region[] {
+export function pathTo(region: Region, holds: (child: Region) => boolean): readonly Region[] {
   const child = region.children.findLast(holds);
   return [region, ...(child === undefined ? [] : pathTo(child, holds))];
 }

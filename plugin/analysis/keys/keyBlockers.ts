@@ -230,7 +230,7 @@ export function severalKeysBlocker(accesses: readonly StateAccess[]): KeyBlocker
 type KeyKind = "exact" | "derived" | "from-state" | "per-element" | "constant" | "unknown";
 
 /** Classifies the origin of a key. A computed key takes the least routable origin among its inputs. */
-const kindOfKey = memoise((term): KeyKind => {
+export const kindOfKey = memoise((term): KeyKind => {
   if (isColumn(term)) return "exact";
   switch (term.kind) {
     case "literal":

@@ -78,11 +78,13 @@ function mixedDurability(division: Division): readonly DivisionBlocker[] {
   const { fields, observesRestart } = state.role;
   const durable = fields.find(({ name, durable: is }) => is && (replicas.has(name) || isDivided(state, name)));
   if (durable === undefined) return [];
-  const [volatile] = replicated.flatMap((handler) => {
+  const used = replicated.flatMap((handler) => {
     if (isNeverRepeated(division, handler)) return [];
     const cleared = clearedFields(division, handler);
     return volatileFields(division, handler).filter(({ name }) => !cleared.includes(name));
   });
+  // A round may use volatile entries and shares, unless it also uses a volatile replica.
+  const volatile = used.find(({ name }) => replicas.has(name)) ?? used[0];
   if (volatile !== undefined)
     return [{ kind: "mixed-durability", durable: durable.name, volatile: volatile.name, span: volatile.nameSpan }];
   return observesRestart === undefined || observesRestart.isSuspected === true

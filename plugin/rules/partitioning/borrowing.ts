@@ -99,6 +99,7 @@ function attempt(step: PartitioningStep): Omit<Attempt, "isNearMiss"> | undefine
   const lending: Division = { ...division, state, replicated: borrowers.map(({ handler }) => handler), others: [] };
   const starting = findStartingEntries(lending);
   const hidden = refuseHiddenClasses(step, arranged);
+  const unnamed = refuseUnnamed(step, arranged);
   const blockers = [
     ...refuseLoans(step, arranged, rest.outcome),
     ...rest.refusals,
@@ -109,8 +110,9 @@ function attempt(step: PartitioningStep): Omit<Attempt, "isNearMiss"> | undefine
   const anyOrder = [...(replication.anyOrder ?? []), ...arranged.scans.map(({ span }) => span)];
   const byLists = borrowers.flatMap(({ handler, route }) => (route ? [[handler.name, route] as const] : []));
   return {
+    // What prevents a loan is of no use to an author who has not asked for it.
     refusals:
-      blockers.length > 0 ? blockers : [...hidden, ...refuseOrder(step, arranged), ...refuseUnnamed(step, arranged)],
+      blockers.length > 0 && unnamed.length === 0 ? blockers : [...hidden, ...refuseOrder(step, arranged), ...unnamed],
     proof: prove(step, arranged, loans, rest.proof),
     outcome: {
       ...rest.outcome,

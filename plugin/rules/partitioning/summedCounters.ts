@@ -23,7 +23,6 @@
  * changed. The node restarts as a whole, so all volatile shares are lost together.
  */
 import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 import { arrangeLoans, type Arrangement } from "./arrangeLoans.ts";
 import { classify, describeShares, keepsRoutes, keyedPart, mergesOf } from "./borrowing.ts";
@@ -42,9 +41,7 @@ export const summedCounters: PartitioningRule = {
   decide: (step) => {
     const classified = classify(step);
     const arranged = classified && arrangeLoans(step, classified);
-    if (arranged === undefined) return { kind: "refused", refusals: [] };
-    if (!onlyAddsShares(step, arranged))
-      return { kind: "refused", refusals: refuseQueries(step, arranged), nearMiss: true };
+    if (arranged === undefined || !onlyAddsShares(step, arranged)) return { kind: "refused", refusals: [] };
     const rest = partitionAround(step, arranged.division, keyedPart(step, arranged));
     if (rest?.outcome.replication === undefined || !keepsRoutes(arranged, rest.outcome))
       return { kind: "refused", refusals: [] };
@@ -57,20 +54,6 @@ export const summedCounters: PartitioningRule = {
     };
   },
 };
-
-/**
- * Blames the queries that cannot run on each partition, such as an unsorted listing, if only they stand in the way. The
- * other rules would also blame a counter, which is legal as soon as the queries are.
- */
-function refuseQueries(step: PartitioningStep, arranged: Arrangement): readonly Diagnostic[] {
-  const isQuery = ({ handler, escalates }: Arrangement["borrowers"][number]): boolean =>
-    !escalates && inferFootprint(step.role, handler).accesses.every(({ write }) => write === undefined);
-  if (!arranged.borrowers.every(isQuery)) return [];
-  const replicated = [...arranged.division.replicated, ...arranged.borrowers.map(({ handler }) => handler)];
-  const inPlace = { ...arranged, borrowers: [], division: { ...arranged.division, replicated } };
-  if (!onlyAddsShares(step, inPlace)) return [];
-  return partitionAround(step, inPlace.division, keyedPart(step, inPlace))?.refusals ?? [];
-}
 
 /** Tests whether a round uses shares, and nothing needs a loan. */
 function onlyAddsShares({ role }: PartitioningStep, { borrowers, indexes, merges, division }: Arrangement): boolean {

@@ -27,7 +27,7 @@ it("names a legal key, offers it, and marks both the call site and the plan", ()
   expect(diagnostics).toMatchObject([{ code: "RVN304" }]);
   const [refusal] = diagnostics;
   expect(refusal?.help).toMatch(/^partition with `by: "key"`, which is legal\./);
-  expect(refusal?.related[0]).toMatchObject({ message: "`add` reaches that code from here", span: { line: 6 } });
+  expect(refusal?.related[0]).toMatchObject({ message: "the key comes from here", span: { line: 6 } });
   expect(refusal?.fixes.map(({ title }) => title)).toEqual([
     'Partition with `by: "key"`',
     "Leave `main` unpartitioned",
@@ -69,10 +69,7 @@ it("marks the read from which a key comes", () => {
   @On() credit(m: { key: string }): void { const owner = this.owners.get(m.key);
     if (owner !== undefined) this.raise(owner); }`;
   const [refusal] = check(members, '{ main: { by: "key", into: 2 } }').diagnostics;
-  expect(refusal?.related).toContainEqual({
-    message: "the key is read here",
-    span: expect.objectContaining({ line: 15 }) as unknown,
-  });
+  expect(refusal).toMatchObject({ step: 1, span: { line: 15 } });
 });
 
 it("does not blame the reader of a field that only the refused handler writes", () => {

@@ -2,14 +2,13 @@
 import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import { findRoutingProblem, isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
-import type { Related } from "../../../diagnostics/diagnostic.ts";
 import { findColumn, findHandler, type Handler } from "../../../model/protocol.ts";
-import type { Span } from "../../../model/span.ts";
 import { cellsRead, subterms, termsWithin, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
-import { columnsBehind, relatedAt } from "../../wording.ts";
+import { columnsBehind, relatedAt, verbOf } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
 import { isQuotable, quoteKey, requestsTuple, type Refusal } from "./refusal.ts";
+import { withSharing } from "./sharedValues.ts";
 
 type ComputedKey = Extract<Blocker, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
 
@@ -64,7 +63,6 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
       }
       return {
         ...common,
-        related: [...readOfKey(handler, key, access.span), ...related],
         code: "RVN305",
         summary: `\`${name}\` reads a key of \`${field}\` from state`,
         label: "this key comes from state, not from the message",
@@ -99,16 +97,17 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
           help: "write `Object.hasOwn(record, key)`, which no entry can hide.",
         };
       }
-      return {
-        ...common,
+      return withSharing(step, access, (blamed, reader) => ({
+        route,
+        span: blamed.span,
         code: "RVN301",
         summary: `all messages share one entry of \`${field}\``,
-        label: "this key does not depend on the message",
+        label: `\`${blamed.handler}\` ${verbOf(blamed)} an entry whose key does not depend on the message`,
         scenario: [
-          `each partition would have its own version of this entry. After a message changes it on partition 0, \`${name}\` on partition 1 would still see the old value.`,
+          `each partition would have its own version of this entry. After a message changes it on partition 0, \`${reader}\` on partition 1 would still see the old value.`,
         ],
         help: "key the entry by a column of the message.",
-      };
+      }));
     case "unknown":
       return {
         ...common,
@@ -119,15 +118,6 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
         help: "use a column of the message directly as the key.",
       };
   }
-}
-
-/** Points at the read that yields a key, unless the refused access is on the same line. */
-function readOfKey(handler: Handler | undefined, key: Term, use: Span): readonly Related[] {
-  const [cell] = cellsRead(key);
-  const read = handler?.body?.reads.find((one) => one.cell === cell);
-  return read === undefined || (read.span.file === use.file && read.span.line === use.line)
-    ? []
-    : [{ message: "the key is read here", span: read.span }];
 }
 
 /** The planner adds the computed key itself to the help, if it is legal. */

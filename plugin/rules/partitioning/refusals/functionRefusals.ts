@@ -31,7 +31,10 @@ export function explainComposite(
     span: built ?? access.span,
     ...(built &&
       !contains(access.span, built) && {
-        related: [{ message: `\`${access.handler}\` uses the key here`, span: access.span }],
+        path: [
+          { what: "this builds the key", span: built },
+          { what: `\`${access.handler}\` uses the key here`, span: access.span },
+        ],
       }),
     label: `${quoteKey(route)} cannot be recovered from ${isQuotable(key) ? `the key ${quoteKey(key)}` : "this key"}`,
     scenario: [

@@ -5,6 +5,7 @@ import { accessesBy, inferFootprint, type StateAccess } from "../../../analysis/
 import { statementAccessing } from "../../../analysis/footprints/origins.ts";
 import { MIN_BITS, type DrawBlocker } from "../../../analysis/keys/drawnKeys.ts";
 import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
+import { traceKey } from "../../../analysis/keys/traceKey.ts";
 import { shapeAt } from "../../../analysis/monotonicity/terms/locations.ts";
 import { isEmpty } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -40,12 +41,33 @@ import {
 } from "./functionRefusals.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
 import { quoteKey, refuse, type Refusal } from "./refusal.ts";
+import { withSharing } from "./sharedValues.ts";
 
 export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
   const access = "access" in blocker ? blocker.access : undefined;
   if (access?.isDrawn === true) return refuse(step, explainInitialInput(access));
   const alias = access && aliasBehind(step.role, access);
-  return refuse(step, alias === undefined ? explain(step, blocker) : explainAlias(step.role, alias));
+  return refuse(
+    step,
+    alias === undefined ? withPathOfKey(step, blocker, explain(step, blocker)) : explainAlias(step.role, alias),
+  );
+}
+
+/** The blockers for which the code that yields the key must change, and not the access. */
+const LOST_KEYS: ReadonlySet<Blocker["kind"]> = new Set(["derived", "from-state", "unknown", "other-function"]);
+
+/** Shows how the key of a refused access has reached it, and marks the place where the key of the message is lost. */
+function withPathOfKey({ role }: PartitioningStep, blocker: Blocker, refusal: Refusal): Refusal {
+  if (!("access" in blocker && "key" in blocker) || blocker.kind === "column") return refusal;
+  const { access, key } = blocker;
+  const body = findHandler(role, access.handler)?.body;
+  const isAtAccess = refusal.path === undefined && isSameSpan(refusal.span, access.span);
+  const steps = body !== undefined && isAtAccess ? traceKey(body, access, key) : [];
+  const [origin] = steps;
+  if (origin === undefined) return refusal;
+  const use = { what: `this uses it as a key of \`${access.cell.field}\``, span: access.span };
+  if (LOST_KEYS.has(blocker.kind)) return { ...refusal, span: origin.span, path: [...steps, use] };
+  return { ...refusal, path: [{ what: "the key comes from here", span: origin.span }, ...steps.slice(1), use] };
 }
 
 /**
@@ -266,7 +288,13 @@ function explainDrawn({ access, reason }: DrawBlocker): Refusal {
   };
 }
 
-function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusal {
+function explainKeyless(step: PartitioningStep, access: StateAccess): Refusal {
+  const explainAt = (blamed: StateAccess, reader: string): Refusal => explainSharedField(step, blamed, reader);
+  // An access to an entry lacks a key only because its message has no column to route by.
+  return access.cell.keys.some(isKeyTerm) ? explainAt(access, access.handler) : withSharing(step, access, explainAt);
+}
+
+export function explainSharedField({ role }: PartitioningStep, access: StateAccess, reader: string): Refusal {
   const { field } = access.cell;
   const kind = shapeOf(role, field)?.kind;
   const counts = (key: Term): boolean => {
@@ -295,20 +323,33 @@ function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusa
     span: access.span,
     label: `\`${access.handler}\` ${verbOf(access)} \`${field}\`, which all keys share`,
     scenario: [
-      `each partition would have its own \`${field}\`. After a message changes it on partition 0, \`${access.handler}\` on partition 1 would still see the old value.`,
+      `each partition would have its own \`${field}\`. After a message changes it on partition 0, \`${reader}\` on partition 1 would still see the old value.`,
     ],
     help: `${isCounter ? "if the keys only have to be unique, draw them with `randomUUID()`" : byKey}.`,
   };
 }
 
+/** Finds the record of the second path that the object of an access may have. */
+function aliasAt(role: Role, access: StateAccess): OpaqueConstruct | undefined {
+  const isHere = ({ why, span }: OpaqueConstruct): boolean => hasKind(why, "aliased") && isSameSpan(span, access.span);
+  return findHandler(role, access.handler)?.body?.inexact.find(isHere);
+}
+
+/**
+ * Tests whether a second path is the best explanation of an access. The results of an isolated entry and the bytes of a
+ * typed array count as shared too, but have advice of their own.
+ */
+export function isDueToAlias(role: Role, access: StateAccess): boolean {
+  const hasOwnFix = ({ why }: OpaqueConstruct): boolean =>
+    reasonParts(why).kind === undefined && reasonParts(why).fix !== undefined;
+  const constructs = findHandler(role, access.handler)?.body?.inexact ?? [];
+  return role.isolated === undefined && aliasAt(role, access) !== undefined && !constructs.some(hasOwnFix);
+}
+
 /** Explains an access that counts against a whole field, because its object may have a second path. */
 export function explainAlias(role: Role, access: StateAccess): Refusal {
   const { field } = access.cell;
-  const isHere = ({ why, span }: OpaqueConstruct): boolean => hasKind(why, "aliased") && isSameSpan(span, access.span);
-  const construct = findHandler(role, access.handler)?.body?.inexact.find(isHere) ?? {
-    why: ALIASED,
-    span: access.span,
-  };
+  const construct = aliasAt(role, access) ?? { why: ALIASED, span: access.span };
   const { fix, ...place } = explainOpaque(
     construct,
     "this object is mutable, and may be stored in more than one place",

@@ -15,10 +15,16 @@ import { mayPause } from "../../../model/requestedPlan.ts";
 import { orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import type { Arrangement } from "../arrangeLoans.ts";
+import { explainAlias, isDueToAlias } from "./keyRefusals.ts";
 import { refuse, type Refusal } from "./refusal.ts";
 import { describeSortBlocker } from "./replicationRefusals.ts";
+import { withVolatileWrite } from "./sharedValues.ts";
 
-type Blocker = Pick<Refusal, "span" | "label" | "help"> & { readonly because: string };
+type Blocker = Pick<Refusal, "span" | "label" | "help" | "path"> & {
+  readonly because: string;
+  /** The field whose declaration is marked. */
+  readonly volatile?: string;
+};
 
 /** Returns the first blocker of each borrower. */
 export function refuseLoans(step: PartitioningStep, arranged: Arrangement, keyed: Partitioning): readonly Diagnostic[] {
@@ -53,7 +59,8 @@ export function refuseHiddenClasses(step: PartitioningStep, { borrowers }: Arran
 
 function refuseLoan(step: PartitioningStep, { name }: Handler, blocker: Blocker): Diagnostic {
   const summary = `\`${name}\` cannot borrow the state that it needs`;
-  return refuse(step, { ...blocker, code: "RVN360", summary, scenario: [blocker.because] });
+  const refusal: Refusal = { ...blocker, code: "RVN360", summary, scenario: [blocker.because] };
+  return refuse(step, blocker.volatile === undefined ? refusal : withVolatileWrite(step, blocker.volatile, refusal));
 }
 
 /** Finds a use of an isolated entry, or of the field that holds it, which a loan would copy. */
@@ -123,14 +130,16 @@ function findAlias({ role }: PartitioningStep, arranged: Arrangement, handler: H
   const found = [...arranged.undivided].some(isAliased)
     ? accesses.find(({ write }) => write !== undefined)
     : accesses.find((access) => !hasOneKey && storesObject(access));
-  return (
-    found && {
-      span: found.span,
-      label: `a mutable object in \`${found.cell.field}\` may be reachable in two ways`,
-      because: "two partitions would each get a copy of the object, and a later change would reach only one.",
-      help: "store a copy of the object, or its key.",
-    }
-  );
+  if (found === undefined) return undefined;
+  const because = "two partitions would each get a copy of the object, and a later change would reach only one.";
+  const uses = [handler, ...arranged.handlers].flatMap((user) => inferFootprint(role, user).accesses);
+  const use = uses.find((access) => access.cell.field === found.cell.field && isDueToAlias(role, access));
+  if (use !== undefined) {
+    const { span, label, help, path = [] } = explainAlias(role, use);
+    return { span, label, help, path, because };
+  }
+  const label = `a mutable object in \`${found.cell.field}\` may be reachable in two ways`;
+  return { span: found.span, label, because, help: "store a copy of the object, or its key." };
 }
 
 /** A partition refills its collection when a loan replaces it, which a continuation that holds it would notice. */
@@ -160,6 +169,7 @@ function findMixedDurability({ role }: PartitioningStep, { handlers }: Arrangeme
   if (volatile === undefined || !fields.some(({ durable }) => durable)) return undefined;
   return {
     span: volatile.nameSpan,
+    volatile: volatile.name,
     label: "this field is volatile, whereas others are durable",
     because: "a loan that is repeated after a crash could restore what the original has lost.",
     help: "make all of this state durable, or all of it volatile.",

@@ -15,10 +15,11 @@ import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { findHandler, shapeOf, type Handler } from "../../../model/protocol.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import type { SealBlocker } from "../sealing.ts";
-import { explainAlias, explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts";
+import { explainAlias, explainInitialInput, isDueToAlias, refuseOpaquePartitioning } from "./keyRefusals.ts";
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
 import { describeInitialEntries, labelThrow, refuse, type Refusal } from "./refusal.ts";
+import { withSharing, withVolatileWrite } from "./sharedValues.ts";
 import type { Inexact } from "../../../model/exact.ts";
 import { isSameSpan } from "../../../model/span.ts";
 import { verbOf } from "../../wording.ts";
@@ -28,12 +29,24 @@ export function refuseReplication(step: PartitioningStep, division: Division, bl
   if (reason.kind === "opaque") return refuseUnclearReplication(step, division, { why: reason.why, span, handler });
   if (reason.kind === "per-entry") {
     const isPeriodic = findHandler(step.role, handler)?.trigger.kind === "every";
-    return refuse(step, explainRecovery({ kind: "recovery", handler, span, reason: reason.problem }, isPeriodic));
+    const refusal = explainRecovery({ kind: "recovery", handler, span, reason: reason.problem }, isPeriodic);
+    return refuse(step, withReplicaWrite(step, division, handler, refusal));
   }
-  return refuse(step, {
-    ...(explainArray(division, blocker) ?? explainReplication(step, division, handler, reason)),
-    span,
-  });
+  const refusal = { ...(explainArray(division, blocker) ?? explainReplication(step, division, handler, reason)), span };
+  if (reason.kind !== "keyed") return refuse(step, withReplicaWrite(step, division, handler, refusal));
+  return refuse(
+    step,
+    reason.write === undefined ? refusal : withSharing(step, reason.write, () => refusal, { isCause: true }),
+  );
+}
+
+/** Begins the path of a refusal at the write that makes its handler run on every partition, if there is one. */
+function withReplicaWrite({ role }: PartitioningStep, { replicas }: Division, name: string, refusal: Refusal): Refusal {
+  const write = accessesBy(role, name).find(({ cell, write: by }) => by !== undefined && replicas.has(cell.field));
+  if (write === undefined) return refusal;
+  const what = `this writes \`${write.cell.field}\`, which has no key, so \`${name}\` must run on every partition`;
+  const { path = [], label, span } = refusal;
+  return { ...refusal, path: [{ what, span: write.span }, ...(path.length > 0 ? path : [{ what: label, span }])] };
 }
 
 /** No loop, list or count over an array can be divided among partitions, so the help for maps would not apply. */
@@ -88,16 +101,22 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
   if (handler === undefined || access === undefined || inferFootprint(role, handler).opaque.length > 0)
     return refuseOpaquePartitioning(step, unclear);
   if (access.isDrawn === true) return refuse(step, explainInitialInput(access));
-  if (access.isAliased === true) return refuse(step, explainAlias(role, access));
+  const atUnclear = accessesBy(role, unclear.handler).filter(({ span }) => isSameSpan(span, unclear.span));
+  const aliased = [access, ...atUnclear].find((use) => isDueToAlias(role, use));
+  if (aliased !== undefined) return refuse(step, explainAlias(role, aliased));
   const { field } = access.cell;
   const { kind, what, fix } = reasonParts(unclear.why);
   const isReplica = division.replicas.has(field);
+  const label = `this would make \`${access.handler}\` run on every partition`;
   return refuse(step, {
     code: isReplica ? "RVN301" : "RVN302",
     summary: isReplica ? `\`${field}\` has no key` : `\`${access.handler}\` ${verbOf(access)} all of \`${field}\``,
     span: access.span,
-    label: `this would make \`${access.handler}\` run on every partition`,
-    path: explainOpaque(unclear, `Riven cannot analyse this part of \`${handler.name}\` exactly`).path,
+    label,
+    path: [
+      { what: label, span: access.span },
+      ...explainOpaque(unclear, `Riven cannot analyse this part of \`${handler.name}\` exactly`).path,
+    ],
     scenario: [
       access.handler === handler.name
         ? `running a handler on every partition requires an exact analysis, but that code has ${what}.`
@@ -108,7 +127,9 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
 }
 
 export function refuseDivision(step: PartitioningStep, division: Division, blocker: DivisionBlocker): Diagnostic {
-  return refuse(step, { ...explainDivision(step, division, blocker), span: blocker.span });
+  const refusal = { ...explainDivision(step, division, blocker), span: blocker.span };
+  if (blocker.kind === "mixed-durability") return refuse(step, withVolatileWrite(step, blocker.volatile, refusal));
+  return refuse(step, "handler" in blocker ? withReplicaWrite(step, division, blocker.handler.name, refusal) : refusal);
 }
 
 const COMBINATIONS = {

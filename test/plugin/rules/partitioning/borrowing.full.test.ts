@@ -281,7 +281,7 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
 });
 
 it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
-  ["a loan that the plan does not name", ACCEPTOR, "`accept` needs a loan", borrows('"lastSlot"')],
+  ["a loan that the plan does not name", ACCEPTOR, "`accept` writes `promised`", borrows('"lastSlot"')],
   [
     "a sum of fractions",
     ACCEPTOR,
@@ -300,7 +300,7 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
   [
     "an addition that waits",
     TOTALS,
-    "`run` cannot borrow",
+    "`committed` has no key",
     ["this.committed++", "this.committed += (await commit) ? 1 : 0"],
   ],
   [
@@ -313,7 +313,7 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
   [
     "a sum in a record that may copy another",
     TOTALS,
-    "`run` cannot borrow",
+    "`run` writes",
     ...SUMS_IN_A_RECORD,
     [COUNT, 'this.stats[state] = this.stats[m.stamp > 0 ? "committed" : "aborted"] + 1;'],
   ],
@@ -337,10 +337,10 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
   [
     "a share that a keyed handler reads",
     TOTALS,
-    "`run` cannot borrow",
+    "`run` writes",
     ["return state;", "return state + String(this.committed);"],
   ],
-  ["a share of fractions", TOTALS, "`run` cannot borrow", ["this.committed++", "this.committed += m.cents"]],
+  ["a share of fractions", TOTALS, "small integer", ["this.committed++", "this.committed += m.cents"]],
   [
     "a collection that a continuation may hold",
     TOTALS,
@@ -348,7 +348,7 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
     ["readonly transactions", "transactions"],
     member("@On() reset(): void { this.transactions = new Map(); this.aborted = 1; }"),
   ],
-  ["a generation in two fields", GOSSIP, "two ways", ["this.young = new Map();", "if (this.old.size > 1) $&"]],
+  ["a generation in two fields", GOSSIP, "the same object", ["this.young = new Map();", "if (this.old.size > 1) $&"]],
   [
     "an index whose groups are counted",
     LOCKS,
@@ -378,7 +378,7 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
   [
     "one object under two keys",
     BROKER,
-    "two ways",
+    "the same object",
     member(
       "@Ask() link(m: { a: { topic: string }; b: { topic: string } }): void { this.topics.set(m.b.topic, this.open(m.a.topic)); }",
     ),
@@ -392,7 +392,7 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
 
 it.each<[title: string, codes: string[], ...edits: Edit[]]>([
   ["both loans", []],
-  ["one of two loans", ["RVN360"], borrows('"accept"')],
+  ["one of two loans", ["RVN302"], borrows('"accept"')],
   ["an unknown handler", ["RVN450"], borrows('"acept"')],
   ["no loan", ["RVN330", "RVN302"], WITHOUT_LOANS],
 ])("reports for a plan that names %s the codes %j", (_, codes, ...edits) => {

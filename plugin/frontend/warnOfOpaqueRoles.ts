@@ -21,8 +21,8 @@ export function warnOfOpaqueRoles(
   withOnlyFront: readonly string[],
 ): readonly Diagnostic[] {
   const reaches = violations.flatMap((violation) => reachOf(violation) ?? []);
-  // A field that holds a package's object (RVN122) makes each of its uses opaque, wherever that is.
-  if (reaches.includes("uses")) return [];
+  // A field that holds a package's object makes the code opaque that creates or uses it, wherever that is.
+  if (violations.some(({ code }) => code === "RVN122")) return [];
   // A skipped role may change whatever it shares with the others, which makes those opaque too.
   if (reaches.includes("everything") || roles.some(({ isSkipped }) => isSkipped)) return [];
   const mayBeConsequence = reaches.some((reach) => reach !== "itself");

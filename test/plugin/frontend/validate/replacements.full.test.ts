@@ -11,6 +11,12 @@ it.each([
   expect(diagnostics.map((one) => one.help)).toEqual([expect.stringContaining(help)]);
 });
 
+it("reports a field that holds a package's object once, and not again where a handler uses it", () => {
+  const top = 'import { AsyncLocalStorage } from "node:async_hooks";';
+  const fields = "private readonly stores = new Map<string, AsyncLocalStorage<number>>();";
+  expect(codesOf({ top, fields, body: "this.stores.set(m.k, new AsyncLocalStorage());" })).toEqual(["RVN122"]);
+});
+
 describe.each([true, false])("opaque code (with a plan: %p)", (hasPlan) => {
   it("is reported together with an unrelated error", () => {
     const top = 'import { v4 } from "uuid"; import { readFileSync } from "node:fs";';

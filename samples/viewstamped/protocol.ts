@@ -1,4 +1,5 @@
 // Viewstamped Replication (Liskov and Cowling, 2012): normal operation, view change and state transfer.
+// oxlint-disable typescript/no-non-null-assertion -- the paper's invariants guarantee these entries
 import { Every, On, peers, type Ref, Role, self } from "riven";
 
 export type Op = { type: "put"; key: string; value: string } | { type: "get"; key: string };

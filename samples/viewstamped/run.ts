@@ -11,7 +11,7 @@ class Writer extends Client {
     const key = `k${Math.floor(Math.random() * 1000)}`;
     const ids = [...this.replicas.ids].sort();
     this.replicas
-      .at(ids[this.view % ids.length]!)
+      .at(ids[this.view % ids.length] ?? "")
       .request({ request: n + 1, op: n % 2 ? { type: "get", key } : { type: "put", key, value: `v${n}` } });
     return String(n + 1);
   }

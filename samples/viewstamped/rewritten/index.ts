@@ -23,11 +23,11 @@ const rewritten: RewrittenSystem = {
     stack: new Error().stack,
     digests: {
       "samples/viewstamped/riven.plan.ts": "df63741b2beeb717",
-      "samples/viewstamped/protocol.ts": "1f2fb87dc70f32fb",
+      "samples/viewstamped/protocol.ts": "282c41551277985a",
     },
   },
 };
 
 export { schema };
 export default rewritten;
-// riven checksum c14b9492
+// riven checksum 39254c2c

@@ -1,4 +1,6 @@
 /** A diagnostic about unsupported code says what to write instead. */
+import { compileProject } from "../../../../plugin/pipeline.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { checkFixture } from "../../../support/fixtures.ts";
 import { codesOf, COUNT, diagnosticsOf, filesOf, returning, type Service } from "../../../support/keyedService.ts";
 
@@ -12,9 +14,13 @@ it.each([
 });
 
 it("reports a field that holds a package's object once, and not again where a handler uses it", () => {
-  const top = 'import { AsyncLocalStorage } from "node:async_hooks";';
-  const fields = "private readonly stores = new Map<string, AsyncLocalStorage<number>>();";
-  expect(codesOf({ top, fields, body: "this.stores.set(m.k, new AsyncLocalStorage());" })).toEqual(["RVN122"]);
+  const top = 'import { Index } from "search";';
+  const fields = "private readonly indexes = new Map<string, Index>();";
+  const files = {
+    ...filesOf({ top, fields, body: "this.indexes.set(m.k, new Index()); return 0;" }),
+    "search.d.ts": 'declare module "search" { export class Index { add(text: string): void } }',
+  };
+  expect(compileProject(openInMemory(files)).diagnostics.map(({ code }) => code)).toEqual(["RVN122"]);
 });
 
 describe.each([true, false])("opaque code (with a plan: %p)", (hasPlan) => {

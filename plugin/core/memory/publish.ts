@@ -167,7 +167,7 @@ function visit(outer: Walk, given: Value, path: readonly Term[] | undefined): Ty
     const type = visitData(walk, objects === undefined ? value : { ...value, objects }, path);
     // A foreign value has a more specific reason of its own.
     const isKnown = unknown.length === 0 || isNoted || type.objects.some(({ kind }) => kind === "foreign");
-    return isKnown ? type : union(unstable(run), { bits: 0, objects: type.objects });
+    return isKnown ? type : union(unstable(run, unknown[0]), { bits: 0, objects: type.objects });
   }
   if (value.size === 0)
     return leavesOf(run.terms, value)
@@ -177,8 +177,9 @@ function visit(outer: Walk, given: Value, path: readonly Term[] | undefined): Ty
   return sides.reduce(union);
 }
 
-function unstable(run: Activation): Type {
-  return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
+/** A constructor's values are stored once it has returned, so only the term still knows where one came from. */
+function unstable(run: Activation, source: Term | undefined): Type {
+  return run.foreign({ why: UNSTABLE, span: source?.kind === "opaque" ? source.span : run.span, reported: false });
 }
 
 /** Any activation may find what the heap holds, and its own sender may be another node. */

@@ -49,7 +49,7 @@ describe("a stored value of the type `any`", () => {
       @Ask() put(m: { id: string; key: string }): void { (this.tables[m.id] ??= {})[m.key] = 1; }`;
     const { errors } = checkFixture(serverFixture(members("seed<T>(m: { id: string; rows: T })"), BY_ID));
     expect(errors).toMatchObject([{ code: "RVN315", label: expect.stringContaining("a type parameter") as string }]);
-    expect(errors[0]?.related[0]?.span.line).toBe((errors[0]?.span.line ?? 0) - 1);
+    expect(errors[0]?.related[0]?.span.line).toBe((errors[0]?.span.line ?? 0) + 1);
     expect(codesOf(members("seed(m: { id: string; rows: Record<string, number> })"), BY_ID)).toEqual([]);
   });
 

@@ -11,7 +11,7 @@
  * - The moved code cannot throw, and sends to no `@Fifo` handler.
  *
  * Co-hashing: `broadcaster` has no mutable state, so any routing key is safe: `sendP2aOnP1b` is routed by
- * `ballot`; `sendP2aOnRequest` is routed by `sequence`.
+ * `from.id`; `sendP2aOnRequest` is routed by `sequence`.
  */
 import { peers } from "riven";
 import { Acceptor, type Command } from "../protocol.ts";
@@ -20,9 +20,7 @@ export class ProposerBroadcaster {
   private readonly acceptors = peers(() => Acceptor);
 
   /** Continues `ProposerMain.p1b`. */
-  sendP2aOnP1b(
-    { proposal }: { m: { ballot: number }; proposal: { slot: number; ballot: number; value: Command | null } },
-  ): void {
+  sendP2aOnP1b({ proposal }: { proposal: { slot: number; ballot: number; value: Command | null } }): void {
     for (const acceptor of this.acceptors) acceptor.p2a(proposal);
   }
 
@@ -36,5 +34,5 @@ export class ProposerBroadcaster {
     for (const acceptor of this.acceptors) acceptor.p2a(proposal);
   }
 }
-// riven checksum 85627116
+// riven checksum e9211d5e
 //# sourceMappingURL=proposer.broadcaster.ts.map

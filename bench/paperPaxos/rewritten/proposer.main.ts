@@ -47,7 +47,7 @@ export class ProposerMain {
     for (const slot of this.recovered.keys()) this.next = Math.max(this.next, slot + 1);
     for (let slot = 0; slot < this.next; slot++) {
       const proposal = { slot, ballot: this.ballot, value: this.recovered.get(slot)?.value ?? null };
-      this.broadcaster.sendP2aOnP1b({ m: { ballot: m.ballot }, proposal });
+      this.broadcaster.sendP2aOnP1b({ proposal });
     }
   }
 
@@ -64,5 +64,5 @@ export class ProposerMain {
     if (m.promised > this.highest) this.highest = m.promised;
   }
 }
-// riven checksum a5bc809e
+// riven checksum 9efe4cd4
 //# sourceMappingURL=proposer.main.ts.map

@@ -37,8 +37,8 @@ export const routing: RoutingTable = {
         },
         sendP2aOnP1b: {
           component: "broadcaster",
-          key: (f: { m: { ballot: number } }) => f.m.ballot,
-          by: "m.ballot",
+          key: (_: unknown, from: { id: string }) => from.id,
+          by: "from.id",
           internal: true,
         },
         sendP2aOnRequest: {
@@ -87,4 +87,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum ec608b9e
+// riven checksum e095b6c4

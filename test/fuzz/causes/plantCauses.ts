@@ -13,6 +13,7 @@ const HELP = `Plants obstacles in accepted protocols, one at a time, and checks 
   npm run test:nightly -- causes --count 50 --seed 7 [folder...]
 
   --count <n>      refusals to collect of each kind (default: 50)
+  --seconds <n>    time after which no further protocol is opened (default: 1200)
   --kind <kind>    only ${KINDS.join(", ")}; may be repeated
   --seed <n>       seed of the first obstacle; later ones use consecutive seeds (default: random)
   --replay <id>    plant the obstacle that a miss names, and print its errors; may be repeated
@@ -26,8 +27,6 @@ Exit code: 0 if ${String(GOAL * 100)} % of the first errors mark the line or hav
 
 /** A protocol is opened once for this many obstacles of each kind. */
 const PER_SUBJECT = 2;
-/** Ends the search if the given folders have no place for some kind. */
-const MAX_SEEDS_PER_REFUSAL = 50;
 
 type Trial = { readonly kind: Kind; readonly outcome: Outcome };
 
@@ -36,6 +35,7 @@ function main(): number {
     allowPositionals: true,
     options: {
       count: { type: "string", default: "50" },
+      seconds: { type: "string", default: "1200" },
       kind: { type: "string", multiple: true, default: [...KINDS] },
       seed: { type: "string", default: String(Date.now() % 1_000_000) },
       replay: { type: "string", multiple: true, default: [] },
@@ -43,9 +43,9 @@ function main(): number {
       help: { type: "boolean", default: false },
     },
   });
-  const [count, first] = [Number(values.count), Number(values.seed)];
+  const [count, seconds, first] = [Number(values.count), Number(values.seconds), Number(values.seed)];
   const kinds = KINDS.filter((kind) => values.kind.includes(kind));
-  if (values.help || ![count, first].every(Number.isSafeInteger) || kinds.length !== values.kind.length) {
+  if (values.help || ![count, seconds, first].every(Number.isSafeInteger) || kinds.length !== values.kind.length) {
     print(HELP);
     return values.help ? 0 : 2;
   }
@@ -54,8 +54,8 @@ function main(): number {
   const groups = positionals.length > 0 ? positionals.map(subjectsWithin) : listSubjects();
   const trials: Trial[] = [];
   const isOpen = (kind: Kind): boolean => refusalsOf(trials, [kind]).length < count;
-  const last = first + count * MAX_SEEDS_PER_REFUSAL;
-  for (let start = first; kinds.some(isOpen) && start < last; start += PER_SUBJECT) {
+  const until = performance.now() + seconds * 1000;
+  for (let start = first; kinds.some(isOpen) && performance.now() < until; start += PER_SUBJECT) {
     const random = new Random(-start);
     const folder = random.pick(random.pick(groups));
     const subject = openSubject(folder);

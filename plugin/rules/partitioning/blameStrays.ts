@@ -33,6 +33,14 @@ const LACKS_KEY: ReadonlySet<Diagnostic["code"]> = new Set(["RVN301", "RVN302", 
 
 /** Returns the refusals of a step, or those of its stray accesses if the former blame something else. */
 export function blameStrays(step: PartitioningStep, refusals: readonly Diagnostic[]): readonly Diagnostic[] {
+  // Opaque code rules out every loan, so the accesses that would have borrowed are not to blame.
+  const isOpaque = step.role.handlers.some(
+    (handler) => step.handlers.includes(handler.name) && inferFootprint(step.role, handler).opaque.length > 0,
+  );
+  if (isOpaque && refusals.some(({ code }) => LACKS_KEY.has(code))) {
+    const decided = partitionByKeys(step, borrowing.name, undefined);
+    return decided.kind === "refused" ? decided.refusals : refusals;
+  }
   const classified = borrowing.concerns({ ...step, borrows: [] }) ? classify(step) : undefined;
   if (classified === undefined) return refusals;
   const arranged = arrangeLoans(step, classified);

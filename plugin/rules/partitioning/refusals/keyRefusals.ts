@@ -342,7 +342,8 @@ function aliasAt(role: Role, access: StateAccess): OpaqueConstruct | undefined {
 export function isDueToAlias(role: Role, access: StateAccess): boolean {
   const hasOwnFix = ({ why }: OpaqueConstruct): boolean =>
     reasonParts(why).kind === undefined && reasonParts(why).fix !== undefined;
-  const constructs = findHandler(role, access.handler)?.body?.inexact ?? [];
+  const { inexact = [], sequence } = findHandler(role, access.handler)?.body ?? {};
+  const constructs = [...inexact, ...(sequence?.inexact ?? [])];
   return role.isolated === undefined && aliasAt(role, access) !== undefined && !constructs.some(hasOwnFix);
 }
 

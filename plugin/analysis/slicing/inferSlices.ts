@@ -13,6 +13,7 @@
 import type { Exact } from "../../model/exact.ts";
 import type { Access, Region } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import { hasKind } from "../../model/reason.ts";
 import { contains } from "../../model/span.ts";
 import { printTerm } from "../../model/printTerm.ts";
 import { cellsRead } from "../../model/term.ts";
@@ -253,9 +254,16 @@ function isRoutable(context: SliceContext, region: Region): boolean {
 
 /**
  * Replaces a consequence with its cause. A name that is bound to moved state must move together with its uses, so the
- * cause is whatever keeps those statements from moving, unless that is an effect between them that stays.
+ * cause is whatever keeps those statements from moving, unless that is an effect between them that stays. Likewise,
+ * `if (this.answered.has(m.id)) return;` must move together with the statements that it skips.
  */
 function causeOf(context: SliceContext, sequence: Sequence, at: number, blocker: SliceBlocker): SliceBlocker {
+  if (blocker.kind === "exits" && sequence[at]?.exits === true) {
+    const summarised = sequence.slice(at).find(({ inexact }) => inexact !== undefined);
+    const construct = summarised?.inexact;
+    const isAliased = summarised !== undefined && construct !== undefined && hasKind(construct.why, "aliased");
+    return isAliased ? { kind: "inexact", construct, region: summarised } : blocker;
+  }
   if (blocker.kind !== "owned-name") return blocker;
   const isOuter = sequence[at]?.uses.some(({ name }) => name === blocker.name) === true;
   const first = isOuter ? sequence.findIndex((one) => namesDeclaredAt(one).includes(blocker.name)) : at;

@@ -150,8 +150,13 @@ function sourceOf({ place, objects, term }: Data): Store["source"] {
   return objects.every(({ flags }) => flags.has("cloned")) ? "clone" : "unknown";
 }
 
-function visit(outer: Walk, given: Value, path: readonly Term[] | undefined): Type {
-  const walk = given.site === undefined ? outer : { ...outer, site: given.site, isInside: false };
+function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Type {
+  return visitCases(given.site === undefined ? walk : { ...walk, site: given.site, isInside: false }, given, path);
+}
+
+/** The alternatives of a choice keep the site of the whole: `this.last = list` stores it, wherever `list` was made. */
+function visitCases(walk: Walk, given: Value, path: readonly Term[] | undefined): Type {
+  const visitCase = walk.site === undefined || walk.isInside === true ? visit : visitCases;
   const { run } = walk;
   const value = given.kind === "data" && given.bits & ABSENT ? given : run.refine(given);
   const isInitial = run.phase !== "handler";
@@ -171,9 +176,11 @@ function visit(outer: Walk, given: Value, path: readonly Term[] | undefined): Ty
   }
   if (value.size === 0)
     return leavesOf(run.terms, value)
-      .map((leaf) => visit(walk, leaf, path))
+      .map((leaf) => visitCase(walk, leaf, path))
       .reduce(union);
-  const sides = [value.yes, value.no].map((side, i) => run.supposing(value.on, i === 1, () => visit(walk, side, path)));
+  const sides = [value.yes, value.no].map((side, i) =>
+    run.supposing(value.on, i === 1, () => visitCase(walk, side, path)),
+  );
   return sides.reduce(union);
 }
 

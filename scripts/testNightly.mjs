@@ -51,7 +51,7 @@ const parts = {
   },
   "fuzz-plans": { about: "random legal plans for existing protocols", command: tsx("test/fuzz/legalPlans.ts") },
   causes: {
-    about: "obstacles planted in accepted protocols, to test that the first error shows their line",
+    about: "blockers planted in accepted protocols, to test that the first error shows their line",
     command: tsx("test/fuzz/causes/plantCauses.ts"),
   },
   grammar: {

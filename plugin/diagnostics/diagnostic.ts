@@ -54,7 +54,7 @@ export interface Diagnostic {
   readonly scenario: readonly string[];
   /** Says what to change. The catalog supplies a default. */
   readonly help: string | undefined;
-  /** Untested alternatives to the help. The planner tries them, and replaces them by advice for those that work. */
+  /** Untested alternatives to the help. The planner tries them, and adds those that work to the help. */
   readonly planEdits?: readonly PlanEdit[] | undefined;
   /** The offered fixes, best first. */
   readonly fixes: readonly Fix[];

@@ -39,7 +39,9 @@ export function advisePlanEdits(
     edit,
     remaining: errorsAfter(protocol, plan, edit).find(isOpen),
   }));
-  const advice = trials.filter(({ remaining }) => remaining === undefined).map(({ edit }) => describe(plan, edit));
+  const workingEdits = trials
+    .filter(({ remaining }) => remaining === undefined)
+    .map(({ edit }) => describe(plan, edit));
   const notes = trials.flatMap(({ edit, remaining }) => {
     const option = OPTIONS.get(edit.kind);
     const isReplaced = remaining !== undefined && !isSameRefusal(remaining, refusal);
@@ -48,7 +50,7 @@ export function advisePlanEdits(
   return {
     ...refusal,
     scenario: [...refusal.scenario, ...notes],
-    help: advice.length === 0 ? refusal.help : `${helpOf(refusal)} Or ${advice.join(", or ")}.`,
+    help: workingEdits.length === 0 ? refusal.help : `${helpOf(refusal)} Or ${workingEdits.join(", or ")}.`,
   };
 }
 

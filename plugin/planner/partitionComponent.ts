@@ -26,7 +26,7 @@ export const NOT_PARTITIONED: PartitionedComponent = { partitioning: undefined, 
 
 interface PartitionOptions {
   readonly force?: boolean;
-  /** An author will read the refusals, so finding their cause is worth another analysis. */
+  /** An author will read the refusals, so the search for their cause is worth another analysis. */
   readonly explains?: boolean;
 }
 

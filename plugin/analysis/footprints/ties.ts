@@ -1,4 +1,4 @@
-/** Finds the state that ties some handlers to the others. Only diagnostics and advice use these facts. */
+/** Finds the state that ties some handlers to the others. Only diagnostics and the optimizer use these facts. */
 import type { Condition } from "../../model/effect.ts";
 import { effectsIn, type Handler } from "../../model/protocol.ts";
 import { argumentsOf, cellsRead, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";

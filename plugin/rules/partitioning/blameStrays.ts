@@ -1,11 +1,11 @@
 /**
- * Keeps a refusal from blaming code that a more permissive rule would accept. One obstacle defeats every rule, and the
+ * Keeps a refusal from blaming code that a more permissive rule would accept. One blocker defeats every rule, and the
  * stricter ones then stop at the first thing that they do not know:
  *
  *     @Ask() upload(m) { …; this.uploads++; } //          a summed counter, which co-hashing would blame
- *     @Ask() count(m) { if (++this.served > LIMIT) …; } // the obstacle
+ *     @Ask() count(m) { if (++this.served > LIMIT) …; } // the blocker
  *
- * Borrowing accounts for every access, so the obstacles are the stray accesses of the handlers that would need a loan.
+ * Borrowing accounts for every access, so the blockers are the stray accesses of the handlers that would need a loan.
  */
 import { isOwn } from "../../analysis/borrowing/assignRoutes.ts";
 import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
@@ -73,7 +73,7 @@ function blamesLegalCode(
   return verdicts.length > 0 && verdicts.every(Boolean);
 }
 
-/** Refuses a handler as the stricter rules would, if it were the only obstacle. */
+/** Refuses a handler as the stricter rules would, if it were the only blocker. */
 function refuseBorrower(
   step: PartitioningStep,
   arranged: Arrangement,

@@ -1,4 +1,4 @@
-/** The positions between statements at which an obstacle can be planted, and what is in scope there. */
+/** The positions between statements at which a blocker can be planted, and what is in scope there. */
 import { ts } from "ts-morph";
 import { roleDeclarations } from "../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../../../plugin/frontend/syntax/source/spanOf.ts";

@@ -1,4 +1,4 @@
-/** Plants one obstacle, and judges the first error. */
+/** Plants one blocker, and checks the first error. */
 import { posix } from "node:path";
 import type { ts } from "ts-morph";
 import { isError, type Diagnostic } from "../../../plugin/diagnostics/diagnostic.ts";
@@ -8,7 +8,7 @@ import type { Span } from "../../../plugin/model/span.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { Random } from "../generate/random.ts";
-import { MARK, PACKAGE_TYPES, spellingsOf, type Kind } from "./obstacles.ts";
+import { MARK, PACKAGE_TYPES, spellingsOf, type Kind } from "./blockers.ts";
 import { placesIn } from "./places.ts";
 import type { Subject } from "./subjects.ts";
 
@@ -59,7 +59,7 @@ export function plant(subject: Subject, kind: Kind, seed: number): Outcome {
     if (hasOtherCause) return "other cause";
     const texts = textsOf(changed);
     const inserted = insertions.flatMap((insertion) => insertion.lines);
-    return { spelling, errors: [first, ...others], shown: judge(first, texts), texts, lines: inserted };
+    return { spelling, errors: [first, ...others], shown: howShown(first, texts), texts, lines: inserted };
   }
   return "no place";
 }
@@ -80,7 +80,7 @@ function errorsOf(open: OpenProject): readonly Diagnostic[] {
 }
 
 /** A span counts if it begins on the planted line. A place that is merely related, or amid the path, does not. */
-function judge(error: Diagnostic, texts: ReadonlyMap<string, string>): Shown {
+function howShown(error: Diagnostic, texts: ReadonlyMap<string, string>): Shown {
   const isPlanted = ({ file, line }: Span): boolean => texts.get(file)?.split("\n")[line - 1]?.endsWith(MARK) === true;
   if (isPlanted(error.span)) return "marked";
   const path = [error, ...error.related].filter(({ step }) => step !== undefined);

@@ -2,22 +2,22 @@
 import { parseArgs } from "node:util";
 import { renderDiagnostics } from "../../../plugin/diagnostics/render.ts";
 import { Random } from "../generate/random.ts";
-import { KINDS, type Kind } from "./obstacles.ts";
+import { KINDS, type Kind } from "./blockers.ts";
 import { plant, type Outcome, type Refused } from "./plant.ts";
 import { listSubjects, openSubject, subjectsWithin } from "./subjects.ts";
 
 /** The goal is 95 %, which docs/internals/evidence.md reports as missed. A share below this one is a regression. */
 const FLOOR = 0.8;
 
-const HELP = `Plants obstacles in accepted protocols, one at a time, and checks that the first error shows the planted line.
+const HELP = `Plants blockers in accepted protocols, one at a time, and checks that the first error shows the planted line.
 
   npm run test:nightly -- causes --count 50 --seed 7 [folder...]
 
   --count <n>      refusals to collect of each kind (default: 50)
   --seconds <n>    time after which no further protocol is opened (default: 1200)
   --kind <kind>    only ${KINDS.join(", ")}; may be repeated
-  --seed <n>       seed of the first obstacle; later ones use consecutive seeds (default: random)
-  --replay <id>    plant the obstacle that a miss names, and print its errors; may be repeated
+  --seed <n>       seed of the first blocker; later ones use consecutive seeds (default: random)
+  --replay <id>    plant the blocker that a miss names, and print its errors; may be repeated
   --verbose        print the first error of each miss in full
   --help           print this help
 
@@ -26,7 +26,7 @@ A folder is a protocol, or holds several. The default is samples, bench and test
 Exit code: 0 if ${String(FLOOR * 100)} % of the first errors mark the line or have it as an end of their path, 1 if fewer do, 2 after a usage error.
 `;
 
-/** A protocol is opened once for this many obstacles of each kind. */
+/** A protocol is opened once for this many blockers of each kind. */
 const PER_SUBJECT = 2;
 
 type Trial = { readonly kind: Kind; readonly outcome: Outcome };
@@ -79,7 +79,7 @@ function replay(id: string): number {
   const kind = KINDS.find((candidate) => candidate === name);
   const subject = folder === undefined ? undefined : openSubject(folder);
   if (kind === undefined || subject === undefined) {
-    print(`${id} names no obstacle in an accepted protocol.`);
+    print(`${id} names no blocker in an accepted protocol.`);
     return 2;
   }
   const outcome = plant(subject, kind, Number(seed));

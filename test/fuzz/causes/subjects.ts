@@ -1,4 +1,4 @@
-/** The accepted protocols in which obstacles are planted. */
+/** The accepted protocols in which blockers are planted. */
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { isError } from "../../../plugin/diagnostics/diagnostic.ts";
@@ -18,7 +18,7 @@ export interface Subject {
   readonly compiled: CompileResult;
 }
 
-/** The search for its keys takes minutes once an obstacle rules them all out. */
+/** The search for its keys takes minutes once a blocker rules them all out. */
 const TOO_SLOW = join("bench", "latency", "exchange");
 
 /** Lists the folders of the samples, of the benchmarks and of the accepted fixtures, as three groups. */

@@ -151,7 +151,7 @@ function bestRefused(bottleneck: Site): { readonly step: BlockedStep; readonly s
   const costAt = ({ option: { trial }, load }: Site, sketch?: Sketch): number =>
     cost(sketch?.(trial.components) ?? trial.components, load.name);
   const decouplings = [collectors, broadcasters, executors].flatMap((list) => list(bottleneck));
-  // The best legal plan may divide a role in an odd way that nobody needs once the whole role has a key.
+  // The best legal plan may divide a role in an odd way that is needless once the whole role has a key.
   const wholeRole = searched.options
     .slice(0, 1)
     .flatMap((whole) => whole.loads.map((load) => siteOf(searched, whole, load)));
@@ -178,8 +178,8 @@ function refusalsOf({ searched, option }: Site, { edit, request }: Candidate, le
     const trial = tryPlan(protocol, role, requests);
     // A send may move without its loop, which is legal and saves nothing.
     const isLegalSend = edit === "broadcaster" && trial.refusals.length === 0;
-    const obstacles = isLegalSend ? uselessStepsOf(protocol, role, trial) : trial.refusals;
-    return obstacles.filter(({ span }) => !contains(role.nameSpan, span));
+    const blockers = isLegalSend ? uselessStepsOf(protocol, role, trial) : trial.refusals;
+    return blockers.filter(({ span }) => !contains(role.nameSpan, span));
   };
   if (edit !== "partitions") return submit([{ name: "main" }, { name: request.name, moves: request.moves ?? [] }]);
   const partitioned = (options: Pick<ComponentRequest, "borrows">): readonly ComponentRequest[] =>

@@ -20,7 +20,6 @@ import {
   findTimer,
   isFifo,
   shapeOf,
-  startsEmpty,
   type Role,
 } from "../../../model/protocol.ts";
 import { contains, isSameSpan, type Span } from "../../../model/span.ts";
@@ -337,7 +336,7 @@ function aliasAt(role: Role, access: StateAccess): OpaqueConstruct | undefined {
 
 /**
  * Tests whether a second path is the best explanation of an access. The results of an isolated entry and the bytes of a
- * typed array count as shared too, but have advice of their own.
+ * typed array count as shared too, but have a help of their own.
  */
 export function isDueToAlias(role: Role, access: StateAccess): boolean {
   const hasOwnFix = ({ why }: OpaqueConstruct): boolean =>

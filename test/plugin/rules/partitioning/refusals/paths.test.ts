@@ -59,7 +59,7 @@ describe("a shared counter", () => {
     expect(pathsOf(COUNTER)).toEqual(PATH);
   });
 
-  it("is the cause beside `borrows`, and not what would prevent a loan that nobody has asked for", () => {
+  it("is the cause beside `borrows`, and not what would prevent a loan that the plan does not request", () => {
     expect(pathsOf(COUNTER + MOVE, 'borrows: ["move"]')).toEqual(PATH);
   });
 

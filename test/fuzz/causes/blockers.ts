@@ -1,5 +1,5 @@
 /**
- * The obstacles that authors write by accident, each in several spellings. They describe ordinary code, and must not
+ * The blockers that authors write by accident, each in several spellings. They describe ordinary code, and must not
  * be adapted to what the compiler reports well.
  */
 import { ts } from "ts-morph";
@@ -9,10 +9,10 @@ import { isForeign, keysAt, stateOf, variablesAt, type Place, type Value } from 
 export const KINDS = ["alias", "counter", "read", "call"] as const;
 export type Kind = (typeof KINDS)[number];
 
-/** Ends each line that is the cause. An obstacle in a new helper has two: the call and the helper. */
+/** Ends each line that is the cause. A blocker in a new helper has two: the call and the helper. */
 export const MARK = " // planted";
 
-export interface Obstacle {
+export interface Blocker {
   /** The lines at the chosen place. */
   readonly lines: readonly string[];
   /** New members of the role's class. */
@@ -21,7 +21,7 @@ export interface Obstacle {
   readonly elsewhere?: ((there: Site) => string) | undefined;
 }
 
-type Spellings = { readonly [spelling: string]: Obstacle };
+type Spellings = { readonly [spelling: string]: Blocker };
 
 export interface Site {
   readonly place: Place;
@@ -72,7 +72,7 @@ function aliases(site: Site): Spellings {
   const change = changeOf(checker, object.type) ?? "";
   // Without a change through the new name, the protocol's own code changes the object.
   const changes = random.chance(0.5);
-  const through = (name: (there: Site) => string): Obstacle["elsewhere"] =>
+  const through = (name: (there: Site) => string): Blocker["elsewhere"] =>
     changes ? (there) => `{ const held = ${name(there)}; if (held !== undefined) held${change}; }` : undefined;
   const field = `private latest: ${type} | undefined = undefined;`;
   const entry = entries.find((candidate) => candidate === object);

@@ -76,7 +76,7 @@ function refuse(
   {
     related,
     note,
-    ...remedy
+    ...details
   }: { readonly related: Related; readonly note: string } & Pick<Diagnostic, "help" | "planEdits">,
 ): readonly Diagnostic[] {
   const message = cannotMove(cell.field, to.name, "a forward could read an unlogged write");
@@ -86,7 +86,7 @@ function refuse(
       label,
       related: [related, ...requestOf(composition, to)],
       scenario: [note],
-      ...remedy,
+      ...details,
     }),
   ];
 }

@@ -3,7 +3,8 @@ import { freshName, operandName, visibleNames } from "../analysis/slicing/freshN
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { LocalVariable } from "../frontend/localsAt.ts";
 import type { Access, HandlerBody, Region } from "../model/effect.ts";
-import { contains, type Span } from "../model/span.ts";
+import { shapeOf, type Role } from "../model/protocol.ts";
+import { contains, isSameSpan, type Span } from "../model/span.ts";
 import { indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
 
 export function computeBefore({ span }: Diagnostic, context: FixContext): readonly Fix[] {
@@ -11,7 +12,7 @@ export function computeBefore({ span }: Diagnostic, context: FixContext): readon
     role.handlers.flatMap((handler): readonly Fix[] => {
       const { body } = handler;
       const reads = body === undefined ? [] : readsOnly(body, span);
-      if (body === undefined || reads.length === 0) return [];
+      if (body === undefined || reads.length === 0 || !needsNoGuard(role, reads, span)) return [];
       const name = freshName(operandName({ reads }), visibleNames(context.protocol, role, handler));
       const text = textOf(context, span);
       return statementsAround(context, body.root, span)
@@ -37,6 +38,21 @@ export function computeBefore({ span }: Diagnostic, context: FixContext): readon
 function readsOnly({ reads, throws, effects }: HandlerBody, span: Span): readonly Access[] {
   const doesMore = [...throws, ...effects].some((one) => contains(span, one.span));
   return doesMore ? [] : reads.filter((read) => contains(span, read.span));
+}
+
+/**
+ * Tests whether an expression can leave its branch. `entry.id` has no throw site inside `if (entry)`, and TypeScript
+ * would not object to it outside if `entry` is `this.log[i]`.
+ */
+function needsNoGuard(role: Role, reads: readonly Access[], span: Span): boolean {
+  return reads.every(({ cell, span: read }) => {
+    const isWholeRead = isSameSpan(read, span);
+    if (cell.keys.length === 0 && isWholeRead && cell.aspect === "value") return true;
+    const isAlwaysThere = shapeOf(role, cell.field)?.optional !== true;
+    const isKeyAlwaysThere = cell.keys.every((key) => key.kind !== "payload" || key.path.length === 1);
+    const isLookup = cell.keys.length === 1 && isWholeRead && isKeyAlwaysThere;
+    return isAlwaysThere && (cell.keys.length === 0 || isLookup);
+  });
 }
 
 /** Returns the statements that enclose a span and begin a line, outermost first. */

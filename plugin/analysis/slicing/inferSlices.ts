@@ -268,6 +268,9 @@ function causeOf(context: SliceContext, sequence: Sequence, at: number, blocker:
   const isOuter = sequence[at]?.uses.some(({ name }) => name === blocker.name) === true;
   const first = isOuter ? sequence.findIndex((one) => namesDeclaredAt(one).includes(blocker.name)) : at;
   const cause = first < 0 ? undefined : blockerOf(context, sequence, first, false);
+  // In `const old = this.store.get(key); from.reply({ old, n: ++this.tries })`, no reordering would help.
+  const isInUse = cause?.kind === "unmovable" && sequence[at]?.effects.includes(cause.effect.id) === true;
+  if (isInUse) return cause;
   return cause === undefined || ["unmovable", "assigns", "exits"].includes(cause.kind) ? blocker : cause;
 }
 

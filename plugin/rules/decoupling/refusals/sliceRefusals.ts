@@ -4,7 +4,15 @@ import type { SliceBlocker, RefusedEffect } from "../../../analysis/slicing/infe
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Access, HandlerBody, LocalUse, Operand, Region, ThrowSite } from "../../../model/effect.ts";
+import {
+  isFieldAccess,
+  type Access,
+  type HandlerBody,
+  type LocalUse,
+  type Operand,
+  type Region,
+  type ThrowSite,
+} from "../../../model/effect.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { Provenance } from "../../../model/provenance.ts";
 import { hasKind, withDefaultFix } from "../../../model/reason.ts";
@@ -124,8 +132,13 @@ function reasonOf(
         ],
         help: `assign \`${blocker.name}\` in a separate statement.`,
       };
-    case "conditional":
-      return withPlace(blocker.region, operandReason(move, blocker.operand, "it is evaluated only conditionally"));
+    case "conditional": {
+      const reason = operandReason(move, blocker.operand, "it is evaluated only conditionally");
+      const edit = isFieldAccess(blocker.operand)
+        ? "read the field into a local before the moved statement, so that it is forwarded"
+        : "compute the value in a local before the moved statement, and keep its condition, as in `const value = condition ? … : undefined`";
+      return withPlace(blocker.region, { ...reason, help: helpForThrow(edit, blocker.operand.throws?.fix) });
+    }
     case "guard":
       return operandReason(move, blocker.operand, "it decides whether the statement is reached");
     case "inner-name":
@@ -162,7 +175,7 @@ function reasonOf(
         code: "RVN205",
         summary: `\`${blocker.name}\` is bound too early`,
         span: blocker.region.span,
-        label: `this uses \`${blocker.name}\`, which refers into \`${blocker.field}\``,
+        label: `this uses \`${blocker.name}\`, which depends on \`${blocker.field}\``,
         notes: [
           `\`${handler}\` would bind \`${blocker.name}\` before it forwards, but only \`${component}\` has \`${blocker.field}\`.`,
         ],

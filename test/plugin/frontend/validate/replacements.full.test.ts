@@ -1,4 +1,5 @@
 /** A diagnostic about unsupported code says what to write instead. */
+import { placesOf } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { checkFixture } from "../../../support/fixtures.ts";
@@ -35,7 +36,11 @@ describe.each([true, false])("opaque code (with a plan: %p)", (hasPlan) => {
   it("points at a cause that lies elsewhere", () => {
     const top = 'import { v4 } from "uuid"; const PREFIX = v4();';
     const [found] = diagnosticsOf({ top, body: `${COUNT} return PREFIX.length;` }, hasPlan);
-    expect(found?.related.map(({ message }) => message)).toContain("the cause is here");
+    const steps = (found === undefined ? [] : placesOf(found)).map(({ message }) => message).slice(0, 2);
+    expect(steps).toEqual([
+      expect.stringMatching(/^\(1\) Riven cannot analyse `v4`/),
+      expect.stringMatching(/^\(2\) /),
+    ]);
   });
 
   it("names a constructor that returns another object", () => {

@@ -69,7 +69,7 @@ export {
   storePrediction,
   writeCached,
 } from "./describe/prediction.ts";
-export { type PlanText, isUneditedPlan, printOptions } from "./describe/printPlan.ts";
+export { type PlanText, EMPTY_PLAN, isEmptyPlan, isUneditedPlan, printOptions } from "./describe/printPlan.ts";
 export { declaresUnordered } from "./frontend/read/readPlans.ts";
 export { UNORDERED } from "./model/requestedPlan.ts";
 export type { OpenProject } from "./frontend/project/project.ts";
@@ -77,7 +77,9 @@ export { type Fragment, describeFragments } from "./planner/describeFragments.ts
 export { enumeratePlans, type Guide, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
 export {
-  accessedColumns,
+  keyedAccesses,
+  type SharedField,
+  sharedStateOf,
   columnsOfMessage,
   mapsOf,
   type Sketch,

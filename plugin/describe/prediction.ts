@@ -12,6 +12,7 @@ import { replaceFiles } from "../emit/output/replaceFiles.ts";
 import { folderWith } from "../frontend/config/nearestConfig.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
+import type { SharedField } from "../planner/sketchSteps.ts";
 
 export interface Prediction {
   /** The number of nodes, which is the number of machines that the original protocol needs. */
@@ -108,6 +109,8 @@ export interface BlockedStep {
   readonly moves: readonly string[];
   readonly by: string | null;
   readonly refusals: readonly Diagnostic[];
+  /** For a collector, the state that ties its handler to the rest of the role. */
+  readonly shared: readonly SharedField[];
   /** The section of the guide that shows the edit. */
   readonly guide: string;
 }

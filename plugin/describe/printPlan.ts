@@ -16,6 +16,9 @@ export interface PlanText {
   }[];
 }
 
+export const EMPTY_PLAN = "export default [];";
+
+const IMPORT = 'import { plan } from "riven";';
 const MARK = /^\/\/ Written by `riven plan` \(([\da-f]{8})\)\..*\r?\n/;
 
 /** @param folder The folder of the plan, relative to the project's root. */
@@ -39,7 +42,7 @@ export function printPlan({ summary, roles }: PlanText, folder: string, ending: 
   ]);
   const body = [
     ...summary.map((paragraph) => wrap(paragraph, "// ")),
-    'import { plan } from "riven";',
+    IMPORT,
     ...imports,
     "",
     "export default [",
@@ -73,6 +76,11 @@ export function printOptions({ moves, ahead, hold, by, into, borrows, order }: C
 /** Tests whether {@link printPlan} wrote a text, and at most a formatter has changed it since. */
 export function isUneditedPlan(text: string): boolean {
   return MARK.exec(text)?.[1] === checksum(text.replace(MARK, ""));
+}
+
+/** Tests whether a text holds at most the declaration about order, so that nothing is lost if a plan replaces it. */
+export function isEmptyPlan(text: string): boolean {
+  return ["", EMPTY_PLAN, `${IMPORT}${EMPTY_PLAN}`].map(checksum).includes(checksum(text));
 }
 
 /** Ignores the author's declaration about order, which a new plan keeps. */

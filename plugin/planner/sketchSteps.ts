@@ -7,9 +7,17 @@ import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
 import type { Component, Forward, Partitioning, RoutingKey } from "../model/component.ts";
 import type { Effect } from "../model/effect.ts";
 import { effectsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+import type { Span } from "../model/span.ts";
 
 /** Returns the components of a plan after one more step, or undefined if the plan has no place for it. */
 export type Sketch = (components: readonly Component[]) => readonly Component[] | undefined;
+
+/** A field that a handler uses at `span`, with the other handlers that use it. */
+export interface SharedField {
+  readonly field: string;
+  readonly span: Span;
+  readonly handlers: readonly string[];
+}
 
 /** Some effects of one handler. */
 export interface Part {
@@ -87,15 +95,31 @@ export function columnsOfMessage(handler: Handler): readonly string[] {
 }
 
 /**
- * Returns the column of each access that selects an entry of a map. A member of a set, as in `seen.add(m.id)`, and an inner
+ * Returns the map and the column of each access that selects an entry of a map. A member of a set, as in `seen.add(m.id)`, and an inner
  * key, as in `acks.get(slot).add(from.id)`, do not say what a command is about.
  */
-export function accessedColumns(role: Role, handler: Handler): readonly string[] {
+export function keyedAccesses(
+  role: Role,
+  handler: Handler,
+): readonly { readonly field: string; readonly by: string }[] {
   const columns = columnsOfMessage(handler);
   return inferFootprint(role, handler)
     .accesses.filter(({ cell }) => mapsOf(role).includes(cell.field))
-    .flatMap(({ cell }) => cell.keys.slice(0, 1).map(printKey))
-    .filter((column) => columns.includes(column));
+    .flatMap(({ cell }) => cell.keys.slice(0, 1).map((key) => ({ field: cell.field, by: printKey(key) })))
+    .filter(({ by }) => columns.includes(by));
+}
+
+/** Lists the state that a handler shares with other handlers, and that therefore cannot move with it alone. */
+export function sharedStateOf(role: Role, handler: Handler): readonly SharedField[] {
+  const { accesses, uses } = inferFootprint(role, handler);
+  return role.fields.flatMap(({ name: field, is }) => {
+    if (is.kind !== "state" || !uses.includes(field)) return [];
+    const others = role.handlers.filter(
+      (other) => other !== handler && inferFootprint(role, other).uses.includes(field),
+    );
+    const span = accesses.find(({ cell }) => cell.field === field)?.span ?? handler.nameSpan;
+    return others.length === 0 ? [] : [{ field, span, handlers: others.map(({ name }) => name) }];
+  });
 }
 
 export function mapsOf({ fields }: Role): readonly string[] {

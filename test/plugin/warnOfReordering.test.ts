@@ -1,4 +1,4 @@
-import { isUneditedPlan } from "../../plugin/describe/printPlan.ts";
+import { isEmptyPlan, isUneditedPlan } from "../../plugin/describe/printPlan.ts";
 import { applyEdits } from "../../plugin/diagnostics/applyEdits.ts";
 import { isAutomatic } from "../../plugin/diagnostics/diagnostic.ts";
 import { UNORDERED } from "../../plugin/model/requestedPlan.ts";
@@ -76,6 +76,11 @@ describe("the declaration", () => {
 
   it("has one value", () => {
     expect(compile(members, `${plan}export const network = "any";`).found).toMatchObject([{ code: "RVN410" }]);
+  });
+
+  it("does not make a plan without components worth protecting", () => {
+    const texts = [`export default []\n${UNORDERED}`, `${UNORDERED}\nexport default [];`, plan + UNORDERED];
+    expect(texts.map(isEmptyPlan)).toEqual([true, true, false]);
   });
 
   it.each([false, true])("is suggested for a new plan, and kept only if the author wrote it: %s", (isDeclared) => {

@@ -5,7 +5,10 @@ import {
   compile,
   compileProject,
   type CompileResult,
+  declaresUnordered,
+  EMPTY_PLAN,
   hasService,
+  isEmptyPlan,
   isForeign,
   isolationOffers,
   isUneditedPlan,
@@ -14,6 +17,7 @@ import {
   replaceFiles,
   storePrediction,
   suggestUnordered,
+  UNORDERED,
 } from "../../../plugin/internal.ts";
 import { availableCores } from "../../../runtime/index.ts";
 import { FailedWorkload } from "../../performance/measure/failedWorkload.ts";
@@ -104,7 +108,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const planPath = open.plan?.getFilePath();
   const requireReplaceable = (target: string | undefined = planPath): void => {
     if (options.write === undefined || options.force === true || target === undefined) return;
-    if (!isForeign(target, isUneditedPlan)) return;
+    if (!isForeign(target, (text) => isUneditedPlan(text) || isEmptyPlan(text))) return;
     throw new UsageError(
       `${displayPath(target, io.cwd)} was written or edited by hand.`,
       "Run the command without --write to compare it with the best plan, or add --force to replace it.",
@@ -141,7 +145,11 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   });
   const { file, keepsExisting, violation } = optimized;
   // If no plan helps, the existing one must not stay in effect.
-  const obsolete = options.write === true && file === undefined && !keepsExisting ? planPath : undefined;
+  const hasComponents = !isEmptyPlan(open.plan?.getFullText() ?? "");
+  const obsolete =
+    options.write === true && file === undefined && !keepsExisting && hasComponents ? planPath : undefined;
+  // The declaration about order is the author's, so it outlasts the components.
+  const keepsNetwork = declaresUnordered(open);
   const removed = obsolete === undefined ? null : displayPath(obsolete, io.cwd);
   const broken =
     isPlanBroken && options.write === undefined
@@ -159,7 +167,9 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const isDurable = protocol.roles.some(({ fields }) => fields.some(({ durable }) => durable));
   requireReplaceable(file?.path); // the author may have edited or created the plan meanwhile
   if (written !== null && file !== undefined) replaceFiles("", [file]);
-  if (obsolete !== undefined) rmSync(obsolete);
+  if (obsolete !== undefined && keepsNetwork)
+    replaceFiles("", [{ path: obsolete, text: `${EMPTY_PLAN}\n\n${UNORDERED}\n` }]);
+  else if (obsolete !== undefined) rmSync(obsolete);
   const current = written !== null ? prediction.best : removed !== null ? null : prediction.existing;
   storePrediction(root, path, protocol, { ...prediction, existing: current });
 
@@ -176,7 +186,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
       : written !== null
         ? `wrote ${written}; riven build ${displayPath(path, io.cwd)} builds and verifies it`
         : removed !== null
-          ? `removed ${removed}, because no plan helps; run riven build ${displayPath(path, io.cwd)} again`
+          ? `removed ${keepsNetwork ? "the components of " : ""}${removed}, because no plan helps; run riven build ${displayPath(path, io.cwd)} again`
           : options.write === true
             ? keepsExisting
               ? "The existing plan was kept, because the search found no better one."

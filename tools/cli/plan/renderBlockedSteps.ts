@@ -8,20 +8,41 @@ import {
   wrap,
 } from "../../../plugin/diagnostics/index.ts";
 import { type BlockedStep, type BlockedSteps, type Prediction, UNORDERED } from "../../../plugin/internal.ts";
+import { printPlace } from "../../../plugin/model/index.ts";
 import type { RenderOptions } from "./renderPrediction.ts";
 
 /** The most refusals that are shown for a step. `--json` lists all of them. */
 const REFUSALS = 3;
 
+const DIVIDE_HANDLER =
+  "Let the handler only count, in a map that no other handler uses. At the quorum, let it send its own node a message, whose handler does the rest.";
+
 /** @param reached The speedup of the best legal plan. */
 export function renderBlockedSteps(blocked: BlockedSteps, reached: number, options: RenderOptions): string {
   const { steps } = blocked;
   const lead = options.colours.bold(steps.length === 1 ? "An edit would help." : "These edits would help together.");
-  const sections = steps.flatMap((step) => [
-    wrap(`${describeStep(step)} ${step.guide} shows the edit. This prevents it now:`),
-    renderRefusals(step.refusals, options),
-  ]);
+  const sections = steps.flatMap((step) => renderStep(step, options));
   return [wrap(`${lead} ${describeGain(blocked, reached)}`), ...sections].join("\n\n");
+}
+
+function renderStep(step: BlockedStep, options: RenderOptions): readonly string[] {
+  const { guide, refusals, shared } = step;
+  if (shared.length === 0)
+    return [
+      wrap(`${describeStep(step)} ${guide} shows the edit. This prevents it now:`),
+      renderRefusals(refusals, options),
+    ];
+  // The refusals are about moving the whole handler, so their helps lead away from dividing it.
+  const ties = shared.map(({ field, span, handlers }) => {
+    const place = printPlace({ ...span, file: options.sources.name(span.file) });
+    return wrap(`${place}: \`${field}\`, which is also used by ${quoted(handlers)}`, "  ", "    ");
+  });
+  const lead = `${describeStep(step)} ${DIVIDE_HANDLER} ${guide} shows the edit. This state ties the handler to main now:`;
+  return [wrap(lead), ties.join("\n")];
+}
+
+function quoted(names: readonly string[]): string {
+  return names.map((name) => `\`${name}\``).join(", ");
 }
 
 function describeGain({ steps, withinBudget, atMost, needsUnordered }: BlockedSteps, reached: number): string {
@@ -35,7 +56,7 @@ function describeGain({ steps, withinBudget, atMost, needsUnordered }: BlockedSt
 }
 
 function describeStep({ role, edit, component, moves, by }: BlockedStep): string {
-  const moved = moves.map((move) => `\`${move}\``).join(", ");
+  const moved = quoted(moves);
   const key = by === null ? "" : `, partitioned by \`${by}\``;
   switch (edit) {
     case "broadcaster":

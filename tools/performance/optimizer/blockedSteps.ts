@@ -4,15 +4,16 @@
  */
 import { guideTo, type Diagnostic, type ScalingEdit } from "../../../plugin/diagnostics/index.ts";
 import {
-  accessedColumns,
   type BlockedStep,
   type BlockedSteps,
-  calledByClients,
   columnsOfMessage,
   type ComponentRequest,
   keepingOrder,
+  keyedAccesses,
   mapsOf,
   sendsOf,
+  type SharedField,
+  sharedStateOf,
   type Sketch,
   sketchCollector,
   sketchDownstream,
@@ -75,6 +76,7 @@ interface Candidate {
   readonly edit: ScalingEdit;
   readonly request: ComponentRequest;
   readonly sketch: Sketch;
+  readonly shared?: readonly SharedField[];
   /** The step would divide commands that the protocol may order on purpose, so any other step comes first. */
   readonly isDoubtful?: boolean;
 }
@@ -93,7 +95,7 @@ export function findBlockedSteps(outlook: Outlook): BlockedSteps | null {
     // The refusal of a role's second step would describe code that the first edit changes.
     const edited = steps.map(({ role }) => role);
     const bottleneck = bottleneckOf(roles, current, edited);
-    const found = bottleneck && bestRefused(bottleneck);
+    const found = bottleneck && bestRefused(bottleneck, suppliedColumns(roles));
     if (bottleneck === undefined || found === undefined) break;
     const { searched } = bottleneck;
     steps = [...steps, found.step];
@@ -145,7 +147,10 @@ function withSketch(searched: SearchedRole, options: readonly RoleOption[], sket
 }
 
 /** Returns the refused step that relieves the bottleneck most. */
-function bestRefused(bottleneck: Site): { readonly step: BlockedStep; readonly sketch: Sketch } | undefined {
+function bestRefused(
+  bottleneck: Site,
+  supplied: readonly string[],
+): { readonly step: BlockedStep; readonly sketch: Sketch } | undefined {
   const { searched } = bottleneck;
   const { cost } = guideOf(searched);
   const costAt = ({ option: { trial }, load }: Site, sketch?: Sketch): number =>
@@ -155,17 +160,22 @@ function bestRefused(bottleneck: Site): { readonly step: BlockedStep; readonly s
   const wholeRole = searched.options
     .slice(0, 1)
     .flatMap((whole) => whole.loads.map((load) => siteOf(searched, whole, load)));
-  const keyed = [...wholeRole, bottleneck].flatMap((site) => partitionings(site).map((step) => ({ ...step, site })));
+  const keyed = [...wholeRole, bottleneck].flatMap((site) =>
+    partitionings(site, supplied).map((step) => ({ ...step, site })),
+  );
   const relieving = [...decouplings.map((step) => ({ ...step, site: bottleneck })), ...keyed.slice(0, 1)]
     .map((candidate) => ({ ...candidate, left: costAt(candidate.site, candidate.sketch) }))
     .filter(({ left }) => costAt(bottleneck) / left >= LEAST_GAIN)
     .sort((a, b) => Number(a.isDoubtful === true) - Number(b.isDoubtful === true) || a.left - b.left);
   for (const candidate of relieving) {
-    const { edit, request, sketch, site, left } = candidate;
+    const { edit, request, sketch, site, left, shared = [] } = candidate;
     const refusals = refusalsOf(site, candidate, left);
     if (refusals.length === 0) continue;
     const { name: component, moves = [], by = null } = request;
-    return { step: { role: searched.role.name, edit, component, moves, by, refusals, guide: guideTo(edit) }, sketch };
+    return {
+      step: { role: searched.role.name, edit, component, moves, by, refusals, shared, guide: guideTo(edit) },
+      sketch,
+    };
   }
   return undefined;
 }
@@ -182,7 +192,7 @@ function refusalsOf({ searched, option }: Site, { edit, request }: Candidate, le
     return blockers.filter(({ span }) => !contains(role.nameSpan, span));
   };
   if (edit !== "partitions") return submit([{ name: "main" }, { name: request.name, moves: request.moves ?? [] }]);
-  const partitioned = (options: Pick<ComponentRequest, "borrows">): readonly ComponentRequest[] =>
+  const partitioned = (options: Pick<ComponentRequest, "borrows" | "by">): readonly ComponentRequest[] =>
     option.trial.requests.map((planned) => {
       const { by: _by, borrows: _borrows, ...whole } = planned;
       return planned.name === request.name ? { ...whole, ...options, into: 2 } : planned;
@@ -191,7 +201,10 @@ function refusalsOf({ searched, option }: Site, { edit, request }: Candidate, le
   const lent = tryPlan(protocol, role, partitioned({ borrows: role.handlers.map(({ name }) => name) }));
   if (lent.refusals.length === 0 && guideOf(searched).cost(lent.components, request.name) < left * CLEAR_GAIN)
     return [];
-  const refusals = submit(partitioned({}));
+  // Left to choose, the compiler may explain why another key fails.
+  const ofKey = request.by === undefined ? [] : submit(partitioned({ by: request.by }));
+  const ofAnyKey = submit(partitioned({}));
+  const refusals = ofKey.length > 0 && ofAnyKey.length > 0 ? ofKey : ofAnyKey;
   const isRare = ({ name }: Handler): boolean => (handlerProfile(profile, name)?.activations ?? 0) <= HOT;
   const frequent = role.handlers.filter((handler) => !isRare(handler)).flatMap(placesIn);
   const common = refusals.filter(({ span }) => frequent.some((place) => overlap(place, span)));
@@ -213,11 +226,12 @@ function collectors({ searched: { protocol, role, profile }, handlers }: Site): 
     const effects = effectsIn(handler).filter(isOutcome);
     const onlyCounts = effectsIn(handler).every((effect) => effect.kind !== "send" || isOutcome(effect));
     if (voters < 2 || !onlyCounts || !effects.some((effect) => rateOf(counted, effect) > 0)) return [];
-    const by = [...accessedColumns(role, handler), ...columnsOfMessage(handler)].find(
+    const by = [...keyedAccesses(role, handler).map((access) => access.by), ...columnsOfMessage(handler)].find(
       (column) => column !== "from.id" && skewOf(profile, handler.name, column) <= MOST_SKEW,
     );
     const request = { name: "collector", moves: [handler.name], ...(by !== undefined && { by }) };
-    return [{ edit: "collector", request, sketch: sketchCollector(request.name, { handler, effects }, by) }];
+    const sketch = sketchCollector(request.name, { handler, effects }, by);
+    return [{ edit: "collector", request, sketch, shared: sharedStateOf(role, handler) }];
   });
 }
 
@@ -261,26 +275,55 @@ function executors({ searched: { protocol, role }, handlers }: Site): readonly C
     }));
 }
 
-/** Lists the columns that clients supply, and under which much of the component's work accesses state. The most used comes first. */
-function partitionings({ searched, option, load, handlers }: Site): readonly Candidate[] {
-  const { protocol, role, profile } = searched;
-  if (handlers.some(({ handler }) => entriesOf(searched).includes(handler.name))) return [];
-  const lastName = (column: string): string => column.slice(column.lastIndexOf(".") + 1);
-  const supplied = protocol.roles
-    .filter(({ external }) => !external)
-    .flatMap((server) => calledByClients(protocol, server).flatMap((name) => findHandler(server, name) ?? []))
+/** Asks the profile, because the types let a client call every handler that does not declare its sender. */
+function hearsFromClients({ protocol, profile }: SearchedRole, { name }: Handler): boolean {
+  const isServer = (sender: string): boolean => protocol.roles.some((role) => role.name === sender && !role.external);
+  return Object.keys(handlerProfile(profile, name)?.senders ?? {}).some((sender) => !isServer(sender));
+}
+
+function suppliedColumns(roles: readonly SearchedRole[]): readonly string[] {
+  return roles
+    .flatMap((searched) => searched.role.handlers.filter((handler) => hearsFromClients(searched, handler)))
     .flatMap(columnsOfMessage)
     .map(lastName);
+}
+
+function lastName(column: string): string {
+  return column.slice(column.lastIndexOf(".") + 1);
+}
+
+/** Lists the columns that clients supply, and under which much of the component's work accesses state. The most used comes first. */
+function partitionings({ searched, option, load, handlers }: Site, supplied: readonly string[]): readonly Candidate[] {
+  const { role, profile } = searched;
+  if (handlers.some(({ handler }) => entriesOf(searched).includes(handler.name))) return [];
   const accesses = handlers.flatMap(({ handler }) =>
-    accessedColumns(role, handler)
-      .filter((by) => supplied.includes(lastName(by)) && skewOf(profile, handler.name, by) <= MOST_SKEW)
-      .map((by) => ({ handler: handler.name, by })),
+    keyedAccesses(role, handler).filter(
+      ({ by }) => supplied.includes(lastName(by)) && skewOf(profile, handler.name, by) <= MOST_SKEW,
+    ),
+  );
+  const mapsUnder = (column: string): readonly string[] => [
+    ...new Set(accesses.filter(({ by }) => by === column).map(({ field }) => field)),
+  ];
+  // This includes a handler whose message lacks the column, as in `lots.get(pending.get(m.id).lot)`.
+  const usesOf = (fields: readonly string[], among = handlers): number =>
+    total(among, ({ counted }) => total(fields, (field) => counted.operations[field] ?? 0));
+  // A table of pending commands, which another server's answer clears, can move into the entries of the other state.
+  const pending = handlers
+    .filter(({ handler }) => !hearsFromClients(searched, handler))
+    .flatMap(({ handler }) => effectsIn(handler))
+    .flatMap((effect) =>
+      effect.kind === "write" && effect.operation === "delete" && effect.cell.keys.length === 1
+        ? [effect.cell.field]
+        : [],
+    );
+  const lastingUses = (column: string): number => usesOf(mapsUnder(column).filter((field) => !pending.includes(field)));
+  const columns = [...new Set(accesses.map(({ by }) => by))].sort(
+    (a, b) => lastingUses(b) - lastingUses(a) || usesOf(mapsUnder(b)) - usesOf(mapsUnder(a)),
   );
   const work = total(load.tasks, ({ microseconds }) => microseconds);
-  const usesOf = (column: string): number => accesses.filter(({ by }) => by === column).length;
-  const columns = [...new Set(accesses.map(({ by }) => by))].sort((a, b) => usesOf(b) - usesOf(a));
   return columns.flatMap((by): readonly Candidate[] => {
-    const keyed = load.tasks.filter((task) => accesses.some((own) => own.handler === task.handler && own.by === by));
+    const users = handlers.filter((own) => usesOf(mapsUnder(by), [own]) > 0).map(({ handler }) => handler.name);
+    const keyed = load.tasks.filter((task) => users.includes(task.handler));
     const share = total(keyed, ({ microseconds }) => microseconds) / work;
     // Every protocol with a table of clients accesses that under `from.id`.
     const isSender = by === "from.id";

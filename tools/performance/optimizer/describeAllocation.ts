@@ -21,7 +21,10 @@ export function describeAllocation(allocation: Allocation, original: Allocation,
     const { requests = [], components: built = [] } = option?.trial ?? {};
     const isCoordinator = name !== load.name;
     const [busiest] = isCoordinator ? [] : load.tasks.toSorted((a, b) => b.microseconds - a.microseconds);
-    const hot = hotKeyOf(load, partitions);
+    // A hot key explains a single partition only if that is the bottleneck, and its state leaves no choice of key.
+    const { positions = {} } = built.find((component) => component.name === name)?.partitioning ?? {};
+    const isLimitedByKey = microseconds === peak && Object.keys(positions).length > 0;
+    const hot = partitions > 1 || isLimitedByKey ? hotKeyOf(load, partitions) : undefined;
     const request = requests.find((one) => one.name === name);
     return {
       role: load.role,

@@ -21,6 +21,11 @@ it.each(["global-counter", "size-limit", "recent-list"])("names the key of %s, a
   expect(render(prediction)).toMatch(/would be [23]\.\d on 4 machines.*scale-a-leader.md#partitions.*RVN3/);
 });
 
+it("names the key of the lasting state, and not that of the pending commands", async () => {
+  const { prediction } = await (await plannerOfFixture("pending-bids", { bid: 20, held: 20 }))({ machines: 8 });
+  expect(prediction.blocked?.steps[0]).toMatchObject({ role: "House", edit: "partitions", by: "lot" });
+});
+
 it("names the field that limits the bottleneck of a decoupled role", async () => {
   const { prediction } = await (await plannerOfFixture("versioned-store"))({ machines: 30 });
   expect(render(prediction)).toContain("`version`");
@@ -53,5 +58,6 @@ itNightly("names the collector of a primary, and does not blame its log", async 
     steps: [{ edit: "collector", moves: ["prepareOk"], by: "opNumber" }],
     needsUnordered: true,
   });
+  expect(render(prediction)).toMatch(/only count.*#collector.*ties the handler to main.*`acks`, which is also used by/);
   expect(prediction.blocked?.atMost.speedup).toBeGreaterThan(1.5);
 });

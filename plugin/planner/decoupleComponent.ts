@@ -55,7 +55,7 @@ export function decoupleComponent(
   const divided = candidates
     .filter((step) => request.into !== undefined && step.handlers.length === 0 && movesState(step))
     .map((step) => ({ ...step, dividesByKey: true }));
-  const chosen = firstProved([...candidates, ...divided], choose) ?? choose(likely);
+  const { chosen = choose(likely), narrowest } = firstProved([...candidates, ...divided], choose);
   const { step, decided } = chosen;
   if (decided.diagnostics.length > 0) {
     const slices = force ? forceStep(step) : [];
@@ -72,7 +72,10 @@ export function decoupleComponent(
       ),
     };
   }
-  return { drafts: chosen.drafts, diagnostics: holdWithoutEffect(request, decided.slices) };
+  return {
+    drafts: chosen.drafts.map((draft) => (draft.name === request.name ? { ...draft, narrowest } : draft)),
+    diagnostics: holdWithoutEffect(request, decided.slices),
+  };
 }
 
 /** Reports requested sends that have already moved with the state that they read. */
@@ -133,27 +136,31 @@ interface Choice {
   readonly decided: Decided;
   /** The drafts after this step. */
   readonly drafts: readonly Draft[];
+  /** The component itself, with its forwards. */
+  readonly placed: Draft["narrowest"];
   /** Tests whether the component can be partitioned as the plan requests. */
   readonly canPartition: () => boolean;
 }
 
 /**
  * Returns the first candidate that is proved and can be partitioned, or else the first that is proved. Evaluates
- * lazily.
+ * lazily. If none can be partitioned, it also returns the last proved one that moves fewer handlers.
  */
 function firstProved(
   candidates: readonly DecouplingStep[],
   choose: (candidate: DecouplingStep) => Choice,
-): Choice | undefined {
+): { readonly chosen?: Choice | undefined; readonly narrowest?: Draft["narrowest"] } {
   let first: Choice | undefined;
+  let narrowest: Choice | undefined;
   for (const candidate of candidates) {
     const choice = choose(candidate);
     if (choice.decided.diagnostics.length > 0) continue;
-    if (choice.canPartition()) return choice;
+    if (choice.canPartition()) return { chosen: choice };
     // Dividing the forwards has removed the blockers that it can, so its refusal names those that remain.
     if (first === undefined || (choice.step.dividesByKey === true && first.step.handlers.length === 0)) first = choice;
+    if (choice.step.handlers.length < first.step.handlers.length) narrowest = choice;
   }
-  return first;
+  return { chosen: first, narrowest: narrowest?.placed };
 }
 
 function decideCandidate(
@@ -169,7 +176,7 @@ function decideCandidate(
   const placed = nameForwards(role, drafts).find(({ draft }) => draft.name === request.name);
   const canPartition = (): boolean =>
     placed !== undefined && partitionComponent(protocol, role, placed.draft, placed.forwards).diagnostics.length === 0;
-  return { step, decided, drafts, canPartition };
+  return { step, decided, drafts, placed, canPartition };
 }
 
 function holdWithoutEffect({ name, hold }: RequestedComponent, slices: readonly HandlerSlice[]): readonly Diagnostic[] {

@@ -13,6 +13,8 @@ export interface Draft {
   readonly isDecided: boolean;
   /** True if the rules refused to move the component's state. Its partitioning is then not checked. */
   readonly isRefused: boolean;
+  /** A proved split with fewer handlers, which cannot be partitioned either. Only refusals use it. */
+  readonly narrowest?: { readonly draft: Draft; readonly forwards: readonly Forward[] } | undefined;
   readonly request: RequestedComponent | undefined;
   /** Handlers whose messages enter here. */
   readonly handlers: readonly string[];

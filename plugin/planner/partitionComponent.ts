@@ -1,4 +1,5 @@
 /** Decides the partitioning of a component from the code that runs in it. */
+import { accessesBy, type StateAccess } from "../analysis/footprints/inferFootprints.ts";
 import { projectComponent } from "../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { lookUp } from "../model/lookUp.ts";
@@ -6,6 +7,7 @@ import type { Forward, Partitioning, Proof } from "../model/component.ts";
 import { forwardedColumns } from "../analysis/slicing/forwardedColumns.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
+import { isSameSpan } from "../model/span.ts";
 import { blameStrays } from "../rules/partitioning/blameStrays.ts";
 import type { PartitioningStep } from "../rules/rule.ts";
 import { partitioningRules } from "../rules/rules.ts";
@@ -77,8 +79,31 @@ export function partitionComponent(
     if (verdict.isFinal === true) break;
   }
   const closest = refusals.find(({ length }) => length > 0) ?? [];
-  const diagnostics = withOtherRefusals(explains ? blameStrays(step, closest) : closest, refusals);
+  const own = withOtherRefusals(explains ? blameStrays(step, closest) : closest, refusals);
+  const diagnostics = explains ? withoutTakenFields(step, draft, own) : own;
   return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], diagnostics };
+}
+
+/**
+ * A plan with `moves: ["store"]` may move whole handlers, and with them a field `view` that could stay behind. If a
+ * refusal blames such a field, this returns the refusals of the split that leaves it.
+ */
+function withoutTakenFields(
+  { protocol, original, role }: PartitioningStep,
+  { narrowest }: Draft,
+  refusals: readonly Diagnostic[],
+): readonly Diagnostic[] {
+  if (narrowest === undefined) return refusals;
+  const { draft, forwards } = narrowest;
+  const accessesOf = (code: Role): readonly StateAccess[] => code.handlers.flatMap(({ name }) => accessesBy(code, name));
+  const forwarded = draft.forwarded.map((moved, i) => ({ ...moved, name: forwards[i]?.name ?? moved.handler }));
+  const owned = new Set(accessesOf(projectComponent(original, { ...draft, forwarded })).map(({ cell }) => cell.field));
+  const blamesTaken = accessesOf(role).some(
+    ({ cell, span }) => !owned.has(cell.field) && refusals.some((refusal) => isSameSpan(refusal.span, span)),
+  );
+  if (!blamesTaken) return refusals;
+  const { diagnostics } = partitionComponent(protocol, original, draft, forwards, { explains: true });
+  return diagnostics.length > 0 ? diagnostics : refusals;
 }
 
 /**

@@ -18,6 +18,8 @@ import { kindOfKey } from "./keyBlockers.ts";
 /** A region, after all those around it. */
 type Nesting = readonly Region[];
 
+const PASSES = "this passes it on as";
+
 /** Lists the steps before an access. It is empty if the access computes its key itself. */
 export function traceKey({ root, effects, reads }: HandlerBody, { cell, span }: StateAccess, key: Term): Provenance {
   const write = effects.find((effect) => effect.kind === "write" && effect.cell === cell && effect.span === span);
@@ -27,7 +29,7 @@ export function traceKey({ root, effects, reads }: HandlerBody, { cell, span }: 
   const steps = stepsBefore(pathTo(root, accesses), span, key).filter((step) => !contains(step.span, span));
   const cells = cellsRead(key);
   const lookups = reads.filter((read) => cells.includes(read.cell) && read.onlyLocates !== true);
-  if (lookups.some((read) => contains(span, read.span))) return [];
+  if (lookups.some((read) => contains(span, read.span))) return stepsOfHolder(steps, reads, cells);
   const [[lookup], [origin]] = [lookups, steps];
   const beginsAtLookup = reads.some(
     (read) => read.cell.field === lookup?.cell.field && origin !== undefined && contains(origin.span, read.span),
@@ -37,6 +39,17 @@ export function traceKey({ root, effects, reads }: HandlerBody, { cell, span }: 
   return [{ what: "the key is read here", span: lookup.span }, ...steps];
 }
 
+/**
+ * An access such as `data.get(op.key)` reads the key itself, but its function may only have received the object. The
+ * path then begins at the last lookup, as in `store.apply(buffer.get(next))`.
+ */
+function stepsOfHolder(steps: Provenance, reads: HandlerBody["reads"], cells: readonly Cell[]): Provenance {
+  const lookups = reads.filter((read) => cells.some((cell) => liesIn(cell, read.cell)));
+  const origin = steps.findLastIndex(({ span }) => lookups.some((read) => contains(span, read.span)));
+  const path = steps.slice(Math.max(0, origin));
+  return path.some(({ what }) => what.startsWith(PASSES)) ? path : [];
+}
+
 function stepsBefore(nesting: Nesting, place: Span, key: Term): Provenance {
   return stepsOfVariable(nesting, place, key) ?? stepsOfResult(nesting, key) ?? [];
 }
@@ -44,7 +57,10 @@ function stepsBefore(nesting: Nesting, place: Span, key: Term): Provenance {
 /** Follows a variable in the code at a place to the statement that has given it its value, or to the call. */
 function stepsOfVariable(nesting: Nesting, place: Span, key: Term): Provenance | undefined {
   const isUsed = (use: LocalUse): boolean => holds(use, key) && use.occurrences.some((at) => contains(place, at));
-  const name = nesting.at(-1)?.uses.find(isUsed)?.name;
+  // In `apply(next, op)`, both may be parts of the key, and the larger one is nearer to it.
+  const sizeOf = ({ term }: LocalUse): number => (term === undefined ? 0 : termsWithin(term).length);
+  const used = nesting.at(-1)?.uses.filter(isUsed) ?? [];
+  const name = used.toSorted((first, second) => sizeOf(second) - sizeOf(first))[0]?.name;
   if (name === undefined) return undefined;
   const gives = ({ kind, position, declares, assigns, changes }: Region): boolean =>
     position !== undefined && [...(kind === "statement" ? declares : []), ...assigns, ...changes].includes(name);
@@ -55,15 +71,22 @@ function stepsOfVariable(nesting: Nesting, place: Span, key: Term): Provenance |
     if (parent === undefined || child === undefined) break;
     const earlier = parent.children.slice(0, parent.children.indexOf(child)).findLast(gives);
     if (earlier !== undefined) return stepsThrough([...outer, ...lastIn(earlier)], `\`${name}\` now holds it`, key);
-    if (parent.kind === "call" && caller !== undefined && !contains(caller.span, parent.span)) {
-      const before = stepsOfVariable(outer.slice(0, -1), caller.span, key) ?? [];
-      return [...before, ...stepAt(caller, `this passes it on as \`${name}\``)];
-    }
+    if (parent.kind === "call" && caller !== undefined && !contains(caller.span, parent.span))
+      return stepsOfArgument(outer.slice(0, -1), name, key);
+    // The statements of a helper object's method lie directly in the statement that calls it.
+    if (parent.kind === "statement" && child.kind !== "call" && !contains(parent.span, child.span))
+      return stepsOfArgument(outer, name, key);
     if (parent.kind === "loop" && parent.declares.includes(name)) break;
     if (parent.kind === "loop" && gives(parent))
       return stepAt(lastIn(parent).at(-1) ?? parent, `\`${name}\` holds it in the next iteration`);
   }
   return [];
+}
+
+function stepsOfArgument(nesting: Nesting, parameter: string, key: Term): Provenance {
+  const call = nesting.at(-1);
+  if (call === undefined) return [];
+  return [...(stepsOfVariable(nesting, call.span, key) ?? []), ...stepAt(call, `${PASSES} \`${parameter}\``)];
 }
 
 /** Follows the result of a function that a statement calls to its `return`. */

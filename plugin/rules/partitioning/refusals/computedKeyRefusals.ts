@@ -2,8 +2,8 @@
 import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import { findRoutingProblem, isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
-import { findColumn, findHandler, type Handler } from "../../../model/protocol.ts";
-import { cellsRead, subterms, termsWithin, type Term } from "../../../model/term.ts";
+import { findColumn, findHandler, writesTo, type Handler } from "../../../model/protocol.ts";
+import { cellsRead, subterms, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { columnsBehind, relatedAt, verbOf } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
@@ -69,9 +69,7 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
         scenario: [
           `the sender chooses the partition before \`${name}\` looks up this key, so the entry of \`${field}\` may live on another partition.`,
         ],
-        help: cellsRead(key).some((cell) => cell.field === field && cell.keys.length > 0)
-          ? `use a key from the message here. If this value is the key of its own entry, Riven cannot show that for every entry of \`${field}\`.`
-          : "add the key to the message and use that column here; senders must send the value that the state holds.",
+        help: helpForStoredKey(field, key, route, handler),
       };
     case "per-element":
       return {
@@ -118,6 +116,30 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
         help: "use a column of the message directly as the key.",
       };
   }
+}
+
+function helpForStoredKey(field: string, key: Term, route: Term | undefined, handler: Handler | undefined): string {
+  if (cellsRead(key).some((cell) => cell.field === field && cell.keys.length > 0))
+    return `use a key from the message here. If this value is the key of its own entry, Riven cannot show that for every entry of \`${field}\`.`;
+  const column = handler && columnLike(handler, key, route);
+  return column === undefined
+    ? "add the key to the message and use that column here; senders must send the value that the state holds."
+    : `the message has ${quoteKey(column)}. If the stored key always equals it, use the message's ${quoteKey(column)} here in its place.`;
+}
+
+/** Finds the column that a key from state may repeat: the routing key if the handler stores it, or one of its name. */
+function columnLike(handler: Handler, key: Term, route: Term | undefined): Term | undefined {
+  if (key.kind !== "read") return undefined;
+  const isRoute = (term: Term): boolean =>
+    term.kind === "payload" && route?.kind === "payload" && term.path.every((name, i) => name === route.path[i]);
+  const isStored = writesTo(handler, key.cell.field).some(
+    ({ cell, value }) => cell.keys.length === key.cell.keys.length && value !== undefined && isRoute(value),
+  );
+  if (isStored) return route;
+  const last = key.cell.keys.at(-1);
+  const name = last === undefined ? key.cell.field : writtenKey(last);
+  const columns = (handler.payload?.columns ?? []).map(({ path }) => ({ kind: "payload", path }) as const);
+  return [route, ...columns].find((column) => column?.kind === "payload" && column.path.at(-1) === name);
 }
 
 /** The planner adds the computed key itself to the help, if it is legal. */

@@ -49,6 +49,45 @@ describe("a lost key", () => {
   });
 });
 
+describe("a key in a stored object", () => {
+  const STORE = `interface Op { id: string }
+    class Store { private readonly data = new Map<string, number>(); apply(op: Op): void { this.data.set(op.id, 1); } }`;
+  const members = (body: string): string => `private readonly store = new Store();
+    private readonly queues = new Map<string, { next: number; ops: Map<number, Op> }>();
+    private apply(op: Op): void { this.store.apply(op); }
+    @On() put(m: { id: string; n: number }): void {
+      const queue = this.queues.get(m.id) ?? { next: 0, ops: new Map<number, Op>() }; this.queues.set(m.id, queue);
+      queue.ops.set(m.n, { id: m.id }); const next = ++queue.next; ${body} }`;
+
+  it.each([
+    [["this.store.apply(queue.ops.get(next)!);"], []],
+    [["const first = queue.ops.get(next)!;", "this.apply(first);"], ["this.store.apply(op);"]],
+  ])("is marked at its lookup in %j", (body, later) => {
+    expect(pathsOf(members(body.join(" ")), "", STORE)).toEqual([
+      ["RVN305", `^${body[0] ?? ""}`, ...body.slice(1), ...later, "this.data.set(op.id, 1)"],
+    ]);
+  });
+
+  it("has a help that names the column of the message", () => {
+    const code = members("this.store.apply(queue.ops.get(next)!);");
+    const { errors } = checkFixture(serverFixture(code, '{ main: { by: "id", into: 2 } }', STORE));
+    expect(errors[0]?.help).toContain("use the message's `id` here");
+  });
+});
+
+describe("a field that the plan does not move", () => {
+  it("is not blamed for the key of a field that it moves", () => {
+    const members = `${TOTALS} private view = 0;
+      @On() put(m: { id: string }, from: Ref<Client>): void { this.run(m.id, from.id); }
+      @On() copy(m: { id: string; to: string }, from: Ref<Client>): void { this.view++; this.run(m.to, from.id); }
+      private run(id: string, client: string): void {
+        const old = this.totals.get(id) ?? 0; this.totals.set(id, old + 1);
+        this.clients.at(client).got({ text: String(this.view + old) }); }`;
+    const { errors } = checkFixture(serverFixture(members, '{ x: { moves: ["totals"], by: "id", into: 2 } }'));
+    expect(errors.map(({ message }) => message)).toEqual([expect.stringContaining("`totals` is keyed by `to`")]);
+  });
+});
+
 describe("a shared counter", () => {
   const COUNTER = `private served = 0;
     @Ask() get(m: { id: string }): number { return this.served > 9 ? 0 : (this.totals.get(m.id) ?? 0); }

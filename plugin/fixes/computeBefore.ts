@@ -48,7 +48,8 @@ function needsNoGuard(role: Role, reads: readonly Access[], span: Span): boolean
   return reads.every(({ cell, span: read }) => {
     const isWholeRead = isSameSpan(read, span);
     if (cell.keys.length === 0 && isWholeRead && cell.aspect === "value") return true;
-    const isAlwaysThere = shapeOf(role, cell.field)?.optional !== true;
+    const shape = shapeOf(role, cell.field);
+    const isAlwaysThere = shape !== undefined && shape.kind !== "opaque" && shape.optional !== true;
     const isKeyAlwaysThere = cell.keys.every((key) => key.kind !== "payload" || key.path.length === 1);
     const isLookup = cell.keys.length === 1 && isWholeRead && isKeyAlwaysThere;
     return isAlwaysThere && (cell.keys.length === 0 || isLookup);

@@ -95,7 +95,8 @@ function withoutTakenFields(
 ): readonly Diagnostic[] {
   if (narrowest === undefined) return refusals;
   const { draft, forwards } = narrowest;
-  const accessesOf = (code: Role): readonly StateAccess[] => code.handlers.flatMap(({ name }) => accessesBy(code, name));
+  const accessesOf = (code: Role): readonly StateAccess[] =>
+    code.handlers.flatMap(({ name }) => accessesBy(code, name));
   const forwarded = draft.forwarded.map((moved, i) => ({ ...moved, name: forwards[i]?.name ?? moved.handler }));
   const owned = new Set(accessesOf(projectComponent(original, { ...draft, forwarded })).map(({ cell }) => cell.field));
   const blamesTaken = accessesOf(role).some(

@@ -267,10 +267,12 @@ function causeOf(context: SliceContext, sequence: Sequence, at: number, blocker:
   if (blocker.kind !== "owned-name") return blocker;
   const isOuter = sequence[at]?.uses.some(({ name }) => name === blocker.name) === true;
   const first = isOuter ? sequence.findIndex((one) => namesDeclaredAt(one).includes(blocker.name)) : at;
-  const cause = first < 0 ? undefined : blockerOf(context, sequence, first, false);
-  // In `const old = this.store.get(key); from.reply({ old, n: ++this.tries })`, no reordering would help.
-  const isInUse = cause?.kind === "unmovable" && sequence[at]?.effects.includes(cause.effect.id) === true;
-  if (isInUse) return cause;
+  if (first < 0) return blocker;
+  // In `const old = this.store.get(key); if (ok) from.reply({ old, n: ++this.tries })`, no reordering would help.
+  const together = blockerOfRun(context, sequence, first, at + 1, false);
+  const isInUse = together?.kind === "unmovable" && sequence[at]?.effects.includes(together.effect.id) === true;
+  if (isInUse) return together;
+  const cause = blockerOf(context, sequence, first, false);
   return cause === undefined || ["unmovable", "assigns", "exits"].includes(cause.kind) ? blocker : cause;
 }
 
@@ -301,12 +303,21 @@ function blockerOf(
 ): SliceBlocker | undefined {
   const declared = sequence.slice(first, first + 1).flatMap(namesDeclaredAt);
   const last = sequence.findLastIndex(({ uses }) => uses.some(({ name }) => declared.includes(name)));
-  const [alone, together] = [first, Math.max(first, last)].map((end) => {
-    const run = runOf(sequence, first, end + 1, isBody);
-    const result = run === undefined ? undefined : sliceRun(context, run, sequence.slice(end + 1));
-    return result !== undefined && "blocker" in result ? result.blocker : undefined;
-  });
+  const alone = blockerOfRun(context, sequence, first, first + 1, isBody);
+  const together = blockerOfRun(context, sequence, first, Math.max(first, last) + 1, isBody);
   return alone?.kind === "assigns" && together !== undefined && together.kind !== "unmovable" ? together : alone;
+}
+
+function blockerOfRun(
+  context: SliceContext,
+  sequence: Sequence,
+  first: number,
+  end: number,
+  isBody: boolean,
+): SliceBlocker | undefined {
+  const run = runOf(sequence, first, end, isBody);
+  const result = run === undefined ? undefined : sliceRun(context, run, sequence.slice(end));
+  return result !== undefined && "blocker" in result ? result.blocker : undefined;
 }
 
 function runOf(sequence: Sequence, first: number, end: number, isBody: boolean): Run | undefined {

@@ -12,8 +12,9 @@ function refusalOf(reply: string) {
   private readonly store = new Map<string, number>();
   private readonly names = new Map<string, string>();
   private tries = 0;
-  @On() name(m: { key: string; name: string }): void { this.names.set(m.key, m.name); }
+  @On() name(m: { key: string; name: string }, from: Ref<Client>): void { this.names.set(m.key, m.name); from.reply({ old: 0, n: ++this.tries }); }
   @On() put(m: { key: string; value: number }, from: Ref<Client>): void {
+    this.tries++;
     const isNamed = this.names.has(m.key);
     const old = this.execute(m.key, m.value);
     ${reply}
@@ -34,7 +35,5 @@ it("takes no expression out of the branch that keeps it from throwing", () => {
 });
 
 it("blames a write that must stay, and not the local that is declared directly before it", () => {
-  expect(
-    refusalOf("if (isNamed) from.reply({ old, n: ++this.tries }); this.names.set(m.key, String(this.tries));").marked,
-  ).toBe("++this.tries");
+  expect(refusalOf("if (isNamed) from.reply({ old, n: ++this.tries });").marked).toBe("++this.tries");
 });

@@ -81,8 +81,8 @@ describe("a field that the plan does not move", () => {
       @On() put(m: { id: string }, from: Ref<Client>): void { this.run(m.id, from.id); }
       @On() copy(m: { id: string; to: string }, from: Ref<Client>): void { this.view++; this.run(m.to, from.id); }
       private run(id: string, client: string): void {
-        const old = this.totals.get(id) ?? 0; this.totals.set(id, old + 1);
-        this.clients.at(client).got({ text: String(this.view + old) }); }`;
+        const view = this.view; const old = this.totals.get(id) ?? 0; this.totals.set(id, old + 1);
+        this.clients.at(client).got({ text: String(view + old) }); }`;
     const { errors } = checkFixture(serverFixture(members, '{ x: { moves: ["totals"], by: "id", into: 2 } }'));
     expect(errors.map(({ message }) => message)).toEqual([expect.stringContaining("`totals` is keyed by `to`")]);
   });

@@ -136,7 +136,7 @@ function reasonOf(
       const reason = operandReason(move, blocker.operand, "it is evaluated only conditionally");
       const edit = isFieldAccess(blocker.operand)
         ? "read the field into a local before the moved statement, so that it is forwarded"
-        : "compute the value in a local before the moved statement, and keep its condition, as in `const value = condition ? … : undefined`";
+        : "compute the value in a local before the moved statement, and keep its condition, so that the local is `undefined` otherwise";
       return withPlace(blocker.region, { ...reason, help: helpForThrow(edit, blocker.operand.throws?.fix) });
     }
     case "guard":

@@ -3,9 +3,9 @@ export { inferFootprints } from "./analysis/footprints/inferFootprints.ts";
 export { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
 export { inferMessageFlow, sendersOf } from "./analysis/footprints/inferMessageFlow.ts";
 export { type FixResult, applyFixes } from "./applyFixes.ts";
-export { type PlannedComponent, type PlannedRole, describePlan, printKey } from "./describe/describePlan.ts";
+export { type PlannedComponent, type RolePlanSummary, describePlan, printKey } from "./describe/describePlan.ts";
 export { describeServices } from "./describe/describeServices.ts";
-export { type Refusal, describeRewrites, refusalsOf } from "./describe/describeRewrites.ts";
+export { type RefusalSummary, describeRewrites, refusalsOf } from "./describe/describeRewrites.ts";
 export {
   type FieldDescription,
   type HandlerDescription,
@@ -73,7 +73,7 @@ export { type PlanText, EMPTY_PLAN, isEmptyPlan, isUneditedPlan, printOptions } 
 export { declaresUnordered } from "./frontend/read/readPlans.ts";
 export { UNORDERED } from "./model/requestedPlan.ts";
 export type { OpenProject } from "./frontend/project/project.ts";
-export { type Fragment, describeFragments } from "./planner/describeFragments.ts";
+export { type HandlerFragment, describeFragments } from "./planner/describeFragments.ts";
 export { enumeratePlans, type Guide, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
 export {

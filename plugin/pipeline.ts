@@ -78,12 +78,12 @@ export type Pass = (typeof PASSES)[number];
 /**
  * Receives the result of each pass and its duration in milliseconds. The shape of `result` is not a stable interface.
  */
-export type Trace = (pass: Pass, result: unknown, milliseconds: number) => void;
+export type PassObserver = (pass: Pass, result: unknown, milliseconds: number) => void;
 
 /** Options of {@link compile}. */
 export interface CompileOptions {
   /** Runs after each pass. */
-  readonly trace?: Trace;
+  readonly trace?: PassObserver;
   /**
    * Runs between the steps of all work, including the tests of fixes. An editor throws from it to cancel obsolete work.
    */

@@ -39,7 +39,7 @@ export { DurableState } from "./durable/durability/durableState.ts";
 export { describeProblems, inspectData, quote, readRecords } from "./durable/durability/inspectData.ts";
 export type { JournalEntry } from "./kernel/state/journals.ts";
 export { ComponentHost } from "./kernel/host/componentHost.ts";
-export { type Guard, type DeadLetter, type HostCounters } from "./kernel/host/hostOptions.ts";
+export { type Watchdog, type DeadLetter, type HostCounters } from "./kernel/host/hostOptions.ts";
 export { NodeRuntime } from "./kernel/host/nodeRuntime.ts";
 export { OutcomeUnknown } from "./kernel/system/replies.ts";
 export { CONTINUATIONS, INITIAL_PROMISES } from "./async/continuations.ts";
@@ -65,7 +65,7 @@ export {
 } from "./network/process/processDirectory.ts";
 export { prepareWrite } from "./loading/logStream.ts";
 export { jsonLog, startNode, type StartNodeOptions } from "./network/process/startNode.ts";
-export { type Usage, usageOf } from "./network/process/usage.ts";
+export { type ProcessUsage, usageOf } from "./network/process/usage.ts";
 export { standBy } from "./network/process/standBy.ts";
 export { BackPressure } from "./network/relay/backPressure.ts";
 export { Relay } from "./network/relay/relay.ts";
@@ -81,7 +81,7 @@ export type {
   ReplicatedRoute,
   RoleRoutes,
   RoutingTable,
-  SealedColumn,
+  MergedColumn,
   StateShare,
 } from "./kernel/routing/routingTable.ts";
 export { digest } from "./kernel/routing/tableVersion.ts";
@@ -153,7 +153,7 @@ export {
   system,
   type SnapshotInvariant,
 } from "./kernel/system/system.ts";
-export { type Access, type AccessOptions, openAccess } from "./network/transport/clusterAccess.ts";
+export { type ClusterAccess, type AccessOptions, openAccess } from "./network/transport/clusterAccess.ts";
 export { MemoryTransport } from "./kernel/wire/memoryTransport.ts";
 export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./network/transport/security.ts";
 export { type Connection, listen } from "./network/transport/connection.ts";

@@ -16,8 +16,8 @@ import { constantsUsed } from "./initialisation/constants.ts";
 import { initializeModules } from "./initialisation/initialHeap.ts";
 import { distrustLateChanges, type Loading } from "./initialisation/loading.ts";
 import { distrustModuleState, dependsOnApplication, freezeForEntry, modifiedAt } from "./initialisation/moduleState.ts";
-import type { Program } from "./ir/ir.ts";
-import type { World } from "./memory/activation.ts";
+import type { IrProgram } from "./ir/ir.ts";
+import type { ProgramContext } from "./memory/activation.ts";
 import { effort } from "./memory/precision.ts";
 import { conforms } from "./operations/conformance.ts";
 import type { Declarations, RoleDeclaration, AnalysedRole, Analysis, Coverage } from "./declarations.ts";
@@ -27,8 +27,8 @@ import { analyseKey, escapedIn, prepare, sharedObjects } from "./analyseRole.ts"
  * Analyses each role in a world of its own, so that its result does not depend on the others and an editor can keep it.
  * Roles share only the modules. If anything changes those, the roles are analysed together instead.
  */
-export function analyse(program: Program, declarations: Declarations, span: Span): Analysis {
-  const unsettled: World["unsettled"] = new Map();
+export function analyse(program: IrProgram, declarations: Declarations, span: Span): Analysis {
+  const unsettled: ProgramContext["unsettled"] = new Map();
   const create = (): LoadedWorld => createWorld(program, declarations, unsettled, span);
   const chosen: Attempt[] = [];
   for (const role of declarations.roles) {
@@ -65,7 +65,7 @@ export function analyse(program: Program, declarations: Declarations, span: Span
  * Analyses generated components in one world. The analysis of their roles has already chosen the arguments, and has
  * found what the application can change in the modules.
  */
-export function analyseComponents(program: Program, declarations: Declarations, span: Span): Analysis {
+export function analyseComponents(program: IrProgram, declarations: Declarations, span: Span): Analysis {
   const world = createWorld(program, declarations, new Map(), span);
   const { results } = execute(world, declarations.roles, declarations);
   return { roles: results, alone: undefined, ...coverageOf(world), constants: [], ...queriesOf(world, declarations) };
@@ -146,7 +146,7 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
   };
 }
 
-function coverageOf({ violations, executed }: World): Coverage {
+function coverageOf({ violations, executed }: ProgramContext): Coverage {
   return {
     executed: [...executed],
     droppedCallbacks: [...violations.droppedCallbacks],
@@ -169,7 +169,7 @@ function analyseTogether(execution: Execution, declarations: Declarations): Anal
 }
 
 /** Counts the shared objects and variables that have escaped or been modified. The count only grows. */
-function moduleChanges(world: World): number {
+function moduleChanges(world: ProgramContext): number {
   const exposed = sharedObjects(world).filter(({ exposure }) => exposure !== undefined);
   return escapedIn(world).length + exposed.length + world.violations.modified.size;
 }
@@ -204,7 +204,7 @@ function typeOf(heap: Heap, { definitions }: Declarations, schema: Schema, name:
  * Describes the received errors whose classes have members, which `catch (error) { error.retryAt() }` may run. Every
  * `catch` allows for an error with arbitrary data anyway.
  */
-function rejectionsOf({ heap, prototypeOf }: World, classes: readonly string[]): Type {
+function rejectionsOf({ heap, prototypeOf }: ProgramContext, classes: readonly string[]): Type {
   const hasMembers = ({ properties, prototype, escape }: HeapObject): boolean =>
     properties.size > 1 ||
     escape !== undefined ||
@@ -221,18 +221,18 @@ function rejectionsOf({ heap, prototypeOf }: World, classes: readonly string[]):
   return { bits: 0, objects };
 }
 
-type LoadedWorld = World & { readonly loading: Loading };
+type LoadedWorld = ProgramContext & { readonly loading: Loading };
 
 /** Returns a world in which the modules have been evaluated. */
 function createWorld(
-  program: Program,
+  program: IrProgram,
   declarations: Declarations,
-  unsettled: World["unsettled"],
+  unsettled: ProgramContext["unsettled"],
   span: Span,
 ): LoadedWorld {
   effort.worlds += 1;
   const heap = new Heap();
-  const world: World = {
+  const world: ProgramContext = {
     program,
     heap,
     terms: new Terms(span),

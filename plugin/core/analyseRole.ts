@@ -27,8 +27,8 @@ import { reply } from "./interpreter/asynchronous.ts";
 import { durableFieldsInEntries, refuseStrayObjects } from "./interpreter/isolatedEntries.ts";
 import { resultsOf } from "./interpreter/results.ts";
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
-import type { Code, Instruction } from "./ir/ir.ts";
-import { Activation, type Instance, type World } from "./memory/activation.ts";
+import type { IrFunction, Instruction } from "./ir/ir.ts";
+import { Activation, type Instance, type ProgramContext } from "./memory/activation.ts";
 import { assumedKeyProperties, assumeKeyProperties } from "./memory/keyProperties.ts";
 import { effort } from "./memory/precision.ts";
 import { contentsOf, observe } from "./memory/observe.ts";
@@ -58,7 +58,7 @@ import { distrustSkippedState } from "./interpreter/skippedState.ts";
 import type {
   RoleDeclaration,
   HandlerDeclaration,
-  Message,
+  ActivationInput,
   AnalysedRole,
   Identities,
   AnalysedKey,
@@ -87,7 +87,7 @@ const SKIPPED = {
 
 /** A role after its constructor, with the facts about that moment that the handlers will blur in the heap. */
 interface Constructed {
-  readonly world: World;
+  readonly world: ProgramContext;
   readonly role: RoleDeclaration;
   readonly instance: Instance;
   readonly construction: Activation;
@@ -105,7 +105,7 @@ interface Constructed {
 }
 
 export function prepare(
-  world: World,
+  world: ProgramContext,
   role: RoleDeclaration,
   key: string,
   known: () => Definitions,
@@ -401,7 +401,7 @@ function declareTimer(timer: TimerHandler): HandlerDeclaration {
 }
 
 /** A lookup in a record by an arbitrary string also finds what the record inherits, such as `constructor`. */
-function withInherited({ terms }: World, initial: Term, inherits: boolean): Term {
+function withInherited({ terms }: ProgramContext, initial: Term, inherits: boolean): Term {
   return inherits && initial.kind === "record"
     ? { ...initial, spreads: [terms.unknown("an inherited property")] }
     : initial;
@@ -410,7 +410,7 @@ function withInherited({ terms }: World, initial: Term, inherits: boolean): Term
 function receive(
   run: Activation,
   key: string,
-  { input, parameters, senders, open: mayBeOpen, onlyServer }: Message,
+  { input, parameters, senders, open: mayBeOpen, onlyServer }: ActivationInput,
   definitions: Definitions,
 ): readonly Value[] {
   const { heap, terms } = run;
@@ -445,7 +445,7 @@ function receive(
 }
 
 function activate(
-  world: World,
+  world: ProgramContext,
   instance: Instance,
   role: RoleDeclaration,
   stored: LoggedClasses,
@@ -519,7 +519,12 @@ function abandon(run: Activation, { slot }: RoleDeclaration, why: Reason, span =
   return run;
 }
 
-export function analyseKey(world: World, code: Code, message: Message, definitions: Definitions): AnalysedKey {
+export function analyseKey(
+  world: ProgramContext,
+  code: IrFunction,
+  message: ActivationInput,
+  definitions: Definitions,
+): AnalysedKey {
   const key = `key ${String(world.heap.idOf(code))} ${JSON.stringify(message)}`;
   for (;;) {
     const { version } = world.heap;
@@ -569,12 +574,12 @@ export function analyseKey(world: World, code: Code, message: Message, definitio
   }
 }
 
-export function sharedObjects({ heap }: World): readonly HeapObject[] {
+export function sharedObjects({ heap }: ProgramContext): readonly HeapObject[] {
   return [...heap.all()].filter((object) => isOfModule(object) || object.origin === "library");
 }
 
 function identitiesIn(
-  world: World,
+  world: ProgramContext,
   { instance: { root }, log: { events } }: Activation,
   isOpaque: boolean,
 ): Identities {
@@ -590,7 +595,7 @@ function identitiesIn(
   };
 }
 
-export function escapedIn(world: World): readonly (HeapObject | Binding)[] {
+export function escapedIn(world: ProgramContext): readonly (HeapObject | Binding)[] {
   const objects = sharedObjects(world);
   const captured = objects.flatMap(({ callee }) =>
     callee?.kind === "closure" ? [...callee.closure.bindings.values()] : [],

@@ -9,8 +9,8 @@ import type { TimerHandler } from "./interpreter/initialTimers.ts";
 import type { FrozenConstant, TopLevel } from "./initialisation/constants.ts";
 import type { Loading } from "./initialisation/loading.ts";
 import type { Analysed } from "./interpreter/results.ts";
-import type { Code, Slot } from "./ir/ir.ts";
-import type { Isolation, World } from "./memory/activation.ts";
+import type { IrFunction, Slot } from "./ir/ir.ts";
+import type { Isolation, ProgramContext } from "./memory/activation.ts";
 import type { Precision } from "./memory/precision.ts";
 import type { HeldClass } from "./interpreter/instances.ts";
 
@@ -35,7 +35,7 @@ export interface Declarations {
   readonly hasUncheckedResult: (call: Span) => boolean;
   /** Lists the members of the type of that function's parameter at a position; see `admittedBy`. */
   readonly trustedParameter: (call: Span, position: number) => readonly Schema[];
-  readonly declaredResult: World["declaredResult"];
+  readonly declaredResult: ProgramContext["declaredResult"];
   /** Returns the variable of one of the author's classes. */
   readonly classNamed: (name: string) => Slot | undefined;
   readonly topLevel: TopLevel;
@@ -87,7 +87,7 @@ export interface FieldDeclaration {
   readonly classes: readonly (string | undefined)[];
 }
 
-export interface HandlerDeclaration extends Message {
+export interface HandlerDeclaration extends ActivationInput {
   /** The runtime sends the handler's result to the sender. */
   readonly replies?: true;
   readonly name: string;
@@ -104,7 +104,7 @@ export interface HandlerDeclaration extends Message {
 }
 
 /** The input that starts an activation. */
-export interface Message {
+export interface ActivationInput {
   /** The type of the payload, the name of a one-shot timer, or undefined if the handler receives nothing. */
   readonly input: Schema | string | undefined;
   /**
@@ -157,7 +157,7 @@ export interface AnalysedRole extends Pick<
   /** The handlers that stand for the timers of the constructor. */
   readonly timers: readonly Omit<TimerHandler, "timers">[];
   /** Those of the whole program. */
-  readonly decorators: World["decorators"];
+  readonly decorators: ProgramContext["decorators"];
 }
 
 /** Says where a component could tell its copy of a module's object from the original. Each span is top-level code. */
@@ -197,5 +197,5 @@ export interface Analysis extends Coverage {
   /** Tests whether the application can influence a module variable, through its data or the environment. */
   dependsOnApplication(slot: Slot): boolean;
   /** @param code Returns the key function. */
-  key(code: Code, message: Message): AnalysedKey;
+  key(code: IrFunction, message: ActivationInput): AnalysedKey;
 }

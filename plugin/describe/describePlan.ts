@@ -12,7 +12,7 @@ import {
 import { printKeySegment } from "../model/printKeySegment.ts";
 import { printLoan } from "../model/printLoan.ts";
 
-export type PlannedRole = {
+export type RolePlanSummary = {
   readonly role: string;
   readonly components: readonly PlannedComponent[];
   /** A sentence that says which instances restart together. */
@@ -37,7 +37,7 @@ export type PlannedComponent = {
 };
 
 /** Describes the roles that a plan changes. */
-export function describePlan(rewrite: Rewrite): readonly PlannedRole[] {
+export function describePlan(rewrite: Rewrite): readonly RolePlanSummary[] {
   return rewrite.roles
     .filter(({ components }) => components.some(isPlanned))
     .map(({ role, components }) => ({

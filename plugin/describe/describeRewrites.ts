@@ -3,7 +3,7 @@ import type { RoleRewrites } from "../planner/inferRewrites.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { printPlace } from "../model/span.ts";
 
-export type Refusal = {
+export type RefusalSummary = {
   readonly code: string;
   readonly message: string;
   readonly place: string;
@@ -19,7 +19,10 @@ export function describeRewrites(exploration: readonly RoleRewrites[], name: (fi
 }
 
 /** Converts diagnostics to JSON. `name` maps a file path to the name that users see. */
-export function refusalsOf(diagnostics: readonly Diagnostic[], name: (file: string) => string): readonly Refusal[] {
+export function refusalsOf(
+  diagnostics: readonly Diagnostic[],
+  name: (file: string) => string,
+): readonly RefusalSummary[] {
   return diagnostics.map(({ code, message, span, scenario, help }) => ({
     code,
     message,

@@ -4,7 +4,7 @@
 export type Severity = "error" | "warning" | "hint";
 
 const GROUPS = ["language", "decoupling", "partitioning", "plan"] as const;
-export type Group = (typeof GROUPS)[number];
+export type CodeGroup = (typeof GROUPS)[number];
 
 export type Reach =
   /** Only the construct itself, such as a comparison. */
@@ -25,7 +25,7 @@ export interface DiagnosticEntry {
   readonly name: string;
   readonly severity: Severity;
   /** The first digit of the code gives the group, unless the entry names another. */
-  readonly group: Group;
+  readonly group: CodeGroup;
   /** The text beside the underlined span, for diagnostics that have no label of their own. */
   readonly label: string;
   /** One sentence that says what to change, for diagnostics that have no help of their own. */
@@ -765,7 +765,7 @@ const entries = {
     label: "this key has no effect",
     help: "add `into`, or remove `by`; `into: 1` lets a deployment choose the number later.",
   },
-} satisfies Record<string, Omit<DiagnosticEntry, "group"> & { readonly group?: Group }>;
+} satisfies Record<string, Omit<DiagnosticEntry, "group"> & { readonly group?: CodeGroup }>;
 
 /** The stable code of a diagnostic, such as `RVN201`. */
 export type Code = keyof typeof entries;
@@ -775,7 +775,7 @@ export const catalog = Object.fromEntries(
   Object.entries(entries).map(([code, entry]) => [code, { group: groupOf(code), ...entry }]),
 ) as Readonly<Record<Code, DiagnosticEntry>>;
 
-function groupOf(code: string): Group | undefined {
+function groupOf(code: string): CodeGroup | undefined {
   return GROUPS[Number(code.charAt("RVN".length)) - 1];
 }
 

@@ -27,16 +27,19 @@ let root: { readonly folder: string; readonly web: string | undefined } | undefi
 
 function findRoot(): NonNullable<typeof root> {
   const manifest = createRequire(import.meta.url).resolve("riven/package.json");
-  return { folder: dirname(manifest), web: repositoryUrl(JSON.parse(readFileSync(manifest, "utf8")) as Manifest) };
+  return {
+    folder: dirname(manifest),
+    web: repositoryUrl(JSON.parse(readFileSync(manifest, "utf8")) as PackageManifest),
+  };
 }
 
-export interface Manifest {
+export interface PackageManifest {
   readonly version: string;
   readonly repository?: string | { readonly url: string };
 }
 
 /** Returns the base URL of the files of this version, or undefined if the manifest names no repository. */
-export function repositoryUrl({ version, repository }: Manifest): string | undefined {
+export function repositoryUrl({ version, repository }: PackageManifest): string | undefined {
   const address = typeof repository === "string" ? repository : repository?.url;
   if (address === undefined) return undefined;
   // npm accepts `git+https://github.com/owner/name.git`, and the shorthands `github:owner/name` and `owner/name`.

@@ -15,7 +15,7 @@ import { checkNames } from "./checkNames.ts";
 import { checkSummaries, type GeneratedClass } from "./checkSummaries.ts";
 import { rangeOf } from "./text/ranges.ts";
 import { outputClasses } from "./outputClasses.ts";
-import { Sources } from "./source/sources.ts";
+import { ProgramSources } from "./source/sources.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 
 export interface EmittedError {
@@ -66,7 +66,7 @@ export function checkEmitted(
     });
   const errors = check((file) => typeErrorsIn(file, program));
   if (errors.length > 0) return errors;
-  const classes = generatedClasses(translation, new Sources(open));
+  const classes = generatedClasses(translation, new ProgramSources(open));
   const misbound = check((file, path, map) => {
     const forwards = classes.find(({ output }) => output.path === path)?.component.forwards;
     const found = map === undefined ? [] : checkNames(file, map, forwards ?? [], program, open.root);
@@ -95,7 +95,10 @@ function typeErrorsIn(file: ts.SourceFile, program: ts.Program): readonly Proble
   });
 }
 
-function generatedClasses({ protocol, rewrite, folder }: Translation, sources: Sources): readonly GeneratedClass[] {
+function generatedClasses(
+  { protocol, rewrite, folder }: Translation,
+  sources: ProgramSources,
+): readonly GeneratedClass[] {
   return outputClasses(protocol, rewrite, folder, sources).flatMap((output) => {
     const role = findRole(protocol, output.role);
     const rewritten = withoutFronts(rewrite).roles.find((one) => one.role === output.role);

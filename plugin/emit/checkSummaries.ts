@@ -16,7 +16,7 @@ import type { Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { spanOf } from "../frontend/syntax/source/spanOf.ts";
 import type { OutputClass } from "./outputClasses.ts";
-import { fieldsOf, workOf, type Work } from "../analysis/slicing/work.ts";
+import { fieldsOf, workOf, type HandlerWork } from "../analysis/slicing/work.ts";
 import { isStatic } from "./source/exposure.ts";
 
 export interface GeneratedClass {
@@ -26,7 +26,7 @@ export interface GeneratedClass {
   readonly component: Component;
 }
 
-export interface Mismatch {
+export interface SummaryMismatch {
   /** The generated file. */
   readonly path: string;
   readonly message: string;
@@ -35,7 +35,7 @@ export interface Mismatch {
 }
 
 /** @param open The project, including the generated files. */
-export function checkSummaries(open: OpenProject, classes: readonly GeneratedClass[]): readonly Mismatch[] {
+export function checkSummaries(open: OpenProject, classes: readonly GeneratedClass[]): readonly SummaryMismatch[] {
   const subjects = classes.flatMap((generated): readonly (Subject & { generated: GeneratedClass })[] => {
     const { output, role, component } = generated;
     const node = open.fileAt(posix.join(open.root, output.path))?.getClass(output.name);
@@ -92,11 +92,11 @@ function membersOf(node: ClassDeclaration): string {
 }
 
 function compare(
-  work: Work,
+  work: HandlerWork,
   { effects, reads, opaque }: Pick<HandlerBody, "effects" | "reads" | "opaque">,
   owned: ReadonlySet<string>,
   at: Span,
-): readonly Omit<Mismatch, "path">[] {
+): readonly Omit<SummaryMismatch, "path">[] {
   const subject = `\`${work.name}\``;
   const accesses = [
     ...effects.map((effect) => ({ fields: fieldsOf([effect], []), span: effect.span })),

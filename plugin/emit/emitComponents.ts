@@ -19,7 +19,7 @@ import type { ViaPackage } from "./packageImports.ts";
 import { assertClassIsHidden, assertKnownBases, assertSameFields } from "./component/ownClass.ts";
 import { selectCode } from "./component/selectCode.ts";
 import { ModuleGraph } from "./source/moduleGraph.ts";
-import { Sources } from "./source/sources.ts";
+import { ProgramSources } from "./source/sources.ts";
 import { importEnding, type ImportEnding } from "./text/specifiers.ts";
 import { emitFront } from "./emitFront.ts";
 
@@ -54,7 +54,7 @@ export function emitComponents(
   const folder = options.folder.replace(/\/+$/, "");
   const ending = importEnding(protocol, options.ending ?? ".ts");
   const { viaPackage = (name) => name } = options;
-  const sources = new Sources(open);
+  const sources = new ProgramSources(open);
   const classes = outputClasses(protocol, rewrite, folder, sources);
   const analysis = analyseProject(open);
   const context = { folder, ending, viaPackage, sources, loading: analysis.loading };

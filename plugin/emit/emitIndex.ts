@@ -15,7 +15,7 @@ import {
   type OutputClass,
   type OutputContext,
 } from "./outputClasses.ts";
-import type { Sources } from "./source/sources.ts";
+import type { ProgramSources } from "./source/sources.ts";
 import { printStrings } from "./text/objects.ts";
 import { specifierOf } from "./text/specifiers.ts";
 
@@ -101,7 +101,7 @@ function avoidNames(reserved: readonly string[]): (imported: ImportedName) => Im
  * Tests whether a module other than those of the roles imports itself, through others. The order in which such modules
  * run depends on which is imported first, so the roles' modules must be loaded before any generated file.
  */
-function hasCycle(sources: Sources, roleFiles: readonly string[]): boolean {
+function hasCycle(sources: ProgramSources, roleFiles: readonly string[]): boolean {
   const importsOf = memoise((file: ts.SourceFile): readonly ts.SourceFile[] =>
     file.statements.flatMap((one) => {
       if (!ts.isImportDeclaration(one) && !ts.isExportDeclaration(one)) return [];
@@ -121,7 +121,7 @@ function hasCycle(sources: Sources, roleFiles: readonly string[]): boolean {
 }
 
 /** Lists the reasons to load an optional part of the runtime that the routing table does not show. */
-export function listUses({ roles }: Protocol, sources: Sources): readonly string[] {
+export function listUses({ roles }: Protocol, sources: ProgramSources): readonly string[] {
   const { modules } = sources;
   const hasJournal =
     roles.some(({ fields }) => fields.some(({ is }) => is.kind === "journal")) ||
@@ -131,7 +131,7 @@ export function listUses({ roles }: Protocol, sources: Sources): readonly string
 }
 
 /** Tests for an import or a use of Riven's `journal`, which the fields of an opaque role need not show. */
-function namesJournal(node: ts.Node, sources: Sources): boolean {
+function namesJournal(node: ts.Node, sources: ProgramSources): boolean {
   if (!ts.isIdentifier(node)) return ts.forEachChild(node, (child) => namesJournal(child, sources)) === true;
   if (node.text !== "journal") return false;
   const symbol = sources.checker.getSymbolAtLocation(node);

@@ -6,7 +6,7 @@ import { isRewritten, type Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { EmissionError } from "./emissionError.ts";
 import type { ViaPackage } from "./packageImports.ts";
-import type { Sources } from "./source/sources.ts";
+import type { ProgramSources } from "./source/sources.ts";
 import type { ImportedName } from "./text/imports.ts";
 import { componentClass, componentFile } from "./text/names.ts";
 import { findNodes, rangeOf } from "./text/ranges.ts";
@@ -18,7 +18,7 @@ export interface OutputContext {
   readonly folder: string;
   readonly ending: ImportEnding;
   readonly viaPackage: ViaPackage;
-  readonly sources: Sources;
+  readonly sources: ProgramSources;
 }
 
 /** Returns the import of a value from a file of the project, under its own name. */
@@ -40,7 +40,7 @@ export function outputClasses(
   protocol: Protocol,
   rewrite: Rewrite,
   folder: string,
-  { modules, checker }: Sources,
+  { modules, checker }: ProgramSources,
 ): readonly OutputClass[] {
   // A generated class must not shadow a name that its statements use, as the component `error` of the role `Range` would.
   const written = new Set(

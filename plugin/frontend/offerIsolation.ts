@@ -20,14 +20,14 @@ import { isNodeEmitter } from "./syntax/emitters.ts";
 import { lineageOf } from "./syntax/lineage.ts";
 import { referencedSymbol } from "./syntax/references.ts";
 import { decoratorOf } from "./syntax/riven/decoratorOf.ts";
-import { roleDeclarations, type RoleDeclaration } from "./syntax/riven/roleDeclarations.ts";
+import { roleDeclarations, type DecoratedClass } from "./syntax/riven/roleDeclarations.ts";
 import { spanOf } from "./syntax/source/spanOf.ts";
 import { visitTree } from "./syntax/walk.ts";
 import { opaqueCausesIn } from "./warnOfOpaqueRoles.ts";
 
 /** A volatile Map that could be declared isolated. */
 interface Candidate {
-  readonly role: RoleDeclaration;
+  readonly role: DecoratedClass;
   readonly field: string;
   readonly span: Span;
   /** The author's code that Riven would no longer read. */
@@ -111,7 +111,7 @@ function candidatesFor(open: OpenProject, { name, handlers }: Role): readonly Ca
   return role === undefined || role.external || handlers.some(isFifo) ? [] : candidatesIn(open, role);
 }
 
-function candidatesIn(open: OpenProject, role: RoleDeclaration): readonly Candidate[] {
+function candidatesIn(open: OpenProject, role: DecoratedClass): readonly Candidate[] {
   const { checker, root } = open;
   const isolated = isolatedFields(open, role);
   return lineageOf(role.node)

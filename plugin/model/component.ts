@@ -1,6 +1,6 @@
 /** The result of applying a plan: which code runs in which component, by which rule, and how messages are routed. */
 import type { Predictor } from "./predictor.ts";
-import type { Access, Answer, LocalUse, Operand } from "./effect.ts";
+import type { Access, ReplyExpression, LocalUse, Operand } from "./effect.ts";
 import type { Span } from "./span.ts";
 import type { Term } from "./term.ts";
 
@@ -55,7 +55,7 @@ export interface Forward {
   /** Expressions that the upstream component evaluates, and the names under which it forwards their values. */
   readonly hoisted: readonly { readonly operand: Operand; readonly name: string }[];
   /** Captured local names that are bound to nodes. @defaultValue none */
-  readonly references?: readonly Reference[];
+  readonly references?: readonly NodeVariable[];
   /** The reads of upstream state that the fragment makes in its copy of an object. @defaultValue none */
   readonly copied?: readonly CopiedRead[];
   /** The copied object may be missing. The sender then throws, because it forwards this property as `name` too. */
@@ -92,7 +92,7 @@ export type Yield =
   /** The fragment is the argument of a resolver. */
   | { readonly kind: "argument" }
   /** The fragment also evaluates a later answer, which the variable `name` replaces. */
-  | { readonly kind: "later"; readonly answer: Answer; readonly name: string };
+  | { readonly kind: "later"; readonly answer: ReplyExpression; readonly name: string };
 
 /**
  * The entry `field[key]` of a map or set that a parked message awaits. The key is a function of the message's columns.
@@ -106,7 +106,7 @@ export interface AwaitedEntry {
  * A local name bound to a node, such as the variable of a loop over peers. Nodes are not serializable, so the forward
  * carries the id.
  */
-export interface Reference {
+export interface NodeVariable {
   readonly name: string;
   /** A `peers` field of the role. The receiver recovers the node with `this.field.at(id)`. */
   readonly field: string;
@@ -194,11 +194,11 @@ export interface BorrowingHandler {
   /** The first access that no partition can make alone. */
   readonly cause: Span;
   /** Present if the handler escalates. */
-  readonly prediction?: Prediction;
+  readonly prediction?: EscalationPrediction;
 }
 
 /** The facts from which a sender can predict the escalation of its message. See analysis/borrowing/predictEscalation.ts. */
-export type Prediction =
+export type EscalationPrediction =
   | {
       readonly kind: "level";
       /** A number that depends only on the payload. */

@@ -35,10 +35,10 @@ export type LoopVariable = Extract<Term, { readonly kind: "element" }>;
 
 export interface Comprehension {
   readonly kind: "array" | "set" | "map" | "record";
-  readonly items: readonly Item[];
+  readonly items: readonly ComprehensionItem[];
 }
 
-export interface Item {
+export interface ComprehensionItem {
   readonly element: Term;
   /** Outermost first. */
   readonly loops: readonly LoopVariable[];
@@ -55,7 +55,7 @@ export function comprehensionOf(term: Term): Comprehension | undefined {
   return isCollection ? { kind, items: args.map(itemOf) } : undefined;
 }
 
-function itemOf(term: Term): Item {
+function itemOf(term: Term): ComprehensionItem {
   const [element = term, ...rest] = argumentsOf(term, "when");
   return {
     element,
@@ -66,7 +66,7 @@ function itemOf(term: Term): Item {
 }
 
 /** Tests whether an item is exactly one element. */
-export function isSingle({ loops, conditions, sorted }: Item): boolean {
+export function isSingle({ loops, conditions, sorted }: ComprehensionItem): boolean {
   return loops.length + conditions.length + sorted.length === 0;
 }
 

@@ -245,7 +245,7 @@ export interface Region {
   readonly suspends?: true;
   /** A `break` or a `continue` leaves the region. */
   readonly jumps?: true;
-  readonly answer?: Answer;
+  readonly answer?: ReplyExpression;
   /** Only for the body of a handler with continuations. @defaultValue none */
   readonly cuts?: readonly Cut[];
 }
@@ -276,7 +276,7 @@ export interface CutBlocker {
  * An expression whose value at most becomes a reply, within the same activation: the operand of a `return` in an `@Ask`
  * handler, or the argument of a resolver whose promise is only returned to its asker.
  */
-export interface Answer extends Region {
+export interface ReplyExpression extends Region {
   readonly via: "return" | "resolver";
   readonly value: ValueFacts;
 }
@@ -425,7 +425,7 @@ export function isInsideLoop(region: Region | undefined, span: Span): boolean {
 }
 
 /** Lists the answers of a statement and of its branches, each of which runs at most once when the statement does. */
-export function answersIn({ kind, answer, children }: Region): readonly Answer[] {
+export function answersIn({ kind, answer, children }: Region): readonly ReplyExpression[] {
   if (kind !== "block" && kind !== "branch") return answer === undefined ? [] : [answer];
   return children.filter(({ position }) => position?.isNested === true).flatMap(answersIn);
 }

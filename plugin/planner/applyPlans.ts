@@ -9,7 +9,7 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite, RewrittenRole } from "../model/component.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
-import { movingDraft, nameForwards, stayingDraft, type Draft } from "./draft.ts";
+import { movingDraft, nameForwards, stayingDraft, type ComponentDraft } from "./draft.ts";
 import { refuseDrawnConstants } from "./drawnConstants.ts";
 import { refuseForeignDecorators } from "./foreignDecorators.ts";
 import { resolveMoves, type ResolvedComponent } from "./resolveMoves.ts";
@@ -108,7 +108,7 @@ function applyPlan(
   if (isMalformed || (hasError(diagnostics) && !force)) return { role: unrewritten(role), diagnostics };
 
   const moving = resolved.components.filter(({ request }) => request.moves !== undefined);
-  let drafts: readonly Draft[] = [stayingDraft(role, resolved.components), ...moving.map(movingDraft)];
+  let drafts: readonly ComponentDraft[] = [stayingDraft(role, resolved.components), ...moving.map(movingDraft)];
   // Components that name fields go first, because a field's effects leave every handler, in whichever component it
   // runs.
   let pending = moving.toSorted((a, b) => Number(b.fields.length > 0) - Number(a.fields.length > 0));
@@ -179,7 +179,7 @@ interface Next {
 function decideNext(
   protocol: Protocol,
   role: Role,
-  drafts: readonly Draft[],
+  drafts: readonly ComponentDraft[],
   pending: readonly ResolvedComponent[],
   force: boolean,
 ): Next {

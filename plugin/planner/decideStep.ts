@@ -4,13 +4,13 @@ import type { Proof } from "../model/component.ts";
 import type { DecouplingStep, Obligation, Separation, Verdict } from "../rules/rule.ts";
 import { decouplingRules } from "../rules/rules.ts";
 
-export interface Decided extends Separation {
+export interface DecidedStep extends Separation {
   readonly proofs: readonly Proof[];
   /** Empty if the step is proved. */
   readonly diagnostics: readonly Diagnostic[];
 }
 
-export function decideStep(step: DecouplingStep): Decided {
+export function decideStep(step: DecouplingStep): DecidedStep {
   const concerned = decouplingRules.filter((rule) => rule.concerns(step));
   const obligations = [...new Set(concerned.map(({ obligation }) => obligation))];
   const decided = obligations.map((obligation) => decide(step, obligation));
@@ -22,7 +22,7 @@ export function decideStep(step: DecouplingStep): Decided {
   };
 }
 
-function decide(step: DecouplingStep, obligation: Obligation): Decided {
+function decide(step: DecouplingStep, obligation: Obligation): DecidedStep {
   const refused: Refused[] = [];
   for (const rule of decouplingRules.filter((one) => one.obligation === obligation && one.concerns(step))) {
     const verdict = rule.decide(step);

@@ -7,8 +7,8 @@ import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { overlap } from "../model/span.ts";
 import { withTakenState } from "../rules/decoupling/refusals/takenState.ts";
 import { movesState, type DecouplingStep, type HandlerSlice, type MovedFragment } from "../rules/rule.ts";
-import { decideStep, type Decided } from "./decideStep.ts";
-import { nameForwards, toOtherComponent, type Draft } from "./draft.ts";
+import { decideStep, type DecidedStep } from "./decideStep.ts";
+import { nameForwards, toOtherComponent, type ComponentDraft } from "./draft.ts";
 import { forceStep } from "./forceSteps.ts";
 import { inferSplits, type RequestedSplit } from "./inferSplits.ts";
 import type { ResolvedComponent } from "./resolveMoves.ts";
@@ -17,10 +17,10 @@ import { partitionComponent } from "./partitionComponent.ts";
 export function decoupleComponent(
   protocol: Protocol,
   role: Role,
-  drafts: readonly Draft[],
+  drafts: readonly ComponentDraft[],
   component: ResolvedComponent,
   force: boolean,
-): { readonly drafts: readonly Draft[]; readonly diagnostics: readonly Diagnostic[] } {
+): { readonly drafts: readonly ComponentDraft[]; readonly diagnostics: readonly Diagnostic[] } {
   const { request, handlers, sends, fields } = component;
   // A handler that is already placed in a draft stays there.
   const taken = component.taken.filter(({ handler }) => !drafts.some((draft) => draft.handlers.includes(handler)));
@@ -79,7 +79,11 @@ export function decoupleComponent(
 }
 
 /** Reports requested sends that have already moved with the state that they read. */
-function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedFragment[]): readonly Diagnostic[] {
+function movedTwice(
+  role: Role,
+  drafts: readonly ComponentDraft[],
+  sends: readonly MovedFragment[],
+): readonly Diagnostic[] {
   return sends.flatMap(({ handler, effects, request }) => {
     const owner = drafts.find(({ forwarded }) =>
       forwarded.some((slice) => slice.handler === handler && slice.slice.effects.some((id) => effects.includes(id))),
@@ -101,7 +105,7 @@ function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedF
  * Reports two slices that share some statements, although neither contains the other. Statements without effects can
  * cause that.
  */
-function crossingSlices(drafts: readonly Draft[]): readonly Diagnostic[] {
+function crossingSlices(drafts: readonly ComponentDraft[]): readonly Diagnostic[] {
   const slices = drafts.flatMap(({ name, forwarded }) =>
     forwarded.map(({ handler, slice }) => ({ name, handler, span: slice.region.span, slice })),
   );
@@ -133,11 +137,11 @@ function crosses({ region: { span }, handOff }: Slice, other: Slice): boolean {
 
 interface Choice {
   readonly step: DecouplingStep;
-  readonly decided: Decided;
+  readonly decided: DecidedStep;
   /** The drafts after this step. */
-  readonly drafts: readonly Draft[];
+  readonly drafts: readonly ComponentDraft[];
   /** The component itself, with its forwards. */
-  readonly placed: Draft["narrowest"];
+  readonly placed: ComponentDraft["narrowest"];
   /** Tests whether the component can be partitioned as the plan requests. */
   readonly canPartition: () => boolean;
 }
@@ -149,7 +153,7 @@ interface Choice {
 function firstProved(
   candidates: readonly DecouplingStep[],
   choose: (candidate: DecouplingStep) => Choice,
-): { readonly chosen?: Choice | undefined; readonly narrowest?: Draft["narrowest"] } {
+): { readonly chosen?: Choice | undefined; readonly narrowest?: ComponentDraft["narrowest"] } {
   let first: Choice | undefined;
   let narrowest: Choice | undefined;
   for (const candidate of candidates) {
@@ -166,7 +170,7 @@ function firstProved(
 function decideCandidate(
   protocol: Protocol,
   role: Role,
-  before: readonly Draft[],
+  before: readonly ComponentDraft[],
   request: RequestedComponent,
   step: DecouplingStep,
 ): Choice {
@@ -196,13 +200,13 @@ function holdWithoutEffect({ name, hold }: RequestedComponent, slices: readonly 
 /** Adds the new component to the drafts, and moves its handlers and slices out of the others. */
 function placeSlices(
   role: Role,
-  before: readonly Draft[],
+  before: readonly ComponentDraft[],
   request: RequestedComponent,
   step: DecouplingStep,
-  { slices, parks, proofs }: Decided,
-): readonly Draft[] {
+  { slices, parks, proofs }: DecidedStep,
+): readonly ComponentDraft[] {
   const moved = step.handlers.map(({ handler }) => handler);
-  const added: Draft = {
+  const added: ComponentDraft = {
     name: request.name,
     request,
     handlers: inOrder(role, moved),

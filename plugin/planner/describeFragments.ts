@@ -6,7 +6,7 @@ import { findHandler, type Handler, type Role } from "../model/protocol.ts";
 import { contains } from "../model/span.ts";
 import { termsWithin, type Term } from "../model/term.ts";
 
-export interface Fragment {
+export interface HandlerFragment {
   readonly component: string;
   readonly handler: string;
   /** Undefined for the fragment that receives the handler's message. */
@@ -28,7 +28,7 @@ export interface Fragment {
   readonly functions: number | undefined;
 }
 
-export function describeFragments(role: Role, components: readonly Component[]): readonly Fragment[] {
+export function describeFragments(role: Role, components: readonly Component[]): readonly HandlerFragment[] {
   return components.flatMap(({ name, handlers }) =>
     handlers.flatMap((handlerName) => {
       const handler = findHandler(role, handlerName);
@@ -49,7 +49,7 @@ export function describeFragments(role: Role, components: readonly Component[]):
         effects: all.filter((effect) => !moved.some(({ effects }) => effects.includes(effect))),
         functions: functions.filter((one) => !moved.some((other) => other.functions.includes(one))),
       };
-      return [entry, ...moved].map((one): Fragment => ({
+      return [entry, ...moved].map((one): HandlerFragment => ({
         component: one.component,
         handler: handlerName,
         forward: one.forward,

@@ -7,14 +7,14 @@ import type { RequestedComponent } from "../model/requestedPlan.ts";
 import type { HandlerSlice, OtherComponent } from "../rules/rule.ts";
 import type { ResolvedComponent } from "./resolveMoves.ts";
 
-export interface Draft {
+export interface ComponentDraft {
   readonly name: string;
   /** True once the rules have decided the component's step. */
   readonly isDecided: boolean;
   /** True if the rules refused to move the component's state. Its partitioning is then not checked. */
   readonly isRefused: boolean;
   /** A proved split with fewer handlers, which cannot be partitioned either. Only refusals use it. */
-  readonly narrowest?: { readonly draft: Draft; readonly forwards: readonly Forward[] } | undefined;
+  readonly narrowest?: { readonly draft: ComponentDraft; readonly forwards: readonly Forward[] } | undefined;
   readonly request: RequestedComponent | undefined;
   /** Handlers whose messages enter here. */
   readonly handlers: readonly string[];
@@ -27,7 +27,7 @@ export interface Draft {
 }
 
 /** Creates the draft of the main component, which has every handler that the plan does not move. */
-export function stayingDraft(role: Role, components: readonly ResolvedComponent[]): Draft {
+export function stayingDraft(role: Role, components: readonly ResolvedComponent[]): ComponentDraft {
   const moved = new Set(
     components.flatMap(({ handlers, taken }) => [...handlers, ...taken].map(({ handler }) => handler)),
   );
@@ -37,7 +37,7 @@ export function stayingDraft(role: Role, components: readonly ResolvedComponent[
 }
 
 /** Creates the draft of a new component, with the handlers that the plan names for it. */
-export function movingDraft({ request, handlers }: ResolvedComponent): Draft {
+export function movingDraft({ request, handlers }: ResolvedComponent): ComponentDraft {
   return draftOf(
     request.name,
     request,
@@ -51,12 +51,15 @@ function draftOf(
   request: RequestedComponent | undefined,
   handlers: readonly string[],
   isDecided: boolean,
-): Draft {
+): ComponentDraft {
   return { name, request, handlers, left: [], forwarded: [], parks: {}, proofs: [], isDecided, isRefused: false };
 }
 
 /** Converts a draft to the form that the rules take. */
-export function toOtherComponent(drafts: readonly Draft[], { name, handlers, left, forwarded }: Draft): OtherComponent {
+export function toOtherComponent(
+  drafts: readonly ComponentDraft[],
+  { name, handlers, left, forwarded }: ComponentDraft,
+): OtherComponent {
   return {
     name,
     handlers,
@@ -74,8 +77,8 @@ export function toOtherComponent(drafts: readonly Draft[], { name, handlers, lef
 /** Turns the slices of each draft into forwards, with names that are unique in the class. */
 export function nameForwards(
   role: Role,
-  drafts: readonly Draft[],
-): readonly { readonly draft: Draft; readonly forwards: readonly Forward[] }[] {
+  drafts: readonly ComponentDraft[],
+): readonly { readonly draft: ComponentDraft; readonly forwards: readonly Forward[] }[] {
   const taken = new Set(reservedNames(role));
   return drafts.map((draft) => ({
     draft,
@@ -88,6 +91,6 @@ export function nameForwards(
   }));
 }
 
-function entryOf(drafts: readonly Draft[], handler: string): string {
+function entryOf(drafts: readonly ComponentDraft[], handler: string): string {
   return drafts.find(({ handlers }) => handlers.includes(handler))?.name ?? "main";
 }

@@ -8,7 +8,7 @@ import type { SendEffect } from "../model/effect.ts";
 import { distinctBy } from "../model/lists.ts";
 import { effectsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import { divisionOf, isLegal } from "./trial.ts";
-import { handlerSets, moveOf, sendsOf, StepTrials, type Move, type Step, type TriedStep } from "./steps.ts";
+import { handlerSets, moveOf, sendsOf, StepTrials, type MoveStep, type Step, type TriedStep } from "./steps.ts";
 
 /** Tells which code is hot: used often enough that moving it could matter. */
 export interface Heat {
@@ -17,7 +17,7 @@ export interface Heat {
 }
 
 /** The plan that has only one new component. */
-export type Candidate = TriedStep<Move>;
+export type Candidate = TriedStep<MoveStep>;
 
 export interface Candidates {
   /** No two of these divide the role in the same way. */
@@ -48,7 +48,7 @@ export function findCandidates(protocol: Protocol, role: Role, heat: Heat, onTri
 }
 
 /** Handlers come before fields, because a plan that names handlers is easier to read. */
-function hotMoves(role: Role, heat: Heat): readonly Move[] {
+function hotMoves(role: Role, heat: Heat): readonly MoveStep[] {
   const hot = role.handlers.filter(({ name }) => heat.handler(name));
   const sends = sendsOf(hot).filter(({ handler, effect }) => heat.send(handler, effect));
   const fields = usedFields(role, hot).filter((name) => role.fields.some((field) => field.name === name));

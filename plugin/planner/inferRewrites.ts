@@ -20,7 +20,7 @@ import { inferKeys } from "../analysis/keys/inferKeys.ts";
 import { keyScopeOf } from "../analysis/dependencies/keyScope.ts";
 import { isRouteTerm, printKey, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
 import { aheadSteps, handlerSets, moveOf, sendsOf, StepTrials, TRIAL_NAME, usersOf } from "./steps.ts";
-import type { Move, Send, TriedStep } from "./steps.ts";
+import type { MoveStep, Send, TriedStep } from "./steps.ts";
 import { divisionOf, isLegal } from "./trial.ts";
 import { catalog } from "../diagnostics/catalog.ts";
 
@@ -192,7 +192,7 @@ function inferSend(protocol: Protocol, role: Role, { name, handler, effect }: Se
 }
 
 /** Describes the move of a single handler whose state other handlers also use, if it is legal. */
-function describeHandler(role: Role, tried: TriedStep<Move>): HandlerOption | undefined {
+function describeHandler(role: Role, tried: TriedStep<MoveStep>): HandlerOption | undefined {
   const proof = tried.component?.proofs[0];
   if (proof === undefined) return undefined;
   const backForwards = tried.components.flatMap(({ forwards }) => forwards.filter(({ from }) => from === TRIAL_NAME));
@@ -202,7 +202,7 @@ function describeHandler(role: Role, tried: TriedStep<Move>): HandlerOption | un
 }
 
 /** Describes the move of a field, unless it moves only whole handlers or is no well-formed plan. */
-function describeField(role: Role, tried: TriedStep<Move>): FieldOption | undefined {
+function describeField(role: Role, tried: TriedStep<MoveStep>): FieldOption | undefined {
   const field = tried.step.subject;
   const split = splitBy(tried);
   const refusals = tried.refusals.filter(({ code }) => catalog[code].group !== "plan");

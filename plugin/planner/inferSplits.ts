@@ -21,13 +21,13 @@ export interface RequestedSplit extends Omit<ResolvedComponent, "request"> {
   readonly left: readonly PlacedSlice[];
 }
 
-export interface Candidates {
+export interface SplitCandidates {
   readonly all: readonly DecouplingStep[];
   /** The candidate that the author most likely meant. Its refusal is reported if no candidate is proved. */
   readonly likely: DecouplingStep;
 }
 
-export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit): Candidates {
+export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit): SplitCandidates {
   const whole = [...move.handlers, ...move.taken];
   const relayed = move.taken.length === 0 ? [] : [move.handlers];
   const stepWith = (handlers: readonly MovedHandler[]): DecouplingStep => plainStep(protocol, role, move, handlers);

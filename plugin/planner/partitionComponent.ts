@@ -12,7 +12,7 @@ import { blameStrays } from "../rules/partitioning/blameStrays.ts";
 import type { PartitioningStep } from "../rules/rule.ts";
 import { partitioningRules } from "../rules/rules.ts";
 import { withOtherRefusals } from "./decideStep.ts";
-import type { Draft } from "./draft.ts";
+import type { ComponentDraft } from "./draft.ts";
 import { forcePartitioning } from "./forceSteps.ts";
 import { validateKeys } from "./validateKeys.ts";
 import { handlersNamed } from "../model/variants.ts";
@@ -35,7 +35,7 @@ interface PartitionOptions {
 export function partitionComponent(
   protocol: Protocol,
   role: Role,
-  draft: Draft,
+  draft: ComponentDraft,
   forwards: readonly Forward[],
   { force = false, explains = false }: PartitionOptions = {},
 ): PartitionedComponent {
@@ -90,7 +90,7 @@ export function partitionComponent(
  */
 function withoutTakenFields(
   { protocol, original, role }: PartitioningStep,
-  { narrowest }: Draft,
+  { narrowest }: ComponentDraft,
   refusals: readonly Diagnostic[],
 ): readonly Diagnostic[] {
   if (narrowest === undefined) return refusals;

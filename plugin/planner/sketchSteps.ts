@@ -20,13 +20,13 @@ export interface SharedField {
 }
 
 /** Some effects of one handler. */
-export interface Part {
+export interface HandlerPart {
   readonly handler: Handler;
   readonly effects: readonly Effect[];
 }
 
 /** Moves effects to a new component, whose partitions share them evenly. */
-export function sketchDownstream(name: string, parts: readonly Part[], channel?: Forward["channel"]): Sketch {
+export function sketchDownstream(name: string, parts: readonly HandlerPart[], channel?: Forward["channel"]): Sketch {
   return (components) => {
     const forwards = parts.flatMap((part) => forwardOf(part, components, channel));
     const [first] = components;
@@ -36,7 +36,7 @@ export function sketchDownstream(name: string, parts: readonly Part[], channel?:
 }
 
 /** Moves a handler to a new component, which reports to the old one whenever the effects of `report` are due. */
-export function sketchCollector(name: string, report: Part, by: string | undefined): Sketch {
+export function sketchCollector(name: string, report: HandlerPart, by: string | undefined): Sketch {
   const moved = report.handler.name;
   return (components) => {
     const host = components.find(({ handlers }) => handlers.includes(moved));
@@ -70,7 +70,7 @@ function partitioned(component: Pick<Component, "role" | "name" | "handlers" | "
 }
 
 /** Returns the forward of the effects that the plan has not moved yet, if there are any. */
-function forwardOf({ handler, effects }: Part, components: readonly Component[], channel?: Forward["channel"]) {
+function forwardOf({ handler, effects }: HandlerPart, components: readonly Component[], channel?: Forward["channel"]) {
   const earlier = components.flatMap(({ forwards }) => forwards.filter((other) => other.handler === handler.name));
   const left = effects.filter(({ id }) => !earlier.some((other) => other.effects.includes(id)));
   const host = components.find(({ handlers }) => handlers.includes(handler.name));
@@ -135,7 +135,7 @@ export function stateMachineIn(
   protocol: Protocol,
   role: Role,
   field: string,
-): { readonly fields: readonly string[]; readonly parts: readonly Part[] } | undefined {
+): { readonly fields: readonly string[]; readonly parts: readonly HandlerPart[] } | undefined {
   const effects = role.handlers.flatMap(effectsIn);
   const reads = (effect: Effect, name: string): boolean =>
     inferEffectFootprint(effect).reads.some(({ cell }) => cell.field === name);

@@ -20,7 +20,7 @@ export const STEP_PARTITIONS = 3;
 export const TRIAL_NAME = "newComponent";
 
 /** A change to one component of a plan. `subject` is the handler or field that it concerns, or "" for the role. */
-export type Step = Move | Ahead | Partition;
+export type Step = MoveStep | Ahead | Partition;
 
 interface Partition {
   readonly kind: "partition";
@@ -30,7 +30,7 @@ interface Partition {
   readonly by?: string;
 }
 
-export interface Move {
+export interface MoveStep {
   /** `move` creates the component, and `add` extends its `moves`. */
   readonly kind: "move" | "add";
   readonly subject: string;
@@ -111,7 +111,7 @@ export class StepTrials {
 }
 
 /** Returns the step that moves code or state to a new component. */
-export function moveOf(moves: readonly string[], subject = moves[0] ?? "", component = TRIAL_NAME): Move {
+export function moveOf(moves: readonly string[], subject = moves[0] ?? "", component = TRIAL_NAME): MoveStep {
   return { kind: "move", subject, component, moves };
 }
 

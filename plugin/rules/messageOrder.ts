@@ -23,7 +23,7 @@ import {
   conflictsOfTargets,
   keyColumnsOf,
   SENDER,
-  type Conflict,
+  type OrderConflict,
   type Equalities,
 } from "../analysis/paths/commutation.ts";
 import {
@@ -45,8 +45,8 @@ import {
   outputsOf,
   sendersOf,
   type Ordering,
-  type Output,
-  type Target,
+  type OutgoingMessage,
+  type ReceivingCode,
 } from "../analysis/paths/messages.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite } from "../model/component.ts";
@@ -81,14 +81,17 @@ export function refuseReordering(
 }
 
 /** Tests whether one of two inputs of a role must not bypass a front through which the other passes. */
-export function mustShareFront(protocol: Protocol, role: Role, pair: readonly [Target, Target]): boolean {
+export function mustShareFront(protocol: Protocol, role: Role, pair: readonly [ReceivingCode, ReceivingCode]): boolean {
   return (
     findOrderedSender(protocol, pair) !== undefined && conflictsOfTargets(protocol, role, pair).next().done !== true
   );
 }
 
 /** Finds a role that may send both inputs, if they have an order. */
-function findOrderedSender(protocol: Protocol, [first, second]: readonly [Target, Target]): string | undefined {
+function findOrderedSender(
+  protocol: Protocol,
+  [first, second]: readonly [ReceivingCode, ReceivingCode],
+): string | undefined {
   const orderings = [orderingOfTarget(protocol, first), orderingOfTarget(protocol, second)] as const;
   if (!haveOrder(...orderings)) return undefined;
   const common = sendersOf(protocol, first).filter((sender) => sendersOf(protocol, second).includes(sender));
@@ -110,10 +113,13 @@ function checkInputs(planned: RoleWithPlan): Diagnostic | undefined {
 
 interface ForkWithConflict {
   readonly fork: Fork;
-  readonly conflict: Conflict;
+  readonly conflict: OrderConflict;
 }
 
-function forkInFront(planned: RoleWithPlan, pair: readonly [Target, Target]): ForkWithConflict | undefined {
+function forkInFront(
+  planned: RoleWithPlan,
+  pair: readonly [ReceivingCode, ReceivingCode],
+): ForkWithConflict | undefined {
   const { protocol, role, plan, components } = planned;
   const [first, second] = [hopsInFront(components, pair[0]), hopsInFront(components, pair[1])];
   if (findFork(first, second, SAME_SENDER) === undefined) return undefined;
@@ -131,7 +137,7 @@ function forkInFront(planned: RoleWithPlan, pair: readonly [Target, Target]): Fo
 /** Considers only the role's own state. What the two activations send is left to {@link checkOutputs}. */
 function forkAtEntry(
   { role, components }: RoleWithPlan,
-  pair: readonly [Target, Target],
+  pair: readonly [ReceivingCode, ReceivingCode],
 ): ForkWithConflict | undefined {
   const [first, second] = [hopsAtEntry(components, pair[0].handler), hopsAtEntry(components, pair[1].handler)];
   const hops = [...first, ...second];
@@ -177,7 +183,7 @@ function checkLoops({ protocol, role, plan, components }: RoleWithPlan): Diagnos
 }
 
 interface RoutedOutput {
-  readonly output: Output;
+  readonly output: OutgoingMessage;
   readonly ordering: Ordering;
   readonly path: readonly Hop[];
 }
@@ -235,7 +241,7 @@ function forkOfOutputs(
  * Only the author knows whether a client keeps the messages for different keys apart. The compiler might route the lines
  * of a chat by their ids, which always differ.
  */
-function writtenColumns(plan: RequestedPlan, hops: readonly Hop[], { columns = [] }: Conflict): Equalities {
+function writtenColumns(plan: RequestedPlan, hops: readonly Hop[], { columns = [] }: OrderConflict): Equalities {
   return hops.some((hop) => hasChosenKey(plan, hop)) ? [] : columns;
 }
 
@@ -243,11 +249,11 @@ function* conflictsOnPaths(
   { protocol, role }: RoleWithPlan,
   first: RoutedOutput,
   second: RoutedOutput,
-): Generator<Conflict> {
+): Generator<OrderConflict> {
   const [a, b] = [first.output, second.output];
   const addressees = [addresseeOf(a), addresseeOf(b)] as const;
   /** A client may rely on a sequence that the role's state has given the two, as with numbered entries of a feed. */
-  function* inSequence(observer: Role): Generator<Conflict> {
+  function* inSequence(observer: Role): Generator<OrderConflict> {
     for (const { equalities } of conflictsInState(role, a, b))
       yield { observer, equalities: [...equalities, addressees] };
   }

@@ -1,8 +1,8 @@
 /** Words the refusals of messageOrder.ts. */
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
-import type { Conflict } from "../analysis/paths/commutation.ts";
+import type { OrderConflict } from "../analysis/paths/commutation.ts";
 import type { Fork, Hop } from "../analysis/paths/hops.ts";
-import type { Output, Target } from "../analysis/paths/messages.ts";
+import type { OutgoingMessage, ReceivingCode } from "../analysis/paths/messages.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Role } from "../model/protocol.ts";
@@ -22,7 +22,7 @@ interface Reordering {
   readonly sender: string;
   readonly receiver: string;
   readonly fork: Fork;
-  readonly conflict: Conflict;
+  readonly conflict: OrderConflict;
 }
 
 /** Adds the last resort to a help. A service has no file that could hold the declaration. */
@@ -31,12 +31,12 @@ function orDeclare({ isService }: RequestedPlan, help: string): string {
   return `${help} If the whole protocol tolerates reordering, add \`${UNORDERED}\` to the plan.`;
 }
 
-export function describeInput({ handler, request }: Target): Message {
+export function describeInput({ handler, request }: ReceivingCode): Message {
   if (request === undefined) return { name: `\`${handler.name}\``, span: handler.nameSpan };
   return { name: `the reply to \`${request.message}\``, span: request.span };
 }
 
-export function describeOutput(role: Role, output: Output): Message {
+export function describeOutput(role: Role, output: OutgoingMessage): Message {
   const { handler } = output;
   switch (output.kind) {
     case "send":
@@ -79,9 +79,9 @@ export function refuseFork(plan: RequestedPlan, reordering: Reordering): Diagnos
 export function refuseLoop(
   plan: RequestedPlan,
   request: RequestedComponent,
-  { send, receiver }: Extract<Output, { kind: "send" }>,
+  { send, receiver }: Extract<OutgoingMessage, { kind: "send" }>,
   { field, isDivided }: { readonly field: string | undefined; readonly isDivided: boolean },
-  conflict: Conflict,
+  conflict: OrderConflict,
 ): Diagnostic {
   const entries = field === undefined ? "the entries" : `\`${field}\``;
   // Partitions that each sort their own entries still send in no common order.
@@ -102,7 +102,7 @@ export function refuseLoop(
   });
 }
 
-function describeConflict({ observer, field }: Conflict): string {
+function describeConflict({ observer, field }: OrderConflict): string {
   if (observer.isPort === true) return `the service behind \`${observer.name}\` may rely on their order`;
   if (observer.external) return `the client \`${observer.name}\` may rely on their order`;
   if (field === undefined) return `Riven cannot prove that they commute at \`${observer.name}\``;
@@ -115,7 +115,7 @@ export function hasChosenKey({ components }: RequestedPlan, { component, at }: H
   return typeof at !== "string" && request?.into !== undefined && request.by === undefined;
 }
 
-function helpFor(plan: RequestedPlan, [first, second]: Fork, { observer }: Conflict): string {
+function helpFor(plan: RequestedPlan, [first, second]: Fork, { observer }: OrderConflict): string {
   const front = [first, second].find((hop) => hop?.component.ahead !== undefined)?.component;
   if (front !== undefined) return `give \`${front.name}\` the key \`by: "from.id"\`, which keeps each sender's order.`;
   if (first === undefined || first.component !== second?.component) return "keep both in one component.";

@@ -16,14 +16,14 @@ import { finishCompiled, prepareSource, renderAll, splitInlineMap, textOf, type 
 export type TypeScript = typeof ts & { readonly originalCreateProgram?: typeof ts.createProgram };
 
 /** An incremental build calls this internal method in place of `getSemanticDiagnostics`. */
-export type Program = ts.Program & { getBindAndCheckDiagnostics: ts.Program["getSemanticDiagnostics"] };
+export type IncrementalProgram = ts.Program & { getBindAndCheckDiagnostics: ts.Program["getSemanticDiagnostics"] };
 
 /** The modules whose text the first step has supplied, by absolute path. */
 type Sources = ReadonlyMap<string, PreparedSource>;
 
 export function patchProgram(
   typescript: TypeScript,
-  program: Program,
+  program: IncrementalProgram,
   options: RivenOptions,
   protocols: BuiltProtocols,
 ): void {
@@ -44,7 +44,7 @@ export function patchProgram(
 }
 
 function prepareProgram(
-  program: Program,
+  program: IncrementalProgram,
   options: RivenOptions,
   protocols: BuiltProtocols,
 ): { sources: Sources; built: readonly BuiltProtocol[] } {
@@ -67,7 +67,7 @@ function prepareProgram(
   return { sources, built: [...built.values()] };
 }
 
-function createPrepared(typescript: TypeScript, program: Program, sources: Sources): Program {
+function createPrepared(typescript: TypeScript, program: IncrementalProgram, sources: Sources): IncrementalProgram {
   const options = program.getCompilerOptions();
   const disk = typescript.createCompilerHost(options);
   const getSourceFile: ts.CompilerHost["getSourceFile"] = (file, language) => {
@@ -83,10 +83,10 @@ function createPrepared(typescript: TypeScript, program: Program, sources: Sourc
     options,
     projectReferences: program.getProjectReferences() ?? [],
     host: { ...disk, getSourceFile },
-  }) as Program;
+  }) as IncrementalProgram;
 }
 
-function redirectChecks(program: Program, prepared: Program): void {
+function redirectChecks(program: IncrementalProgram, prepared: IncrementalProgram): void {
   for (const check of ["getSemanticDiagnostics", "getBindAndCheckDiagnostics", "getDeclarationDiagnostics"] as const) {
     Reflect.set(program, check, (file?: ts.SourceFile) => {
       const counterpart = file && prepared.getSourceFile(file.fileName);
@@ -95,7 +95,12 @@ function redirectChecks(program: Program, prepared: Program): void {
   }
 }
 
-function redirectEmit(typescript: TypeScript, program: Program, prepared: Program, sources: Sources): void {
+function redirectEmit(
+  typescript: TypeScript,
+  program: IncrementalProgram,
+  prepared: IncrementalProgram,
+  sources: Sources,
+): void {
   const { writeFile } = typescript.createCompilerHost(program.getCompilerOptions());
   const pending = [...sources.keys()].flatMap((file) => prepared.getSourceFile(file) ?? []);
   program.emit = (file, write = writeFile, ...rest) => {

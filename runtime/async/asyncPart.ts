@@ -1,5 +1,5 @@
 /** Connects the continuations of a host with its promises, its held state and its requests. */
-import type { AsyncPart, AwaitedEvent, Scheduler } from "../kernel/parts/asyncPart.ts";
+import type { AsyncPart, AwaitedEvent, ContinuationScheduler } from "../kernel/parts/asyncPart.ts";
 import type { DeployedAsk } from "../kernel/system/deployment.ts";
 import { OutcomeUnknown, readReply, type Outcome } from "../kernel/system/replies.ts";
 import { printLogical, type LogicalAddress } from "../kernel/wire/address.ts";
@@ -17,7 +17,7 @@ interface Pending extends Alarm, Pick<AwaitedEvent, "destination" | "explain"> {
   readonly settle: (outcome: Outcome) => void;
 }
 
-class HostScheduler extends Continuations implements Scheduler {
+class HostScheduler extends Continuations implements ContinuationScheduler {
   isHosted(value: unknown): value is HostedPromise {
     return value instanceof HostedPromise;
   }

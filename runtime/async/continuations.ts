@@ -6,22 +6,22 @@ import type { HeldValues, SchedulerOptions, TimerClock } from "../kernel/parts/a
 import { runningScope, type HostScope, type Inherited } from "../kernel/scope/hostScope.ts";
 import { rawOf } from "../kernel/state/membraneViews.ts";
 import type { Captures } from "./captures.ts";
-import type { Holder } from "./holders.ts";
+import type { SuspendedActivation } from "./holders.ts";
 import type { InitialTimers } from "../kernel/scope/initialTimers.ts";
 import type { Inputs } from "../kernel/scope/inputs.ts";
 
 /** An activation that has created promises or timers. Its continuations run as part of it, under its scope and key. */
-export class Origin implements Holder {
+export class OriginActivation implements SuspendedActivation {
   pending = 0;
   /** The number of its timers that have not been cleared. */
   timers = 0;
-  revival: Holder["revival"];
-  held: Holder["held"] = [];
-  idle: Holder["idle"];
-  entries: Holder["entries"];
-  taken: Holder["taken"];
-  leader: Holder["leader"];
-  followers: Holder["followers"];
+  revival: SuspendedActivation["revival"];
+  held: SuspendedActivation["held"] = [];
+  idle: SuspendedActivation["idle"];
+  entries: SuspendedActivation["entries"];
+  taken: SuspendedActivation["taken"];
+  leader: SuspendedActivation["leader"];
+  followers: SuspendedActivation["followers"];
   isInitial = false;
   storesCode = false;
   /** Defined from the start of the handler of a message until its result has settled. */
@@ -49,8 +49,8 @@ export class Origin implements Holder {
   }
 
   /** Creates an origin for one pending callback, with the same scope and key but without locals. */
-  fork(isTemplate: boolean): Origin {
-    const fork = new Origin(this.handler, this.bornIn, this.inherited);
+  fork(isTemplate: boolean): OriginActivation {
+    const fork = new OriginActivation(this.handler, this.bornIn, this.inherited);
     return Object.assign(fork, { restore: this.restore, pending: 1, isTemplate });
   }
 }
@@ -59,7 +59,7 @@ export class Origin implements Holder {
 export interface Alarm {
   readonly handler: string;
   readonly key: string;
-  origin: Origin;
+  origin: OriginActivation;
   readonly milliseconds: number;
   readonly ring: () => void;
   /** Present on a timer. It is false after `unref()`. */
@@ -99,9 +99,9 @@ export class Continuations {
   readonly #alarms = new Map<string, Alarm>();
   readonly #slowActivations = new Map<string, number>();
   readonly #scope: HostScope;
-  #origin: Origin | undefined;
-  #ran: Origin[] = [];
-  #jobs: (readonly [Origin, () => void])[] = [];
+  #origin: OriginActivation | undefined;
+  #ran: OriginActivation[] = [];
+  #jobs: (readonly [OriginActivation, () => void])[] = [];
   #checks: (() => void)[] = [];
   #failures: unknown[] = [];
   #undo: (() => unknown)[] = [];
@@ -125,10 +125,10 @@ export class Continuations {
   }
 
   /** The origin of the running code. */
-  get origin(): Origin {
+  get origin(): OriginActivation {
     if (this.#origin !== undefined) return this.#origin;
     const { start, activation, callPure } = this.#scope;
-    const origin = new Origin(start.message, activation, { drawTest: start.drawTest, callPure });
+    const origin = new OriginActivation(start.message, activation, { drawTest: start.drawTest, callPure });
     origin.isInitial = this.initial !== undefined;
     // The simulator does not record the names that a constructor draws.
     if (origin.isInitial) origin.name = origin.handler;
@@ -141,7 +141,7 @@ export class Continuations {
    *
    * @returns true if they are older than the running activation, so that a rollback must restore them.
    */
-  visit(origin: Origin): boolean {
+  visit(origin: OriginActivation): boolean {
     if (origin.visitedIn !== this.#scope.activation) {
       origin.visitedIn = this.#scope.activation;
       this.#report(origin);
@@ -150,7 +150,7 @@ export class Continuations {
   }
 
   /** Counts a reaction or an alarm that will run the code of `origin`. */
-  suspend(origin: Origin): void {
+  suspend(origin: OriginActivation): void {
     origin.pending++;
   }
 
@@ -159,7 +159,7 @@ export class Continuations {
   }
 
   /** Queues a job that {@link suspend} has counted. */
-  enqueue(origin: Origin, job: () => void): void {
+  enqueue(origin: OriginActivation, job: () => void): void {
     this.isUsed = true;
     this.#jobs.push([origin, job]);
   }
@@ -191,7 +191,7 @@ export class Continuations {
   }
 
   /** Returns what a reaction receives for the value of a promise. */
-  receive(value: unknown, giver: Origin | undefined): unknown {
+  receive(value: unknown, giver: OriginActivation | undefined): unknown {
     return giver === undefined || this.held === undefined
       ? value
       : this.held.receive(value as object, giver, this.origin);
@@ -291,7 +291,7 @@ export class Continuations {
     alarm.origin = origin.fork(true);
   }
 
-  #noteIfOpen(origin: Origin): void {
+  #noteIfOpen(origin: OriginActivation): void {
     if (origin.hasEnded === undefined) return;
     const isNew = origin.bornIn === this.#scope.activation;
     if (origin.hasEnded()) {
@@ -320,7 +320,7 @@ export class Continuations {
     [this.#undo, this.#clockChanges] = [[], []];
   }
 
-  #run(origin: Origin, job: () => void): void {
+  #run(origin: OriginActivation, job: () => void): void {
     origin.pending--;
     if (origin !== this.#origin) this.#switchTo(origin);
     try {
@@ -330,7 +330,7 @@ export class Continuations {
     }
   }
 
-  #switchTo(origin: Origin): void {
+  #switchTo(origin: OriginActivation): void {
     if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
     const previous = this.#origin;
     this.#origin = origin;
@@ -346,7 +346,7 @@ export class Continuations {
     this.held?.switchTo(origin, resumes, previous);
   }
 
-  #noteRun(origin: Origin): void {
+  #noteRun(origin: OriginActivation): void {
     this.isUsed = true;
     origin.ranIn = this.#scope.activation;
     origin.pending++; // its locals are alive until the activation ends
@@ -367,7 +367,7 @@ export class Continuations {
     this.onRollback(() => put(alarm, previous));
   }
 
-  #report(origin: Origin): void {
+  #report(origin: OriginActivation): void {
     const { observer, onContinue } = this.#options;
     this.isUsed = true;
     onContinue();

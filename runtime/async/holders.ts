@@ -6,20 +6,20 @@ import { isInstance, kindOf, isObject } from "../kernel/wire/codec/plainData.ts"
 import { isDate } from "../kernel/wire/codec/dates.ts";
 
 /** A weak reference to a container. An application's `lib` may lack `WeakRef`. */
-export interface Reference {
+export interface WeakContainer {
   deref(): object | undefined;
 }
 
 /** Alternating keys and values. */
-export type Entries = readonly unknown[];
+export type KeysAndValues = readonly unknown[];
 
 /** A held container with a copy of its content; see idleContainers.ts. */
 export interface Idle {
   readonly container: object;
-  readonly holder: Holder;
-  readonly stored: Entries;
+  readonly holder: SuspendedActivation;
+  readonly stored: KeysAndValues;
   /** The same content, with the views that it has while it is open. */
-  shown: Entries;
+  shown: KeysAndValues;
   /** True for a record without accessors. */
   readonly isPlain: boolean;
   /** It is open in an activation that runs its holder, and stale once it has been lent. */
@@ -27,7 +27,7 @@ export interface Idle {
 }
 
 /** A suspended activation. */
-export interface Holder {
+export interface SuspendedActivation {
   /** The number of reactions and timers that will run its code. Its locals are dead at 0, unless it revives. */
   readonly pending: number;
   /** True if it has a timer that is not cleared, whose `refresh` runs the callback again even after it has fired. */
@@ -38,15 +38,15 @@ export interface Holder {
    */
   revival?: "due" | "resumed" | undefined;
   /** The containers of the state that its locals may refer to without views. */
-  held: Reference[];
+  held: WeakContainer[];
   idle?: Idle[] | undefined;
   /** The isolated entries that its locals may refer to. */
   entries?: readonly object[] | undefined;
   /** The containers outside the state that it may know, and that another holder has taken since it last ran. */
-  taken?: Reference[] | undefined;
+  taken?: WeakContainer[] | undefined;
   /** The holder that stands for this one since a {@link merge}. */
-  leader?: Holder | undefined;
-  followers?: readonly Holder[] | undefined;
+  leader?: SuspendedActivation | undefined;
+  followers?: readonly SuspendedActivation[] | undefined;
   /** True if it may have stored a function or a promise, through which any code can reach its locals. */
   storesCode?: boolean;
   /** True for the constructor, whose objects are state although no activation has stored them. */
@@ -56,16 +56,16 @@ export interface Holder {
 /** The simulator traps the global. A container that has been collected cannot change, so runs stay deterministic. */
 export const Weak = WeakRef;
 
-export function isAlive(holder: Holder): boolean {
+export function isAlive(holder: SuspendedActivation): boolean {
   const leader = leaderOf(holder);
   return willRun(leader) || leader.followers?.some(willRun) === true;
 }
 
-function willRun({ pending, revival }: Holder): boolean {
+function willRun({ pending, revival }: SuspendedActivation): boolean {
   return pending > 0 && revival !== "due";
 }
 
-export function leaderOf(holder: Holder): Holder {
+export function leaderOf(holder: SuspendedActivation): SuspendedActivation {
   return holder.leader === undefined ? holder : (holder.leader = leaderOf(holder.leader));
 }
 
@@ -76,7 +76,7 @@ export function leaderOf(holder: Holder): Holder {
 export const FEW_SHARED = 256;
 
 /** Makes two holders count as one, which holds whatever either of them does. That is always safe. */
-export function merge(one: Holder, other: Holder): void {
+export function merge(one: SuspendedActivation, other: SuspendedActivation): void {
   const [a, b] = [leaderOf(one), leaderOf(other)];
   const [leader, follower] = a.followers === undefined ? [b, a] : [a, b];
   leader.followers = [...new Set([one, other, a, b, ...(a.followers ?? []), ...(b.followers ?? [])])].filter(willRun);

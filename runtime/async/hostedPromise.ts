@@ -5,14 +5,14 @@
 import { isPromise } from "node:util/types";
 import { OPAQUE } from "../../decorators/ambient.ts";
 import { NATIVE_PROMISE } from "../kernel/parts/asyncPart.ts";
-import { running, type Continuations, type Origin } from "./continuations.ts";
+import { running, type Continuations, type OriginActivation } from "./continuations.ts";
 
 type Handler = ((value: never) => unknown) | null | undefined;
 type Settle = (value?: unknown) => void;
 
 interface Reaction {
   /** The activation that registered the reaction, under whose scope it runs. */
-  readonly origin: Origin;
+  readonly origin: OriginActivation;
   readonly onFulfilled: Handler;
   readonly onRejected: Handler;
   readonly derived: HostedPromise;
@@ -28,7 +28,7 @@ export class HostedPromise {
   #state: PromiseState = "pending";
   #value: unknown;
   /** The activation that settled the promise with an object. Its commit pins the state that the object may refer to. */
-  #giver: Origin | undefined;
+  #giver: OriginActivation | undefined;
   #reactions: Reaction[] | undefined;
   #isHandled = false;
 

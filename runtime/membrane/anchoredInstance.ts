@@ -7,7 +7,7 @@ import { isBound } from "../../decorators/binding.ts";
 import { OPAQUE } from "../../decorators/ambient.ts";
 import { isMap, isOfClass, VIEWED } from "../kernel/wire/codec/plainData.ts";
 import { declaredPrototypeOf, interceptLateProperties } from "./lateProperties.ts";
-import type { DeletionChecks, Place, ViewTracker } from "../kernel/state/membrane.ts";
+import type { DeletionChecks, RestrictedLocation, ViewTracker } from "../kernel/state/membrane.ts";
 import { forgetView, inheritsFrom, originals, rawOf, rememberView } from "../kernel/state/membraneViews.ts";
 import { printable } from "../kernel/state/plainView.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
@@ -96,7 +96,7 @@ export function anchor(instance: object, tracker: ViewTracker, isInitial = false
 }
 
 /** Makes the view of an anchored instance report to a place. Any other view is left alone. */
-export function restrictAnchored(view: object, place: Place): void {
+export function restrictAnchored(view: object, place: RestrictedLocation): void {
   const traps = anchors.get(view)?.traps;
   if (traps !== undefined) traps.place = place;
 }

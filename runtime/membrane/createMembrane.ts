@@ -27,7 +27,7 @@ import type { MembraneOptions } from "../kernel/parts/membranePart.ts";
 import { memberOf, partOf } from "../kernel/routing/fieldPaths.ts";
 import { isPrivateField, refuseNativePrivates } from "../kernel/state/hiddenProperties.ts";
 import { IsolatedEntries } from "../kernel/state/isolatedEntries.ts";
-import type { Place, StateMembrane } from "../kernel/state/membrane.ts";
+import type { RestrictedLocation, StateMembrane } from "../kernel/state/membrane.ts";
 import { rawOf, viewOf } from "../kernel/state/membraneViews.ts";
 import { isNestLogger, sinkLoggers } from "../kernel/state/sinkLoggers.ts";
 import { mayCapture, shareContainers, walkReferences } from "../kernel/state/walkReferences.ts";
@@ -186,7 +186,7 @@ function holdsFunction(root: unknown): boolean {
 }
 
 /** A closure reaches a helper object without passing its field, so the helper must know its place from the start. */
-function restrictHelpers(value: unknown, place: Place | undefined): void {
+function restrictHelpers(value: unknown, place: RestrictedLocation | undefined): void {
   if (typeof value !== "object" || value === null || place?.parts === undefined) return;
   restrictAnchored(viewOf(value) ?? value, place);
   for (const [name, part] of place.parts) restrictHelpers(Reflect.get(value, String(name)), part);

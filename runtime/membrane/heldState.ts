@@ -20,7 +20,7 @@ import { childrenOf, mayCapture } from "../kernel/state/walkReferences.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
 import { holdsNothing, mayHideLocals, type Captures } from "../async/captures.ts";
 import { contentOf, forEachEntry, put, Replaced, type Content } from "./heldContent.ts";
-import { FEW_SHARED, isAlive, isContainer, leaderOf, merge, type Holder } from "../async/holders.ts";
+import { FEW_SHARED, isAlive, isContainer, leaderOf, merge, type SuspendedActivation } from "../async/holders.ts";
 import { IdleContainers } from "./idleContainers.ts";
 import { addHolders, list, MIN_LIMIT, retire, type Pin } from "./pins.ts";
 import { SharedValues } from "./sharedValues.ts";
@@ -42,7 +42,7 @@ export class HeldState implements HeldValues {
   /** Those of them whose children have not been lent yet. A list may be too deep for recursion. */
   readonly #unlent: object[] = [];
   /** The holder whose code is running, if it has revived. */
-  #revived: Holder | undefined;
+  #revived: SuspendedActivation | undefined;
   /** True if the running activation has run the code of any such holder. */
   #hasRevived = false;
   /** A continuation is never rolled back, so its changes matter only to a log or an observer. */
@@ -84,7 +84,7 @@ export class HeldState implements HeldValues {
    *
    * @param resumes False if the holder has run in this activation already.
    */
-  switchTo(holder: Holder, resumes: boolean, previous?: Holder): void {
+  switchTo(holder: SuspendedActivation, resumes: boolean, previous?: SuspendedActivation): void {
     (this.#turns ??= this.#startTurns(previous)).switchTo(holder);
     this.#revived = holder.revival === undefined ? undefined : holder;
     if (resumes) this.#tracker.opensRecords = false; // a timer that scans a collection would otherwise hold all of its entries
@@ -116,14 +116,14 @@ export class HeldState implements HeldValues {
    * Merges a holder with those that have opened many of its containers, which would otherwise be lent whenever both
    * run.
    */
-  #joinOpeners(holder: Holder, turns: Turns): void {
+  #joinOpeners(holder: SuspendedActivation, turns: Turns): void {
     const held = new Set(leaderOf(holder).held.flatMap((reference) => reference.deref() ?? []));
     const openers = [...held].flatMap((container) => this.#idle.openedBy(container) ?? []);
     if (openers.length > FEW_SHARED) for (const opener of new Set(openers)) turns.merge(opener);
   }
 
   /** @param first The holder that has used everything so far. A handler without promises and timers has none. */
-  #startTurns(first: Holder = { pending: 0, held: [] }): Turns {
+  #startTurns(first: SuspendedActivation = { pending: 0, held: [] }): Turns {
     const tracker = this.#tracker;
     const turns = new Turns(first, (container) => this.#hasView(container));
     for (const container of this.#listOpen()) turns.noteUse(container);
@@ -138,7 +138,7 @@ export class HeldState implements HeldValues {
     return open;
   }
 
-  #revive(holder: Holder): void {
+  #revive(holder: SuspendedActivation): void {
     holder.revival = "resumed";
     this.#hasRevived = true;
     forgetNameLists();
@@ -159,7 +159,7 @@ export class HeldState implements HeldValues {
    *
    * @param giver The activation that settled the promise. No other one can know a part of the value that has no pin.
    */
-  receive(value: object, giver: Holder, receiver: Holder): unknown {
+  receive(value: object, giver: SuspendedActivation, receiver: SuspendedActivation): unknown {
     if ((giver === receiver && giver.revival === undefined) || !isContainer(value)) return value;
     if (giver.isInitial === true || this.#isState(value)) return this.#lendDetached(value, [giver]);
     return this.#shared.pass(value, giver, receiver);
@@ -201,7 +201,7 @@ export class HeldState implements HeldValues {
    */
   #closeIdle(): void {
     this.#lendUsed();
-    const pairs = new Map<Holder, number>();
+    const pairs = new Map<SuspendedActivation, number>();
     const handOver = (container: object): boolean => {
       if (this.#log?.has(container) === true) return false;
       const pin = this.#pins.get(container);
@@ -239,7 +239,7 @@ export class HeldState implements HeldValues {
   /**
    * Lets the activations that have just run keep everything that they received or stored. Call it before the commit.
    */
-  keepFor(ran: readonly Holder[]): void {
+  keepFor(ran: readonly SuspendedActivation[]): void {
     const holders = ran.some((one) => one.leader !== undefined) ? [...new Set(ran.map(leaderOf))] : ran;
     const tracker = this.#tracker;
     const turns = this.#turns;
@@ -302,7 +302,7 @@ export class HeldState implements HeldValues {
   }
 
   /** Tests whether a timer can run apart from its creator. An observer orders the two by their common origin. */
-  mayDetach(creator: Holder, captures: Captures): boolean {
+  mayDetach(creator: SuspendedActivation, captures: Captures): boolean {
     const { observer, instance } = this.#tracker;
     return observer === undefined && creator.storesCode !== true && holdsNothing(captures, instance);
   }
@@ -324,7 +324,7 @@ export class HeldState implements HeldValues {
   }
 
   /** Lends a container that the running code has not reached through a field. */
-  #lendDetached(container: object, holders: readonly Holder[]): unknown {
+  #lendDetached(container: object, holders: readonly SuspendedActivation[]): unknown {
     this.#claim(container, holders);
     return this.#tracker.lendAgain(container);
   }
@@ -339,7 +339,7 @@ export class HeldState implements HeldValues {
   }
 
   /** Pins the containers inside `root` that only some holders have known so far. */
-  #claim(root: object, holders: readonly Holder[]): void {
+  #claim(root: object, holders: readonly SuspendedActivation[]): void {
     const tracker = this.#tracker;
     const found = new Set([root]);
     for (const container of found) {

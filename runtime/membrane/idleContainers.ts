@@ -6,7 +6,7 @@
 import { isImmutable, isPlainRecord } from "../kernel/state/membraneViews.ts";
 import { mayCapture } from "../kernel/state/walkReferences.ts";
 import { forEachEntry, put, type Content } from "./heldContent.ts";
-import { leaderOf, Weak, type Entries, type Holder, type Idle } from "../async/holders.ts";
+import { leaderOf, Weak, type KeysAndValues, type SuspendedActivation, type Idle } from "../async/holders.ts";
 import { isObject } from "../kernel/wire/codec/plainData.ts";
 
 export class IdleContainers {
@@ -21,7 +21,7 @@ export class IdleContainers {
    *
    * @param areStale True if other code may have used any of them through views.
    */
-  resume(holder: Holder, areStale: boolean): void {
+  resume(holder: SuspendedActivation, areStale: boolean): void {
     holder.idle &&= holder.idle.filter((idle) => {
       if (idle.status === "open") return true;
       // A stored function may have changed a volatile container without being lent it. The views would overwrite that
@@ -43,7 +43,7 @@ export class IdleContainers {
    *
    * @returns the containers that have become idle.
    */
-  add(holder: Holder, containers: readonly object[]): ReadonlyMap<object, unknown> {
+  add(holder: SuspendedActivation, containers: readonly object[]): ReadonlyMap<object, unknown> {
     const added = new Map<object, Idle>();
     for (const container of containers) {
       if (this.isOpen(container) || ArrayBuffer.isView(container)) continue;
@@ -68,7 +68,7 @@ export class IdleContainers {
   }
 
   /** Stops treating a container as idle. Returns its holder and its earlier content if it was open. */
-  remove(container: object): readonly [Holder, Content] | undefined {
+  remove(container: object): readonly [SuspendedActivation, Content] | undefined {
     const idle = this.#latest.get(container);
     if (idle === undefined) return undefined;
     const { status, holder, stored } = idle;
@@ -81,7 +81,7 @@ export class IdleContainers {
     return this.openedBy(container) !== undefined;
   }
 
-  openedBy(container: object): Holder | undefined {
+  openedBy(container: object): SuspendedActivation | undefined {
     const idle = this.#latest.get(container);
     return idle?.status === "open" ? leaderOf(idle.holder) : undefined;
   }
@@ -109,7 +109,7 @@ export class IdleContainers {
   }
 }
 
-function hasEntries({ container, isPlain }: Idle, entries: Entries): boolean {
+function hasEntries({ container, isPlain }: Idle, entries: KeysAndValues): boolean {
   if (!isPlain) return areSame(entriesOf(container), entries);
   let at = 0;
   for (const name in container)
@@ -117,22 +117,22 @@ function hasEntries({ container, isPlain }: Idle, entries: Entries): boolean {
   return at === entries.length;
 }
 
-function areSame(a: Entries, b: Entries): boolean {
+function areSame(a: KeysAndValues, b: KeysAndValues): boolean {
   return a.length === b.length && a.every((part, at) => Object.is(part, b[at]));
 }
 
-function entriesOf(container: object): Entries {
+function entriesOf(container: object): KeysAndValues {
   const entries: unknown[] = [];
   forEachEntry(container, (value, key) => entries.push(key, value));
   return entries;
 }
 
-function putAll(container: object, entries: Entries): void {
+function putAll(container: object, entries: KeysAndValues): void {
   for (let at = 0; at < entries.length; at += 2)
     if (isObject(entries[at + 1])) put(container, entries[at], entries[at + 1]);
 }
 
-function toContent(entries: Entries): Content {
+function toContent(entries: KeysAndValues): Content {
   const content = new Map<unknown, unknown>();
   for (let at = 0; at < entries.length; at += 2) content.set(entries[at], entries[at + 1]);
   return content;

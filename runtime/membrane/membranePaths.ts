@@ -7,7 +7,7 @@ import { rawOf, viewOf } from "../kernel/state/membraneViews.ts";
 import { isMap } from "../kernel/wire/codec/plainData.ts";
 
 /** A current or former parent of a container. */
-export interface Holder {
+export interface ParentLink {
   readonly holder: object;
   readonly key: CellStep;
 }
@@ -23,8 +23,8 @@ const MAX_ROUTES = 4;
  */
 export function pathsTo(
   container: object,
-  holders: WeakMap<object, Holder[]>,
-  select: (holders: readonly Holder[], container: object) => readonly Holder[],
+  holders: WeakMap<object, ParentLink[]>,
+  select: (holders: readonly ParentLink[], container: object) => readonly ParentLink[],
 ): CellPath[] {
   const paths: CellPath[] = [];
   const routes = [{ top: container, below: [] as readonly object[], keys: [] as readonly CellStep[] }];
@@ -53,7 +53,7 @@ export function pathsTo(
 }
 
 /** Tests whether a field or a record still holds a container. */
-export function stillHolds({ holder, key }: Holder, container: object): boolean {
+export function stillHolds({ holder, key }: ParentLink, container: object): boolean {
   return holder instanceof FieldSlot ? holder.value === container : currentKey(holder, key, container) !== undefined;
 }
 

@@ -2,14 +2,14 @@
 import { isProxy } from "node:util/types";
 import { isBound } from "../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
-import { isCollection, isInstance, kindOf, type ObjectKind, isOfClass } from "../kernel/wire/codec/plainData.ts";
+import { isCollection, isInstance, kindOf, type DataKind, isOfClass } from "../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../kernel/wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "../kernel/state/fieldDependencies.ts";
 import { type Change, FieldSlot, type OverlaidCollection, type RawCollection } from "../kernel/state/changes.ts";
 import type { IsolatedEntries } from "../kernel/state/isolatedEntries.ts";
-import type { DeletionChecks, Place, StateGuard, TrackedState } from "../kernel/state/membrane.ts";
-import { pathsTo, replaceIn, stillHolds, type Holder } from "./membranePaths.ts";
+import type { DeletionChecks, RestrictedLocation, StateGuard, TrackedState } from "../kernel/state/membrane.ts";
+import { pathsTo, replaceIn, stillHolds, type ParentLink } from "./membranePaths.ts";
 import { settle, settleKeys } from "./membraneSettle.ts";
 import {
   isImmutable,
@@ -39,7 +39,7 @@ const ONLY_PRIMITIVES =
   "A durable field that is declared as a primitive, or as a readonly Map or Set of primitives, cannot take an object. " +
   "Correct the value or the declaration.";
 
-const COLLECTION_KINDS = new Map<unknown, ObjectKind>([
+const COLLECTION_KINDS = new Map<unknown, DataKind>([
   [Map.prototype, "map"],
   [Set.prototype, "set"],
   [Array.prototype, "array"],
@@ -53,7 +53,7 @@ export class StateTracker implements TrackedState {
   /** Containers that this activation created and stored. */
   readonly fresh = new SmallSet<object>();
   /** Those of them that may have to be anchored, with their places. */
-  private readonly storedInstances: (Holder & { readonly value: object })[] = [];
+  private readonly storedInstances: (ParentLink & { readonly value: object })[] = [];
   /** This activation's views of records and arrays. An open record is its own view. */
   readonly lent = new LentViews();
   private readonly opened = new OpenRecords();
@@ -89,11 +89,11 @@ export class StateTracker implements TrackedState {
   private readonly dates = new Map<Date, number>();
   readonly fieldDeletions: DeletionChecks = new Map();
   readonly deletions = { always: new Set<DeletionChecks>(), once: new Set<DeletionChecks>() };
-  private readonly holders = new WeakMap<object, Holder[]>();
+  private readonly holders = new WeakMap<object, ParentLink[]>();
   /** The shortest paths of the initial instances of classes that a field, or another such instance, holds. */
-  private readonly helpers = new Map<object, Holder>();
+  private readonly helpers = new Map<object, ParentLink>();
   /** How often this activation has reached or stored a container through each holder. Only an observer needs that. */
-  private readonly usedHolders = new Map<Holder, number>();
+  private readonly usedHolders = new Map<ParentLink, number>();
   /** The containers for which the observer has seen a write. */
   private readonly written = new WeakSet<object>();
   private readonly latticeContents = new WeakSet<object>();
@@ -172,7 +172,7 @@ export class StateTracker implements TrackedState {
   }
 
   /** Returns the handler's view of the value that `holder` stores under `key`. */
-  lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown {
+  lend(value: unknown, holder: object, key: CellStep, place?: RestrictedLocation): unknown {
     if (typeof value !== "object" || value === null) return value;
     if (!this.isTracked) return this.lendUntracked(value, holder, place);
     if (this.observer !== undefined) this.noteHolder(value, holder, key);
@@ -205,7 +205,7 @@ export class StateTracker implements TrackedState {
     return false;
   }
 
-  private lendUntracked(value: object, holder: object, place: Place | undefined): object {
+  private lendUntracked(value: object, holder: object, place: RestrictedLocation | undefined): object {
     // A lattice is a holder only while it is being wrapped.
     if (isLattice(holder)) return viewOf(value) ?? this.wrap(value, holder);
     const isPrimitiveField = this.takesOnlyPrimitives(holder);
@@ -220,7 +220,7 @@ export class StateTracker implements TrackedState {
   }
 
   /** Lends a container whose view reports to `place`. Such a record is never opened, which would hide its reads. */
-  private lendAt(value: object, holder: object, place: Place): object {
+  private lendAt(value: object, holder: object, place: RestrictedLocation): object {
     const view = viewOf(value) ?? this.lent.get(value) ?? this.wrap(value, holder, place);
     const inner = isLattice(value) ? viewOf(contentOf(value)) : view;
     if (inner instanceof TrackedMap || inner instanceof TrackedSet) inner.place = place;
@@ -312,7 +312,7 @@ export class StateTracker implements TrackedState {
   }
 
   /** Names a helper object by its shortest path, as the compiler does, whichever reference a handler has followed. */
-  private pathsObserved(container: object, used?: ReadonlyMap<Holder, number>): readonly CellPath[] {
+  private pathsObserved(container: object, used?: ReadonlyMap<ParentLink, number>): readonly CellPath[] {
     return pathsTo(container, this.holders, (all, held) => {
       const home = this.helpers.get(held);
       if (home !== undefined && stillHolds(home, held)) return [home];
@@ -422,7 +422,7 @@ export class StateTracker implements TrackedState {
     if (this.bytes.size !== 0) this.bytes.clear();
   }
 
-  private wrap(value: object, holder: object, place?: Place): object {
+  private wrap(value: object, holder: object, place?: RestrictedLocation): object {
     // The tests for the rarer kinds cost more than the view itself.
     const common = COLLECTION_KINDS.get(Object.getPrototypeOf(value));
     if (common !== undefined && !isView(value) && !isBound(value)) return this.createView(value, common, place);
@@ -439,7 +439,7 @@ export class StateTracker implements TrackedState {
     return this.createView(value, kind, place);
   }
 
-  private createView(value: object, kind: ObjectKind, place: Place | undefined): object {
+  private createView(value: object, kind: DataKind, place: RestrictedLocation | undefined): object {
     // The commit does not settle what lies inside a frozen container or a key.
     if (kind === "map" || kind === "set") settleKeys(value as RawCollection);
     switch (kind) {
@@ -526,7 +526,7 @@ function keyIn(holder: object, step: CellStep): CellStep {
   return Array.isArray(holder) ? undefined : step;
 }
 
-function findHolder(known: readonly Holder[] | undefined, holder: object, step: CellStep): Holder | undefined {
+function findHolder(known: readonly ParentLink[] | undefined, holder: object, step: CellStep): ParentLink | undefined {
   return known?.find((other) => other.holder === holder && Object.is(other.key, keyIn(holder, step)));
 }
 

@@ -10,11 +10,19 @@
 import { replaceKeys } from "./membraneSettle.ts";
 import { childrenOf, isMutable } from "../kernel/state/walkReferences.ts";
 import { contentOf, put } from "./heldContent.ts";
-import { isAlive, isContainer, leaderOf, merge, Weak, type Holder, type Reference } from "../async/holders.ts";
+import {
+  isAlive,
+  isContainer,
+  leaderOf,
+  merge,
+  Weak,
+  type SuspendedActivation,
+  type WeakContainer,
+} from "../async/holders.ts";
 import { isCollection } from "../kernel/wire/codec/plainData.ts";
 
 /** The part of `HeldState` that shared values need. */
-export interface Lender {
+export interface ValueLender {
   isState(container: object): boolean;
   /** Returns the form in which the running code must know a container, which counts as state from now on. */
   lend(container: object): unknown;
@@ -22,7 +30,7 @@ export interface Lender {
 
 /** The holders that may know a container, newest first. The parts of a large value share one list. */
 interface Sharers {
-  readonly holder: Holder;
+  readonly holder: SuspendedActivation;
   readonly older: Sharers | undefined;
   /** The number of additions after which the dead holders are removed. */
   readonly credit: number;
@@ -31,7 +39,7 @@ interface Sharers {
 interface Share {
   sharers: Sharers;
   /** Absent for a container that cannot change, which no holder needs to take back. */
-  readonly reference: Reference | undefined;
+  readonly reference: WeakContainer | undefined;
 }
 
 /**
@@ -44,12 +52,12 @@ const MIN_CREDIT = 8;
 export class SharedValues {
   readonly #shares = new WeakMap<object, Share>();
   /** The most containers that each holder has taken back at once, and how often that number has grown. */
-  readonly #peaks = new WeakMap<Holder, { readonly size: number; readonly growths: number }>();
+  readonly #peaks = new WeakMap<SuspendedActivation, { readonly size: number; readonly growths: number }>();
 
-  constructor(private readonly lender: Lender) {}
+  constructor(private readonly lender: ValueLender) {}
 
   /** Returns what a reaction receives for a value that is no state. */
-  pass(value: object, giver: Holder, receiver: Holder): unknown {
+  pass(value: object, giver: SuspendedActivation, receiver: SuspendedActivation): unknown {
     return this.#take([value], receiver, giver)[0];
   }
 
@@ -58,7 +66,7 @@ export class SharedValues {
    *
    * @returns true if the holder has been merged with others.
    */
-  takeBack(holder: Holder): boolean {
+  takeBack(holder: SuspendedActivation): boolean {
     const leader = leaderOf(holder);
     if (leader.taken === undefined) return false;
     const containers = leader.taken.flatMap((reference) => {
@@ -79,12 +87,12 @@ export class SharedValues {
   }
 
   /** Forgets a container that has entered the state, and returns the holders that may know it. */
-  release(container: object): readonly Holder[] {
+  release(container: object): readonly SuspendedActivation[] {
     const share = this.#shares.get(container);
     return this.#shares.delete(container) ? listAlive(share?.sharers) : [];
   }
 
-  #keepsGrowing(holder: Holder, size: number): boolean {
+  #keepsGrowing(holder: SuspendedActivation, size: number): boolean {
     const peak = this.#peaks.get(holder) ?? { size: MIN_CREDIT, growths: 0 };
     if (size <= peak.size) return false;
     this.#peaks.set(holder, { size, growths: peak.growths + 1 });
@@ -97,15 +105,15 @@ export class SharedValues {
    *
    * @param giver The holder of the values that have not been shared before.
    */
-  #take(values: readonly object[], taker: Holder, giver: Holder): readonly unknown[] {
+  #take(values: readonly object[], taker: SuspendedActivation, giver: SuspendedActivation): readonly unknown[] {
     const holder = leaderOf(taker);
     /** Each container that changes hands, with its previous holder, which alone knows its new parts. */
-    const found: (readonly [object, Holder])[] = [];
-    const extended = new Map<Sharers | Holder, Sharers>();
+    const found: (readonly [object, SuspendedActivation])[] = [];
+    const extended = new Map<Sharers | SuspendedActivation, Sharers>();
     const frozen = new Set<object>();
     // The state inside a revived holder's own values may have received views.
     const seen = taker.revival === undefined ? undefined : new Set<object>();
-    const visit = (part: unknown, creator: Holder): unknown => {
+    const visit = (part: unknown, creator: SuspendedActivation): unknown => {
       if (!isContainer(part)) return part;
       if (this.lender.isState(part) || this.#needsView(part, frozen)) return this.lender.lend(part);
       let share = this.#shares.get(part);
@@ -152,7 +160,7 @@ export class SharedValues {
   }
 }
 
-function withHolder(sharers: Sharers | undefined, holder: Holder): Sharers {
+function withHolder(sharers: Sharers | undefined, holder: SuspendedActivation): Sharers {
   const older = findOther(sharers, holder);
   if (older === undefined || older.credit > 0) return { holder, older, credit: (older?.credit ?? MIN_CREDIT) - 1 };
   const alive = listAlive(older).filter((one) => one !== holder);
@@ -162,14 +170,14 @@ function withHolder(sharers: Sharers | undefined, holder: Holder): Sharers {
 }
 
 /** Skips to the newest living holder other than `own`. */
-function findOther(sharers: Sharers | undefined, own: Holder): Sharers | undefined {
+function findOther(sharers: Sharers | undefined, own: SuspendedActivation): Sharers | undefined {
   let next = sharers;
   while (next !== undefined && (next.holder === own || !isAlive(next.holder))) next = next.older;
   return next;
 }
 
-function listAlive(sharers: Sharers | undefined): readonly Holder[] {
-  const all = new Set<Holder>();
+function listAlive(sharers: Sharers | undefined): readonly SuspendedActivation[] {
+  const all = new Set<SuspendedActivation>();
   for (let next = sharers; next !== undefined; next = next.older) all.add(next.holder);
   return [...all].filter(isAlive);
 }

@@ -1,7 +1,7 @@
 /** The view of an array in the state. Most Array methods run on it element by element. */
 import { VIEWED } from "../kernel/wire/codec/plainData.ts";
 import type { Change, ChangeListener } from "../kernel/state/changes.ts";
-import type { Place, ViewTracker } from "../kernel/state/membrane.ts";
+import type { RestrictedLocation, ViewTracker } from "../kernel/state/membrane.ts";
 import { inheritsFrom } from "../kernel/state/membraneViews.ts";
 import { permissiveView } from "./permissiveView.ts";
 import { printable } from "../kernel/state/plainView.ts";
@@ -137,10 +137,10 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   constructor(
     private readonly raw: unknown[],
     private readonly tracker: ViewTracker,
-    private readonly place: Place | undefined,
+    private readonly place: RestrictedLocation | undefined,
   ) {}
 
-  static proxyFor(raw: unknown[], tracker: ViewTracker, place?: Place): unknown[] {
+  static proxyFor(raw: unknown[], tracker: ViewTracker, place?: RestrictedLocation): unknown[] {
     const traps = new TrackedArray(raw, tracker, place);
     traps.proxy = tracker.isOnlyObserved ? permissiveView(raw, traps, tracker) : new Proxy(STAND_IN, traps);
     return traps.proxy;

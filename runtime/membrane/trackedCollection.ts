@@ -4,7 +4,7 @@ import { isFrozenCollection, frozenMap } from "../kernel/wire/codec/frozenCollec
 import { VIEWED } from "../kernel/wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { OverlaidCollection, RawCollection } from "../kernel/state/changes.ts";
-import type { Place, ViewTracker } from "../kernel/state/membrane.ts";
+import type { RestrictedLocation, ViewTracker } from "../kernel/state/membrane.ts";
 import { keyOf } from "../kernel/state/membraneViews.ts";
 import { printable, unobservedView } from "../kernel/state/plainView.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
@@ -55,7 +55,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   readonly #tracker: ViewTracker;
   readonly #isReceived: boolean;
   #overlay: Overlay<C> | undefined = undefined;
-  #place: Place | undefined = undefined;
+  #place: RestrictedLocation | undefined = undefined;
 
   constructor(raw: C, tracker: ViewTracker) {
     super(raw);
@@ -77,11 +77,11 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   }
 
   /** Defined while accesses to the collection are restricted. */
-  get place(): Place | undefined {
+  get place(): RestrictedLocation | undefined {
     return this.#place;
   }
 
-  set place(place: Place | undefined) {
+  set place(place: RestrictedLocation | undefined) {
     this.#place = place;
   }
 

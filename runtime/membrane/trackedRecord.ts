@@ -3,7 +3,7 @@ import { isNativeError } from "node:util/types";
 import { ownProperty } from "../../decorators/constants.ts";
 import { classOf, VIEWED } from "../kernel/wire/codec/plainData.ts";
 import { type Change, type ChangeListener, Inserted } from "../kernel/state/changes.ts";
-import type { Place, ViewTracker } from "../kernel/state/membrane.ts";
+import type { RestrictedLocation, ViewTracker } from "../kernel/state/membrane.ts";
 import { inheritsFrom } from "../kernel/state/membraneViews.ts";
 import { permissiveView } from "./permissiveView.ts";
 import { isStack, printable } from "../kernel/state/plainView.ts";
@@ -220,12 +220,12 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   constructor(
     private readonly raw: RawRecord,
     private readonly tracker: ViewTracker,
-    public place: Place | undefined,
+    public place: RestrictedLocation | undefined,
   ) {
     this.members = classOf(raw);
   }
 
-  static proxyFor(raw: RawRecord, tracker: ViewTracker, place?: Place): RawRecord {
+  static proxyFor(raw: RawRecord, tracker: ViewTracker, place?: RestrictedLocation): RawRecord {
     const traps = new TrackedRecord(raw, tracker, place);
     traps.proxy = tracker.isOnlyObserved ? permissiveView(raw, traps, tracker) : new Proxy(standInFor(raw), traps);
     return traps.proxy;
@@ -304,7 +304,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   }
 
   /** Checks a read. An inherited member, such as `hasOwnProperty`, is not an entry. */
-  private placeToRead(name: string): Place | undefined {
+  private placeToRead(name: string): RestrictedLocation | undefined {
     if (this.place === undefined || (name in Object.prototype && !Object.hasOwn(this.raw, name))) return undefined;
     const place = this.place.entry(name, true);
     place?.read?.(Object.getOwnPropertyDescriptor(this.raw, name)?.value);

@@ -5,7 +5,7 @@
  * As with shared values, a container is searched only when it passes from one holder to another.
  */
 import { childrenOf } from "../kernel/state/walkReferences.ts";
-import { FEW_SHARED, isContainer, leaderOf, merge, type Holder } from "../async/holders.ts";
+import { FEW_SHARED, isContainer, leaderOf, merge, type SuspendedActivation } from "../async/holders.ts";
 
 interface Usage {
   readonly known: Set<object>;
@@ -16,19 +16,19 @@ interface Usage {
 export class Turns {
   /** The containers that have passed between holders. */
   readonly passed = new Set<object>();
-  readonly #usages = new Map<Holder, Usage>();
-  readonly #last = new Map<object, Holder>();
-  #current: Holder;
+  readonly #usages = new Map<SuspendedActivation, Usage>();
+  readonly #last = new Map<object, SuspendedActivation>();
+  #current: SuspendedActivation;
 
   /** @param hasView Tests for a container that no running code knows as itself. */
   constructor(
-    first: Holder,
+    first: SuspendedActivation,
     private readonly hasView: (container: object) => boolean,
   ) {
     this.#usageOf((this.#current = first));
   }
 
-  switchTo(holder: Holder): void {
+  switchTo(holder: SuspendedActivation): void {
     const taken = this.#usageOf((this.#current = holder)).taken.splice(0);
     const takers =
       taken.length > FEW_SHARED ? new Set(taken.flatMap((container) => this.#last.get(container) ?? [])) : [];
@@ -37,7 +37,7 @@ export class Turns {
   }
 
   /** Merges another holder that has run with the running one. */
-  merge(other: Holder): void {
+  merge(other: SuspendedActivation): void {
     const before = [this.#current, other].map(leaderOf);
     merge(this.#current, other);
     for (const holder of before) this.#usageOf(holder);
@@ -49,10 +49,10 @@ export class Turns {
    *
    * @param from A holder that may have changed the container without being lent it.
    */
-  noteUse(root: object, from?: Holder): void {
+  noteUse(root: object, from?: SuspendedActivation): void {
     const current = this.#usageOf(this.#current);
     if (from !== undefined) this.#last.set(root, from);
-    const pending: (readonly [object, Holder])[] = [[root, this.#current]];
+    const pending: (readonly [object, SuspendedActivation])[] = [[root, this.#current]];
     for (const [container, creator] of pending) {
       const holder = this.#last.get(container) ?? creator;
       const previous = this.#usageOf(holder);
@@ -66,12 +66,12 @@ export class Turns {
     }
   }
 
-  hasRun(holder: Holder): boolean {
+  hasRun(holder: SuspendedActivation): boolean {
     return this.#usages.has(leaderOf(holder));
   }
 
   /** Returns the containers of this activation that a holder may know. */
-  knownTo(holder: Holder): ReadonlySet<object> {
+  knownTo(holder: SuspendedActivation): ReadonlySet<object> {
     const found = new Set(
       [...this.#usages].flatMap(([one, { known }]) => (leaderOf(one) === holder ? [...known] : [])),
     );
@@ -83,7 +83,7 @@ export class Turns {
     return [...childrenOf(container)].filter(isContainer).filter((child) => !this.hasView(child));
   }
 
-  #usageOf(holder: Holder): Usage {
+  #usageOf(holder: SuspendedActivation): Usage {
     const usage = this.#usages.get(leaderOf(holder)) ?? { known: new Set(), taken: [] };
     this.#usages.set(leaderOf(holder), usage);
     const beforeMerge = this.#usages.get(holder);

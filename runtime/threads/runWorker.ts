@@ -14,7 +14,14 @@ import { Backlogs } from "./backlogs.ts";
 import { withRoutesOf } from "./selectService.ts";
 import { instancesOfWorker } from "./threadLinks.ts";
 import { ThreadTransport } from "./threadTransport.ts";
-import type { Answers, Command, SystemData, WorkerDescription, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
+import type {
+  Answers,
+  WorkerCommand,
+  SystemData,
+  WorkerDescription,
+  WorkerReport,
+  WorkerSetup,
+} from "./workerProtocol.ts";
 
 /**
  * Hosts this thread's instances. Any error ends the thread, and with it the system.
@@ -54,7 +61,7 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
   await runtime.opened();
 
   const hasUnfinishedWork = (): boolean => runtime.depth > 0 || runtime.hosts.some((host) => host.hasUnfinishedWork);
-  const actions: { readonly [C in Command]: () => Answers[C] | Promise<Answers[C]> } = {
+  const actions: { readonly [C in WorkerCommand]: () => Answers[C] | Promise<Answers[C]> } = {
     describe: () => describe(deployment, instances),
     start() {
       runtime.start();
@@ -78,7 +85,7 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
     },
   };
   let previous = Promise.resolve();
-  main.on("message", (command: Command) => {
+  main.on("message", (command: WorkerCommand) => {
     previous = previous.then(async () => report({ kind: "done", answer: await actions[command]() }));
   });
 }

@@ -49,8 +49,8 @@ export interface Answers {
   readonly prepareExit: boolean;
 }
 
-export type Command = keyof Answers;
+export type WorkerCommand = keyof Answers;
 
 export type WorkerReport =
   | { readonly kind: "log"; readonly line: string; readonly level: "info" | undefined }
-  | { readonly kind: "done"; readonly answer: Answers[Command] };
+  | { readonly kind: "done"; readonly answer: Answers[WorkerCommand] };

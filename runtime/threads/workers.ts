@@ -2,7 +2,7 @@
 import { MessageChannel, Worker, type MessagePort } from "node:worker_threads";
 import type { Log } from "../kernel/wire/transport.ts";
 import { exportConditions } from "./exportConditions.ts";
-import type { Answers, Command, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
+import type { Answers, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
 export interface WorkersOptions extends Pick<WorkerSetup, "system" | "data" | "backlogs"> {
   /** The path of the module that each worker runs. */
@@ -11,7 +11,7 @@ export interface WorkersOptions extends Pick<WorkerSetup, "system" | "data" | "b
   readonly log: Log;
 }
 
-type Done = (answer: Answers[Command]) => void;
+type Done = (answer: Answers[WorkerCommand]) => void;
 
 export class Workers {
   /** The main thread's ports, by thread. */
@@ -68,7 +68,7 @@ export class Workers {
    *
    * @throws The error of {@link failed}.
    */
-  async command<C extends Command>(command: C): Promise<readonly Answers[C][]> {
+  async command<C extends WorkerCommand>(command: C): Promise<readonly Answers[C][]> {
     this.hold();
     const answers = this.#workers.map(({ worker, waiting }) => {
       worker.postMessage(command);

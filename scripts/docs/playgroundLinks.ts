@@ -1,7 +1,7 @@
 /** Links the pages of the rules' diagnostics to the playground. Only the site does, because the package has none. */
-import { catalog, type Code, type Group } from "../../plugin/diagnostics/catalog.ts";
+import { catalog, type Code, type CodeGroup } from "../../plugin/diagnostics/catalog.ts";
 
-const HEADINGS: { readonly [G in Group]?: string } = {
+const HEADINGS: { readonly [G in CodeGroup]?: string } = {
   decoupling: "Diagnostics of decoupling",
   partitioning: "Diagnostics of partitioning",
 };

@@ -1,4 +1,4 @@
-import type { Code } from "../../plugin/core/ir/ir.ts";
+import type { IrFunction } from "../../plugin/core/ir/ir.ts";
 import { printCode } from "../../plugin/core/ir/print.ts";
 import { instructionsOf } from "../../plugin/core/ir/uses.ts";
 import { desugarProgram } from "../../plugin/frontend/desugar/desugarProgram.ts";
@@ -13,7 +13,7 @@ export function listIr({ program, sources, root }: OpenProject, name?: string): 
   return selected.map((code) => `// ${printPlace(code.span)}\n${printCode(code)}`);
 }
 
-function functionsIn({ region }: Code): readonly Code[] {
+function functionsIn({ region }: IrFunction): readonly IrFunction[] {
   return instructionsOf(region).flatMap((step) =>
     step.op === "closure" ? [step.code(), ...functionsIn(step.code())] : [],
   );

@@ -1,6 +1,6 @@
 /** Computes the generated text in docs/diagnostics. `refresh.ts` writes it, and `pages.full.test.ts` checks it. */
 import { readFileSync } from "node:fs";
-import { catalog, isCode, type Code, type Group } from "../../plugin/diagnostics/catalog.ts";
+import { catalog, isCode, type Code, type CodeGroup } from "../../plugin/diagnostics/catalog.ts";
 import { PAGES } from "../../plugin/diagnostics/pageOf.ts";
 import { readPage, type DiagnosticPage } from "../../plugin/diagnostics/readPage.ts";
 import { renderDiagnostic } from "../../plugin/diagnostics/render.ts";
@@ -22,7 +22,7 @@ export function refreshedPage(code: Code, { markdown, wrong }: DiagnosticPage): 
     .replace(/(^## Wrong$.*?^```text\n).*?^```$/ms, (_, before: string) => `${before}${output}\n\`\`\``);
 }
 
-const HEADINGS: Readonly<Record<Group, string>> = {
+const HEADINGS: Readonly<Record<CodeGroup, string>> = {
   language: "Language",
   decoupling: "Decoupling",
   partitioning: "Partitioning",

@@ -7,7 +7,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { RivenOptions } from "../../plugin/transformer/adaptModule.ts";
 import { createJestTransformer } from "../../plugin/transformer/jest.ts";
-import { patchProgram, type Program, type TypeScript } from "../../plugin/transformer/patchProgram.ts";
+import { patchProgram, type IncrementalProgram, type TypeScript } from "../../plugin/transformer/patchProgram.ts";
 import { verifiedProtocols } from "./verifiedProtocols.ts";
 
 /**
@@ -28,7 +28,7 @@ export default transformer;
 
 function transformProgram(program: object, _host: unknown, options: RivenOptions, extras?: { ts: object }): object {
   if (extras === undefined) throw new Error('riven/transformer needs "transformProgram": true in tsconfig.json.');
-  patchProgram(extras.ts as TypeScript, program as Program, options, verifiedProtocols);
+  patchProgram(extras.ts as TypeScript, program as IncrementalProgram, options, verifiedProtocols);
   return program;
 }
 
@@ -44,6 +44,6 @@ function transformProgram(program: object, _host: unknown, options: RivenOptions
 export function before(options: RivenOptions, program: object): () => <File>(file: File) => File {
   // Nest does not pass its compiler, which it also takes from the working directory.
   const typescript = createRequire(join(process.cwd(), "package.json"))("typescript") as TypeScript;
-  patchProgram(typescript, program as Program, options, verifiedProtocols);
+  patchProgram(typescript, program as IncrementalProgram, options, verifiedProtocols);
   return () => (file) => file;
 }

@@ -6,7 +6,7 @@ import {
   messageOf,
   type Outgoing,
   printInstance,
-  type SealedColumn,
+  type MergedColumn,
 } from "../../runtime/index.ts";
 import type { Activations } from "./activations.ts";
 import type { Forwards } from "./forwards.ts";
@@ -115,7 +115,7 @@ function columnsOf(
   { table }: Deployment,
   { role }: DeployedInstance,
   { destination, handler, fragment, ask }: Outgoing,
-): readonly SealedColumn[] {
+): readonly MergedColumn[] {
   const routes = table.roles[role];
   const by = fragment?.by ?? "";
   const { replicated } = routes?.handlers[by] ?? routes?.timers[by] ?? {};

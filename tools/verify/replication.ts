@@ -5,7 +5,7 @@ import type {
   Deployment,
   LogicalAddress,
   ReplicatedRoute,
-  SealedColumn,
+  MergedColumn,
 } from "../../runtime/index.ts";
 import { isInFields, type Access, type Activation, type Fragment } from "../simulator/index.ts";
 
@@ -57,7 +57,7 @@ export function sealedColumns(
   activation: Pick<Activation, "node" | "handler" | "fragments">,
   to: LogicalAddress,
   handler: string,
-): readonly SealedColumn[] {
+): readonly MergedColumn[] {
   const routes = [
     replicationOf(deployment, activation),
     ...activation.fragments.map((one) => broadcastOf(deployment, one)),

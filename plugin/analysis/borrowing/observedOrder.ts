@@ -6,7 +6,7 @@ import {
   SUM_IN_ORDER,
   TOTAL_SIZE,
   tupleOf,
-  type Item,
+  type ComprehensionItem,
 } from "../../model/comprehension.ts";
 import type { Condition, Effect, HandlerBody } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
@@ -135,7 +135,7 @@ const SYMMETRIC: ReadonlySet<string> = new Set([".length", TOTAL_SIZE]);
 
 /** Returns a test of whether a value depends on the order. The current entry of an enclosing loop does not. */
 function dependenceOn(scanned: Scanned): (term: Term) => boolean {
-  const inItem = ({ element, conditions, loops, sorted }: Item): boolean =>
+  const inItem = ({ element, conditions, loops, sorted }: ComprehensionItem): boolean =>
     [element, ...conditions].some(sees) ||
     sorted.some(inElements) ||
     loops.some(({ of }) => !isSource(of, scanned) && sees(of));
@@ -143,7 +143,7 @@ function dependenceOn(scanned: Scanned): (term: Term) => boolean {
     const built = comprehensionOf(sortOf(list)?.list ?? list);
     return built?.kind === "array" ? built.items.some(inItem) : sees(list);
   };
-  const isInSortedOrder = ({ sorted, loops }: Item): boolean => sorted.length === 1 && loops.length === 1;
+  const isInSortedOrder = ({ sorted, loops }: ComprehensionItem): boolean => sorted.length === 1 && loops.length === 1;
   const inFunction = (term: PureTerm): boolean => {
     const { name, args } = term;
     const [first, second] = args;
@@ -178,7 +178,8 @@ function isTotallySorted(term: Term, scanned: Scanned): boolean {
   const sort = sortOf(term);
   const list = sort && comprehensionOf(sort.list);
   if (sort === undefined || list?.kind !== "array") return false;
-  const isString = ({ element }: Item): boolean => isText(scanned.state, element) || isTextKey(element, scanned);
+  const isString = ({ element }: ComprehensionItem): boolean =>
+    isText(scanned.state, element) || isTextKey(element, scanned);
   if (sort.comparison === undefined && list.items.every(isString)) return true;
   const [loop, ...others] = list.items.flatMap(({ loops }) => loops);
   if (loop === undefined || others.length > 0 || list.items.length > 1) return false;

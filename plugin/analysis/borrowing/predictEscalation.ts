@@ -25,7 +25,7 @@
  * let a client probe a field behind `if (!this.members.has(from.id)) return`, so some write must have no condition
  * other than the comparison and tests of the payload. The sender then learns only whether its own message escalates.
  */
-import type { ComparedColumn, Prediction } from "../../model/component.ts";
+import type { ComparedColumn, EscalationPrediction } from "../../model/component.ts";
 import type { Condition, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
 import { distinct } from "../../model/lists.ts";
@@ -37,7 +37,7 @@ import { inferFootprint, type StateAccess } from "../footprints/inferFootprints.
 import { isAlwaysOfType } from "../monotonicity/terms/payloadPaths.ts";
 import { hasOnlyOwnWrites } from "../replication/partitionedState.ts";
 
-type Unpredictable = Extract<Prediction, { readonly kind: "unpredictable" }>;
+type Unpredictable = Extract<EscalationPrediction, { readonly kind: "unpredictable" }>;
 type ColumnTerm = Extract<Term, { readonly kind: "payload" }>;
 
 /** The position of a column relative to a field. */
@@ -69,7 +69,7 @@ export function predictEscalation(
   handler: Handler,
   strays: readonly StateAccess[],
   replicas: ReadonlySet<string>,
-): Prediction {
+): EscalationPrediction {
   const exact = sequentially(handler);
   if ("why" in exact) return unpredictable("the compiler does not know the conditions around this", exact.span);
   const alternatives: Term[] = [];
@@ -90,14 +90,14 @@ export function predictEscalation(
   return { ...prediction, level: pure("?:", escalates, literal(Infinity), prediction.level) };
 }
 
-const NO_THRESHOLD: Prediction = { kind: "level", level: literal(-Infinity), compared: [] };
+const NO_THRESHOLD: EscalationPrediction = { kind: "level", level: literal(-Infinity), compared: [] };
 
 function unpredictable(why: string, span: Span): Unpredictable {
   return { kind: "unpredictable", why, span };
 }
 
 /** Takes the level of the write that happens whenever any of the others does. */
-function combineThresholds(role: Role, thresholds: readonly Threshold[]): Prediction {
+function combineThresholds(role: Role, thresholds: readonly Threshold[]): EscalationPrediction {
   const covers = (wide: Threshold, other: Threshold): boolean =>
     wide.field === other.field &&
     sameTerm(wide.column, other.column) &&

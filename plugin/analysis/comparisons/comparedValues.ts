@@ -13,10 +13,10 @@ import { inferMessageFlow } from "../footprints/inferMessageFlow.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 import { hasOnlyOwnWrites } from "../replication/partitionedState.ts";
 import { asRead, dateOf, keyBeside, orderedTypeOf } from "../replication/totalOrder.ts";
-import { COMPARISONS, findWritten, ITSELF, stepsOf, ValueTracer, type Source } from "./traceValues.ts";
+import { COMPARISONS, findWritten, ITSELF, stepsOf, ValueTracer, type ValueSource } from "./traceValues.ts";
 
 export interface ComparedValues {
-  readonly columns: readonly Source[];
+  readonly columns: readonly ValueSource[];
   /** See `PlanRules.comparedState`. */
   readonly state: readonly { readonly role: string; readonly path: ValuePath }[];
 }
@@ -44,7 +44,8 @@ export function findComparedValues(protocol: Protocol, reliance: Reliance): Comp
     }
   }
   // A client hears of its NaN before anything has happened. Between two servers, a relay may still filter it out.
-  const isChecked = ({ handler }: Source): boolean => relying.has(handler.role) || !isSentByServer(protocol, handler);
+  const isChecked = ({ handler }: ValueSource): boolean =>
+    relying.has(handler.role) || !isSentByServer(protocol, handler);
   return { columns: tracer.sources.filter(isChecked), state };
 }
 

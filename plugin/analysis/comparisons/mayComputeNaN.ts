@@ -4,7 +4,7 @@ import { findColumn, type Handler, type Protocol } from "../../model/protocol.ts
 import { termsWithin, type PureTerm, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
-import { ValueTracer, type Source } from "./traceValues.ts";
+import { ValueTracer, type ValueSource } from "./traceValues.ts";
 
 /** These yield NaN only for an operand that is NaN. */
 const PRESERVING: ReadonlySet<string> = new Set([
@@ -17,7 +17,7 @@ export function mayComputeNaN(
   protocol: Protocol,
   sender: Handler,
   send: SendEffect,
-  compared: readonly Source[],
+  compared: readonly ValueSource[],
 ): boolean {
   return listComputed(protocol, sender, send, compared).some(({ handler, term }) => mayYieldNaN(handler, term));
 }
@@ -31,7 +31,7 @@ export function listLikelyNaN(
   protocol: Protocol,
   sender: Handler,
   send: SendEffect,
-  compared: readonly Source[],
+  compared: readonly ValueSource[],
 ): readonly PureTerm[] {
   const computed = listComputed(protocol, sender, send, compared);
   return computed.flatMap(({ handler, term }) => (term.kind === "pure" && isLikelyNaN(handler, term) ? term : []));
@@ -70,7 +70,7 @@ function listComputed(
   protocol: Protocol,
   sender: Handler,
   send: SendEffect,
-  compared: readonly Source[],
+  compared: readonly ValueSource[],
 ): ValueTracer["computed"] {
   const { payload, roles, message } = send;
   if (payload === undefined) return [];
@@ -82,7 +82,7 @@ function listComputed(
   return tracer.computed;
 }
 
-function mayBeNumber({ handler, path }: Source): boolean {
+function mayBeNumber({ handler, path }: ValueSource): boolean {
   const names = path.filter((step) => typeof step === "string");
   const type = names.length === path.length ? findColumn(handler, names)?.gives : undefined;
   return type === undefined || type === "number";

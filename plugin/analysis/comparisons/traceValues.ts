@@ -17,14 +17,14 @@ import { serialOf, writtenKey, type Cell, type PureTerm, type Term } from "../..
 import { messageOf } from "../../model/variants.ts";
 
 /** A part of a value. */
-export interface Part {
+export interface ValuePart {
   readonly path: ValuePath;
   /** The contents of an object at the path count too. `entry !== undefined` compares none of them. */
   readonly isDeep: boolean;
 }
 
-export const ITSELF: Part = { path: [], isDeep: false };
-const EVERYTHING: Part = { path: [], isDeep: true };
+export const ITSELF: ValuePart = { path: [], isDeep: false };
+const EVERYTHING: ValuePart = { path: [], isDeep: true };
 const EACH_VALUE = { each: "value" } as const;
 const EACH_KEY = { each: "key" } as const;
 
@@ -35,29 +35,29 @@ const MAX_STEPS = 8;
 const CHOICES: ReadonlySet<string> = new Set(["?:", "??", "||", "&&"]);
 export const COMPARISONS: ReadonlySet<string> = new Set(["<", "<=", ">", ">=", "===", "!==", "==", "!="]);
 
-export interface Source extends Part {
+export interface ValueSource extends ValuePart {
   readonly handler: Handler;
 }
 
 export class ValueTracer {
   /** The parts of payloads that the traced values may come from. */
-  readonly sources: Source[] = [];
+  readonly sources: ValueSource[] = [];
   /** The terms on the way that compute a value instead of passing one on. */
   readonly computed: { readonly handler: Handler; readonly term: Term }[] = [];
   readonly #protocol: Protocol;
   readonly #seen = new Map<Handler, Set<string>>();
-  readonly #pending: (readonly [Handler, Term, Part])[] = [];
+  readonly #pending: (readonly [Handler, Term, ValuePart])[] = [];
 
   constructor(protocol: Protocol) {
     this.#protocol = protocol;
   }
 
-  trace(handler: Handler, term: Term, part: Part): void {
+  trace(handler: Handler, term: Term, part: ValuePart): void {
     this.#add(handler, term, part);
     for (let next = this.#pending.pop(); next !== undefined; next = this.#pending.pop()) this.#follow(...next);
   }
 
-  #add(handler: Handler, term: Term | undefined, given: Part): void {
+  #add(handler: Handler, term: Term | undefined, given: ValuePart): void {
     if (term === undefined) return;
     const part = given.path.length > MAX_STEPS ? { path: given.path.slice(0, MAX_STEPS), isDeep: true } : given;
     const seen = cached(this.#seen, handler, () => new Set<string>());
@@ -67,7 +67,7 @@ export class ValueTracer {
     this.#pending.push([handler, term, part]);
   }
 
-  #follow(handler: Handler, term: Term, part: Part): void {
+  #follow(handler: Handler, term: Term, part: ValuePart): void {
     switch (term.kind) {
       case "literal":
       case "sender":
@@ -92,7 +92,7 @@ export class ValueTracer {
     }
   }
 
-  #followColumn(receiver: Handler, part: Part): void {
+  #followColumn(receiver: Handler, part: ValuePart): void {
     this.sources.push({ handler: receiver, ...part });
     for (const sender of this.#protocol.roles.flatMap(({ handlers }) => handlers)) {
       for (const effect of sender.body?.effects ?? []) {
@@ -102,20 +102,20 @@ export class ValueTracer {
     }
   }
 
-  #followState({ role }: Handler, field: string, part: Part): void {
+  #followState({ role }: Handler, field: string, part: ValuePart): void {
     for (const writer of findRole(this.#protocol, role)?.handlers ?? [])
       for (const write of writesTo(writer, field))
         for (const [term, written] of findWritten(write, part)) this.#add(writer, term, written);
   }
 
   /** The variable of a loop is a key of the state, but an element of any other source. */
-  #followElement(handler: Handler, source: Term, part: Part): void {
+  #followElement(handler: Handler, source: Term, part: ValuePart): void {
     if (source.kind === "read") return this.#add(handler, source, { path: [EACH_KEY], isDeep: true });
     const hasElements = source.kind === "payload" || source.kind === "element";
     this.#add(handler, source, hasElements ? below([EACH_VALUE], part) : EVERYTHING);
   }
 
-  #followRecord(handler: Handler, { fields, spreads }: Extract<Term, { kind: "record" }>, part: Part): void {
+  #followRecord(handler: Handler, { fields, spreads }: Extract<Term, { kind: "record" }>, part: ValuePart): void {
     const [step] = part.path;
     if (step === undefined && !part.isDeep) return;
     const own = typeof step === "string" ? lookUp(fields, step) : undefined;
@@ -124,7 +124,7 @@ export class ValueTracer {
     if (typeof step !== "string") for (const field of Object.values(fields)) this.#add(handler, field, EVERYTHING);
   }
 
-  #followFunction(handler: Handler, term: PureTerm, part: Part): void {
+  #followFunction(handler: Handler, term: PureTerm, part: ValuePart): void {
     const { name, args } = term;
     const [first, second] = args;
     const [step] = part.path;
@@ -149,7 +149,10 @@ export class ValueTracer {
 }
 
 /** Lists the operands of a write that may end up in a part of its field, each with the part of it that does. */
-export function findWritten({ cell, value, operation }: WriteEffect, part: Part): readonly (readonly [Term, Part])[] {
+export function findWritten(
+  { cell, value, operation }: WriteEffect,
+  part: ValuePart,
+): readonly (readonly [Term, ValuePart])[] {
   if (operation === "delete" || operation === "clear") return [];
   const { path, isDeep } = part;
   for (const [index, key] of cell.keys.entries()) {
@@ -177,10 +180,10 @@ function stepOf(key: Term | undefined): ValuePath[number] {
   return (key && writtenKey(key)) ?? EACH_VALUE;
 }
 
-function below(steps: ValuePath, { path, isDeep }: Part): Part {
+function below(steps: ValuePath, { path, isDeep }: ValuePart): ValuePart {
   return { path: [...steps, ...path], isDeep };
 }
 
-function inside({ path, isDeep }: Part): Part {
+function inside({ path, isDeep }: ValuePart): ValuePart {
   return { path: path.slice(1), isDeep };
 }

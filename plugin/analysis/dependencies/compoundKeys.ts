@@ -26,7 +26,7 @@ import { tupleOf } from "../../model/comprehension.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { escapeTemplate, pureForm, unescapeTemplate } from "../../model/pureForm.ts";
 import { argumentsOf, literal, pure, sameTerm, writtenKey, type Term } from "../../model/term.ts";
-import { primitiveOfTerm, type Primitive } from "./primitives.ts";
+import { primitiveOfTerm, type InferredPrimitive } from "./primitives.ts";
 
 export interface Compound {
   /** Keys with the same id are built in the same way from segments of the same types. */
@@ -39,7 +39,7 @@ export interface Compound {
 
 export interface CompoundSegment {
   readonly term: Term;
-  readonly type: Primitive;
+  readonly type: InferredPrimitive;
   /** Undefined if the segment can be recovered from the key. */
   readonly reason: Ambiguity | undefined;
 }
@@ -244,7 +244,7 @@ function tagsOf(texts: readonly string[]): {
 }
 
 /** Says which characters a segment prints. A `day` is the part of an ISO date before its time, or a prefix of that. */
-type Spelling = Primitive | "day";
+type Spelling = InferredPrimitive | "day";
 
 function spellingOf({ term, type }: Pick<CompoundSegment, "term" | "type">): Spelling {
   const valueOf = (of: Term | undefined): unknown => (of?.kind === "literal" ? of.value : undefined);
@@ -334,7 +334,7 @@ function dropPrefix(whole: Term, text: string): Term {
   return text === "" ? whole : pure(".slice", whole, literal(text.length));
 }
 
-function parseAs(text: Term, type: Primitive | undefined): Term {
+function parseAs(text: Term, type: InferredPrimitive | undefined): Term {
   switch (type) {
     case "number":
       return pure("Number", text);

@@ -12,7 +12,7 @@
 import { exactlyUntilThrow } from "../../model/exact.ts";
 import type { Effect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
-import { inferMessageFlow, type Hop } from "../footprints/inferMessageFlow.ts";
+import { inferMessageFlow, type MessageHop } from "../footprints/inferMessageFlow.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../footprints/inferFootprints.ts";
 import { findPath, type Causes } from "../footprints/inferStaleReads.ts";
 import type { Equation } from "./equations.ts";
@@ -68,7 +68,7 @@ export interface ComponentSends {
 export function findStateDependentPath(
   component: ComponentSends,
   targets: readonly string[],
-): readonly Hop[] | undefined {
+): readonly MessageHop[] | undefined {
   const { protocol, role, original, handlers } = component;
   const own = role.handlers
     .filter(({ name }) => handlers.includes(name))

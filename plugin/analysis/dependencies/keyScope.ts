@@ -1,6 +1,6 @@
 import { findHandler } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
-import type { Hop, Sender } from "../footprints/inferMessageFlow.ts";
+import type { MessageHop, Sender } from "../footprints/inferMessageFlow.ts";
 import { declaredDependencies, findStateDependentPath, type ComponentSends } from "./declaredDependencies.ts";
 import { inferDependencies, messageName } from "./inferDependencies.ts";
 import type { Equation } from "./equations.ts";
@@ -20,7 +20,7 @@ export interface UnreliableEquation extends Equation {
   readonly why:
     | { readonly kind: "sender"; readonly by: Sender }
     /** The equation is declared, but may hold only while the component is unpartitioned. */
-    | { readonly kind: "circular"; readonly from: string; readonly to: string; readonly path: readonly Hop[] };
+    | { readonly kind: "circular"; readonly from: string; readonly to: string; readonly path: readonly MessageHop[] };
 }
 
 export interface KeyedComponent extends ComponentSends {

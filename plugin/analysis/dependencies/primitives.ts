@@ -10,10 +10,10 @@ import {
 } from "../../model/term.ts";
 import { lookUp } from "../../model/lookUp.ts";
 
-export type Primitive = KnownPrimitive | "unknown";
+export type InferredPrimitive = KnownPrimitive | "unknown";
 
 /** Infers the primitive type of a term in a handler. Node ids and timer keys are strings. */
-export function primitiveOfTerm(handler: Handler | undefined, term: Term): Primitive {
+export function primitiveOfTerm(handler: Handler | undefined, term: Term): InferredPrimitive {
   switch (term.kind) {
     case "sender":
     case "timerKey":
@@ -37,7 +37,7 @@ export function primitiveOfTerm(handler: Handler | undefined, term: Term): Primi
 }
 
 /** Infers the type of a term, ignoring null and undefined. */
-export function primitiveIfPresent(handler: Handler | undefined, term: Term): Primitive {
+export function primitiveIfPresent(handler: Handler | undefined, term: Term): InferredPrimitive {
   switch (term.kind) {
     case "payload":
       return findColumn(handler, term.path)?.gives ?? "unknown";
@@ -49,7 +49,7 @@ export function primitiveIfPresent(handler: Handler | undefined, term: Term): Pr
 }
 
 /** Infers the type of an element of a list in the message, or of a property of such an element. */
-function primitiveOfElement(handler: Handler | undefined, term: Term): Primitive {
+function primitiveOfElement(handler: Handler | undefined, term: Term): InferredPrimitive {
   const shape = shapeInMessage(handler, term);
   return shape?.kind === "scalar" && shape.optional !== true ? (shape.gives ?? "unknown") : "unknown";
 }
@@ -90,7 +90,7 @@ const NUMBER_FORMATS: ReadonlySet<string> = new Set(["toString", "toFixed", "toP
 const COMPARISONS: ReadonlySet<string> = new Set(["===", "!==", "==", "!=", "<", ">", "<=", ">="]);
 const ARITHMETIC: ReadonlySet<string> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
 
-function primitiveOfResult(handler: Handler | undefined, term: PureTerm): Primitive {
+function primitiveOfResult(handler: Handler | undefined, term: PureTerm): InferredPrimitive {
   const { name, args } = term;
   const form = pureForm(name, args.length);
   const types = args.map((arg) => primitiveOfTerm(handler, arg));
@@ -156,7 +156,7 @@ function isTuple(term: Term | undefined): boolean {
 }
 
 /** Returns the type of a value that may have either of two types. */
-function common(one: Primitive | undefined, other: Primitive | undefined): Primitive {
+function common(one: InferredPrimitive | undefined, other: InferredPrimitive | undefined): InferredPrimitive {
   return one !== undefined && one === other ? one : "unknown";
 }
 

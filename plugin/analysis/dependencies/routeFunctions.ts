@@ -13,7 +13,7 @@ import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { termsWithin, type Term } from "../../model/term.ts";
 import { isPrintable } from "./printableKey.ts";
-import { isTextOfList, primitiveOfTerm, type Primitive } from "./primitives.ts";
+import { isTextOfList, primitiveOfTerm, type InferredPrimitive } from "./primitives.ts";
 
 const TOTAL_METHODS: ReadonlySet<string> = new Set([
   "at",
@@ -111,7 +111,7 @@ function isConstant(term: Term): boolean {
   return term.kind === "literal" || (term.kind === "pure" && pureForm(term.name, term.args.length)?.kind === "pattern");
 }
 
-function isOf(type: Primitive, types: readonly Primitive[]): boolean {
+function isOf(type: InferredPrimitive, types: readonly InferredPrimitive[]): boolean {
   return types.every((one) => one === type);
 }
 

@@ -44,13 +44,13 @@ export interface FlowEdge<From = Sender> {
 }
 
 /** A message or a reply. */
-export type Hop = FlowEdge<Sender | Replier>;
+export type MessageHop = FlowEdge<Sender | Replier>;
 
 export interface MessageFlow {
   /** The messages, each of which starts a handler. */
   readonly edges: readonly FlowEdge[];
   /** The messages and the replies: all ways in which one node can learn of another. */
-  readonly hops: readonly Hop[];
+  readonly hops: readonly MessageHop[];
   /** The external roles, which may share any message that one of them receives. */
   readonly externals: readonly string[];
 }
@@ -107,7 +107,7 @@ export function mayBeFifo(protocol: Protocol, handler: Handler): boolean {
   );
 }
 
-function repliesTo(protocol: Protocol, { from, to }: FlowEdge): readonly Hop[] {
+function repliesTo(protocol: Protocol, { from, to }: FlowEdge): readonly MessageHop[] {
   const role = findRole(protocol, to.role);
   const asker = { role: from.role, handler: from.kind === "external" ? to.handler : from.handler };
   if (role?.external === true) {

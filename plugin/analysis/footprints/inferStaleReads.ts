@@ -4,7 +4,7 @@
  * of a node can lead to any of its outputs.
  */
 import type { Role } from "../../model/protocol.ts";
-import type { Hop, MessageFlow } from "./inferMessageFlow.ts";
+import type { MessageHop, MessageFlow } from "./inferMessageFlow.ts";
 
 /** The sends of one handler from which a path may start. */
 export interface Causes {
@@ -22,17 +22,17 @@ export function findPath(
   role: Role,
   causes: readonly Causes[],
   inputs: readonly string[],
-): readonly Hop[] | undefined {
-  const isCause = ({ from }: Hop): boolean =>
+): readonly MessageHop[] | undefined {
+  const isCause = ({ from }: MessageHop): boolean =>
     from.kind !== "external" &&
     from.role === role.name &&
     causes.some(
       ({ handler, effects }) =>
         handler === from.handler && (from.kind !== "send" || effects === undefined || effects.includes(from.effect)),
     );
-  const isInput = ({ to }: Hop): boolean => to.role === role.name && inputs.includes(to.handler);
+  const isInput = ({ to }: MessageHop): boolean => to.role === role.name && inputs.includes(to.handler);
   const reached = new Set<string>();
-  let paths = flow.hops.filter(isCause).map((edge): readonly Hop[] => [edge]);
+  let paths = flow.hops.filter(isCause).map((edge): readonly MessageHop[] => [edge]);
   while (paths.length > 0) {
     const found = paths.find((path) => path.slice(-1).some(isInput));
     if (found !== undefined) return found;

@@ -12,7 +12,7 @@ import { keySegmentOf, type RouteTerm } from "./keyTerms.ts";
 type Captures = Pick<Forward, "region" | "live" | "hoisted" | "copied">;
 
 /** A primitive among the variables that a forward captures, such as `key` or `entry.id`. */
-export interface Holder {
+export interface CapturedPrimitive {
   readonly path: readonly string[];
   readonly type: Primitive;
 }
@@ -36,7 +36,7 @@ export function keyReachesForward(handler: Handler, forward: Captures, key: Rout
  * Lists the captured values that equal a part of a key, if the forward lacks a column of that part. After
  * `const key = tag(ballot)`, the forward of `this.picked.set(key, value)` lacks `ballot`, but `key` holds the result.
  */
-export function holdersOf(handler: Handler, forward: Captures, segment: KeySegment): readonly Holder[] {
+export function holdersOf(handler: Handler, forward: Captures, segment: KeySegment): readonly CapturedPrimitive[] {
   if (columnsOf(segment).every((path) => columnReaches(handler, forward, path))) return [];
   return forward.live.flatMap((use) =>
     (use.term === undefined ? [] : occurrencesIn(use.term, segment, [])).flatMap(({ term, path }) => {

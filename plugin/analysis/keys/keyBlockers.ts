@@ -79,7 +79,7 @@ export type KeyBlocker =
   | { readonly kind: "owner-unknown"; readonly access: StateAccess; readonly route: KeyTerm };
 
 /** The accesses of one handler to one field, when they do not all use the routing key at one position. */
-export interface Mismatch {
+export interface KeyMismatch {
   readonly handler: string;
   /** The handler's routing key. Undefined if it has no candidate. */
   readonly key: KeyTerm | undefined;
@@ -91,7 +91,7 @@ export interface Mismatch {
 }
 
 /** Finds the offending access and classifies the mismatch. */
-export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlocker {
+export function explainMismatch(problem: KeyProblem, mismatch: KeyMismatch): KeyBlocker {
   const { key, accesses, elsewhere } = mismatch;
   const place = mismatch.place ?? likelyPlace(problem, accesses, key);
   const { position } = place;
@@ -153,7 +153,7 @@ function likelyPlace(problem: KeyProblem, accesses: readonly StateAccess[], key:
 /** Classifies a mismatch that involves a function of columns. Returns undefined for other mismatches. */
 function explainFunction(
   problem: KeyProblem,
-  { key: route, accesses, elsewhere }: Mismatch,
+  { key: route, accesses, elsewhere }: KeyMismatch,
   access: StateAccess,
   term: Term,
 ): KeyBlocker | undefined {

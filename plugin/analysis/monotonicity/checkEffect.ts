@@ -8,12 +8,16 @@ import { isInside, locationOf } from "./terms/locations.ts";
 import { isFixed, isSamePlace, simplify } from "./terms/normaliseTerms.ts";
 import { findNotOfKey } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
-import { cellsOfRule, findUntestedWrite, findUndetermined, type Rule } from "./rules.ts";
+import { cellsOfRule, findUntestedWrite, findUndetermined, type GuardedEffect } from "./rules.ts";
 import { isDead, placeOf } from "./controlDependence.ts";
-import { isWrite, type Guard } from "./views.ts";
+import { isWrite, type GuardView } from "./views.ts";
 
 /** Returns the first reason why an effect is sensitive to message order or repetition, if there is one. */
-export function checkEffect(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderBlocker | undefined {
+export function checkEffect(
+  component: ComponentView,
+  rule: GuardedEffect,
+  rules: readonly GuardedEffect[],
+): OrderBlocker | undefined {
   const { effect } = rule;
   const update = component.writes.find((write) => write.effect === effect)?.update;
   if (update?.kind === "nothing") return undefined;
@@ -42,11 +46,11 @@ function isSorted(effect: Effect): boolean {
   return operandsOf(effect).some(({ term }) => termsWithin(term).some((one) => sortOf(one) !== undefined));
 }
 
-function nameOf({ handler }: Rule): string {
+function nameOf({ handler }: GuardedEffect): string {
   return handler.handler.name;
 }
 
-function checkIterationOrder(component: ComponentView, rule: Rule): OrderBlocker | undefined {
+function checkIterationOrder(component: ComponentView, rule: GuardedEffect): OrderBlocker | undefined {
   const { effect } = rule;
   const cell = cellsTouched(component, rule).find(({ aspect }) => aspect === "order");
   if (cell === undefined) return undefined;
@@ -88,7 +92,7 @@ function operandsOf(effect: Effect): readonly Operand[] {
   }
 }
 
-function checkStateInOutput(rule: Rule): OrderBlocker | undefined {
+function checkStateInOutput(rule: GuardedEffect): OrderBlocker | undefined {
   for (const operand of operandsOf(rule.effect)) {
     const [cell] = cellsRead(operand.term);
     if (cell === undefined) continue;
@@ -102,7 +106,7 @@ function checkStateInOutput(rule: Rule): OrderBlocker | undefined {
 }
 
 /** Refuses a deletion unless a tombstone guards every access to the deleted entry. */
-function checkDeletion(component: ComponentView, rule: Rule): OrderBlocker | undefined {
+function checkDeletion(component: ComponentView, rule: GuardedEffect): OrderBlocker | undefined {
   if (rule.effect.kind !== "write") return undefined;
   const { effect, control } = rule;
   const { once } = control;
@@ -130,7 +134,7 @@ function checkDeletion(component: ComponentView, rule: Rule): OrderBlocker | und
 /** Refuses a send, journal append or increment that would happen again in a repeated activation. */
 function checkRepetition(
   component: ComponentView,
-  { effect, control, guards, handler }: Rule,
+  { effect, control, guards, handler }: GuardedEffect,
 ): OrderBlocker | undefined {
   const isCount = component.writes.some((write) => write.effect === effect && write.update.kind === "count");
   if ((effect.kind === "write" && !isCount) || control.once !== undefined) return undefined;
@@ -143,7 +147,7 @@ function checkRepetition(
  * Requires an effect that fires once per key, or when a condition holds for a key, to have the same operands in all
  * activations with that key.
  */
-function checkOperandsOfKey(component: ComponentView, rule: Rule): OrderBlocker | undefined {
+function checkOperandsOfKey(component: ComponentView, rule: GuardedEffect): OrderBlocker | undefined {
   const { once } = rule.control;
   const place = { handler: nameOf(rule), span: rule.effect.span } as const;
   const cells = cellsOfRule(component, rule);
@@ -159,7 +163,11 @@ function checkOperandsOfKey(component: ComponentView, rule: Rule): OrderBlocker 
   return undefined;
 }
 
-function checkEdgeTriggered(component: ComponentView, rule: Rule, rules: readonly Rule[]): OrderBlocker | undefined {
+function checkEdgeTriggered(
+  component: ComponentView,
+  rule: GuardedEffect,
+  rules: readonly GuardedEffect[],
+): OrderBlocker | undefined {
   const { effect, guards } = rule;
   const place = { handler: nameOf(rule), span: effect.span } as const;
   const untested = findUntestedWrite(component, rule, rules);
@@ -184,7 +192,7 @@ function checkEdgeTriggered(component: ComponentView, rule: Rule, rules: readonl
 }
 
 /** Refuses a rule whose condition or fire-once key is not determined by the keys of each cell that it tests. */
-function checkConditionKeys(component: ComponentView, rule: Rule): OrderBlocker | undefined {
+function checkConditionKeys(component: ComponentView, rule: GuardedEffect): OrderBlocker | undefined {
   const undetermined = findUndetermined(component, rule);
   if (undetermined === undefined) return undefined;
   const { effect } = rule;
@@ -194,7 +202,7 @@ function checkConditionKeys(component: ComponentView, rule: Rule): OrderBlocker 
   return { kind: "not-of-key", ...place, key: cell.keys, term, in: "condition", other };
 }
 
-function guardOf({ guards }: Rule, cell: Cell): Guard | undefined {
+function guardOf({ guards }: GuardedEffect, cell: Cell): GuardView | undefined {
   return guards.find(
     ({ formula, name }) =>
       absentCell(formula) === undefined && name.includes(printCell({ ...cell, keys: [], aspect: "value" })),

@@ -6,9 +6,9 @@ import { cellsRead, mayOverlap, sameTerm, type Cell, type Term } from "../../mod
 import { classifyWrite, elementsOf, isContainerTerm, type ClassifiedWrite } from "./joins.ts";
 import { monotoneStateOf } from "./monotoneState.ts";
 import { isInside, locationOf, meaningOf, sameLocation, shapeAt } from "./terms/locations.ts";
-import type { Parking } from "./orderBlocker.ts";
+import type { ParkingKey } from "./orderBlocker.ts";
 import { cellsTested, type MonotoneState } from "./monotoneGuards.ts";
-import { isWrite, viewHandler, type EffectView, type Guard, type HandlerView, isAmong } from "./views.ts";
+import { isWrite, viewHandler, type EffectView, type GuardView, type HandlerView, isAmong } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 import { isRanging } from "./terms/ranges.ts";
 import { isSamePlace } from "./terms/normaliseTerms.ts";
@@ -23,7 +23,7 @@ export interface ComponentView {
 export function viewComponent(
   role: Exact<Role>,
   forwarded: readonly string[],
-  parks: { readonly [handler: string]: Parking },
+  parks: { readonly [handler: string]: ParkingKey },
 ): ComponentView {
   const meaning = meaningOf(role);
   const handlers = role.handlers.map((handler) =>
@@ -130,10 +130,10 @@ export function isTestedAt(tested: readonly Term[], written: readonly Term[], co
 export function isSharedGuard(
   component: ComponentView,
   handler: HandlerView,
-  guard: Guard,
-  others: readonly Guard[],
+  guard: GuardView,
+  others: readonly GuardView[],
 ): boolean {
-  const changesBefore = ({ formula }: Guard): string =>
+  const changesBefore = ({ formula }: GuardView): string =>
     cellsTested(formula, component.monotoneState.meaning)
       .map((cell) => {
         const seen = handler.after(cell.observed ?? cell);
@@ -152,6 +152,6 @@ export function isSharedGuard(
 }
 
 /** Returns the guards of an effect as written, including those that write classification absorbs into a join. */
-export function writtenGuards({ handler, effect }: EffectView): readonly Guard[] {
+export function writtenGuards({ handler, effect }: EffectView): readonly GuardView[] {
   return handler.effects.find((one) => one.effect === effect)?.guards ?? [];
 }

@@ -12,16 +12,16 @@ import { isSamePlace } from "./terms/normaliseTerms.ts";
 import { isOfKey, nameBy, withoutAssumptions, withoutIdentity } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { exactSize, isMonotoneGuard, type MonotoneState, cellsTested } from "./monotoneGuards.ts";
-import { impliedBy, isWrite, type EffectView, type Guard } from "./views.ts";
+import { impliedBy, isWrite, type EffectView, type GuardView } from "./views.ts";
 
 export interface ControlDependence {
   /** Guards that stay true once they are true. */
-  readonly monotone: readonly Guard[];
+  readonly monotone: readonly GuardView[];
   /** Exact thresholds, which hold for one activation per key or until the next element arrives. */
-  readonly exact: readonly Guard[];
+  readonly exact: readonly GuardView[];
   readonly once: Once | undefined;
   /** Guards that only select activations: conditions on the message, and absence tests that skip redundant work. */
-  readonly filters: readonly Guard[];
+  readonly filters: readonly GuardView[];
   readonly blocker: OrderBlocker | undefined;
 }
 
@@ -31,10 +31,10 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
     missing: (cell, present) =>
       isDefinitelyPresent(component, item, cell) ? undefined : component.monotoneState.missing(cell, present),
   };
-  const monotone: Guard[] = [];
-  const exact: Guard[] = [];
-  const skipped: { readonly guard: Guard; readonly cell: Cell; readonly mark: ClassifiedWrite }[] = [];
-  const filters: Guard[] = [];
+  const monotone: GuardView[] = [];
+  const exact: GuardView[] = [];
+  const skipped: { readonly guard: GuardView; readonly cell: Cell; readonly mark: ClassifiedWrite }[] = [];
+  const filters: GuardView[] = [];
   let once: Once | undefined;
   const own = component.writes.find(({ effect }) => effect === item.effect);
   if (own !== undefined && isMarking(own)) once = { keys: own.effect.cell.keys, mark: own };
@@ -63,7 +63,7 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
     const tested = [...monotone, ...exact].flatMap(({ formula }) => cellsTested(formula, monotoneState.meaning));
     const wasTested = (write: ClassifiedWrite): boolean =>
       write === mark || !mayChange(component, write, cell) || tested.some((one) => mayChange(component, write, one));
-    const isOfElement = ({ formula, readsState }: Guard): boolean =>
+    const isOfElement = ({ formula, readsState }: GuardView): boolean =>
       (readsState ? cellsTested(formula, monotoneState.meaning).flatMap(({ keys }) => keys) : termsIn(formula)).every(
         (term) => isOfKey(item.handler.handler, term, cell.keys, mark.effect.iterations),
       );
@@ -108,7 +108,7 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
   return done();
 }
 
-function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
+function notMonotone(item: EffectView, { formula, span }: GuardView): OrderBlocker {
   const [term] = termsIn(formula);
   const negated = absentCell(formula) !== undefined;
   // The operands of `&&` share the span of their condition, and only one of them is at fault. A comparison has no span
@@ -129,7 +129,7 @@ function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
 }
 
 /** Tests whether a presence guard is redundant, because this activation creates the entry if it is absent. */
-function isEnsured(component: ComponentView, item: EffectView, { formula }: Guard): boolean {
+function isEnsured(component: ComponentView, item: EffectView, { formula }: GuardView): boolean {
   if (formula.kind !== "test" || formula.test.kind !== "present" || formula.test.negated) return false;
   const tested = formula.test.observed ?? formula.test.cell;
   return component.writes.some(({ handler, effect, update, guards }) => {
@@ -242,6 +242,6 @@ export function isDead(component: ComponentView, item: EffectView, cell: Cell): 
 }
 
 /** Returns the span of the first guard that reads state, for diagnostics. */
-export function placeOf(guards: readonly Guard[], otherwise: Span): Span {
+export function placeOf(guards: readonly GuardView[], otherwise: Span): Span {
   return guards.find(({ readsState }) => readsState)?.span ?? otherwise;
 }

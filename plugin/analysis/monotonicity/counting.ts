@@ -12,10 +12,10 @@ import { initiallyPresent, locationOf, sameLocation } from "./terms/locations.ts
 import { isMarkFor, type Once } from "./marks.ts";
 import { isSamePlace } from "./terms/normaliseTerms.ts";
 import { exactSize } from "./monotoneGuards.ts";
-import { impliedBy, type EffectView, type Guard } from "./views.ts";
+import { impliedBy, type EffectView, type GuardView } from "./views.ts";
 
 /** Tests whether the count increases by one at a time and is tested after each step, so that no value is skipped. */
-export function increasesByOne(component: ComponentView, item: EffectView, { formula }: Guard): boolean {
+export function increasesByOne(component: ComponentView, item: EffectView, { formula }: GuardView): boolean {
   const sides = exactSize(formula, component.monotoneState);
   if (sides?.size.kind !== "read") return false;
   const { cell } = sides.size;
@@ -52,7 +52,7 @@ export function increasesByOne(component: ComponentView, item: EffectView, { for
 export function mayMatchInitially(
   component: ComponentView,
   { handler }: EffectView,
-  { formula }: Guard,
+  { formula }: GuardView,
   accompanies: (write: ClassifiedWrite) => boolean,
 ): boolean {
   const { size, is } = exactSize(formula, component.monotoneState) ?? {};
@@ -74,7 +74,7 @@ export function mayMatchInitially(
  * Tests whether a restart keeps a count but loses its mark. The count may then start at the threshold, and whether the
  * effect happens again depends on which message is first.
  */
-export function outlivesMark({ role, monotoneState }: ComponentView, { formula }: Guard, { mark }: Once): boolean {
+export function outlivesMark({ role, monotoneState }: ComponentView, { formula }: GuardView, { mark }: Once): boolean {
   const size = exactSize(formula, monotoneState)?.size;
   const isDurable = (field: string): boolean => findStateField(role, field)?.durable === true;
   return size?.kind === "read" && isDurable(size.cell.field) && !isDurable(mark.effect.cell.field);
@@ -101,8 +101,8 @@ function isCountOfOne({ update }: ClassifiedWrite): boolean {
 export function countOf(
   component: ComponentView,
   item: EffectView,
-  guards: readonly Guard[],
-  exact: Guard,
+  guards: readonly GuardView[],
+  exact: GuardView,
 ): Once | undefined {
   const size = exactSize(exact.formula, component.monotoneState)?.size;
   if (size?.kind !== "read" || size.cell.aspect !== "value") return undefined;

@@ -2,12 +2,12 @@ import { printTerm } from "../../model/printTerm.ts";
 import { names } from "../quote.ts";
 import type { ComponentView } from "./component.ts";
 import { locationOf } from "./terms/locations.ts";
-import type { Rule } from "./rules.ts";
+import type { GuardedEffect } from "./rules.ts";
 
 /** Returns the facts of a monotonicity proof as sentences. A fact that holds for several locations is stated once. */
 export function describeSensitivity(
   { role, writes, handlers }: ComponentView,
-  rules: readonly Rule[],
+  rules: readonly GuardedEffect[],
 ): readonly string[] {
   const places = new Map<string, Set<string>>();
   for (const { effect, update } of writes) {

@@ -16,10 +16,10 @@ import { describeSensitivity } from "./describeSensitivity.ts";
 import { findConflicts } from "./joins.ts";
 import { checkThrows } from "./checkThrows.ts";
 import { checkEffect } from "./checkEffect.ts";
-import type { OrderBlocker, OrderSensitivity, Parking } from "./orderBlocker.ts";
+import type { OrderBlocker, OrderSensitivity, ParkingKey } from "./orderBlocker.ts";
 import { findAmbiguousPresence } from "./terms/ambiguousPresence.ts";
 import { findParkings } from "./parking.ts";
-import { findConflictingMarks, type Rule } from "./rules.ts";
+import { findConflictingMarks, type GuardedEffect } from "./rules.ts";
 import { controlDependenceOf } from "./controlDependence.ts";
 import { exposeLoops } from "./substitution/exposeLoops.ts";
 import { substituteReads } from "./substitution/substituteReads.ts";
@@ -52,11 +52,11 @@ export function inferOrderSensitivity(role: Role, input: { readonly forwarded: r
 function analyse(
   role: Exact<Role>,
   forwarded: readonly string[],
-  parks: { readonly [handler: string]: Parking },
+  parks: { readonly [handler: string]: ParkingKey },
 ): OrderSensitivity {
   const component = viewComponent(role, forwarded, parks);
   const rules = component.handlers.flatMap(({ effects }) =>
-    effects.map((view): Rule => {
+    effects.map((view): GuardedEffect => {
       const write = component.writes.find(({ effect }) => effect === view.effect);
       const item = write ?? view;
       return { ...item, control: controlDependenceOf(component, item) };

@@ -12,9 +12,9 @@ import { defaultsIn, isStoredValue } from "./terms/storedValue.ts";
 import { isSamePlace, isUndefined, nameTerm, simplify } from "./terms/normaliseTerms.ts";
 import { isOfKey, nameAssumptions, nameBy } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
-import { guardOf, impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
+import { guardOf, impliedBy, isWrite, type GuardView, type WriteView } from "./views.ts";
 
-export type Update =
+export type LatticeUpdate =
   /** Adds an element to a set. */
   | { readonly kind: "element" }
   /** Creates an entry if it is absent. The value is a function of the key, or a set with these `elements`. */
@@ -33,9 +33,9 @@ export type Update =
   | { readonly kind: "blocker"; readonly blocker: OrderBlocker };
 
 export interface ClassifiedWrite extends WriteView {
-  readonly update: Update;
+  readonly update: LatticeUpdate;
   /** The guards that remain after removing the test that belongs to the join. */
-  readonly guards: readonly Guard[];
+  readonly guards: readonly GuardView[];
 }
 
 export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellMeaning): ClassifiedWrite {
@@ -43,7 +43,11 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
   const { cell, operation, span } = effect;
   const own = view.guards.filter((guard) => !isAbsenceOf(guard.formula, cell));
   const isIfAbsent = operation === "putIfAbsent" || own.length < view.guards.length;
-  const is = (update: Update, guards: readonly Guard[] = own): ClassifiedWrite => ({ ...view, update, guards });
+  const is = (update: LatticeUpdate, guards: readonly GuardView[] = own): ClassifiedWrite => ({
+    ...view,
+    update,
+    guards,
+  });
   const refuse = (blocker: OrderBlocker): ClassifiedWrite => is({ kind: "blocker", blocker });
   const place = { handler: handler.handler.name, span, cell } as const;
   const noJoin = (why: Extract<OrderBlocker, { kind: "not-a-join" }>["why"]): ClassifiedWrite =>
@@ -142,7 +146,7 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
  * Tests whether a write depends on a stale read of its own cell. Stale guards are harmless if the write always stores
  * the same value.
  */
-function usesStaleRead({ handler, effect }: WriteView, update: Update): boolean {
+function usesStaleRead({ handler, effect }: WriteView, update: LatticeUpdate): boolean {
   const { field, keys } = effect.cell;
   if (update.kind === "blocker") return false;
   const tested = update.kind === "value" ? [] : effect.guard.map(({ term }) => term);
@@ -200,7 +204,7 @@ export function elementsOf(value: Term): readonly Term[] | undefined {
 }
 
 /** Tests whether an element of a new set is also added when the set already exists. */
-function isAddedAnyway(view: WriteView, element: Term, guards: readonly Guard[]): boolean {
+function isAddedAnyway(view: WriteView, element: Term, guards: readonly GuardView[]): boolean {
   const { cell } = view.effect;
   return view.handler.effects.some(
     (other) =>

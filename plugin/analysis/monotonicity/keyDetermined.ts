@@ -2,7 +2,7 @@ import { comprehensionOf } from "../../model/comprehension.ts";
 import { columnsAt, mayBeMissing, type Handler } from "../../model/protocol.ts";
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isForwardedValue } from "../footprints/forwardedValue.ts";
-import { nameTerm, type Binding } from "./terms/normaliseTerms.ts";
+import { nameTerm, type TermSubstitution } from "./terms/normaliseTerms.ts";
 import { compoundOf } from "../dependencies/compoundKeys.ts";
 import { requestedColumn } from "../../model/requestedPlan.ts";
 
@@ -72,8 +72,8 @@ export function findNotOfKey(
  * Names keys by position. A compound key determines the segments that can be recovered from it, which are named after
  * it.
  */
-export function bindKeys(handler: Handler, keys: readonly Term[]): readonly Binding[] {
-  const bindings: Binding[] = keys.map((term, i) => ({ term, name: `key${String(i)}` }));
+export function bindKeys(handler: Handler, keys: readonly Term[]): readonly TermSubstitution[] {
+  const bindings: TermSubstitution[] = keys.map((term, i) => ({ term, name: `key${String(i)}` }));
   // The loop also visits the segments that it adds.
   for (const { term, name } of bindings) {
     const compound = compoundOf(handler, term);

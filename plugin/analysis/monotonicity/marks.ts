@@ -9,7 +9,7 @@ import { isOutdated } from "./isOutdated.ts";
 import type { ClassifiedWrite } from "./joins.ts";
 import { isSamePlace, readsState } from "./terms/normaliseTerms.ts";
 import { isOfKey } from "./keyDetermined.ts";
-import { type EffectView, type Guard } from "./views.ts";
+import { type EffectView, type GuardView } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 import { isMember } from "./terms/ranges.ts";
 
@@ -56,7 +56,7 @@ export function isMarkFor(
   component: ComponentView,
   mark: ClassifiedWrite,
   item: EffectView,
-  others: readonly Guard[],
+  others: readonly GuardView[],
   keys: Cell["keys"],
 ): boolean {
   const isOfMark = (term: Term): boolean => isOfKey(item.handler.handler, term, keys, mark.effect.iterations);
@@ -79,6 +79,6 @@ export function isMarkFor(
 }
 
 /** Removes the tests that `absent` is absent. */
-export function withoutTestOf(guards: readonly Guard[], absent: Cell): readonly Guard[] {
+export function withoutTestOf(guards: readonly GuardView[], absent: Cell): readonly GuardView[] {
   return guards.filter(({ formula }) => !isAbsenceOf(formula, absent));
 }

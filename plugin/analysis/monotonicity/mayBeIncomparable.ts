@@ -1,7 +1,7 @@
 import { literal, pure, sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isFixed, isUndefined } from "./terms/normaliseTerms.ts";
 import { payloadShapeOf, wholeOf } from "./terms/payloadPaths.ts";
-import type { Guard, WriteView } from "./views.ts";
+import type { GuardView, WriteView } from "./views.ts";
 
 /**
  * Tests whether message data may be missing where it is used, or may have several types. A missing value is neither
@@ -48,7 +48,7 @@ function accessPath(term: Term): readonly Term[] {
  * Tests whether a guard ensures that a column is present: `m.n != null`, `m.n`, `typeof m.n === "number"`, or `m.n !==
  * undefined` if it cannot be null.
  */
-function ensuresPresent({ formula }: Guard, column: Term, orNull: boolean): boolean {
+function ensuresPresent({ formula }: GuardView, column: Term, orNull: boolean): boolean {
   if (formula.kind !== "test") return false;
   const { test } = formula;
   if (test.kind === "truth") return !test.negated && sameTerm(test.term, column);

@@ -3,7 +3,14 @@ import { comprehensionOf } from "../../model/comprehension.ts";
 import { cached } from "../../model/lookUp.ts";
 import { cellsRead, memoise, subterms, type Cell, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
-import { flatten, formulaOf, presentCell, type CellMeaning, type Formula, type Test } from "./terms/formula.ts";
+import {
+  flatten,
+  formulaOf,
+  presentCell,
+  type CellMeaning,
+  type Formula,
+  type AtomicFormula,
+} from "./terms/formula.ts";
 import { isFixed, isSamePlace, isUndefined, readsState } from "./terms/normaliseTerms.ts";
 import { isRanging } from "./terms/ranges.ts";
 
@@ -34,7 +41,7 @@ export function isMonotoneGuard(formula: Formula, monotoneState: MonotoneState):
     : formula.of.every((part) => isMonotoneGuard(part, monotoneState));
 }
 
-function isMonotoneTest(test: Test, monotoneState: MonotoneState): boolean {
+function isMonotoneTest(test: AtomicFormula, monotoneState: MonotoneState): boolean {
   switch (test.kind) {
     case "present":
       return !test.negated && !test.cell.keys.some(readsState);
@@ -50,7 +57,10 @@ function isMonotoneTest(test: Test, monotoneState: MonotoneState): boolean {
 }
 
 /** Tests whether the left side of a comparison only rises, in the order that the comparison uses. */
-function isThreshold({ left, right, orMissing }: Extract<Test, { kind: "compare" }>, state: MonotoneState): boolean {
+function isThreshold(
+  { left, right, orMissing }: Extract<AtomicFormula, { kind: "compare" }>,
+  state: MonotoneState,
+): boolean {
   // Beside a number, a string is converted, and "9" is then below "10".
   if (isText(left, state) && primitiveOfTerm(undefined, right) !== "string") return false;
   return isMonotoneValue(left, state) || (isShare(left, state) && (orMissing !== true || isFiniteConstant(right)));
@@ -77,7 +87,7 @@ function isText(term: Term, state: MonotoneState): boolean {
  * Tests whether a comparison may hold because the value is still missing. A small first value would then make it false.
  */
 function holdsWhileMissing(
-  { left, orMissing }: Extract<Test, { kind: "compare" }>,
+  { left, orMissing }: Extract<AtomicFormula, { kind: "compare" }>,
   monotoneState: MonotoneState,
 ): boolean {
   const holds = (value: null | undefined): boolean => value === null || orMissing === true; // `null >= 0` is true

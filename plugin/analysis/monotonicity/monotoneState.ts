@@ -2,7 +2,7 @@
 import type { Role } from "../../model/protocol.ts";
 import type { Cell, Term } from "../../model/term.ts";
 import type { CellMeaning } from "./terms/formula.ts";
-import type { ClassifiedWrite, Update } from "./joins.ts";
+import type { ClassifiedWrite, LatticeUpdate } from "./joins.ts";
 import {
   initiallyPresent,
   isInside,
@@ -20,7 +20,7 @@ export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], 
     const around = shapeAt(role, { field, keys: aspect === "value" ? keys.slice(0, -1) : keys });
     return around?.kind === "map" && around.lattice === "Counter";
   };
-  const updatesOf = (cell: Cell): readonly Update[] => {
+  const updatesOf = (cell: Cell): readonly LatticeUpdate[] => {
     const here = locationOf(role, cell);
     return writes.filter(({ effect }) => sameLocation(locationOf(role, effect.cell), here)).map(({ update }) => update);
   };

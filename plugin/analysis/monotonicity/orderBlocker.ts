@@ -79,7 +79,7 @@ export type OrderBlocker =
   | (Place & { readonly kind: "opaque"; readonly why: Reason; readonly other: undefined });
 
 /** The entry that a parked message waits for. The handler has no effect without it. */
-export interface Parking {
+export interface ParkingKey {
   readonly field: string;
   readonly key: Term;
 }
@@ -88,7 +88,7 @@ export interface OrderSensitivity {
   /** Empty if the component is insensitive to the order and repetition of its messages. */
   readonly blockers: readonly OrderBlocker[];
   /** The direct handlers whose messages must be parked, by name. */
-  readonly parks: { readonly [handler: string]: Parking };
+  readonly parks: { readonly [handler: string]: ParkingKey };
   /** Sentences for the generated proof. */
   readonly facts: readonly string[];
 }

@@ -9,17 +9,20 @@ import { inheritsEntries } from "./terms/initialValues.ts";
 import { viewComponent } from "./component.ts";
 import { initiallyPresent, isInside, isOptional, locationOf, sameLocation } from "./terms/locations.ts";
 import { readsState } from "./terms/normaliseTerms.ts";
-import type { Parking } from "./orderBlocker.ts";
+import type { ParkingKey } from "./orderBlocker.ts";
 import { nameOfPresence } from "./views.ts";
 
 /** Finds the direct handlers whose messages may be parked, and the entry that each waits for. */
-export function findParkings(role: Exact<Role>, forwarded: readonly string[]): { readonly [handler: string]: Parking } {
+export function findParkings(
+  role: Exact<Role>,
+  forwarded: readonly string[],
+): { readonly [handler: string]: ParkingKey } {
   const component = viewComponent(role, forwarded, {});
-  const found = component.handlers.flatMap((view): readonly (readonly [string, Parking])[] => {
+  const found = component.handlers.flatMap((view): readonly (readonly [string, ParkingKey])[] => {
     const { handler, effects } = view;
     const [first] = effects;
     if (view.forwarded || handler.trigger.kind !== "message" || first === undefined) return [];
-    const candidates = first.guards.flatMap(({ formula, name }): readonly Parking[] => {
+    const candidates = first.guards.flatMap(({ formula, name }): readonly ParkingKey[] => {
       const { field, keys: [key] = [] } = presentCell(formula) ?? {};
       if (field === undefined || key === undefined || readsState(key)) return [];
       return nameOfPresence({ field, key }) === name ? [{ field, key }] : [];

@@ -8,7 +8,7 @@ import { mayChange, writtenGuards, type ComponentView, isTestedAt } from "./comp
 import { nameFormula, termsIn } from "./terms/formula.ts";
 import type { ClassifiedWrite } from "./joins.ts";
 import { locationOf, sameLocation } from "./terms/locations.ts";
-import { isFixed, nameTerm, simplify, type Binding } from "./terms/normaliseTerms.ts";
+import { isFixed, nameTerm, simplify, type TermSubstitution } from "./terms/normaliseTerms.ts";
 import { bindKeys, findNotOfKey, isOfKey, nameAssumptions } from "./keyDetermined.ts";
 import type { ControlDependence } from "./controlDependence.ts";
 import { cellsTested, type TestedCell } from "./monotoneGuards.ts";
@@ -16,12 +16,12 @@ import { impliedBy, type EffectView } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 import { isRanging } from "./terms/ranges.ts";
 
-export interface Rule extends EffectView {
+export interface GuardedEffect extends EffectView {
   readonly control: ControlDependence;
 }
 
 /** Lists the cells whose updates can make the rule's conditions true. */
-export function cellsOfRule({ monotoneState }: ComponentView, { control }: Rule): readonly TestedCell[] {
+export function cellsOfRule({ monotoneState }: ComponentView, { control }: GuardedEffect): readonly TestedCell[] {
   return [...control.monotone, ...control.exact].flatMap(({ formula }) => cellsTested(formula, monotoneState.meaning));
 }
 
@@ -29,7 +29,7 @@ export function cellsOfRule({ monotoneState }: ComponentView, { control }: Rule)
  * Gives canonical names to a rule's keys: first its fire-once keys, then the keys of the tested cells in order of
  * location. The variables of the loops around the effect follow, numbered from the innermost.
  */
-function bindingsOf(component: ComponentView, rule: Rule): readonly Binding[] {
+function bindingsOf(component: ComponentView, rule: GuardedEffect): readonly TermSubstitution[] {
   return (rule.effect.loops ?? []).reduce(
     (known, { variable }, i, all) => [
       ...known,
@@ -40,7 +40,7 @@ function bindingsOf(component: ComponentView, rule: Rule): readonly Binding[] {
 }
 
 /** Lists the keys that vary between activations, in canonical order. */
-function distinctKeysOf(component: ComponentView, rule: Rule): readonly Term[] {
+function distinctKeysOf(component: ComponentView, rule: GuardedEffect): readonly Term[] {
   const cells = cellsOfRule(component, rule).toSorted((a, b) => {
     const [left, right] = [a, b].map((cell) => `${locationOf(component.role, cell).join()} ${cell.aspect}`);
     return (left ?? "") < (right ?? "") ? -1 : 1;
@@ -57,7 +57,12 @@ const UNUSED_KEY: Term = { kind: "literal", value: undefined };
  * different rules about `k`. Naming each key by all others would not do, because two keys may each be a function of the
  * other. Returns "" if the bindings hide nothing.
  */
-function nameFromCell(component: ComponentView, rule: Rule, cellKeys: readonly Term[], used: readonly Term[]): string {
+function nameFromCell(
+  component: ComponentView,
+  rule: GuardedEffect,
+  cellKeys: readonly Term[],
+  used: readonly Term[],
+): string {
   const { handler } = rule.handler;
   const keys = distinctKeysOf(component, rule);
   // The cell's keys keep their canonical positions.
@@ -67,12 +72,12 @@ function nameFromCell(component: ComponentView, rule: Rule, cellKeys: readonly T
   );
   const given = bindKeys(handler, known).filter(({ term }) => !isFixed(term));
   // A loop variable takes every value of its list, so two handlers must agree on the list of each key.
-  const withList = ({ term, name }: Binding): Binding =>
+  const withList = ({ term, name }: TermSubstitution): TermSubstitution =>
     term.kind === "element" && name.startsWith("key")
       ? { term, name: `${name} in ${nameTerm(term.of, [...given, ...others])}` }
       : { term, name };
   const bindings = [...given, ...others.map(withList)];
-  const nameBy = (names: readonly Binding[]): string =>
+  const nameBy = (names: readonly TermSubstitution[]): string =>
     `keys(${keys.map((key) => nameTerm(key, names)).join()}) ${nameEffect(rule, names)}`;
   const name = nameBy(bindings) + nameAssumptions(handler, used, known);
   const cell = known.map((key) => nameTerm(key, bindings)).join();
@@ -87,7 +92,7 @@ interface RuleName {
   readonly facts: readonly string[];
 }
 
-export function nameRule(component: ComponentView, rule: Rule): RuleName {
+export function nameRule(component: ComponentView, rule: GuardedEffect): RuleName {
   const bindings = bindingsOf(component, rule);
   const { monotone, exact, once, filters } = rule.control;
   const ofKey = filters.filter((filter) => isOfRule(component, rule, filter));
@@ -131,7 +136,7 @@ function isSameRule(a: RuleName, b: RuleName): boolean {
   return a.effect === b.effect && covers(a, b) && covers(b, a);
 }
 
-function nameEffect({ effect }: EffectView, bindings: readonly Binding[]): string {
+function nameEffect({ effect }: EffectView, bindings: readonly TermSubstitution[]): string {
   const terms = termsOf({ ...effect, guard: [] }).map((term) => nameTerm(simplify(term), bindings));
   switch (effect.kind) {
     case "write":
@@ -151,8 +156,8 @@ function nameEffect({ effect }: EffectView, bindings: readonly Binding[]): strin
 /** Finds the first write that may make the rule's conditions true without its handler testing them. */
 export function findUntestedWrite(
   component: ComponentView,
-  rule: Rule,
-  rules: readonly Rule[],
+  rule: GuardedEffect,
+  rules: readonly GuardedEffect[],
 ): { readonly cell: Cell; readonly write: ClassifiedWrite } | undefined {
   const name = nameRule(component, rule);
   const bindings = bindingsOf(component, rule);
@@ -177,7 +182,12 @@ export function findUntestedWrite(
  * for an entry that the activation itself writes is equivalent to testing afterwards. Testing before the write is not,
  * because a duplicate message would find the entry.
  */
-function isEvaluatedAfter(component: ComponentView, rule: Rule, tested: string, write: ClassifiedWrite): boolean {
+function isEvaluatedAfter(
+  component: ComponentView,
+  rule: GuardedEffect,
+  tested: string,
+  write: ClassifiedWrite,
+): boolean {
   const bindings = bindingsOf(component, rule);
   const others = rule.control.filters.filter((filter) => !isOfRule(component, rule, filter));
   if (!impliedBy(others, writtenGuards(write))) return false;
@@ -199,12 +209,16 @@ function isEvaluatedAfter(component: ComponentView, rule: Rule, tested: string, 
   );
 }
 
-function keysOf(component: ComponentView, rule: Rule): readonly Term[] {
+function keysOf(component: ComponentView, rule: GuardedEffect): readonly Term[] {
   return [...(rule.control.once?.keys ?? []), ...cellsOfRule(component, rule).flatMap((cell) => cell.keys)];
 }
 
 /** Tests whether a condition on the message has the same value in all activations with the rule's keys. */
-function isOfRule(component: ComponentView, rule: Rule, filter: ControlDependence["filters"][number]): boolean {
+function isOfRule(
+  component: ComponentView,
+  rule: GuardedEffect,
+  filter: ControlDependence["filters"][number],
+): boolean {
   const keys = keysOf(component, rule);
   return !filter.readsState && termsIn(filter.formula).every((term) => isOfKey(rule.handler.handler, term, keys));
 }
@@ -212,7 +226,7 @@ function isOfRule(component: ComponentView, rule: Rule, filter: ControlDependenc
 /** Finds a term in the rule's conditions or fire-once key that the keys of some tested cell do not determine. */
 export function findUndetermined(
   component: ComponentView,
-  rule: Rule,
+  rule: GuardedEffect,
 ): { readonly cell: Cell; readonly term: Term } | undefined {
   const { control, handler } = rule;
   const cells = cellsOfRule(component, rule);
@@ -241,7 +255,7 @@ function valuesIn(term: Term): readonly Term[] {
  */
 export function findConflictingMarks(
   component: ComponentView,
-  rules: readonly Rule[],
+  rules: readonly GuardedEffect[],
 ): readonly { readonly mark: ClassifiedWrite; readonly other: ClassifiedWrite; readonly isBare: boolean }[] {
   const used = rules.flatMap(({ control }) => (control.once === undefined ? [] : [control.once.mark]));
   const isMarked = (write: ClassifiedWrite): boolean =>

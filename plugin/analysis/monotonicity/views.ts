@@ -6,11 +6,11 @@ import type { Span } from "../../model/span.ts";
 import { mapSubterms, memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { isSameCondition } from "../footprints/mutualExclusion.ts";
 import { conjuncts, nameFormula, termsIn, type CellMeaning, type Formula } from "./terms/formula.ts";
-import { nameCell, readsState, sourceOf, type Binding } from "./terms/normaliseTerms.ts";
-import type { Parking } from "./orderBlocker.ts";
+import { nameCell, readsState, sourceOf, type TermSubstitution } from "./terms/normaliseTerms.ts";
+import type { ParkingKey } from "./orderBlocker.ts";
 import { cellsTested } from "./monotoneGuards.ts";
 
-export interface Guard {
+export interface GuardView {
   readonly formula: Formula;
   readonly span: Span;
   /** Equal for equal formulas of one handler. */
@@ -22,7 +22,7 @@ export interface Guard {
 export interface EffectView {
   readonly handler: HandlerView;
   readonly effect: Effect;
-  readonly guards: readonly Guard[];
+  readonly guards: readonly GuardView[];
 }
 
 export interface WriteView extends EffectView {
@@ -36,12 +36,12 @@ export interface HandlerView {
   readonly effects: readonly EffectView[];
   /** Returns the number of effects that precede the earliest read of a cell. */
   readonly after: (cell: Cell) => number;
-  readonly parking: Parking | undefined;
+  readonly parking: ParkingKey | undefined;
 }
 
 export function viewHandler(
   handler: Exact<Handler>,
-  context: { readonly meaning: CellMeaning; readonly forwarded: boolean; readonly parking: Parking | undefined },
+  context: { readonly meaning: CellMeaning; readonly forwarded: boolean; readonly parking: ParkingKey | undefined },
 ): HandlerView {
   const { meaning, forwarded, parking } = context;
   const reads = handler.body?.reads ?? [];
@@ -61,7 +61,7 @@ export function viewHandler(
     return alike.length === 0 ? 0 : Math.min(...alike.map((access) => access.after ?? 0));
   });
   /** Counts, for each cell that a guard tests, the activation's earlier writes to that field. */
-  const writtenBefore = memoise(({ formula }: Guard): string =>
+  const writtenBefore = memoise(({ formula }: GuardView): string =>
     cellsTested(formula, meaning)
       .map((cell) => {
         const seen = after(cell.observed ?? cell);
@@ -75,7 +75,7 @@ export function viewHandler(
    * Splits a condition of an effect, in which the values that are stored whenever it is tested count as reads. A value
    * that is stored only if the condition holds is being compared with the old state.
    */
-  const guardsAt = (condition: Condition, effect: Effect): readonly Guard[] => {
+  const guardsAt = (condition: Condition, effect: Effect): readonly GuardView[] => {
     const stored = storedIn(condition.term).flatMap((term) => {
       const one = written.get(term);
       const isBefore = one?.by.guard.every((other) => isAmong(other, effect.guard)) === true;
@@ -107,19 +107,19 @@ export function viewHandler(
  * Splits a condition into guards. A loop's guard gets a distinct name, because entering a loop over a list differs from
  * testing that the list exists.
  */
-export function guardsOf(handler: Handler, condition: Condition, meaning: CellMeaning): readonly Guard[] {
+export function guardsOf(handler: Handler, condition: Condition, meaning: CellMeaning): readonly GuardView[] {
   return conjuncts(condition, meaning)
     .map((formula) => guardOf(handler, formula, condition.span))
     .map((guard) => (condition.ofLoop === true ? { ...guard, name: `turn of ${guard.name}`, ofLoop: true } : guard));
 }
 
-export function guardOf(handler: Handler, formula: Formula, span: Span): Guard {
+export function guardOf(handler: Handler, formula: Formula, span: Span): GuardView {
   const name = nameFormula(formula, loopVariablesOf(handler));
   return { formula, span, name, readsState: termsIn(formula).some(readsState) };
 }
 
 /** Names each loop's variable apart. Two loops over one collection are at different elements, so their tests differ. */
-const loopVariablesOf = memoise(({ body }: Handler): readonly Binding[] =>
+const loopVariablesOf = memoise(({ body }: Handler): readonly TermSubstitution[] =>
   [...new Map(body?.effects.flatMap(({ loops = [] }) => loops.map(({ variable }) => [variable.loop, variable])))].map(
     ([loop, term]) => ({ term, name: `variable ${String(loop)}` }),
   ),
@@ -149,7 +149,7 @@ function asStored(term: Term, written: ReadonlyMap<Term, Stored>): Term {
 }
 
 /** Returns the name of the guard that tests for this entry. */
-export function nameOfPresence({ field, key }: Parking): string {
+export function nameOfPresence({ field, key }: ParkingKey): string {
   const cell: Cell = { field, keys: [key], aspect: "has" };
   return nameFormula({ kind: "test", test: { kind: "present", cell, negated: false } }, []);
 }
@@ -159,10 +159,10 @@ export function isWrite(view: EffectView): view is WriteView {
 }
 
 /** Tests whether every guard in `guards` also occurs in `others`. */
-export function impliedBy(guards: readonly Guard[], others: readonly Guard[]): boolean {
+export function impliedBy(guards: readonly GuardView[], others: readonly GuardView[]): boolean {
   const names = namesOf(others);
   // Effects share the first guards of a handler, so the last ones differ soonest.
   return guards.findLast(({ name }) => !names.has(name)) === undefined;
 }
 
-const namesOf = memoise((guards: readonly Guard[]) => new Set(guards.map(({ name }) => name)));
+const namesOf = memoise((guards: readonly GuardView[]) => new Set(guards.map(({ name }) => name)));

@@ -22,15 +22,15 @@ import {
   outputsOf,
   productOf,
   targetsOf,
-  type Output,
-  type Target,
+  type OutgoingMessage,
+  type ReceivingCode,
 } from "./messages.ts";
 
 /** Terms of two activations that have equal values. An unknown term is undefined. */
 export type Equalities = readonly (readonly [Term | undefined, Term | undefined])[];
 
 /** A way in which the order of two activations may matter. */
-export interface Conflict {
+export interface OrderConflict {
   /** The role that may notice the order. */
   readonly observer: Role;
   /** The state that both use, if it is known. */
@@ -50,9 +50,9 @@ const MAX_RELAYS = 4;
 export function* conflictsOfTargets(
   protocol: Protocol,
   role: Role,
-  [first, second]: readonly [Target, Target],
+  [first, second]: readonly [ReceivingCode, ReceivingCode],
   relays = 0,
-): Generator<Conflict> {
+): Generator<OrderConflict> {
   yield* conflictsInState(role, first, second);
   yield* conflictsInSequence(role, first, second);
   for (const [a, b] of productOf(outputsOf(protocol, first), outputsOf(protocol, second))) {
@@ -67,9 +67,9 @@ export function* conflictsOfTargets(
 /** Yields the conflicts of two outputs at their common receiver, in the terms of their senders. */
 export function* conflictsOfOutputs(
   protocol: Protocol,
-  [first, second]: readonly [Output, Output],
+  [first, second]: readonly [OutgoingMessage, OutgoingMessage],
   relays = 0,
-): Generator<Conflict> {
+): Generator<OrderConflict> {
   const { receiver } = first;
   const addressees = [addresseeOf(first), addresseeOf(second)] as const;
   if (first.kind === "opaque" || second.kind === "opaque" || relays > MAX_RELAYS) {
@@ -90,14 +90,14 @@ export function* conflictsOfOutputs(
 }
 
 /** Yields the ways in which two activations may use one cell, with the keys that are then equal. */
-export function* conflictsInState(role: Role, first: Target, second: Target): Generator<Conflict> {
+export function* conflictsInState(role: Role, first: ReceivingCode, second: ReceivingCode): Generator<OrderConflict> {
   const [accesses, others] = [accessesOf(role, first), accessesOf(role, second)];
   for (const [a, b] of productOf(accesses, others)) {
     if (!mayOverlap(a.cell, b.cell) || (a.write ?? b.write) === undefined) continue;
     if (a.write === b.write && COMMUTATIVE.has(a.write) && a.cell.keys.length === b.cell.keys.length) continue;
     yield { observer: role, field: a.cell.field, equalities: a.cell.keys.map((key, i) => [key, b.cell.keys[i]]) };
   }
-  const mayWriteAnything = ({ handler }: Target): boolean =>
+  const mayWriteAnything = ({ handler }: ReceivingCode): boolean =>
     inferFootprint(role, handler).opaque.length > 0 || (handler.body?.untracked ?? []).length > 0;
   if (mayWriteAnything(first) || mayWriteAnything(second)) yield { observer: role, equalities: [] };
 }
@@ -107,13 +107,13 @@ const COMMUTATIVE: ReadonlySet<StateAccess["write"]> = new Set(["add", "delete",
 const INSERTING: ReadonlySet<StateAccess["write"]> = new Set(["set", "putIfAbsent", "add", "increment", "max"]);
 
 /** Yields the journals, Maps and Sets that remember which of two activations came first, even under different keys. */
-function* conflictsInSequence(role: Role, first: Target, second: Target): Generator<Conflict> {
-  const journalsOf = ({ handler }: Target): readonly string[] =>
+function* conflictsInSequence(role: Role, first: ReceivingCode, second: ReceivingCode): Generator<OrderConflict> {
+  const journalsOf = ({ handler }: ReceivingCode): readonly string[] =>
     effectsIn(handler).flatMap((effect) => (effect.kind === "append" ? effect.journal : []));
   for (const field of journalsOf(first))
     if (journalsOf(second).includes(field)) yield { observer: role, field, equalities: [] };
 
-  const insertionsOf = (target: Target): readonly StateAccess[] =>
+  const insertionsOf = (target: ReceivingCode): readonly StateAccess[] =>
     accessesOf(role, target).filter(({ write }) => INSERTING.has(write));
   for (const [{ cell: a }, { cell: b }] of productOf(insertionsOf(first), insertionsOf(second))) {
     const depth = a.keys.length - 1;
@@ -139,7 +139,7 @@ function isOrderRead(role: Role, field: string, depth: number): boolean {
   });
 }
 
-function accessesOf(role: Role, target: Target): readonly StateAccess[] {
+function accessesOf(role: Role, target: ReceivingCode): readonly StateAccess[] {
   const { accesses } = inferFootprint(role, target.handler);
   const start = firstEffectOf(target);
   if (start === 0) return accesses;
@@ -148,7 +148,7 @@ function accessesOf(role: Role, target: Target): readonly StateAccess[] {
   return accesses.filter(({ span }) => remaining.some((later) => isSameSpan(later.span, span)));
 }
 
-export function addresseeOf(output: Output): Term | undefined {
+export function addresseeOf(output: OutgoingMessage): Term | undefined {
   if (output.kind === "opaque") return undefined;
   if (output.kind === "reply" || output.send.destination.kind === "reply") return SENDER;
   return output.send.destination.kind === "one" ? output.send.destination.id : undefined;
@@ -165,7 +165,11 @@ function commonColumns(first: Handler, second: Handler): Equalities {
 }
 
 /** Lists the terms of the sender that equal a term of the target. For a reply, those are the columns of the request. */
-function atSender(output: Output, { request }: Target, term: Term | undefined): readonly (Term | undefined)[] {
+function atSender(
+  output: OutgoingMessage,
+  { request }: ReceivingCode,
+  term: Term | undefined,
+): readonly (Term | undefined)[] {
   if (term === undefined) return [];
   if (output.kind === "send") return [sentAs(output.send, term)];
   if (request === undefined || termsWithin(term).some(({ kind }) => kind === "element")) return [];

@@ -6,7 +6,7 @@ import { lookUp } from "../../model/lookUp.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, type Term } from "../../model/term.ts";
 import type { Equalities } from "./commutation.ts";
-import type { Output, Target } from "./messages.ts";
+import type { OutgoingMessage, ReceivingCode } from "./messages.ts";
 
 export interface Hop {
   readonly component: Component;
@@ -25,13 +25,17 @@ export interface Hop {
 export type Fork = readonly [Hop | undefined, Hop | undefined];
 
 /** Lists the front through which a message passes, if there is one. A reply passes through none. */
-export function hopsInFront(components: readonly Component[], { handler, request }: Target): readonly Hop[] {
+export function hopsInFront(components: readonly Component[], { handler, request }: ReceivingCode): readonly Hop[] {
   const fronts = components.filter(({ ahead }) => request === undefined && ahead?.handlers.includes(handler.name));
   return fronts.map((component) => ({ component, at: instanceOf(component, handler) }));
 }
 
 /** Lists the hops within the component at which a handler's message enters. */
-export function hopsAtEntry(components: readonly Component[], handler: Handler, output?: Output): readonly Hop[] {
+export function hopsAtEntry(
+  components: readonly Component[],
+  handler: Handler,
+  output?: OutgoingMessage,
+): readonly Hop[] {
   const component = components.find(({ handlers }) => handlers.includes(handler.name));
   if (component === undefined) return [];
   const entry: Hop = { component, at: instanceOf(component, handler, output) };
@@ -40,7 +44,7 @@ export function hopsAtEntry(components: readonly Component[], handler: Handler, 
 }
 
 /** Lists the paths from the entry of a handler to an instance that may perform one of its outputs. */
-export function pathsOf(components: readonly Component[], output: Output): readonly (readonly Hop[])[] {
+export function pathsOf(components: readonly Component[], output: OutgoingMessage): readonly (readonly Hop[])[] {
   const { handler } = output;
   const direct = hopsAtEntry(components, handler, output);
   const forwarded = components.flatMap((component) =>
@@ -53,7 +57,7 @@ export function pathsOf(components: readonly Component[], output: Output): reado
   return forwarded.length === 0 || mayStay ? [direct, ...forwarded] : forwarded;
 }
 
-function performs({ effects, yields, handOff }: Forward, output: Output): boolean {
+function performs({ effects, yields, handOff }: Forward, output: OutgoingMessage): boolean {
   switch (output.kind) {
     case "send":
       return effects.includes(output.send.id);
@@ -64,7 +68,7 @@ function performs({ effects, yields, handOff }: Forward, output: Output): boolea
   }
 }
 
-function instanceOf(component: Component, handler: Handler, output?: Output, forward?: Forward): Hop["at"] {
+function instanceOf(component: Component, handler: Handler, output?: OutgoingMessage, forward?: Forward): Hop["at"] {
   const { partitioning } = component;
   const { name } = forward ?? handler;
   if (partitioning === undefined) return [];
@@ -87,12 +91,12 @@ function instanceOf(component: Component, handler: Handler, output?: Output, for
   return key.length === 0 && rotates(component, name) ? "any" : key.map(termOf);
 }
 
-function nameOf(output: Output): string {
+function nameOf(output: OutgoingMessage): string {
   return output.kind === "send" ? `${output.receiver.name}.${output.send.message}` : "reply";
 }
 
 /** Tests whether every partition performs a send, each for its own entries. */
-export function sendsForEachEntry({ partitioning }: Component, output: Output, forward?: Forward): boolean {
+export function sendsForEachEntry({ partitioning }: Component, output: OutgoingMessage, forward?: Forward): boolean {
   if (partitioning === undefined) return false;
   const everywhere = lookUp(runEverywhere(partitioning), (forward ?? output.handler).name);
   if (everywhere === undefined) return forward === undefined && output.handler.trigger.kind === "recover";

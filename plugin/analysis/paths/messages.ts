@@ -14,13 +14,13 @@ import { receiversOf } from "../../model/variants.ts";
 import { inferFootprint } from "../footprints/inferFootprints.ts";
 
 /** The code that a message starts: a whole handler or, for a reply, the part after its request. */
-export interface Target {
+export interface ReceivingCode {
   readonly handler: Handler;
   readonly request?: SendEffect;
 }
 
 /** A message that a handler may send to a role. */
-export type Output = { readonly handler: Handler; readonly receiver: Role } & (
+export type OutgoingMessage = { readonly handler: Handler; readonly receiver: Role } & (
   | { readonly kind: "send"; readonly send: SendEffect }
   | { readonly kind: "reply" }
   /** Opaque code may send anything. */
@@ -44,13 +44,13 @@ export function haveOrder(first: Ordering, second: Ordering): boolean {
   return hasOneWay || areOrderedRequests;
 }
 
-export function orderingOfTarget(protocol: Protocol, { handler, request }: Target): Ordering {
+export function orderingOfTarget(protocol: Protocol, { handler, request }: ReceivingCode): Ordering {
   if (request === undefined && isOneWay(handler)) return "one-way";
   if (orderedHandlers(protocol).has(handler)) return "follows";
   return request === undefined && sequencedHandlers(protocol).has(handler) ? "sequenced" : "none";
 }
 
-export function orderingOfOutput(protocol: Protocol, output: Output): Ordering {
+export function orderingOfOutput(protocol: Protocol, output: OutgoingMessage): Ordering {
   if (output.kind === "opaque") return "one-way";
   if (output.kind === "reply" && output.receiver.external) return "none";
   const targets = targetsOf(protocol, output);
@@ -117,7 +117,7 @@ function reachableRoles(protocol: Protocol, handler: Handler): readonly Role[] {
 }
 
 /** Lists the roles whose message may start a target. */
-export function sendersOf(protocol: Protocol, { handler, request }: Target): readonly string[] {
+export function sendersOf(protocol: Protocol, { handler, request }: ReceivingCode): readonly string[] {
   return request?.roles ?? sendersIn(protocol)(handler);
 }
 
@@ -139,7 +139,7 @@ const sendersIn = memoise((protocol: Protocol) => {
 });
 
 /** Lists the code of a role that messages and replies start. A port is no node, and its replies have no order. */
-export function inputsOf(protocol: Protocol, role: Role): readonly Target[] {
+export function inputsOf(protocol: Protocol, role: Role): readonly ReceivingCode[] {
   const messages = role.handlers.filter(({ trigger }) => trigger.kind === "message").map((handler) => ({ handler }));
   const isAskedOfNode = (asked: Handler): boolean => isAsked(asked) && findRole(protocol, asked.role)?.isPort !== true;
   const replies = role.handlers.flatMap((handler) =>
@@ -151,24 +151,26 @@ export function inputsOf(protocol: Protocol, role: Role): readonly Target[] {
 }
 
 /** Lists what a target may send, and then its reply. */
-export function outputsOf(protocol: Protocol, target: Target): readonly Output[] {
+export function outputsOf(protocol: Protocol, target: ReceivingCode): readonly OutgoingMessage[] {
   const { handler } = target;
   const rolesNamed = (names: readonly string[]): readonly Role[] =>
     protocol.roles.filter(({ name }) => names.includes(name));
   const sends = sendsIn(handler)
     .filter(({ id }) => id >= firstEffectOf(target))
-    .flatMap((send) => rolesNamed(send.roles).map((receiver): Output => ({ kind: "send", handler, receiver, send })));
+    .flatMap((send) =>
+      rolesNamed(send.roles).map((receiver): OutgoingMessage => ({ kind: "send", handler, receiver, send })),
+    );
   const reachable = isOpaque(protocol, handler) ? reachableRoles(protocol, handler) : [];
   const askers = isAsked(handler) ? rolesNamed(sendersOf(protocol, { handler })) : [];
   return [
     ...sends,
-    ...reachable.map((receiver): Output => ({ kind: "opaque", handler, receiver })),
-    ...askers.map((receiver): Output => ({ kind: "reply", handler, receiver })),
+    ...reachable.map((receiver): OutgoingMessage => ({ kind: "opaque", handler, receiver })),
+    ...askers.map((receiver): OutgoingMessage => ({ kind: "reply", handler, receiver })),
   ];
 }
 
 /** Lists the code that an output may start at its receiver. */
-export function targetsOf(protocol: Protocol, output: Output): readonly Target[] {
+export function targetsOf(protocol: Protocol, output: OutgoingMessage): readonly ReceivingCode[] {
   const { handler: sender, receiver } = output;
   switch (output.kind) {
     case "send":
@@ -176,7 +178,7 @@ export function targetsOf(protocol: Protocol, output: Output): readonly Target[]
     case "opaque":
       return inputsOf(protocol, receiver);
     case "reply":
-      return receiver.handlers.flatMap((handler): readonly Target[] => {
+      return receiver.handlers.flatMap((handler): readonly ReceivingCode[] => {
         if (isOpaque(protocol, handler)) return [{ handler }];
         const requests = sendsIn(handler).filter((send) => receiversOf(protocol, handler, send).includes(sender));
         return requests.map((request) => ({ handler, request }));
@@ -185,7 +187,7 @@ export function targetsOf(protocol: Protocol, output: Output): readonly Target[]
 }
 
 /** In a loop, the code before a request also follows a reply. */
-export function firstEffectOf({ request }: Target): number {
+export function firstEffectOf({ request }: ReceivingCode): number {
   return request === undefined || (request.iterations?.length ?? 0) > 0 ? 0 : request.id + 1;
 }
 

@@ -5,7 +5,7 @@ import type { Access, Condition, Effect, HandlerBody, SendEffect, ThrowSite, Wri
 import { cached } from "../../model/lookUp.ts";
 import type { Shape } from "../../model/protocol.ts";
 import { memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
-import { evaluate, iterate, type Scope } from "./evaluate.ts";
+import { evaluate, iterate, type TrialScope } from "./evaluate.ts";
 import {
   containerOf,
   elementsOf,
@@ -18,19 +18,19 @@ import {
   withEntry,
   withoutEntry,
   type Container,
-  type Value,
+  type ConcreteValue,
 } from "./values.ts";
 import { partOf } from "./world.ts";
 
 /** A message or a record of a journal. */
-export interface Output {
+export interface TrialOutput {
   readonly text: string;
   readonly effect: Effect;
 }
 
-export interface Outcome {
+export interface TrialOutcome {
   readonly state: Container;
-  readonly outputs: readonly Output[];
+  readonly outputs: readonly TrialOutput[];
 }
 
 /** An effect, or a loop with the steps of its body. `last` is the id of the step's last effect. */
@@ -84,10 +84,10 @@ export function activate(
   body: HandlerBody,
   before: Container,
   shape: Shape,
-  context: Pick<Scope, "world" | "message" | "meter">,
-): Outcome {
+  context: Pick<TrialScope, "world" | "message" | "meter">,
+): TrialOutcome {
   const { steps, reads, throws } = programOf(body);
-  let outputs: Output[] = [];
+  let outputs: TrialOutput[] = [];
   const frames: Frame[] = [];
   let state = before;
   let hasThrown = false as boolean; // set by the callbacks below
@@ -98,7 +98,7 @@ export function activate(
     return frame?.states.findLast(({ last }) => last < after)?.state ?? state;
   };
   const { world, message, meter } = context;
-  const scope: Scope = { world, message, meter, variables: new Map(), rounds: [], stateAt };
+  const scope: TrialScope = { world, message, meter, variables: new Map(), rounds: [], stateAt };
   const perform = (effect: Effect): void => {
     if (effect.kind !== "write") outputs.push({ effect, text: describeOutput(effect, scope) });
     else {
@@ -140,13 +140,13 @@ export function activate(
   return { state, outputs };
 }
 
-function isThrown({ causes = [], unless, span }: ThrowSite, scope: Scope): boolean {
+function isThrown({ causes = [], unless, span }: ThrowSite, scope: TrialScope): boolean {
   if (unless !== undefined) return isMissing(evaluate(unless, scope));
   const values = causes.map((cause) => evaluate(cause, scope));
   return scope.world.happens(`throw at ${String(span.start)}`, values);
 }
 
-function describeOutput(effect: Exclude<Effect, WriteEffect>, scope: Scope): string {
+function describeOutput(effect: Exclude<Effect, WriteEffect>, scope: TrialScope): string {
   const printed = (term: Term | undefined): string => (term === undefined ? "" : print(evaluate(term, scope)));
   switch (effect.kind) {
     case "send":
@@ -158,7 +158,7 @@ function describeOutput(effect: Exclude<Effect, WriteEffect>, scope: Scope): str
   }
 }
 
-function receiverOf({ destination, loops = [], span }: SendEffect, scope: Scope): string {
+function receiverOf({ destination, loops = [], span }: SendEffect, scope: TrialScope): string {
   switch (destination.kind) {
     case "reply":
       return print(scope.message.sender);
@@ -180,9 +180,9 @@ function receiverOf({ destination, loops = [], span }: SendEffect, scope: Scope)
 function write(
   around: Container,
   shape: Shape,
-  [computed, ...rest]: readonly Value[],
+  [computed, ...rest]: readonly ConcreteValue[],
   effect: WriteEffect,
-  scope: Scope,
+  scope: TrialScope,
 ): Container | undefined {
   // Such a key may be an object, which is a new one in each activation.
   const isNew = shape.kind === "opaque" && effect.cell.keys.at(-1 - rest.length)?.kind === "opaque";
@@ -196,7 +196,7 @@ function write(
     return next && withEntry(around, key, next);
   }
   const given = effect.value && evaluate(effect.value, scope);
-  const store = (value: Value, at = key): Container => withEntry(around, at, scope.world.conform(value, part));
+  const store = (value: ConcreteValue, at = key): Container => withEntry(around, at, scope.world.conform(value, part));
   switch (effect.operation) {
     case "add":
       return withEntry(around, key, true);
@@ -224,8 +224,8 @@ function write(
   }
 }
 
-function orderedOf(value: Value): Ordered {
-  const scalar = (one: Value): number | string =>
+function orderedOf(value: ConcreteValue): Ordered {
+  const scalar = (one: ConcreteValue): number | string =>
     typeof one === "number" || typeof one === "string" ? one : print(one);
   return isContainer(value) ? elementsOf(value).map(scalar) : scalar(value);
 }

@@ -1,5 +1,10 @@
 /** Evaluates terms in one activation. */
-import { comprehensionOf, type Comprehension, type Item, type LoopVariable } from "../../model/comprehension.ts";
+import {
+  comprehensionOf,
+  type Comprehension,
+  type ComprehensionItem,
+  type LoopVariable,
+} from "../../model/comprehension.ts";
 import { memoise, sameTerm, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { isForwardedValue } from "../footprints/forwardedValue.ts";
 import { operationOf, type Pure } from "./operations.ts";
@@ -12,22 +17,22 @@ import {
   isMissing,
   listOf,
   type Container,
-  type Value,
+  type ConcreteValue,
 } from "./values.ts";
-import type { World } from "./world.ts";
+import type { TrialWorld } from "./world.ts";
 
-export interface Message {
+export interface TrialMessage {
   /** Distinguishes activations with equal messages. A repeated forward has the same number. */
   readonly number: number;
-  readonly payload: Value;
+  readonly payload: ConcreteValue;
   readonly sender: string;
 }
 
-export interface Scope {
-  readonly world: World;
-  readonly message: Message;
+export interface TrialScope {
+  readonly world: TrialWorld;
+  readonly message: TrialMessage;
   /** The values of the loop variables, by loop. */
-  readonly variables: Map<number, Value>;
+  readonly variables: Map<number, ConcreteValue>;
   /** The positions of the current iterations in their loops. */
   readonly rounds: number[];
   /** Returns the state at the moment when the handler read this cell. */
@@ -42,7 +47,7 @@ export interface Meter {
   limit: number;
 }
 
-export function evaluate(term: Term, scope: Scope): Value {
+export function evaluate(term: Term, scope: TrialScope): ConcreteValue {
   const { world, message, meter } = scope;
   if (++meter.steps > meter.limit) return undefined;
   switch (term.kind) {
@@ -68,7 +73,7 @@ export function evaluate(term: Term, scope: Scope): Value {
     case "record": {
       const spread = term.spreads.map((one) => evaluate(one, scope));
       return containerOf("record", [
-        ...spread.flatMap((one, i): readonly (readonly [Value, Value])[] =>
+        ...spread.flatMap((one, i): readonly (readonly [ConcreteValue, ConcreteValue])[] =>
           isContainer(one) ? [...one.entries] : [[`...${String(i)}`, one]],
         ),
         ...Object.entries(term.fields).map(([name, one]) => [name, evaluate(one, scope)] as const),
@@ -91,9 +96,9 @@ const inputsOf = memoise((term): readonly Term[] => {
   return termsWithin(term, (one) => (isLeaf(one) ? [] : subterms(one))).filter(isLeaf);
 });
 
-function read(cell: Cell, scope: Scope): Value {
-  let around: Value = scope.stateAt(cell);
-  let key: Value = cell.field;
+function read(cell: Cell, scope: TrialScope): ConcreteValue {
+  let around: ConcreteValue = scope.stateAt(cell);
+  let key: ConcreteValue = cell.field;
   for (const term of cell.keys) {
     around = get(around, key);
     key = evaluate(term, scope);
@@ -105,7 +110,7 @@ function read(cell: Cell, scope: Scope): Value {
 }
 
 /** Parses an application once, because the trials evaluate it thousands of times. */
-const applicationOf = memoise((term: Pure): ((scope: Scope) => Value) => {
+const applicationOf = memoise((term: Pure): ((scope: TrialScope) => ConcreteValue) => {
   const { name, args, means } = term;
   const [first, second, third] = args;
   if (first !== undefined && second !== undefined) {
@@ -125,7 +130,7 @@ const applicationOf = memoise((term: Pure): ((scope: Scope) => Value) => {
   const operation = operationOf(term);
   const spreads = args.map((arg) => (arg.kind === "pure" && arg.name === "..." ? arg.args[0] : undefined));
   return (scope) => {
-    const values: Value[] = [];
+    const values: ConcreteValue[] = [];
     args.forEach((arg, i) => {
       const spread = spreads[i];
       if (spread === undefined) values.push(evaluate(arg, scope));
@@ -146,7 +151,7 @@ const variablesOf = memoise(({ args: [source, ...condition] }: Pure): readonly L
     .sort((a, b) => a.loop - b.loop);
 });
 
-function some(term: Pure, source: Term, condition: Term, scope: Scope): boolean {
+function some(term: Pure, source: Term, condition: Term, scope: TrialScope): boolean {
   const loop = variablesOf(term).find((one) => !scope.variables.has(one.loop))?.loop ?? -1;
   let found = false;
   iterate({ kind: "element", loop, of: source }, scope, () => {
@@ -155,9 +160,9 @@ function some(term: Pure, source: Term, condition: Term, scope: Scope): boolean 
   return found;
 }
 
-function build({ kind, items }: Comprehension, scope: Scope): Container {
-  const elements: Value[] = [];
-  const add = (item: Item, depth: number): void => {
+function build({ kind, items }: Comprehension, scope: TrialScope): Container {
+  const elements: ConcreteValue[] = [];
+  const add = (item: ComprehensionItem, depth: number): void => {
     const variable = item.loops[depth];
     if (variable !== undefined) iterate(variable, scope, () => add(item, depth + 1));
     else if (item.conditions.every((one) => evaluate(one, scope))) elements.push(evaluate(item.element, scope));
@@ -171,7 +176,7 @@ function build({ kind, items }: Comprehension, scope: Scope): Container {
 }
 
 /** Runs `body` for each value of a loop variable. A loop over state yields the keys. */
-export function iterate({ loop, of }: LoopVariable, scope: Scope, body: () => void): void {
+export function iterate({ loop, of }: LoopVariable, scope: TrialScope, body: () => void): void {
   const { variables, rounds, world } = scope;
   const source = world.asCollection(evaluate(of, scope));
   const keys = [...source.entries.keys()];

@@ -14,13 +14,13 @@ import type { Handler, Role, Shape } from "../../model/protocol.ts";
 import { requestedColumn } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise, type Term } from "../../model/term.ts";
-import { activate, type Output } from "./activate.ts";
+import { activate, type TrialOutput } from "./activate.ts";
 import { constantsOf } from "./constants.ts";
-import { evaluate, type Message, type Meter } from "./evaluate.ts";
-import { containerOf, get, has, print, type Container, type Value } from "./values.ts";
-import { seededRandom, shuffled, World, type Random } from "./world.ts";
+import { evaluate, type TrialMessage, type Meter } from "./evaluate.ts";
+import { containerOf, get, has, print, type Container, type ConcreteValue } from "./values.ts";
+import { seededRandom, shuffled, TrialWorld, type Random } from "./world.ts";
 
-export interface Delivery {
+export interface DeliveryPolicy {
   /** The handlers whose messages are at-least-once forwards. */
   readonly forwarded: readonly string[];
   /** The entry for which each message of a handler waits. */
@@ -35,12 +35,12 @@ export type Divergence = { readonly handler: string; readonly span: Span } &
     | { readonly kind: "too-large" }
   );
 
-interface Input extends Message {
+interface Input extends TrialMessage {
   readonly handler: Handler;
 }
 
-interface Trial extends Delivery {
-  readonly world: World;
+interface Trial extends DeliveryPolicy {
+  readonly world: TrialWorld;
   readonly meter: Meter;
   readonly shape: Shape;
   readonly initial: Container;
@@ -56,7 +56,7 @@ const PERSISTENCE = 5;
 const MAX_MESSAGES = 8;
 
 /** Returns a difference between two orders of the same messages, if the trials find one. */
-export function findDivergence(role: Role, delivery: Delivery): Divergence | undefined {
+export function findDivergence(role: Role, delivery: DeliveryPolicy): Divergence | undefined {
   const random = seededRandom(1);
   const constants = constantsOf(role);
   const handlers = role.handlers.filter(({ body }) => (body?.effects.length ?? 0) > 0);
@@ -71,7 +71,7 @@ export function findDivergence(role: Role, delivery: Delivery): Divergence | und
   if (unreached.size === 0) return undefined;
   for (let i = 0; Math.max(i / TRIALS, meter.steps / BUDGET) < (unreached.size > 0 ? PERSISTENCE : 1); i++) {
     meter.limit = meter.steps + BUDGET;
-    const world = new World(random, constants);
+    const world = new TrialWorld(random, constants);
     const initial = containerOf(
       "record",
       fields.map((one) => [one.name, world.initial(one.initial, one.shape)]),
@@ -102,12 +102,13 @@ function compareOrders(trial: Trial, random: Random, inputs: readonly Input[]): 
 }
 
 function findSurplus(
-  outputs: readonly Output[],
+  outputs: readonly TrialOutput[],
   more: readonly Input[],
-  others: readonly Output[],
+  others: readonly TrialOutput[],
   fewer: readonly Input[],
 ): Divergence | undefined {
-  const count = (among: readonly Output[], { text }: Output): number => among.filter((one) => one.text === text).length;
+  const count = (among: readonly TrialOutput[], { text }: TrialOutput): number =>
+    among.filter((one) => one.text === text).length;
   const names = (order: readonly Input[]): readonly string[] => order.map(({ handler }) => handler.name);
   const effect = outputs.find((one) => count(outputs, one) > count(others, one))?.effect;
   const handler = effect && more.find((one) => one.handler.body?.effects.includes(effect))?.handler;
@@ -136,7 +137,7 @@ function drawInputs(trial: Trial, random: Random, handlers: readonly Handler[], 
   return inputs;
 }
 
-function valueIn({ world, meter, initial }: Trial, message: Message, term: Term): Value {
+function valueIn({ world, meter, initial }: Trial, message: TrialMessage, term: Term): ConcreteValue {
   return evaluate(term, { world, meter, message, variables: new Map(), rounds: [], stateAt: () => initial });
 }
 
@@ -144,10 +145,10 @@ function valueIn({ world, meter, initial }: Trial, message: Message, term: Term)
  * @param rest The fate of the messages whose entry never arrives. The original handles them, so they must have no
  * output.
  */
-function outputsOf(trial: Trial, order: readonly Input[], rest: "handled" | "parked"): readonly Output[] {
+function outputsOf(trial: Trial, order: readonly Input[], rest: "handled" | "parked"): readonly TrialOutput[] {
   const { world, meter, shape, parks } = trial;
   let state = trial.initial;
-  const outputs: Output[] = [];
+  const outputs: TrialOutput[] = [];
   const handle = (message: Input): void => {
     const { body } = message.handler;
     if (body === undefined) return;

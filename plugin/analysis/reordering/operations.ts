@@ -2,14 +2,24 @@
 import { lookUp } from "../../model/lookUp.ts";
 import { pureForm, unescapeTemplate } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
-import { elementsOf, get, has, isContainer, isMissing, isSame, listOf, scalarOf, type Value } from "./values.ts";
-import type { World } from "./world.ts";
+import {
+  elementsOf,
+  get,
+  has,
+  isContainer,
+  isMissing,
+  isSame,
+  listOf,
+  scalarOf,
+  type ConcreteValue,
+} from "./values.ts";
+import type { TrialWorld } from "./world.ts";
 
 export type Pure = Extract<Term, { readonly kind: "pure" }>;
-type Operation = (args: readonly Value[], world: World) => Value;
+type Operation = (args: readonly ConcreteValue[], world: TrialWorld) => ConcreteValue;
 
 /** The operators coerce their operands as JavaScript does, whatever these types say. */
-const BINARY: { readonly [operator: string]: (a: number, b: number) => Value } = {
+const BINARY: { readonly [operator: string]: (a: number, b: number) => ConcreteValue } = {
   "+": (a, b) => a + b,
   "-": (a, b) => a - b,
   "*": (a, b) => a * b,
@@ -21,8 +31,8 @@ const BINARY: { readonly [operator: string]: (a: number, b: number) => Value } =
   ">=": (a, b) => a >= b,
 };
 
-const isLooselySame = (a: Value, b: Value): boolean => isSame(a ?? undefined, b ?? undefined);
-const text = (value: Value): string => String(scalarOf(value));
+const isLooselySame = (a: ConcreteValue, b: ConcreteValue): boolean => isSame(a ?? undefined, b ?? undefined);
+const text = (value: ConcreteValue): string => String(scalarOf(value));
 const size: Operation = ([of], world) => world.asCollection(of).entries.size;
 const includes: Operation = ([of, key], world) =>
   isContainer(of) && of.kind !== "array" ? has(of, key) : elementsOf(world.asCollection(of)).includes(key);
@@ -33,7 +43,7 @@ const index: Operation = ([of, key], world) => {
 };
 
 /** Converts a value to what `JSON.stringify` sees of it. */
-function plain(value: Value): unknown {
+function plain(value: ConcreteValue): unknown {
   if (!isContainer(value)) return value;
   if (value.kind === "array") return elementsOf(value).map(plain);
   return Object.fromEntries(value.kind === "record" ? [...value.entries].map(([key, one]) => [key, plain(one)]) : []);

@@ -7,7 +7,7 @@ import { cached, lookUp } from "../../model/lookUp.ts";
 import type { Column, Shape } from "../../model/protocol.ts";
 import type { Primitive, Term } from "../../model/term.ts";
 import { literalOf, type Constants } from "./constants.ts";
-import { containerOf, isContainer, isMissing, listOf, print, type Container, type Value } from "./values.ts";
+import { containerOf, isContainer, isMissing, listOf, print, type Container, type ConcreteValue } from "./values.ts";
 
 /** Returns a whole number below the bound. */
 export type Random = (bound: number) => number;
@@ -33,7 +33,7 @@ const UNUSUAL = [Infinity, -Infinity, 1.1];
 const SETTINGS = [0, 1, 1, 2, 2, 2, 3];
 const ANY: Shape = { kind: "scalar" };
 
-export class World {
+export class TrialWorld {
   readonly #random: Random;
   readonly #constants: Constants;
   readonly #strings: readonly string[];
@@ -41,7 +41,7 @@ export class World {
   readonly #words: readonly string[];
   readonly #numbers: readonly number[];
   readonly #isShrunk: boolean;
-  readonly #chosen = new Map<string, Value>();
+  readonly #chosen = new Map<string, ConcreteValue>();
 
   constructor(random: Random, constants: Constants) {
     this.#random = random;
@@ -59,30 +59,30 @@ export class World {
         : [...shuffled(random, [this.#pick(UNUSUAL), ...numbers.slice(0, 1)]), ...numbers.slice(1)];
   }
 
-  literal(term: Extract<Term, { readonly kind: "literal" }>): Value {
+  literal(term: Extract<Term, { readonly kind: "literal" }>): ConcreteValue {
     const value = literalOf(term);
     return typeof value === "number" ? this.#number(value) : value;
   }
 
   /** Returns the result of an unknown function, which is the same for the same arguments throughout the trial. */
-  apply(name: string, args: readonly Value[], gives?: Primitive): Value {
+  apply(name: string, args: readonly ConcreteValue[], gives?: Primitive): ConcreteValue {
     return this.#once(`${name}(${args.map(print).join()}) ${gives ?? ""}`, () =>
       this.#scalar(name, gives, gives && this.#strings),
     );
   }
 
   /** Returns the result of an unknown function that gives distinct results for distinct arguments. */
-  applyInjective(name: string, args: readonly Value[], gives?: Primitive): Value {
+  applyInjective(name: string, args: readonly ConcreteValue[], gives?: Primitive): ConcreteValue {
     const text = `${name}(${args.map(print).join()})`;
     return gives === "number" || gives === "bigint" ? this.#once(text, () => this.#chosen.size) : text;
   }
 
   /** Decides an unknown condition that rarely holds. */
-  happens(name: string, args: readonly Value[]): boolean {
+  happens(name: string, args: readonly ConcreteValue[]): boolean {
     return this.#once(`whether ${name}(${args.map(print).join()})`, () => this.#random(4) === 0) === true;
   }
 
-  setting({ path, gives, isCount }: Extract<Term, { readonly kind: "configuration" }>): Value {
+  setting({ path, gives, isCount }: Extract<Term, { readonly kind: "configuration" }>): ConcreteValue {
     // An untyped setting is a name. Its properties and elements are unknown functions of that name.
     if (gives === undefined && this.#once(`kind of ${path}`, () => this.#random(2)) === 0) return path;
     return this.#once(`${path} ${gives ?? ""}`, () =>
@@ -91,10 +91,10 @@ export class World {
   }
 
   /** Interprets an unknown value as a list. */
-  asCollection(value: Value): Container {
+  asCollection(value: ConcreteValue): Container {
     if (isContainer(value)) return value;
     if (isMissing(value)) return listOf([]);
-    const draw = (): Value => listOf(shuffled(this.#random, this.#words.slice(0, this.#pick(SETTINGS))));
+    const draw = (): ConcreteValue => listOf(shuffled(this.#random, this.#words.slice(0, this.#pick(SETTINGS))));
     return this.#once(`elements of ${print(value)}`, draw) as Container;
   }
 
@@ -103,7 +103,7 @@ export class World {
   }
 
   /** Draws the part of a message at `path`. */
-  payload(columns: readonly Column[], path: readonly string[] = []): Value {
+  payload(columns: readonly Column[], path: readonly string[] = []): ConcreteValue {
     const inside = columns.filter(
       (column) => column.path.length === path.length + 1 && path.every((part, i) => part === column.path[i]),
     );
@@ -117,7 +117,7 @@ export class World {
   }
 
   /** Returns the initial value of a field. The model lists the values of a collection, but not its keys. */
-  initial(term: Term, shape: Shape): Value {
+  initial(term: Term, shape: Shape): ConcreteValue {
     if (term.kind === "literal") return this.literal(term);
     if (term.kind !== "record" || shape.kind === "scalar") return this.#draw(shape);
     const keys = shuffled(this.#random, this.#strings.slice(0, 3));
@@ -132,7 +132,7 @@ export class World {
   }
 
   /** Replaces the parts of a value that cannot be stored at a place of this shape. They stem from unknown functions. */
-  conform(value: Value, shape: Shape): Value {
+  conform(value: ConcreteValue, shape: Shape): ConcreteValue {
     if (shape.kind === "opaque" || (isMissing(value) && shape.optional === true)) return value;
     if (shape.kind === "scalar" && (shape.gives === undefined || typeof value === typeOf(shape.gives))) return value;
     if (shape.kind === "scalar" || !isContainer(value)) {
@@ -145,7 +145,7 @@ export class World {
     return containerOf(value.kind, parts);
   }
 
-  #column(columns: readonly Column[], { path, gives, keyable, optional, orNull, collection }: Column): Value {
+  #column(columns: readonly Column[], { path, gives, keyable, optional, orNull, collection }: Column): ConcreteValue {
     const name = path.join(".");
     if (optional && this.#random(4) === 0) return orNull === true && this.#random(2) === 0 ? null : undefined;
     if (collection !== undefined) return this.#draw(collection) ?? listOf([]);
@@ -160,7 +160,7 @@ export class World {
     return typeof value === "number" ? this.#number(value) : value;
   }
 
-  #draw(shape: Shape): Value {
+  #draw(shape: Shape): ConcreteValue {
     if (shape.kind === "opaque") return this.#scalar("", undefined);
     if (shape.optional === true && this.#random(4) === 0) return shape.orNull === true ? null : undefined;
     if (shape.kind === "scalar") return this.#scalar("", shape.gives, this.#strings);
@@ -176,7 +176,7 @@ export class World {
     );
   }
 
-  #scalar(name: string, gives: Primitive | undefined, strings = this.#words): Value {
+  #scalar(name: string, gives: Primitive | undefined, strings = this.#words): ConcreteValue {
     const type = gives ?? this.#once(`type of ${name}`, () => this.#pick(["string", "string", "number", "boolean"]));
     if (type === "boolean") return this.#random(2) === 0;
     return type === "string" ? this.#among(name, strings) : this.#among(name, this.#numbers);
@@ -198,7 +198,7 @@ export class World {
     return values[this.#random(values.length)] as T;
   }
 
-  #once(name: string, draw: () => Value): Value {
+  #once(name: string, draw: () => ConcreteValue): ConcreteValue {
     return this.#chosen.get(name) ?? cached(this.#chosen, name, draw);
   }
 }

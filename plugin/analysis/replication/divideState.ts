@@ -6,7 +6,7 @@ import { isKeyed } from "./replicatedHandler.ts";
 import { isWhole, type PartitionedState } from "./partitionedState.ts";
 import { needsRound } from "./recoveryBlockers.ts";
 
-export interface Division {
+export interface StatePlacement {
   /** The fields that every partition replicates. */
   readonly replicas: ReadonlySet<string>;
   readonly state: PartitionedState;
@@ -22,7 +22,7 @@ const MAX_REPLICATED_CONTAINERS = 3;
  * Returns the candidate divisions, those with the fewest replicated fields first. State without keys cannot be
  * partitioned, so every division replicates it if messages access it.
  */
-export function divisionsOf(role: Role, handlers: readonly string[]): readonly Division[] {
+export function divisionsOf(role: Role, handlers: readonly string[]): readonly StatePlacement[] {
   const selected = handlers.flatMap((name) => findHandler(role, name) ?? []);
   const all = new Set(usedFields(role, selected));
   const messages = selected.filter(({ trigger }) => trigger.kind === "message");
@@ -45,7 +45,7 @@ function divide(
   byMessages: ReadonlySet<string>,
   all: ReadonlySet<string>,
   replicas: ReadonlySet<string>,
-): Division | undefined {
+): StatePlacement | undefined {
   const state: PartitionedState = { role, fields: new Set([...all].filter((field) => !replicas.has(field))) };
   // Only a coordinator with a log knows of a restart. Recovery handlers run in order, so all are rounds if one is.
   const recoversInRounds =

@@ -15,7 +15,7 @@ import { contains, type Span } from "../../model/span.ts";
 import { findCombinedAccess } from "../footprints/combinedAccesses.ts";
 import { inferEffectFootprint, inferFootprint, stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import type { Effect } from "../../model/effect.ts";
-import type { Division } from "./divideState.ts";
+import type { StatePlacement } from "./divideState.ts";
 import { isAllEntries } from "./entryLists.ts";
 import { isDivided } from "./partitionedState.ts";
 import { isKeyed } from "./replicatedHandler.ts";
@@ -46,7 +46,7 @@ export type DivisionBlocker =
  * @param areTogether Tests whether the entries of two such fields under the same key share a partition.
  */
 export function findDivisionBlockers(
-  division: Division,
+  division: StatePlacement,
   positions: Partitioning["positions"],
   areTogether: (a: string, b: string) => boolean,
 ): readonly DivisionBlocker[] {
@@ -58,7 +58,7 @@ export function findDivisionBlockers(
  * Finds a timer that fires on one partition, although its callback needs all of them. A start handler has a blocker of
  * its own.
  */
-export function findSweepingTimer(handler: Handler, state: Division["state"]): Span | undefined {
+export function findSweepingTimer(handler: Handler, state: StatePlacement["state"]): Span | undefined {
   const { accesses, opaque } = inferFootprint(state.role, handler);
   if (opaque.length > 0 || handler.trigger.kind === "start") return undefined;
   if (handler.name === ALL_INITIAL_TIMERS) return handler.nameSpan;
@@ -73,7 +73,7 @@ export function findSweepingTimer(handler: Handler, state: Division["state"]): S
   return handler.body?.timedWrites?.find(({ write }) => sweeps.some(({ span }) => contains(write, span)))?.timer;
 }
 
-function mixedDurability(division: Division): readonly DivisionBlocker[] {
+function mixedDurability(division: StatePlacement): readonly DivisionBlocker[] {
   const { replicas, replicated, state } = division;
   const { fields, observesRestart } = state.role;
   const durable = fields.find(({ name, durable: is }) => is && (replicas.has(name) || isDivided(state, name)));
@@ -92,7 +92,7 @@ function mixedDurability(division: Division): readonly DivisionBlocker[] {
     : [{ kind: "observed-restart", why: observesRestart.why, span: observesRestart.span }];
 }
 
-function volatileFields({ state: { role } }: Division, handler: Handler): readonly Field[] {
+function volatileFields({ state: { role } }: StatePlacement, handler: Handler): readonly Field[] {
   const used = stateFields(inferFootprint(role, handler));
   return role.fields.filter(({ name, durable }) => !durable && used.includes(name) && !findTimer(role, name));
 }
@@ -101,7 +101,7 @@ function volatileFields({ state: { role } }: Division, handler: Handler): readon
  * Tests for a round that uses volatile entries beside durable state, and stores nothing, so that a crash may simply end
  * it. Those entries must be plain data: through a promise or a function, the round could run code that does store.
  */
-export function isNeverRepeated(division: Division, handler: Handler): boolean {
+export function isNeverRepeated(division: StatePlacement, handler: Handler): boolean {
   const { state } = division;
   const { role, fields, shares } = state;
   const { body, trigger } = handler;
@@ -119,7 +119,7 @@ export function isNeverRepeated(division: Division, handler: Handler): boolean {
  * Lists the volatile collections that the only recovery handler uses. It finds them empty, also when its round is
  * repeated, provided that each repeat empties them again.
  */
-export function clearedFields(division: Division, handler: Handler): readonly string[] {
+export function clearedFields(division: StatePlacement, handler: Handler): readonly string[] {
   const { role, fields } = division.state;
   const [only, other] = division.replicated.filter(({ trigger }) => trigger.kind === "recover");
   if (handler !== only || other !== undefined) return [];
@@ -129,7 +129,7 @@ export function clearedFields(division: Division, handler: Handler): readonly st
 }
 
 function deeperKeys(
-  division: Division,
+  division: StatePlacement,
   positions: Partitioning["positions"],
   areTogether: (a: string, b: string) => boolean,
 ): readonly DivisionBlocker[] {
@@ -146,7 +146,7 @@ function deeperKeys(
   });
 }
 
-function recovering({ replicas, state, others }: Division): readonly DivisionBlocker[] {
+function recovering({ replicas, state, others }: StatePlacement): readonly DivisionBlocker[] {
   return others
     .filter(({ trigger }) => trigger.kind === "recover")
     .flatMap((handler) =>
@@ -164,7 +164,7 @@ function recovering({ replicas, state, others }: Division): readonly DivisionBlo
  * Finds iterated fields that may have initial entries, which every partition would have. Clearing them on every
  * partition does no harm. Only the runtime can tell whether an injected collection is empty.
  */
-export function findStartingEntries({ state, replicated, others }: Division): {
+export function findStartingEntries({ state, replicated, others }: StatePlacement): {
   readonly blockers: readonly DivisionBlocker[];
   readonly injected: readonly string[];
 } {

@@ -2,7 +2,7 @@
  * Recognises lists and loops in which each element derives from a single partitioned entry. Such a list is the union of
  * the partitions' lists.
  */
-import { comprehensionOf, loopOf, sortOf, tupleOf, type Item } from "../../model/comprehension.ts";
+import { comprehensionOf, loopOf, sortOf, tupleOf, type ComprehensionItem } from "../../model/comprehension.ts";
 import type { Condition } from "../../model/effect.ts";
 import { shapeOf } from "../../model/protocol.ts";
 import { sameTerm, subterms, termsWithin, writtenKey, type Term } from "../../model/term.ts";
@@ -18,7 +18,7 @@ import { shapeAt } from "../monotonicity/terms/locations.ts";
 import { asRead, isInEveryEntry } from "./totalOrder.ts";
 
 /** An item with exactly one loop over partitioned entries. */
-export interface EntryItem extends Item {
+export interface EntryItem extends ComprehensionItem {
   /** The source of that loop. */
   readonly source: Term;
 }

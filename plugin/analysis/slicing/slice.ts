@@ -1,5 +1,5 @@
 /** The results of slicing a handler: the statements that move, the values that they capture, and blockers. */
-import type { Forward, Reference } from "../../model/component.ts";
+import type { Forward, NodeVariable } from "../../model/component.ts";
 import type {
   Access,
   Effect,
@@ -24,7 +24,7 @@ export interface Slice extends Pick<Forward, "copied" | "probe" | "yields" | "ha
   readonly effects: readonly number[];
   /** The captured local variables, narrowed to the columns used. The runtime forwards the sender itself. */
   readonly live: readonly LocalUse[];
-  readonly references: readonly Reference[];
+  readonly references: readonly NodeVariable[];
   /** The expressions that are evaluated upstream, in source order, whenever the original would have evaluated them. */
   readonly hoisted: readonly { readonly operand: Operand; readonly name: string }[];
 }

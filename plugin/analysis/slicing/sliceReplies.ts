@@ -13,7 +13,7 @@ import {
   isFieldAccess,
   isHarmless,
   type Access,
-  type Answer,
+  type ReplyExpression,
   type LocalUse,
   type Operand,
   type Region,
@@ -53,7 +53,7 @@ export function sliceWithReply(context: SliceContext, run: Run, later: readonly 
 }
 
 /** Slices the argument out of `resolve(this.data.get(key))`. */
-export function sliceArgument(context: SliceContext, statement: Region, answer: Answer): Sliced {
+export function sliceArgument(context: SliceContext, statement: Region, answer: ReplyExpression): Sliced {
   return yielding(context, answer, { kind: "argument" }, [answer], [statement]);
 }
 
@@ -62,7 +62,7 @@ function yielding(
   context: SliceContext,
   region: Region,
   yields: Yield,
-  answers: readonly Answer[],
+  answers: readonly ReplyExpression[],
   resolving: readonly Region[] = [],
 ): Sliced {
   const sliced = sliceRegion(context, { ...region, exits: false }, yields.kind === "outcome");
@@ -86,7 +86,7 @@ function isOfThen({ cell }: Access): boolean {
   return cell.keys.slice(-1).some((key) => writtenKey(key) === "then");
 }
 
-export function allAnswers({ answer, children }: Region): readonly Answer[] {
+export function allAnswers({ answer, children }: Region): readonly ReplyExpression[] {
   return [...(answer === undefined ? [] : [answer]), ...children.flatMap(allAnswers)];
 }
 
@@ -94,14 +94,14 @@ export function allAnswers({ answer, children }: Region): readonly Answer[] {
  * Tests whether the fragment would encode what the original does. The result must hold no upstream state, and no
  * continuation may change it before an `async` handler replies. The argument of a resolver never changes.
  */
-function isEncodedAlike({ body, owned }: SliceContext, { via, value }: Answer): boolean {
+function isEncodedAlike({ body, owned }: SliceContext, { via, value }: ReplyExpression): boolean {
   if (via === "resolver" || value.primitive) return true;
   const mayChange = body.sequence?.isAsync === true && body.sequence.inexact.length > 0;
   return !mayChange && (value.state ?? []).every((field) => owned.has(field));
 }
 
 /** Tests whether no other code uses the variables that a region declares. */
-function isOnlyUser({ span, uses }: Answer, region: Region, later: readonly Region[]): boolean {
+function isOnlyUser({ span, uses }: ReplyExpression, region: Region, later: readonly Region[]): boolean {
   return region.provides.every(({ name, extent }) => {
     const occurrences = later.flatMap((one) => one.uses).flatMap((use) => (use.name === name ? use.occurrences : []));
     const isBetween = region.span.start <= extent.start && extent.end <= span.end;
@@ -110,7 +110,12 @@ function isOnlyUser({ span, uses }: Answer, region: Region, later: readonly Regi
 }
 
 /** Tests whether an answer has the same value directly after a region, where it may also be evaluated in vain. */
-function mayAdvance(context: SliceContext, answer: Answer, region: Region, between: readonly Region[]): boolean {
+function mayAdvance(
+  context: SliceContext,
+  answer: ReplyExpression,
+  region: Region,
+  between: readonly Region[],
+): boolean {
   const { body, owned } = context;
   const fields = new Set([...owned, ...answer.reads.map(({ cell }) => cell.field)]);
   const writes = body.effects.filter((one) => one.kind === "write" && fields.has(one.cell.field)).map(({ id }) => id);

@@ -7,7 +7,7 @@ import { findHandler, type Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
 
 /** The part of one handler of the original role that runs in a method of a component. */
-export interface Work {
+export interface HandlerWork {
   /** The name of the method. */
   readonly name: string;
   /** The handler of the original role. */
@@ -23,7 +23,7 @@ export interface Work {
   readonly isUnderstood: boolean;
 }
 
-export function workOf(role: Role, { components }: RewrittenRole, component: Component): readonly Work[] {
+export function workOf(role: Role, { components }: RewrittenRole, component: Component): readonly HandlerWork[] {
   const leaving = components.flatMap(({ forwards }) => forwards).filter(({ from }) => from === component.name);
   const pieces = [
     ...component.handlers.map((name) => ({ name, handler: name, slice: undefined })),

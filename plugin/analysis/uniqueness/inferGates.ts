@@ -12,7 +12,7 @@ import type { Span } from "../../model/span.ts";
 import { sameTerm, type Cell, type Term } from "../../model/term.ts";
 import { inferFootprint, stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { hasKeysAt } from "../keys/keyTerms.ts";
-import type { Parking } from "../monotonicity/orderBlocker.ts";
+import type { ParkingKey } from "../monotonicity/orderBlocker.ts";
 import { formulaOf, type Formula } from "../monotonicity/terms/formula.ts";
 import { inheritsEntries } from "../monotonicity/terms/initialValues.ts";
 import { meaningOf, shapeAt } from "../monotonicity/terms/locations.ts";
@@ -38,11 +38,11 @@ export function inferGates(
   receiver: Role,
   original: Exact<Role>,
   keys: ReadonlyMap<string, Term>,
-): { readonly parks: { readonly [handler: string]: Parking } } | { readonly blocker: GateBlocker } {
+): { readonly parks: { readonly [handler: string]: ParkingKey } } | { readonly blocker: GateBlocker } {
   const fed = fedFields(receiver, keys);
   const accessesOf = (handler: Handler): readonly StateAccess[] =>
     inferFootprint(receiver, handler).accesses.filter(({ cell }) => fed.has(cell.field));
-  const parks = new Map<string, Parking>();
+  const parks = new Map<string, ParkingKey>();
   for (const handler of receiver.handlers) {
     const { name, trigger } = handler;
     const accesses = accessesOf(handler);
@@ -102,7 +102,7 @@ function findGate(
   role: Exact<Role>,
   name: string,
   accesses: readonly StateAccess[],
-): Parking | Omit<GateBlocker, "handler"> {
+): ParkingKey | Omit<GateBlocker, "handler"> {
   const effects = findHandler(role, name)?.body?.effects ?? [];
   const meaning = meaningOf(role);
   const whole = accesses.find(({ cell }) => cell.keys.length === 0);
@@ -128,12 +128,12 @@ function findGate(
   return ungated[0] === undefined ? { field, key } : { kind: "ungated", field, span: ungated[0].span };
 }
 
-function isEntry({ field, keys: [key, deeper] }: Cell, entry: Parking): boolean {
+function isEntry({ field, keys: [key, deeper] }: Cell, entry: ParkingKey): boolean {
   return field === entry.field && key !== undefined && deeper === undefined && sameTerm(key, entry.key);
 }
 
 /** Tests whether a condition is false while an entry is absent. */
-function needsEntry(formula: Formula, entry: Parking): boolean {
+function needsEntry(formula: Formula, entry: ParkingKey): boolean {
   if (formula.kind !== "test") {
     const needs = (part: Formula): boolean => needsEntry(part, entry);
     return formula.kind === "and" ? formula.of.some(needs) : formula.of.every(needs);

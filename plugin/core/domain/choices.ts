@@ -8,11 +8,11 @@ import {
   isPrimitive,
   type Choice,
   type Data,
-  type Place,
-  type Reference,
+  type StatePath,
+  type LocalReference,
   type Value,
   bitsOfKind,
-  type Local,
+  type LocalObject,
   type HeapObject,
 } from "./values.ts";
 
@@ -20,7 +20,7 @@ export function samePath(a: readonly Term[], b: readonly Term[]): boolean {
   return a.length === b.length && a.every((key, i) => key === b[i]);
 }
 
-function samePlace(a: Place | undefined, b: Place | undefined): boolean {
+function samePlace(a: StatePath | undefined, b: StatePath | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && a.after === b.after && samePath(a.path, b.path));
 }
 
@@ -173,8 +173,8 @@ function narrow(value: Data, bits: number): Data {
 }
 
 /** Lists the alternatives of a value. Primitive alternatives are flattened. */
-export function leavesOf(terms: Terms, value: Value): readonly (Data | Reference)[] {
-  const leaves = new Set<Data | Reference>();
+export function leavesOf(terms: Terms, value: Value): readonly (Data | LocalReference)[] {
+  const leaves = new Set<Data | LocalReference>();
   const all = new Set([value]);
   for (const one of all) {
     if (one.kind !== "choice") leaves.add(one);
@@ -188,7 +188,7 @@ export function leavesOf(terms: Terms, value: Value): readonly (Data | Reference
 export function mapLeaves(
   terms: Terms,
   value: Value,
-  map: (leaf: Data | Reference) => Value,
+  map: (leaf: Data | LocalReference) => Value,
   mapTest = (on: Term) => on,
 ): Value {
   if (value.kind !== "choice") return map(value);
@@ -202,8 +202,8 @@ export function mapLeaves(
 }
 
 /** Lists the objects that a value may be, whether local or in the heap. */
-export function referentsOf(terms: Terms, value: Value): readonly (Local | HeapObject)[] {
-  return leavesOf(terms, value).flatMap<Local | HeapObject>((leaf) =>
+export function referentsOf(terms: Terms, value: Value): readonly (LocalObject | HeapObject)[] {
+  return leavesOf(terms, value).flatMap<LocalObject | HeapObject>((leaf) =>
     leaf.kind === "local" ? leaf.object : leaf.objects,
   );
 }

@@ -3,7 +3,7 @@ import type { Reason } from "../../model/reason.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
 import { isClassPrototype, type HeapObject } from "./heap.ts";
 import { ABSENT, NOTHING } from "./types.ts";
-import type { Local, Value } from "./values.ts";
+import type { LocalObject, Value } from "./values.ts";
 
 function objectsIn(value: Value): readonly HeapObject[] | undefined {
   if (value.kind !== "choice") return value.kind === "data" ? value.objects : undefined;
@@ -16,7 +16,7 @@ function objectsIn(value: Value): readonly HeapObject[] | undefined {
  * `Object.prototype`, or in that of another class of the library that `isRoot` accepts.
  */
 export function prototypesOf(
-  { prototype }: Pick<Local | HeapObject, "prototype">,
+  { prototype }: Pick<LocalObject | HeapObject, "prototype">,
   isRoot = (base: string | undefined): boolean => base === "Object",
 ): readonly HeapObject[] | undefined {
   if (typeof prototype !== "object") return prototype === "Object" ? [] : undefined;
@@ -42,7 +42,7 @@ export function isClassOrPrototype(object: HeapObject): boolean {
 }
 
 /** Tests for an instance of a class without methods and accessors, which the codec sends as a record. */
-export function isDataInstance(object: Local | HeapObject): boolean {
+export function isDataInstance(object: LocalObject | HeapObject): boolean {
   return (
     typeof object.prototype === "object" &&
     prototypesOf(object)?.every(({ properties }) => properties.size === 1) === true
@@ -65,7 +65,7 @@ export function mayBeDataInstance({ prototype }: HeapObject): boolean {
 }
 
 /** Tests whether some code can tell an instance from a record with the same properties by its class. */
-export function isClassObserved(object: Local | HeapObject): boolean {
+export function isClassObserved(object: LocalObject | HeapObject): boolean {
   return (
     typeof object.prototype === "object" && prototypesOf(object)?.some(({ flags }) => flags.has("tested")) !== false
   );
@@ -74,7 +74,7 @@ export function isClassObserved(object: Local | HeapObject): boolean {
 const CONVERSIONS: ReadonlySet<string> = new Set(["toString", "valueOf", "toJSON", "toLocaleString", "then", "length"]);
 
 /** Tests whether the library could run a member of an object's class while it converts or serialises the object. */
-export function hasConversion(object: Local | HeapObject): boolean {
+export function hasConversion(object: LocalObject | HeapObject): boolean {
   const converts = ({ properties }: HeapObject): boolean =>
     [...properties.keys()].some((name) => CONVERSIONS.has(name));
   if (typeof object.prototype !== "object") return false;
@@ -85,7 +85,7 @@ export function hasConversion(object: Local | HeapObject): boolean {
 }
 
 /** Tests whether an object may inherit a method such as `[Symbol.iterator]`. */
-export function hasWellKnownMethod(object: Local | HeapObject): boolean {
+export function hasWellKnownMethod(object: LocalObject | HeapObject): boolean {
   return (prototypesOf(object, () => true) ?? []).some(({ properties }) =>
     [...properties.keys()].some((name) => name.startsWith(WELL_KNOWN)),
   );
@@ -102,7 +102,7 @@ export function computesText({ properties }: HeapObject): boolean {
  * Tests whether printing an object may convert an object that its class has as its `name`. A plain method runs no code
  * then.
  */
-export function hasComputedName(object: Local | HeapObject): boolean {
+export function hasComputedName(object: LocalObject | HeapObject): boolean {
   const classes = (prototypesOf(object, () => true) ?? []).flatMap(
     ({ properties }) => properties.get("constructor")?.objects ?? [],
   );
@@ -111,7 +111,7 @@ export function hasComputedName(object: Local | HeapObject): boolean {
     .some(({ kind, properties }) => kind !== "function" || properties.size > 0);
 }
 
-export function hasAccessor(object: Local | HeapObject): boolean {
+export function hasAccessor(object: LocalObject | HeapObject): boolean {
   const types = prototypesOf(object)?.flatMap(({ properties }) => [...properties.values()]) ?? [];
   return types.some(({ objects }) => objects.some(({ kind }) => kind === "accessor"));
 }
@@ -127,7 +127,7 @@ export function classNamesOf({ prototype }: HeapObject): readonly string[] {
  * Describes a method of an array or a string that code uses as a value, which happens if parsed JSON has a property of
  * that name.
  */
-export function describeBuiltInMethod(object: Local | HeapObject): Reason | undefined {
+export function describeBuiltInMethod(object: LocalObject | HeapObject): Reason | undefined {
   const callee = "log" in object ? undefined : object.callee;
   const [, name] =
     (callee?.kind === "library" && /^(?:Array|String)\.prototype\.(?!constructor$)(\w+)$/.exec(callee.name)) || [];

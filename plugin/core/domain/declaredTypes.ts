@@ -12,7 +12,7 @@ import {
 } from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";
 import { assumeClosed, REST, setTypedArrayClass, type Heap, type HeapObject, type ObjectKind } from "./heap.ts";
-import type { Origin } from "./values.ts";
+import type { CreationPhase } from "./values.ts";
 import * as types from "./types.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "./types.ts";
 import { classNamesOf } from "./classes.ts";
@@ -22,7 +22,7 @@ export interface Declaration {
   readonly definitions: Definitions;
   /** Distinguishes the objects of this declaration from those of all others. */
   readonly key: string;
-  readonly origin: Origin;
+  readonly origin: CreationPhase;
   /** Records may have undeclared properties, as in a message from a server. */
   readonly open: boolean;
   readonly span: Span;

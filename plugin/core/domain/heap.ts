@@ -4,7 +4,14 @@
  */
 import { holdsBigints } from "../../../decorators/constants.ts";
 import { ABSENT, BIGINT, isEmpty, NOTHING, NUMBER, PRIMITIVE, present, primitive, union, type Type } from "./types.ts";
-import { EVERY_KEY, type HeapObject, type ObjectKind, type Origin, type Escape, type KeyProperties } from "./values.ts";
+import {
+  EVERY_KEY,
+  type HeapObject,
+  type ObjectKind,
+  type CreationPhase,
+  type Escape,
+  type KeyProperties,
+} from "./values.ts";
 import type { Span } from "../../model/span.ts";
 import type { Flag } from "./flags.ts";
 
@@ -74,7 +81,7 @@ export class Heap {
   #nextId = 0;
 
   /** Returns the object with this key. `initialize` runs once, when the object is created. */
-  object(key: string, kind: ObjectKind, origin: Origin, initialize?: (object: HeapObject) => void): HeapObject {
+  object(key: string, kind: ObjectKind, origin: CreationPhase, initialize?: (object: HeapObject) => void): HeapObject {
     const known = this.#objects.get(key);
     if (known !== undefined) return known;
     const object: HeapObject = {
@@ -108,7 +115,7 @@ export class Heap {
   }
 
   /** Returns the type of all plain data. Objects of one `key` are distinct from all others. */
-  anyData(key: string, origin: Origin, extent: keyof typeof KINDS_OF_DATA = "plain"): Type {
+  anyData(key: string, origin: CreationPhase, extent: keyof typeof KINDS_OF_DATA = "plain"): Type {
     const created: HeapObject[] = [];
     const objects = KINDS_OF_DATA[extent].map((kind) =>
       this.object(`${key} any ${kind}`, kind, origin, (object) => created.push(object)),

@@ -8,7 +8,7 @@
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
-import type { Code, Slot } from "../ir/ir.ts";
+import type { IrFunction, Slot } from "../ir/ir.ts";
 import type { Row } from "../library/row.ts";
 import { ANY, ARRAY, FUNCTION, OBJECT } from "./bits.ts";
 import type { Conjunct, Guard } from "./guard.ts";
@@ -16,7 +16,7 @@ import type { Flag, Witnesses } from "./flags.ts";
 import type { Iteration } from "./terms.ts";
 
 /** `site` is the expression that last produced an object. A read of the object as a whole is attributed to it. */
-export type Value = (Data | Reference | Choice) & { readonly site?: Span };
+export type Value = (Data | LocalReference | Choice) & { readonly site?: Span };
 
 /** A primitive, or an object of the abstract heap. */
 export interface Data extends Type {
@@ -24,14 +24,14 @@ export interface Data extends Type {
   /** The value. For a mutable object, the term says only whether it is present. */
   readonly term: Term;
   /** The path by which the object was reached from `this`. Absent for other objects, and if the path was lost. */
-  readonly place?: Place;
+  readonly place?: StatePath;
   /** The activation has tested for this entry or has stored it, so using it does not throw. */
   readonly isPresent?: true;
   /** The operand, if this value is the result of `typeof`. */
   readonly typeOf?: Value;
 }
 
-export interface Place {
+export interface StatePath {
   /** The name of a field, followed by keys. `this` has the empty path. */
   readonly path: readonly Term[];
   /** The number of effects that preceded the load. A later write may have detached the object from the path. */
@@ -40,9 +40,9 @@ export interface Place {
 }
 
 /** An object that this activation has created, and that is described precisely. */
-export interface Reference {
+export interface LocalReference {
   readonly kind: "local";
-  readonly object: Local;
+  readonly object: LocalObject;
 }
 
 export interface Choice {
@@ -86,7 +86,7 @@ export interface Binding {
 }
 
 export interface Closure {
-  readonly code: () => Code;
+  readonly code: () => IrFunction;
   readonly bindings: ReadonlyMap<Slot, Binding>;
   /** The guard and the number of terms when a handler created it. */
   readonly created?: { readonly guard: Guard; readonly terms: number };
@@ -95,12 +95,12 @@ export interface Closure {
 }
 
 /** An object as the log of the writes to it. */
-export interface Local {
+export interface LocalObject {
   readonly kind: ObjectKind;
   /** The heap object that describes it once it is stored in the state, or copied. */
   readonly site: HeapObject;
   prototype: Value | string | undefined;
-  readonly log: Entry[];
+  readonly log: LoggedWrite[];
   readonly guard: Guard;
   readonly scope: Iteration | undefined;
   readonly born: number;
@@ -136,7 +136,7 @@ export interface Cursor {
 /**
  * A write to a local object. It happened if its conjuncts held, and once for each iteration of the loops among them.
  */
-export type Entry = { readonly conjuncts: readonly Conjunct[] } & (
+export type LoggedWrite = { readonly conjuncts: readonly Conjunct[] } & (
   | { readonly kind: "put"; readonly key: Data; readonly value: Value; readonly hidden?: true }
   | { readonly kind: "append"; readonly value: Value }
   | { readonly kind: "remove"; readonly key: Data }
@@ -164,7 +164,7 @@ export interface Type {
 export interface HeapObject {
   readonly id: number;
   readonly kind: ObjectKind;
-  readonly origin: Origin;
+  readonly origin: CreationPhase;
   /** Objects of the program, or the name of a library class. Undefined for a null prototype. */
   prototype: Type | string | undefined;
   /** The values under constant keys, of a record or a tuple. */
@@ -232,7 +232,7 @@ export type ObjectKind =
   | "foreign";
 
 /** The phase of the program that created an object. */
-export type Origin = "library" | "module" | "constructor" | "message" | "restored" | "handler";
+export type CreationPhase = "library" | "module" | "constructor" | "message" | "restored" | "handler";
 
 export type Handle =
   /** `of` is set for the `others` of another set of peers. */
@@ -335,7 +335,7 @@ export function isPrimitive(value: Value): boolean {
   return value.kind === "data" ? value.objects.length === 0 : value.kind === "choice" && value.size === 0;
 }
 
-export function valuesOf(entry: Entry): readonly Value[] {
+export function valuesOf(entry: LoggedWrite): readonly Value[] {
   switch (entry.kind) {
     case "put":
     case "append":
@@ -350,7 +350,7 @@ export function valuesOf(entry: Entry): readonly Value[] {
 }
 
 /** Lists the finished loops that have repeated an entry. */
-export function loopsOf(entry: Entry): readonly Iteration[] {
+export function loopsOf(entry: LoggedWrite): readonly Iteration[] {
   const loops = entry.conjuncts.flatMap(({ iteration }) => (iteration?.closed === true ? [iteration] : []));
   return entry.kind === "scramble" && entry.loop !== undefined ? [...loops, entry.loop] : loops;
 }

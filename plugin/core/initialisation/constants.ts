@@ -9,9 +9,9 @@ import { memoise } from "../../model/term.ts";
 import { chainOf } from "../domain/classes.ts";
 import { defaultPrototype, holdsCode, isOfModule, reachable, type HeapObject } from "../domain/heap.ts";
 import type { Binding } from "../domain/values.ts";
-import { PRIVATE_MEMBER, type Code, type Slot } from "../ir/ir.ts";
+import { PRIVATE_MEMBER, type IrFunction, type Slot } from "../ir/ir.ts";
 import { mayAssignPrivate } from "../ir/uses.ts";
-import type { World } from "../memory/activation.ts";
+import type { ProgramContext } from "../memory/activation.ts";
 import type { Loading } from "./loading.ts";
 
 /** The top-level declarations of the modules. */
@@ -24,7 +24,7 @@ export interface TopLevel {
   /** The classes of all roles, including the external ones. */
   readonly roles: readonly Slot[];
   /** Tests for the constructor, an instance member or an invariant of a role. */
-  readonly isOnlyCalledByRuntime: (code: Code) => boolean;
+  readonly isOnlyCalledByRuntime: (code: IrFunction) => boolean;
 }
 
 export interface FrozenConstant {
@@ -40,7 +40,7 @@ export interface FrozenConstant {
 }
 
 /** Lists the declarations that hold the objects which the roles of a world have used. */
-export function constantsUsed(world: World, loading: Loading, topLevel: TopLevel): readonly FrozenConstant[] {
+export function constantsUsed(world: ProgramContext, loading: Loading, topLevel: TopLevel): readonly FrozenConstant[] {
   const roles = new Set(topLevel.roles.flatMap((slot) => objectsIn(world.globals.get(slot))).flatMap(chainOf));
   const read = [...world.readVariables];
   const variables = new Set([...read, ...importedWhileLoading(world, loading, read)]);
@@ -71,7 +71,10 @@ export function constantsUsed(world: World, loading: Loading, topLevel: TopLevel
 }
 
 /** Lists the objects that the runtime would freeze if a role used them. */
-export function freezableObjects({ globals }: World, { freezable, inlined }: TopLevel): ReadonlySet<HeapObject> {
+export function freezableObjects(
+  { globals }: ProgramContext,
+  { freezable, inlined }: TopLevel,
+): ReadonlySet<HeapObject> {
   const values = [...freezable, ...inlined].map((slot) => objectsIn(globals.get(slot)));
   const parts = values.filter((roots) => roots.every(isDescribed)).flatMap((roots) => roots.flatMap(frozenWith));
   return new Set(parts.filter((part) => !hasPrivateState(part)));
@@ -175,7 +178,11 @@ function unknownPaths(
  * `const IS_SHARED = settings.isShared`, the application could change `settings` between the loading of the two
  * modules.
  */
-function importedWhileLoading(world: World, { uses, changes }: Loading, read: readonly Binding[]): readonly Binding[] {
+function importedWhileLoading(
+  world: ProgramContext,
+  { uses, changes }: Loading,
+  read: readonly Binding[],
+): readonly Binding[] {
   const statements = world.program.modules.flatMap(({ region }) => region.body.map(({ span }) => span));
   const statementAt = memoise((span: Span) => statements.findLast((whole) => contains(whole, span)) ?? span);
   const dependencies = [

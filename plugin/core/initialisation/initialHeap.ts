@@ -6,9 +6,17 @@ import { dependsOnAnything, type Term } from "../../model/term.ts";
 import { declaredType } from "../domain/declaredTypes.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
 import { NULLISH, pointerTo, primitive, UNDEFINED, union, type Type } from "../domain/types.ts";
-import { bitsOf, EVERY_KEY, isPrimitive, single, type Binding, type Local, type Value } from "../domain/values.ts";
+import {
+  bitsOf,
+  EVERY_KEY,
+  isPrimitive,
+  single,
+  type Binding,
+  type LocalObject,
+  type Value,
+} from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
-import { Activation, type Instance, type World } from "../memory/activation.ts";
+import { Activation, type Instance, type ProgramContext } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
 import { liveEntries, lookup, nameOf, resolve } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
@@ -37,7 +45,7 @@ import { primitiveOf, UNSTABLE } from "../memory/state.ts";
 import { freezableObjects, objectsIn, withParts, type TopLevel } from "./constants.ts";
 
 /** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */
-function untilStable<T>({ heap }: World, execute: () => T): T {
+function untilStable<T>({ heap }: ProgramContext, execute: () => T): T {
   for (;;) {
     const { version } = heap;
     const outcome = execute();
@@ -59,7 +67,7 @@ function spreadEscapes(run: Activation): void {
 }
 
 /** Evaluates the top level of each module. Afterwards every global variable refers to the heap only. */
-export function initializeModules(world: World, topLevel: TopLevel, span: Span): Loading {
+export function initializeModules(world: ProgramContext, topLevel: TopLevel, span: Span): Loading {
   const completed: Span[] = [];
   const instance: Instance = { key: "modules", root: undefined, state: new Set(), moduleObjects: new Map() };
   const run = untilStable(world, () => {
@@ -171,14 +179,14 @@ export interface Constructed {
 
 /** Constructs a role from arbitrary arguments of the declared types, and sets the instance's root if that succeeds. */
 export function constructRole(
-  world: World,
+  world: ProgramContext,
   instance: Instance,
   role: Construction,
   definitions: Definitions,
 ): Constructed {
   const { heap, terms } = world;
   const { span } = role;
-  const prototypeOf: World["prototypeOf"] = (name) => {
+  const prototypeOf: ProgramContext["prototypeOf"] = (name) => {
     const prototype = world.prototypeOf(name);
     for (const object of prototype?.objects ?? []) object.flags.add("received");
     return prototype;
@@ -285,7 +293,7 @@ export function fieldsThatMayDiffer({ root }: Instance, declared: readonly strin
   });
 }
 
-function initialTerm(run: Activation, given: Value | undefined, enclosing: readonly Local[]): Term {
+function initialTerm(run: Activation, given: Value | undefined, enclosing: readonly LocalObject[]): Term {
   const unknown = (): Term => run.terms.unknown("an initial value that is not written out");
   const value = given && resolve(run, given);
   if (value?.kind === "data" && value.term.kind === "literal") return value.term;

@@ -4,7 +4,7 @@
 import { contains, type Span } from "../../model/span.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import type { Binding } from "../domain/values.ts";
-import type { Activation, World } from "../memory/activation.ts";
+import type { Activation, ProgramContext } from "../memory/activation.ts";
 import { subjectsOf, type Event } from "../memory/events.ts";
 
 /** Each span is top-level code, also if a function that it calls is responsible. */
@@ -68,7 +68,7 @@ export function distrustForeignChanges({ world, log, uses }: Activation, decorat
  * to that module as well. Returns whether this is news, so that the modules must be evaluated again.
  */
 export function distrustLateChanges(
-  world: World,
+  world: ProgramContext,
   { uses }: Loading,
   changed: readonly Pick<HeapObject | Binding, "createdAt" | "escape">[],
 ): boolean {
@@ -79,7 +79,7 @@ export function distrustLateChanges(
   return world.unsettled.size > size;
 }
 
-function unsettle({ unsettled, heap }: World, creator: Span, cause: Escape): void {
+function unsettle({ unsettled, heap }: ProgramContext, creator: Span, cause: Escape): void {
   if (unsettled.has(creator)) return;
   unsettled.set(creator, cause);
   heap.version += 1;

@@ -13,14 +13,14 @@ import type { Span } from "../../model/span.ts";
 import { isClassPrototype, isOfModule, reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import type { Binding, Closure } from "../domain/values.ts";
 import { directUses, type AccessPath, type DirectUse } from "../ir/directUses.ts";
-import type { Code, Instruction, Slot, Temp } from "../ir/ir.ts";
+import type { IrFunction, Instruction, Slot, Temp } from "../ir/ir.ts";
 import { definitionOf, instructionsOf, isAssignable, operandsOf, untranslatedUses } from "../ir/uses.ts";
-import type { World } from "../memory/activation.ts";
+import type { ProgramContext } from "../memory/activation.ts";
 import { findExposed } from "../memory/unanalysed/readOnlyUses.ts";
 import { freezableObjects, hasPrivateState, objectsIn, withParts, type TopLevel } from "./constants.ts";
 
 /** Lets the variables and objects escape that the application may change. */
-export function distrustModuleState(world: World, topLevel: TopLevel): void {
+export function distrustModuleState(world: ProgramContext, topLevel: TopLevel): void {
   distrustBehind(world, topLevel, exportedObjects(world, topLevel));
 }
 
@@ -31,7 +31,11 @@ export function distrustModuleState(world: World, topLevel: TopLevel): void {
  *     let nextId = 0;
  *     class Book { add() { return nextId++; } }
  */
-export function freezeForEntry(world: World, topLevel: TopLevel, objects: readonly HeapObject[]): Escape | undefined {
+export function freezeForEntry(
+  world: ProgramContext,
+  topLevel: TopLevel,
+  objects: readonly HeapObject[],
+): Escape | undefined {
   const functions = distrustBehind(world, topLevel, objects);
   const reached = [...objects];
   let cause: Escape | undefined;
@@ -54,7 +58,7 @@ export function freezeForEntry(world: World, topLevel: TopLevel, objects: readon
 
 /** No freeze protects the `lastIndex` of `const WORD = /\w+/g`, so `WORD.test(text)` would depend on the other entries. */
 function findSharedPosition(
-  world: World,
+  world: ProgramContext,
   passed: readonly HeapObject[],
   reached: readonly HeapObject[],
   functions: readonly Closure[],
@@ -88,7 +92,7 @@ function findSharedPosition(
 const SEARCHES: readonly unknown[] = ["match", "matchAll", "replace", "replaceAll", "search", "split"];
 
 /** Tests that a function uses the variables and properties that hold a pattern only as in `text.replace(SPACE, " ")`. */
-function onlySearchesWith(code: Code, holds: (slot: Slot) => boolean, names: readonly unknown[]): boolean {
+function onlySearchesWith(code: IrFunction, holds: (slot: Slot) => boolean, names: readonly unknown[]): boolean {
   const all = instructionsOf(code.region);
   const nameOf = (key: Temp): unknown => {
     const definition = definitionOf(all, key);
@@ -126,12 +130,16 @@ function instructionsIn(functions: readonly Closure[]): readonly Instruction[] {
   return functions.flatMap((closure) => withInnerFunctions(closure.code()));
 }
 
-function withInnerFunctions({ region }: Code): readonly Instruction[] {
+function withInnerFunctions({ region }: IrFunction): readonly Instruction[] {
   return instructionsOf(region).flatMap((step) => (step.op === "closure" ? withInnerFunctions(step.code()) : step));
 }
 
 /** Lets escape what code may change once it holds some objects. Returns the functions that it can run. */
-function distrustBehind(world: World, topLevel: TopLevel, exported: readonly HeapObject[]): readonly Closure[] {
+function distrustBehind(
+  world: ProgramContext,
+  topLevel: TopLevel,
+  exported: readonly HeapObject[],
+): readonly Closure[] {
   const functions = functionsBehind(world, exported, topLevel);
   for (const closure of functions) noteWrites(world, closure);
   for (const [subject, span] of world.violations.modified) {
@@ -151,7 +159,7 @@ function distrustBehind(world: World, topLevel: TopLevel, exported: readonly Hea
  * Tests whether the application can influence a variable. It may get hold of its data, as through
  * `export const limits = () => LIMITS`, or change the environment from which a setting is read.
  */
-export function dependsOnApplication(world: World, topLevel: TopLevel, slot: Slot): boolean {
+export function dependsOnApplication(world: ProgramContext, topLevel: TopLevel, slot: Slot): boolean {
   if (world.globals.get(slot)?.hasSetting === true) return true;
   const exported = exportedObjects(world, topLevel);
   const parts = withParts(objectsIn(world.globals.get(slot)));
@@ -159,13 +167,13 @@ export function dependsOnApplication(world: World, topLevel: TopLevel, slot: Slo
   return reached.some((object) => parts.has(object) && hasState(object));
 }
 
-function exportedObjects(world: World, topLevel: TopLevel): readonly HeapObject[] {
+function exportedObjects(world: ProgramContext, topLevel: TopLevel): readonly HeapObject[] {
   const registries = [...world.heap.all()].filter(isRegistry);
   return [...topLevel.exports.flatMap((slot) => objectsIn(world.globals.get(slot))), ...registries];
 }
 
 function reachedThrough(
-  world: World,
+  world: ProgramContext,
   exported: readonly HeapObject[],
   functions: readonly Closure[],
 ): readonly HeapObject[] {
@@ -179,7 +187,7 @@ function reachedThrough(
  * Lists the functions that code can run once it holds some objects. A `pure` function changes nothing, by the author's
  * word.
  */
-function functionsBehind(world: World, start: readonly HeapObject[], topLevel: TopLevel): readonly Closure[] {
+function functionsBehind(world: ProgramContext, start: readonly HeapObject[], topLevel: TopLevel): readonly Closure[] {
   const reached = new Set(withParts(start));
   const functions: Closure[] = [];
   for (const { callee } of reached) {
@@ -192,7 +200,7 @@ function functionsBehind(world: World, start: readonly HeapObject[], topLevel: T
   return functions;
 }
 
-function noteWrites(world: World, closure: Closure): void {
+function noteWrites(world: ProgramContext, closure: Closure): void {
   const { modified } = world.violations;
   const code = closure.code();
   for (const use of directUses(code))
@@ -204,7 +212,7 @@ function noteWrites(world: World, closure: Closure): void {
   }
 }
 
-function changedBy(world: World, closure: Closure, use: DirectUse): readonly (HeapObject | Binding)[] {
+function changedBy(world: ProgramContext, closure: Closure, use: DirectUse): readonly (HeapObject | Binding)[] {
   const isMutated = ({ prototype }: HeapObject): boolean =>
     typeof prototype === "string" && MUTATORS.get(prototype)?.includes(use.method ?? "") === true;
   switch (use.kind) {
@@ -219,19 +227,19 @@ function changedBy(world: World, closure: Closure, use: DirectUse): readonly (He
   }
 }
 
-function returnedBy(world: World, closure: Closure): readonly HeapObject[] {
+function returnedBy(world: ProgramContext, closure: Closure): readonly HeapObject[] {
   return directUses(closure.code()).flatMap((use) => (use.kind === "return" ? objectsAt(world, closure, use) : []));
 }
 
 /** Lists the objects with which a function does more than read them. */
-function exposedBy(world: World, closure: Closure): readonly HeapObject[] {
+function exposedBy(world: ProgramContext, closure: Closure): readonly HeapObject[] {
   const code = closure.code();
   return code.mentions.flatMap((slot) =>
     findExposed(world.heap, code, slot, objectsIn(bindingOf(world, closure, slot))),
   );
 }
 
-function objectsAt(world: World, closure: Closure, { slot, names }: AccessPath): readonly HeapObject[] {
+function objectsAt(world: ProgramContext, closure: Closure, { slot, names }: AccessPath): readonly HeapObject[] {
   let objects = objectsIn(bindingOf(world, closure, slot));
   for (const name of names) objects = objects.flatMap((object) => world.heap.lookup(object, name).objects);
   // A registry has escaped already. Its decorators write to it while the modules load, which is no error.
@@ -242,7 +250,7 @@ function isRegistry({ escape }: HeapObject): boolean {
   return escape?.isAfterLoading === true;
 }
 
-function bindingOf({ globals }: World, { bindings }: Closure, slot: Slot): Binding | undefined {
+function bindingOf({ globals }: ProgramContext, { bindings }: Closure, slot: Slot): Binding | undefined {
   return bindings.get(slot) ?? globals.get(slot);
 }
 
@@ -253,7 +261,7 @@ function hasState(object: HeapObject): boolean {
   return isData || hasSetters || hasPrivateState(object);
 }
 
-function unfrozen({ terms }: World, object: HeapObject): Escape {
+function unfrozen({ terms }: ProgramContext, object: HeapObject): Escape {
   return { why: whyUnfrozen(object), span: object.createdAt ?? terms.span, reported: false };
 }
 
@@ -277,7 +285,7 @@ function whyUnfrozen(object: HeapObject): Reason {
 /**
  * Returns a place where a function assigns a module variable, or changes an object in it or in one of its properties.
  */
-export function modifiedAt(world: World, slot: Slot, property?: string): Span | undefined {
+export function modifiedAt(world: ProgramContext, slot: Slot, property?: string): Span | undefined {
   const objects = objectsIn(world.globals.get(slot));
   const start =
     property === undefined ? objects : objects.flatMap((one) => one.properties.get(property)?.objects ?? []);

@@ -8,12 +8,12 @@ import { mapLeaves } from "../domain/choices.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import { pointerTo, primitive, STRING } from "../domain/types.ts";
 import type { Value } from "../domain/values.ts";
-import type { Activation, Mark } from "../memory/activation.ts";
+import type { Activation, Checkpoint } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { branch, withGuard } from "../memory/branches.ts";
 import { partsOf } from "../memory/observe.ts";
 import { shareVariable, visitLocals } from "../memory/sharing.ts";
-import { Carried, Widened, type Boundary } from "../memory/widening.ts";
+import { LoopCarried, Widened, type Boundary } from "../memory/widening.ts";
 
 export function attempt(run: Activation, body: () => void, handler: (caught: Value) => void): void {
   const why = TRY;
@@ -28,7 +28,7 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
     after: start.effects,
     scope,
   };
-  const [carried, thrown] = [new Carried(), new Widened()];
+  const [carried, thrown] = [new LoopCarried(), new Widened()];
   const completes = terms.pending(why);
   let foreignThrow: Escape | undefined;
   const unknown = (): ReturnType<typeof terms.opaque> => terms.opaque(why, [terms.payload([])]);
@@ -116,7 +116,12 @@ function mayInterrupt(event: Event): boolean {
  * The handler may meet an object or a variable that the block has created and not finished changing. Their descriptions
  * give only the final state, so the heap takes over those that the handler can reach.
  */
-function forgetUnfinished(run: Activation, { born }: Mark, events: readonly Event[], thrown: readonly Value[]): void {
+function forgetUnfinished(
+  run: Activation,
+  { born }: Checkpoint,
+  events: readonly Event[],
+  thrown: readonly Value[],
+): void {
   const changed = new Set(
     events.flatMap((event) => (event.kind === "mutate" && (event.existed || event.isOuter) ? [event.object] : [])),
   );

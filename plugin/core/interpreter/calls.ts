@@ -4,14 +4,14 @@ import { isIsolated, type HeapObject } from "../domain/heap.ts";
 import { ARRAY, FUNCTION, NULLISH, PRIMITIVE, primitive, TYPEOF, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value, type Callee } from "../domain/values.ts";
 import { usesReceiver } from "../ir/uses.ts";
-import type { ModelRow, Result, Row } from "../library/row.ts";
+import type { ModelRow, CallResult, Row } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { operandTerm, peek } from "../memory/observe.ts";
 import { closuresOf } from "../memory/unanalysed/escape.ts";
 import { inspect, useEscaped } from "../memory/state.ts";
-import { allArguments, argumentAt, restFrom, type Given, ANY_USE, type Usage } from "../operations/arguments.ts";
+import { allArguments, argumentAt, restFrom, type Given, ANY_USE, type ResultUse } from "../operations/arguments.ts";
 import { callLibrary, createError } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
@@ -35,7 +35,7 @@ function eachCallee(
   run: Activation,
   value: Value,
   operands: readonly Value[],
-  usage: Usage,
+  usage: ResultUse,
   apply: (callee: Callee, one: Case) => Value,
 ): Value {
   if ((bitsOf(run.refine(value)) & ~NULLISH) === 0) return unanalysed(run, UNKNOWN_FUNCTION, operands);
@@ -95,7 +95,7 @@ export function call(
   );
 }
 
-function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, args: Given, usage: Usage): Value {
+function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, args: Given, usage: ResultUse): Value {
   return eachCallee(run, value, [receiver, ...allArguments(args)], usage, (callee, one) => {
     const self = run.refine(receiver);
     const name = one.kind === "data" ? one.objects[0]?.name : undefined;
@@ -190,7 +190,7 @@ function requiresArray({ callee }: HeapObject): boolean {
   return callee.name !== "Array.prototype.slice" && (callback === undefined || callback.isOptional === true);
 }
 
-function isPrimitiveResult(result: Result): boolean {
+function isPrimitiveResult(result: CallResult): boolean {
   return result === "null" || (typeof result === "string" && TYPEOF.has(result));
 }
 
@@ -203,7 +203,7 @@ function callRow(
   row: Row,
   receiver: Value,
   args: Given,
-  usage: Usage,
+  usage: ResultUse,
 ): Value {
   if (row.class === "memory" && row.primitive === "call") {
     if (objectsOf(run, receiver).some(isCollectionMethod) && bitsOf(argumentAt(run, args, 0)) & PRIMITIVE)
@@ -243,7 +243,7 @@ function callModel(
   { term, callback }: ModelRow,
   receiver: Value,
   args: Given,
-  usage: Usage,
+  usage: ResultUse,
 ): Value {
   const permitted = FUNCTION | (callback?.isOptional === true ? UNDEFINED : 0);
   if (callback !== undefined && bitsOf(argumentAt(run, args, callback.at)) & ~permitted)

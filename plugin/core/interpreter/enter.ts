@@ -9,13 +9,13 @@ import { leavesOf, samePath } from "../domain/choices.ts";
 import { ALWAYS } from "../domain/guard.ts";
 import { bitsOf, type Closure, type Data, type Value } from "../domain/values.ts";
 import { LIBRARY_FILE } from "../ir/ir.ts";
-import type { Activation, Mark } from "../memory/activation.ts";
+import type { Activation, Checkpoint } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { UNSTABLE } from "../memory/state.ts";
 import { Widened } from "../memory/widening.ts";
-import { allArguments, type Given, ANY_USE, type Usage } from "../operations/arguments.ts";
+import { allArguments, type Given, ANY_USE, type ResultUse } from "../operations/arguments.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { throwsForeign } from "./attempt.ts";
 
@@ -25,12 +25,12 @@ export type Inline = (
   closure: Closure,
   receiver: Value,
   args: Given,
-  usage: Usage,
+  usage: ResultUse,
   target?: Value,
 ) => Value;
 
 /** Tests whether some code has neither observed nor changed anything outside itself. */
-export function isQuiet(events: readonly Event[], { born }: Pick<Mark, "born">): boolean {
+export function isQuiet(events: readonly Event[], { born }: Pick<Checkpoint, "born">): boolean {
   return events.every((event) => {
     if (event.kind === "assign") return event.binding.born > born;
     if (event.kind === "mutate" || event.kind === "change") return event.object.born > born;
@@ -93,7 +93,7 @@ export function enter(
   closure: Closure,
   receiver: Value,
   args: Given,
-  usage: Usage,
+  usage: ResultUse,
   target?: Value,
 ): Value {
   const calls: Calls = callsOf.get(run) ?? { active: [], counts: new Map(), costly: new Set(), generics: new Map() };

@@ -12,14 +12,14 @@ import {
   ENVIRONMENT,
   LIBRARY_FILE,
   type Arguments,
-  type Code,
+  type IrFunction,
   type Instruction,
-  type Region,
+  type Block,
   type Slot,
   type Temp,
 } from "../ir/ir.ts";
 import { hasTry, instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits, operandsOf } from "../ir/uses.ts";
-import type { Activation, Mark } from "../memory/activation.ts";
+import type { Activation, Checkpoint } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { nameOf } from "../memory/locals.ts";
@@ -49,7 +49,7 @@ import type { Inline } from "./enter.ts";
 import { noteIfInert, onlyCallsSink } from "./inertStatements.ts";
 import { mayUseEntries } from "./isolatedEntries.ts";
 import { superviseInstruction } from "./supervise.ts";
-import { type Frame, targetOf, use, bindingOf, read, write, isUnused, usesOf } from "./frame.ts";
+import { type CallFrame, targetOf, use, bindingOf, read, write, isUnused, usesOf } from "./frame.ts";
 import { noteUse } from "../memory/entryLoops.ts";
 import { callGenerator } from "./generators.ts";
 import { readEnvironment } from "../memory/settings.ts";
@@ -108,7 +108,7 @@ const runBody: Inline = (run, closure, receiver, args, { discards, awaits }, tar
     run.context = { ...caller, guardedBy: [...caller.guardedBy, code.span] };
   if (run.phase === "constructor" || run.isInitialTimer) noteConstructing(run, code.span);
   const unrolls = isModel && allArguments(args).every((value) => (bitsOf(value) & FUNCTION) === 0);
-  const own: Frame = {
+  const own: CallFrame = {
     code,
     temps: [],
     bindings: new Map(closure.bindings),
@@ -177,12 +177,12 @@ const runBody: Inline = (run, closure, receiver, args, { discards, awaits }, tar
 };
 
 /** Runs a function that captures nothing, such as the top level of a module. */
-export function runCode(run: Activation, code: Code): Value {
+export function runCode(run: Activation, code: IrFunction): Value {
   run.instruction = code;
   return inline(run, { code: () => code, bindings: new Map() }, run.undefined, [], ANY_USE);
 }
 
-function region(run: Activation, frame: Frame, code: Region): Value {
+function region(run: Activation, frame: CallFrame, code: Block): Value {
   const { body, result } = code;
   run.reached.add(code);
   for (const instruction of body) if (run.control.reachable) step(run, frame, instruction);
@@ -190,7 +190,7 @@ function region(run: Activation, frame: Frame, code: Region): Value {
 }
 
 /** Returns undefined if an operand is a closure, because its term omits the variables that it has captured. */
-function termsOfOperands(run: Activation, frame: Frame, instruction: Instruction): readonly Term[] | undefined {
+function termsOfOperands(run: Activation, frame: CallFrame, instruction: Instruction): readonly Term[] | undefined {
   const values = operandsOf(instruction).map((temp) => use(run, frame, temp));
   const isClosure = (leaf: Value): boolean => leaf.kind === "local" && leaf.object.closure !== undefined;
   return values.some((value) => leavesOf(run.terms, value).some(isClosure))
@@ -202,7 +202,7 @@ function termsOfOperands(run: Activation, frame: Frame, instruction: Instruction
  * Returns a function that describes the operands of an instruction when it is first called, because few instructions
  * need that. It omits the objects of the state, whose content only a read can supply.
  */
-function contentOfOperands(run: Activation, frame: Frame, instruction: Instruction): () => readonly Term[] {
+function contentOfOperands(run: Activation, frame: CallFrame, instruction: Instruction): () => readonly Term[] {
   const { guard } = run.control;
   let known: readonly Term[] | undefined;
   const describe = (): readonly Term[] =>
@@ -246,7 +246,7 @@ function takeAbandoned(run: Activation, next: Escape | undefined): Escape | unde
  * Treats an instruction as unanalysed after the analysis has given up on it, for whatever reason: its operands and its
  * variables escape.
  */
-function abandon(run: Activation, frame: Frame, instruction: Instruction, cause: Escape): void {
+function abandon(run: Activation, frame: CallFrame, instruction: Instruction, cause: Escape): void {
   const all = instructionsOf({ body: [instruction] });
   const operands = all.flatMap(operandsOf).flatMap((temp) => frame.temps[temp] ?? []);
   const variables = all.flatMap(slotsOf).flatMap((slot) => bindingOf(run, frame, slot)?.value ?? []);
@@ -262,13 +262,13 @@ function abandon(run: Activation, frame: Frame, instruction: Instruction, cause:
  * No other code can see a literal before it is complete, but a base constructor may hand out an instance before its
  * fields exist.
  */
-function mayChangeVisibly({ temps }: Frame, instruction: Instruction): boolean {
+function mayChangeVisibly({ temps }: CallFrame, instruction: Instruction): boolean {
   if (instruction.op !== "define") return ["call", "store", "delete"].includes(instruction.op);
   const target = temps[instruction.object];
   return target?.kind !== "local" || typeof target.object.prototype === "object";
 }
 
-function step(run: Activation, frame: Frame, instruction: Instruction): void {
+function step(run: Activation, frame: CallFrame, instruction: Instruction): void {
   const isUser = instruction.span.file !== LIBRARY_FILE;
   if (isUser) run.terms.span = instruction.span;
   if (isUser && run.phase === "module" && run.context.stack.length === 1) run.heap.loading = instruction.span;
@@ -314,7 +314,7 @@ function recordValue(run: Activation, value: Value, span: Span): void {
 }
 
 // oxlint-disable-next-line max-lines-per-function, typescript/no-invalid-void-type -- one switch, with void cases
-function evaluate(run: Activation, frame: Frame, instruction: Instruction): Value | void {
+function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): Value | void {
   const value = (temp: Temp): Value => use(run, frame, temp);
   const optional = (temp: Temp | undefined): Value | undefined => (temp === undefined ? undefined : value(temp));
   switch (instruction.op) {
@@ -554,7 +554,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
  * a `catch` misses the rejection of a returned promise, and a `finally` runs before that promise settles. They also
  * differ in a function that a term names, because that term denotes the promise and not its value.
  */
-function passesPromiseOn({ phase, inFunction, speculates }: Activation, { code }: Frame): boolean {
+function passesPromiseOn({ phase, inFunction, speculates }: Activation, { code }: CallFrame): boolean {
   return phase === "handler" && !inFunction && !speculates && !hasTry(code);
 }
 
@@ -562,7 +562,7 @@ function passesPromiseOn({ phase, inFunction, speculates }: Activation, { code }
  * Tests whether a loop changes a list whose length its condition reads. Types hide that if the list has a second name,
  * or is none.
  */
-function growsMeasuredList(run: Activation, frame: Frame, loop: Region, mark: Mark): boolean {
+function growsMeasuredList(run: Activation, frame: CallFrame, loop: Block, mark: Checkpoint): boolean {
   const all = instructionsOf(loop);
   const header = all.slice(
     0,
@@ -603,7 +603,7 @@ function defineClass(run: Activation, constructs: Value, prototype: Value, base:
   else prototype.object.prototype = load(run, base, run.constant("prototype"));
 }
 
-function given(run: Activation, frame: Frame, args: Arguments): Given {
+function given(run: Activation, frame: CallFrame, args: Arguments): Given {
   if (!("spread" in args)) return args.map((temp) => use(run, frame, temp));
   const array = use(run, frame, args.spread);
   const elements = knownElements(run, array);
@@ -616,7 +616,7 @@ function given(run: Activation, frame: Frame, args: Arguments): Given {
 
 function each(
   run: Activation,
-  frame: Frame,
+  frame: CallFrame,
   instruction: Extract<Instruction, { readonly op: "each" }>,
   iterable: Value,
 ): void {
@@ -636,7 +636,7 @@ function enterTrace(
   span: Span,
   trace: Extract<Event, { kind: "enter" }>["trace"],
   slots: readonly Slot[],
-  frame: Frame,
+  frame: CallFrame,
   later?: readonly Slot[],
 ): void {
   if (!run.traces) return;

@@ -3,7 +3,7 @@ import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import type { Binding, Value } from "../domain/values.ts";
-import type { Code, Label, Region, Slot, Temp } from "../ir/ir.ts";
+import type { IrFunction, Label, Block, Slot, Temp } from "../ir/ir.ts";
 import { isAssignable, regionsOf, operandsOf } from "../ir/uses.ts";
 import type { Activation } from "../memory/activation.ts";
 import { globalBinding } from "../memory/unanalysed/escape.ts";
@@ -15,8 +15,8 @@ import { mayBeUninitialised } from "../operations/snapshots.ts";
 import { noteUse } from "../memory/entryLoops.ts";
 
 /** One call of a function. */
-export interface Frame {
-  readonly code: Code;
+export interface CallFrame {
+  readonly code: IrFunction;
   readonly temps: Value[];
   readonly bindings: Map<Slot, Binding>;
   readonly targets: Map<Label, object>;
@@ -30,15 +30,15 @@ export interface Frame {
   readonly generator: Value | undefined;
 }
 
-export function targetOf({ targets }: Frame, label: Label): object {
+export function targetOf({ targets }: CallFrame, label: Label): object {
   return cached(targets, label, () => ({}));
 }
 
-export function use(run: Activation, { temps }: Frame, temp: Temp): Value {
+export function use(run: Activation, { temps }: CallFrame, temp: Temp): Value {
   return run.refine(temps[temp] ?? run.never);
 }
 
-export function bindingOf(run: Activation, frame: Frame, slot: Slot): Binding | undefined {
+export function bindingOf(run: Activation, frame: CallFrame, slot: Slot): Binding | undefined {
   const binding = slot.global === undefined ? frame.bindings.get(slot) : globalBinding(run, slot);
   const cause = slot.mutable && binding?.createdAt ? run.world.unsettled.get(binding.createdAt) : undefined;
   if (binding !== undefined && cause !== undefined && binding.escape === undefined) {
@@ -48,7 +48,7 @@ export function bindingOf(run: Activation, frame: Frame, slot: Slot): Binding | 
   return binding;
 }
 
-export function read(run: Activation, frame: Frame, slot: Slot): Value {
+export function read(run: Activation, frame: CallFrame, slot: Slot): Value {
   const binding = bindingOf(run, frame, slot);
   if (binding !== undefined) run.noteRead(binding);
   if (slot.global !== undefined && slot.mutable && run.phase !== "module") {
@@ -89,7 +89,7 @@ function sharedCell(run: Activation, slot: Slot, binding: Binding | undefined): 
   return run.phase === "handler" && binding?.settled !== true ? run.world.sharedVariables.get(slot) : undefined;
 }
 
-export function write(run: Activation, frame: Frame, slot: Slot, value: Value, initializes: boolean): void {
+export function write(run: Activation, frame: CallFrame, slot: Slot, value: Value, initializes: boolean): void {
   const binding = bindingOf(run, frame, slot);
   if (binding?.value !== undefined) binding.isReassigned = true;
   if (binding?.isCaptured === true) shareVariable(run, slot);
@@ -121,7 +121,7 @@ export function write(run: Activation, frame: Frame, slot: Slot, value: Value, i
   escape(run, [value], [], cause);
 }
 
-export function isUnused({ code, discards }: Frame, temp: Temp): boolean {
+export function isUnused({ code, discards }: CallFrame, temp: Temp): boolean {
   const usage = usesOf(code).get(temp);
   return usage === undefined || (usage === "returned" && discards);
 }
@@ -129,14 +129,14 @@ export function isUnused({ code, discards }: Frame, temp: Temp): boolean {
 /**
  * Classifies the temporaries that a function uses. A result that is only returned matters only if the caller uses it.
  */
-export const usesOf = memoise((code: Code): ReadonlyMap<Temp, "returned" | "used"> => {
+export const usesOf = memoise((code: IrFunction): ReadonlyMap<Temp, "returned" | "used"> => {
   const uses = new Map<Temp, "returned" | "used">();
   const note = (temp: Temp | undefined, how: "returned" | "used"): void => {
     if (temp !== undefined && uses.get(temp) !== "used") uses.set(temp, how);
   };
   // A block or a branch passes the use of its own result on to the results of its regions.
   const labels = new Map<Label, "returned" | "used" | undefined>([[code.label, "returned"]]);
-  const visit = ({ body, result }: Region, how: "returned" | "used" | undefined): void => {
+  const visit = ({ body, result }: Block, how: "returned" | "used" | undefined): void => {
     if (how !== undefined) note(result, how);
     for (const instruction of body.toReversed()) {
       const own = instruction.op === "br" ? labels.get(instruction.label) : "used";

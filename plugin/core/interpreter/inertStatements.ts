@@ -5,12 +5,12 @@
 import type { Span } from "../../model/span.ts";
 import { termsWithin, type Term } from "../../model/term.ts";
 import type { Value } from "../domain/values.ts";
-import type { Region } from "../ir/ir.ts";
-import type { Activation, Mark } from "../memory/activation.ts";
+import type { Block } from "../ir/ir.ts";
+import type { Activation, Checkpoint } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 
 /** Records the statement that began at a mark, if it is an `InertStatement`. */
-export function noteIfInert(run: Activation, mark: Mark, span: Span): void {
+export function noteIfInert(run: Activation, mark: Checkpoint, span: Span): void {
   if (!run.control.reachable || run.control.exits.length > mark.exits) return;
   const events = run.log.since(mark);
   if (!events.some(({ kind }) => kind === "sink" || kind === "effect")) return;
@@ -34,7 +34,7 @@ export function noteZones(run: Activation): void {
 }
 
 /** Tests for a function such as `() => log.info(this.hits)`. It has no statement, but its result reveals nothing. */
-export function onlyCallsSink({ body, result }: Region, temps: readonly Value[]): boolean {
+export function onlyCallsSink({ body, result }: Block, temps: readonly Value[]): boolean {
   const last = body.at(-1);
   const callee = last?.op === "call" && last.to === result ? temps[last.callee] : undefined;
   return (
@@ -52,7 +52,7 @@ const PASSIVE: ReadonlySet<Event["kind"]> = new Set([
 
 const STATELESS: ReadonlySet<Term["kind"]> = new Set(["literal", "payload", "configuration", "pure"]);
 
-function isContained(event: Event, { born, guard }: Mark): boolean {
+function isContained(event: Event, { born, guard }: Checkpoint): boolean {
   // In `log[this.level](this.hits)`, the method may be missing, but no logged value decides that.
   if (event.kind === "throw") {
     const { unless } = event.site;

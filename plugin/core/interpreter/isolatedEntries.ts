@@ -18,7 +18,7 @@ import type { Reason } from "../../model/reason.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { isIsolated, isOfModule, isWritten, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { pointerTo } from "../domain/types.ts";
-import { isPrimitive, single, type Data, type Local, type Value } from "../domain/values.ts";
+import { isPrimitive, single, type Data, type LocalObject, type Value } from "../domain/values.ts";
 import type { Activation, Instance, Isolation } from "../memory/activation.ts";
 import { branch, isReachable } from "../memory/branches.ts";
 import type { Action, Event } from "../memory/events.ts";
@@ -26,7 +26,7 @@ import { ownedBy } from "../memory/helpers.ts";
 import { contentsOf } from "../memory/observe.ts";
 import { detach, visitLocals } from "../memory/sharing.ts";
 import { changeUnseen, entryPartsIn, useEscaped } from "../memory/state.ts";
-import { ANY_USE, type Usage } from "../operations/arguments.ts";
+import { ANY_USE, type ResultUse } from "../operations/arguments.ts";
 import { objectsOf } from "../operations/operators.ts";
 import { attempt, withoutForeignErrors } from "./attempt.ts";
 import { heldBy } from "./instances.ts";
@@ -123,7 +123,7 @@ export function createEntry(run: Activation, operands: readonly Value[]): Data {
 }
 
 /** Runs the code of the entries among some operands, which receives the other operands. Returns its result. */
-export function useEntry(run: Activation, operands: readonly Value[], { discards }: Usage = ANY_USE): Data {
+export function useEntry(run: Activation, operands: readonly Value[], { discards }: ResultUse = ANY_USE): Data {
   const parts = partsOf(run, operands);
   const [part] = parts;
   if (part === undefined || !mayUseEntries(run)) return run.giveUp(UNSUPPORTED);
@@ -212,7 +212,7 @@ function isFunctionOfConstructor({ origin, kind, callee }: HeapObject): boolean 
   return origin === "constructor" && kind === "function" && callee?.kind === "closure";
 }
 
-function prototypesIn(run: Activation, { prototype }: Local | HeapObject): readonly HeapObject[] {
+function prototypesIn(run: Activation, { prototype }: LocalObject | HeapObject): readonly HeapObject[] {
   if (typeof prototype !== "object") return [];
   return "kind" in prototype ? objectsOf(run, prototype) : prototype.objects;
 }
@@ -220,7 +220,7 @@ function prototypesIn(run: Activation, { prototype }: Local | HeapObject): reado
 /** The allow-list of arguments. Returns the reason why an entry must not receive these objects. */
 function findRefusal(
   run: Activation,
-  locals: ReadonlySet<Local>,
+  locals: ReadonlySet<LocalObject>,
   objects: ReadonlySet<HeapObject>,
 ): Reason | undefined {
   const { instance } = run;
@@ -275,7 +275,7 @@ function keep({ heap }: Activation, object: HeapObject, part: HeapObject): void 
   if (object.kind === "map" || object.kind === "set") heap.addKeys(object, pointerTo(part));
 }
 
-function holdsFunction(run: Activation, object: Local): boolean {
+function holdsFunction(run: Activation, object: LocalObject): boolean {
   return [...contentsOf(run, { kind: "local", object }).locals].some(({ kind }) => kind === "function");
 }
 
@@ -283,14 +283,14 @@ function holdsFunction(run: Activation, object: Local): boolean {
  * The heap cannot take over an object such as `{ filter: (hit) => … }`, so its log records the entry's changes. If the
  * role changes or stores it too, the heap gets a stored function, which the next pass refuses.
  */
-function keepWithCode(run: Activation, object: Local, part: HeapObject): void {
+function keepWithCode(run: Activation, object: LocalObject, part: HeapObject): void {
   if (object.sealed === true && object.log.at(-1)?.kind === "scramble") return;
   const added = valueOf(run, part);
   run.mutate(object, { kind: "scramble", keys: added, by: added.term, ...single(added) }, []);
 }
 
 /** Executes a function that an entry has received. The entry may call it in any activation that uses its key. */
-function listen(run: Activation, callback: Value, identity: Local | HeapObject, part: HeapObject): void {
+function listen(run: Activation, callback: Value, identity: LocalObject | HeapObject, part: HeapObject): void {
   const { listeners } = run.entryUses;
   // A function may pass itself, as `doc.off("update", listener)` does.
   if (listeners.includes(identity)) return;
@@ -316,7 +316,7 @@ function listen(run: Activation, callback: Value, identity: Local | HeapObject, 
   listeners.splice(listeners.indexOf(identity), 1, undefined);
 }
 
-function spanOf(callback: Local | HeapObject): Activation["span"] | undefined {
+function spanOf(callback: LocalObject | HeapObject): Activation["span"] | undefined {
   return "creation" in callback ? callback.creation.at(-1) : undefined;
 }
 

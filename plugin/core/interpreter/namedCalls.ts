@@ -22,12 +22,12 @@ import {
   type Type,
 } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value, type Callee } from "../domain/values.ts";
-import type { Activation, Mark } from "../memory/activation.ts";
+import type { Activation, Checkpoint } from "../memory/activation.ts";
 import { mayHoldAliases } from "../memory/aliases.ts";
 import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { share, summarise } from "../memory/publish.ts";
 import { isState, primitiveOf } from "../memory/state.ts";
-import { allArguments, type Given, ANY_USE, type Usage } from "../operations/arguments.ts";
+import { allArguments, type Given, ANY_USE, type ResultUse } from "../operations/arguments.ts";
 import { noteView } from "../operations/bytes.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { mayHaveStack } from "../operations/properties.ts";
@@ -55,7 +55,7 @@ export function isImmutable(run: Activation, value: Value): boolean {
  */
 function asFunction(
   run: Activation,
-  mark: Mark,
+  mark: Checkpoint,
   result: Value,
   name: string,
   args: readonly Term[],
@@ -91,13 +91,13 @@ type Definition = Pick<Details, "means" | "failsAt" | "partialAt"> & {
 };
 
 /** Finds the first place where a call throws outside `pure`, or does more than a function of its arguments. */
-function failureIn(run: Activation, mark: Mark): Span | undefined {
+function failureIn(run: Activation, mark: Checkpoint): Span | undefined {
   const fails = (event: Event): boolean => event.kind === "throw" && event.site.isPureCall !== true;
   return run.log.since(mark).find((event) => fails(event) || !isQuiet([event], mark))?.span;
 }
 
 /** Describes a call that began at a mark, and that has assumed nothing. */
-function definitionOf(run: Activation, mark: Mark, result: Value, args: readonly Term[]): Definition {
+function definitionOf(run: Activation, mark: Checkpoint, result: Value, args: readonly Term[]): Definition {
   const isExact = run.log.since(mark).every(({ kind }) => kind !== "inexact");
   const means = isExact
     ? meaning(
@@ -128,7 +128,11 @@ function unguardedBits({ columns, terms }: Activation, term: Term): number {
 }
 
 /** Repeats a call without the guard, which may have decided any test inside it. The repetition leaves no events. */
-function withoutGuard<T>(run: Activation, args: readonly Value[], call: (args: readonly Value[], mark: Mark) => T): T {
+function withoutGuard<T>(
+  run: Activation,
+  args: readonly Value[],
+  call: (args: readonly Value[], mark: Checkpoint) => T,
+): T {
   const widened = args.map((arg) => {
     const term = isPrimitive(arg) ? run.probe(() => peek(run, arg)) : undefined;
     if (term === undefined || term.kind === "literal") return arg;
@@ -148,7 +152,7 @@ function withoutGuard<T>(run: Activation, args: readonly Value[], call: (args: r
  * exception but no endless loop. If nothing can have stopped the handler, it makes every call that the senders of its
  * own messages make.
  */
-function partialCall(run: Activation, mark: Mark, terms: readonly Term[]): Definition {
+function partialCall(run: Activation, mark: Checkpoint, terms: readonly Term[]): Definition {
   const isProtected =
     !mark.guard.facts.isEmpty ||
     run.log.events.slice(0, mark.events).some(({ kind }) => kind === "throw") ||
@@ -157,7 +161,7 @@ function partialCall(run: Activation, mark: Mark, terms: readonly Term[]): Defin
 }
 
 /** Tests whether some code, begun at a mark and at a count of endless loops, may not end. */
-function mayHang(run: Activation, mark: Mark, endless: number): boolean {
+function mayHang(run: Activation, mark: Checkpoint, endless: number): boolean {
   return run.endless > endless || run.log.since(mark).some(({ kind }) => kind === "opaque");
 }
 
@@ -224,7 +228,7 @@ export function callNamed(
   closure: Closure,
   name: string,
   args: Given,
-  usage: Usage,
+  usage: ResultUse,
 ): Value {
   const [mark, before, { endless }] = [run.mark(), run.inFunction, run];
   const isFunction = !("spread" in args) && args.every((arg) => isImmutable(run, arg));
@@ -252,7 +256,7 @@ export function callNamed(
   const compares = run.inComparator && args.length > 1;
   if (isExact && (isDecided || compares || isTransparent(peek(run, result), args, terms))) return result;
   const failsAt = failureIn(run, mark);
-  const describe = (start: Mark, value: Value, count: number): Definition => ({
+  const describe = (start: Checkpoint, value: Value, count: number): Definition => ({
     ...(run.endless > count && partialCall(run, mark, terms)),
     ...definitionOf(run, start, value, terms),
   });
@@ -299,11 +303,11 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
  */
 export function callTrusted(
   run: Activation,
-  callInner: (args: Given, usage?: Usage) => Value,
+  callInner: (args: Given, usage?: ResultUse) => Value,
   { inner, injective, result: declared, declaredAt }: Extract<Callee, { kind: "trusted" }>,
   name: string,
   args: Given,
-  usage: Usage,
+  usage: ResultUse,
 ): Value {
   const [mark, { speculates, traces, endless }] = [run.mark(), run];
   const termsOf = (): readonly Term[] =>

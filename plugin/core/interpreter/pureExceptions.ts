@@ -19,7 +19,7 @@
  */
 import type { Term } from "../../model/term.ts";
 import type { Value } from "../domain/values.ts";
-import type { Code } from "../ir/ir.ts";
+import type { IrFunction } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { closuresOf } from "../memory/unanalysed/escape.ts";
@@ -52,7 +52,7 @@ function catchesEverything(run: Activation, inner: Value, uncaught: readonly Eve
 }
 
 /** A `try` with `finally` is desugared to a block, and so does not count. */
-function isOneTry({ region }: Code): boolean {
+function isOneTry({ region }: IrFunction): boolean {
   const [only, ...others] = region.body.filter((instruction) => instruction.op === "statement");
   return others.length === 0 && only?.body.length === 1 && only.body[0]?.op === "try";
 }

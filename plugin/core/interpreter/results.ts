@@ -15,7 +15,7 @@ import { contains, type Span } from "../../model/span.ts";
 import { cellsRead, type Cell, memoise } from "../../model/term.ts";
 import { printCell, termSignature } from "../../model/printTerm.ts";
 import { holds, type Conjunct, type Guard } from "../domain/guard.ts";
-import type { Local } from "../domain/values.ts";
+import type { LocalObject } from "../domain/values.ts";
 import { iterationsOf, type Activation } from "../memory/activation.ts";
 import { operandsOf, type Event, type Sequential } from "../memory/events.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
@@ -277,7 +277,7 @@ interface Open {
   readonly children: Trace[];
   readonly events: TraceEvent[];
   readonly values: Map<Trace["span"], Extract<Event, { kind: "value" }>["facts"]>;
-  readonly mutated: Set<Local>;
+  readonly mutated: Set<LocalObject>;
 }
 
 /** Builds the tree of the first call, which is the handler. */

@@ -8,7 +8,7 @@ import type { Term } from "../../model/term.ts";
 import { isEmptyCollection, reachable } from "../domain/heap.ts";
 import { ARRAY, OBJECT } from "../domain/types.ts";
 import { bitsOf, type Value } from "../domain/values.ts";
-import type { Instruction, Label, Region, Slot, Temp } from "../ir/ir.ts";
+import type { Instruction, Label, Block, Slot, Temp } from "../ir/ir.ts";
 import { instructionsOf, regionsOf, slotsOf, operandsOf, definitionOf } from "../ir/uses.ts";
 import type { Activation, CoveredCall } from "../memory/activation.ts";
 
@@ -24,7 +24,7 @@ const SKIPPED = {
  * fields, and not the use.
  */
 export function distrustSkippedState(runs: readonly Activation[], suspects: Set<Instruction>): void {
-  const isReached = (code: Instruction | Region): boolean => runs.some(({ reached }) => reached.has(code));
+  const isReached = (code: Instruction | Block): boolean => runs.some(({ reached }) => reached.has(code));
   for (const run of runs) {
     for (const call of run.calls) {
       const skipped = skippedUses(call, isReached);
@@ -37,7 +37,7 @@ export function distrustSkippedState(runs: readonly Activation[], suspects: Set<
   }
 }
 
-type IsReached = (code: Instruction | Region) => boolean;
+type IsReached = (code: Instruction | Block) => boolean;
 
 /** Lists the unreached instructions that use the role itself, except to read a setting or a set of peers. */
 function skippedUses({ run, code, bindings }: CoveredCall, isReached: IsReached): ReadonlySet<Instruction> {
@@ -74,7 +74,7 @@ function skippedUses({ run, code, bindings }: CoveredCall, isReached: IsReached)
 function possibleCode(call: CoveredCall, isReached: IsReached): readonly Instruction[] {
   const computed = computedIn(call);
   const [found, targets]: [Instruction[], Set<Label>] = [[], new Set()];
-  const completes = ({ body }: Region): boolean => body.every(visit);
+  const completes = ({ body }: Block): boolean => body.every(visit);
   function visit(one: Instruction): boolean {
     found.push(one);
     if (one.op === "br") targets.add(one.label);

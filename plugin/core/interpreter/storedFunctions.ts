@@ -10,7 +10,7 @@ import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { isWritten, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, isEmpty, loaded, NOTHING, primitive, UNDEFINED, type Type } from "../domain/types.ts";
-import { isPrimitive, type Local, type Value } from "../domain/values.ts";
+import { isPrimitive, type LocalObject, type Value } from "../domain/values.ts";
 import { LIBRARY_FILE, type Instruction } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import type { StoredFunction } from "../memory/events.ts";
@@ -19,7 +19,7 @@ import { ownedBy } from "../memory/helpers.ts";
 import { partsOf } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
 import { held, visitLocals } from "../memory/sharing.ts";
-import { allArguments, type Given, type Usage } from "../operations/arguments.ts";
+import { allArguments, type Given, type ResultUse } from "../operations/arguments.ts";
 import { unanalysed, objectsOf } from "../operations/operators.ts";
 import { attempt } from "./attempt.ts";
 import { heldBy } from "./instances.ts";
@@ -40,7 +40,7 @@ const POSITIONS = Array.from({ length: MAX_ARGUMENTS }, (_, i) => String(i));
  */
 const OFFERED = "offered";
 
-export function callStored(run: Activation, cell: HeapObject, args: Given, { discards }: Usage): Value {
+export function callStored(run: Activation, cell: HeapObject, args: Given, { discards }: ResultUse): Value {
   if ("spread" in args || args.length > MAX_ARGUMENTS)
     return unanalysed(run, "a stored function with so many arguments", allArguments(args));
   run.inexact({ kind: "stored-call", what: "a call of a stored function" });
@@ -66,7 +66,7 @@ export function callStored(run: Activation, cell: HeapObject, args: Given, { dis
 export function runStoredFunctions(run: Activation, fields: readonly Field[]): void {
   const { guard, reachable, exits } = run.control;
   const { callString } = run.context;
-  const done = new Map<Local, { readonly span: Span; readonly cell: HeapObject }>();
+  const done = new Map<LocalObject, { readonly span: Span; readonly cell: HeapObject }>();
   for (const event of run.log.events) {
     if (event.kind !== "continues" || event.stored === undefined || done.has(event.stored.object)) continue;
     const { object, cell } = event.stored;
@@ -150,7 +150,7 @@ function isSteady({ instance }: Activation, { objects }: Type, hasCells: boolean
   return ownedBy(instance, objects).every((object) => !isWritten(object) || isCell(object));
 }
 
-function capturesState(run: Activation, start: Local): boolean {
+function capturesState(run: Activation, start: LocalObject): boolean {
   let isFound = false;
   const check = (value: Value | undefined): void => {
     for (const leaf of value === undefined ? [] : leavesOf(run.terms, value))
@@ -209,7 +209,7 @@ function heapObjectsOf({ terms }: Activation, value: Value): readonly HeapObject
   return leavesOf(terms, value).flatMap((leaf) => (leaf.kind === "data" ? leaf.objects : []));
 }
 
-function noteFunction(run: Activation, object: Local, kept?: readonly HeapObject[]): void {
+function noteFunction(run: Activation, object: LocalObject, kept?: readonly HeapObject[]): void {
   // The code of a bound function is that of the library.
   const span = object.closure?.code().span ?? run.span;
   noteCaptures(

@@ -9,12 +9,12 @@ import { dependsOnAnything, termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf, referentsOf } from "../domain/choices.ts";
 import { beyond } from "../domain/guard.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
-import { isPrimitive, type Local, type Value } from "../domain/values.ts";
+import { isPrimitive, type LocalObject, type Value } from "../domain/values.ts";
 import type { Instruction, Temp } from "../ir/ir.ts";
 import { operandsOf } from "../ir/uses.ts";
-import type { Primitive } from "../library/row.ts";
+import type { Intrinsic } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
-import type { Activation, Mark } from "../memory/activation.ts";
+import type { Activation, Checkpoint } from "../memory/activation.ts";
 import type { Exit } from "../memory/control.ts";
 import { subjectsOf, type Event } from "../memory/events.ts";
 import { lookup, nameOf } from "../memory/locals.ts";
@@ -87,7 +87,7 @@ export function supervise<T extends Value | undefined>(
 }
 
 /** These yield the same thing in every process, whatever they receive. */
-const WRAPPERS: ReadonlySet<Primitive> = new Set(["sink", "pure", "injective", "inert", "decorate", "metadata"]);
+const WRAPPERS: ReadonlySet<Intrinsic> = new Set(["sink", "pure", "injective", "inert", "decorate", "metadata"]);
 
 /** Lists the operands that must be known for an instruction to be a mere move. Returns undefined if it never is one. */
 function decidingOperands(
@@ -95,7 +95,7 @@ function decidingOperands(
   instruction: Instruction,
   valueOf: (temp: Temp) => Value,
 ): readonly Temp[] | undefined {
-  const isAll = (temp: Temp, test: (object: Local | HeapObject) => boolean): boolean =>
+  const isAll = (temp: Temp, test: (object: LocalObject | HeapObject) => boolean): boolean =>
     referentsOf(run.terms, valueOf(temp)).every(test);
   if (MOVES.has(instruction.op)) return [];
   if (instruction.op === "if") return [instruction.test];
@@ -104,12 +104,12 @@ function decidingOperands(
     return isAll(instruction.object, isRecord) ? [instruction.object, instruction.key] : undefined;
   if (instruction.op !== "call" && instruction.op !== "construct") return undefined;
   const list = "spread" in instruction.args ? [instruction.args.spread] : [];
-  const passes = (callee: Local | HeapObject): boolean => passesArguments(callee, instruction.op === "construct");
+  const passes = (callee: LocalObject | HeapObject): boolean => passesArguments(callee, instruction.op === "construct");
   return isAll(instruction.callee, passes) ? [instruction.callee, ...list] : undefined;
 }
 
 /** A property of such an object holds its value, and affects no other one. */
-function isRecord({ kind }: Pick<Local, "kind">): boolean {
+function isRecord({ kind }: Pick<LocalObject, "kind">): boolean {
   return kind === "record" || kind === "function";
 }
 
@@ -121,7 +121,7 @@ const MOVES: ReadonlySet<Instruction["op"]> = new Set([
 /**
  * Tests for the author's synchronous functions, whose instructions are supervised one by one, and for Riven's wrappers.
  */
-function passesArguments(object: Local | HeapObject, constructs: boolean): boolean {
+function passesArguments(object: LocalObject | HeapObject, constructs: boolean): boolean {
   const callee = "log" in object ? undefined : object.callee;
   if (callee?.kind === "library") {
     const row = constructs ? findRow(`new ${callee.name}`) : callee.row;
@@ -184,7 +184,7 @@ function distrusted(run: Activation, value: Value, unknowns: readonly Term[]): V
   return run.choose(term, value, run.foreign(causeOf(run, unknowns)));
 }
 
-function distrustChanges(run: Activation, mark: Mark, unknowns: readonly Term[]): void {
+function distrustChanges(run: Activation, mark: Checkpoint, unknowns: readonly Term[]): void {
   const done = new Set<object>();
   for (const event of run.log.since(mark)) {
     const timer = event.kind === "continues" ? event.timer : undefined;
@@ -206,7 +206,7 @@ function distrustChanges(run: Activation, mark: Mark, unknowns: readonly Term[])
 }
 
 /** Tests whether a record has had a property from the start, so that a write to it changes nothing but its value. */
-function hasAlways({ kind, log }: Local, name: string | undefined): boolean {
+function hasAlways({ kind, log }: LocalObject, name: string | undefined): boolean {
   const first = log.find((entry) => entry.kind === "put" && nameOf(entry.key) === name);
   const onlyGrows = log.every((entry) => entry.kind === "put" || entry.kind === "spread");
   return isRecord({ kind }) && name !== undefined && first?.conjuncts.length === 0 && onlyGrows;

@@ -1,7 +1,7 @@
 /** Finds what a function does to the variables around it, as far as its text spells that out. */
 import type { Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
-import type { Code, Instruction, Slot, Temp } from "./ir.ts";
+import type { IrFunction, Instruction, Slot, Temp } from "./ir.ts";
 import { instructionsOf } from "./uses.ts";
 
 /** A variable followed by property names, such as `LIMITS.plans[i]`. Undefined stands for a computed name. */
@@ -30,7 +30,7 @@ type Definitions = ReadonlyMap<Temp | undefined, Instruction>;
  * Lists the uses in a function and in those that it creates. It follows no call, so it misses a write in
  * `raise(TABLE)`.
  */
-export const directUses = memoise((code: Code): readonly DirectUse[] => {
+export const directUses = memoise((code: IrFunction): readonly DirectUse[] => {
   const instructions = instructionsOf(code.region);
   const definitions = definitionsIn(instructions);
   return [
@@ -54,7 +54,7 @@ function definitionsIn(instructions: readonly Instruction[]): Definitions {
   return definitions;
 }
 
-function usesBy(instruction: Instruction, code: Code, definitions: Definitions): readonly DirectUse[] {
+function usesBy(instruction: Instruction, code: IrFunction, definitions: Definitions): readonly DirectUse[] {
   const { span } = instruction;
   const uses = (kind: DirectUse["kind"], temp: Temp | undefined, method?: string): readonly DirectUse[] =>
     pathsOf(temp, definitions).map((path) => ({ ...path, kind, method, span }));

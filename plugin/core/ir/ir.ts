@@ -44,7 +44,7 @@ export type BinaryOperator =
   | ("===" | "!==" | "==" | "!=" | "<" | ">" | "<=" | ">=" | "instanceof");
 
 /** A sequence of instructions. If control reaches its end, its value is `result`, or undefined without one. */
-export interface Region {
+export interface Block {
   readonly body: readonly Instruction[];
   readonly result?: Temp;
 }
@@ -85,7 +85,7 @@ type Computation =
    */
   | { readonly op: "library"; readonly to: Temp; readonly name: string }
   /** Captures the current bindings. The function is desugared on demand, once. */
-  | { readonly op: "closure"; readonly to: Temp; readonly code: () => Code };
+  | { readonly op: "closure"; readonly to: Temp; readonly code: () => IrFunction };
 
 type Memory =
   /** `{}` or `[]`. A record's prototype defaults to `Object.prototype`. */
@@ -199,7 +199,7 @@ type Call =
 
 type Control =
   /** A `br` to the label ends the block, with the value of the `br`. */
-  | { readonly op: "block"; readonly to: Temp; readonly label: Label; readonly region: Region }
+  | { readonly op: "block"; readonly to: Temp; readonly label: Label; readonly region: Block }
   /**
    * Runs `then` if `test` is truthy. `span` is that of the condition. `ofLoop` marks the condition of a `while`, `do`
    * or `for`, whose `then` is empty and whose `otherwise` leaves the loop.
@@ -208,15 +208,15 @@ type Control =
       readonly op: "if";
       readonly to: Temp;
       readonly test: Temp;
-      readonly then: Region;
-      readonly otherwise: Region;
+      readonly then: Block;
+      readonly otherwise: Block;
       readonly ofLoop?: true;
     }
   /**
    * Repeats its region until a `br` leaves it. A `br` to its own label starts the next iteration. `terminates` is set
    * if the loop provably counts to a bound.
    */
-  | { readonly op: "loop"; readonly label: Label; readonly region: Region; readonly terminates: boolean }
+  | { readonly op: "loop"; readonly label: Label; readonly region: Block; readonly terminates: boolean }
   /**
    * `for (item of iterable)`. `span` is that of the iterated expression. A `br` to the label starts the next iteration.
    */
@@ -225,12 +225,12 @@ type Control =
       readonly label: Label;
       readonly iterable: Temp;
       readonly item: Temp;
-      readonly region: Region;
+      readonly region: Block;
     }
   /** Leaves the regions up to the label. `span` is that of the `return`, `break` or `continue`. */
   | { readonly op: "br"; readonly label: Label; readonly value?: Temp }
   /** Runs `handler` if `region` throws, with the exception in `caught`. `finally` is desugared. */
-  | { readonly op: "try"; readonly region: Region; readonly caught: Temp; readonly handler: Region }
+  | { readonly op: "try"; readonly region: Block; readonly caught: Temp; readonly handler: Block }
   | { readonly op: "throw"; readonly value: Temp }
   /**
    * Delimits a source statement, which is the unit of slicing. It is not a scope: its temporaries stay visible. `uses`
@@ -248,7 +248,7 @@ type Control =
  * A function. A call copies the captured bindings, declares and initialises the slots below, and runs `region`. A `br`
  * to `label` returns. Defaults and patterns of parameters are instructions in the region.
  */
-export interface Code {
+export interface IrFunction {
   /** For diagnostics. */
   readonly name: string;
   readonly span: Span;
@@ -265,17 +265,17 @@ export interface Code {
   /** Receives the remaining arguments as a fresh array. */
   readonly rest?: Slot;
   readonly label: Label;
-  readonly region: Region;
+  readonly region: Block;
   /** The variables, global ones included, that occur anywhere in the function and are declared outside it. */
   readonly mentions: readonly Slot[];
 }
 
 /** A whole program. */
-export interface Program {
+export interface IrProgram {
   /** The top-level code of each module, in the order of evaluation. Global slots need no `declare`. */
-  readonly modules: readonly Code[];
+  readonly modules: readonly IrFunction[];
   /** Returns the model of a library member whose row has the class `model`. */
-  readonly model: (name: string) => Code;
+  readonly model: (name: string) => IrFunction;
 }
 
 /** The name in the library of any variable of the environment. */

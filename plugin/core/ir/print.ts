@@ -1,18 +1,21 @@
 /** Prints the IR for contributors. `%3` is a temporary, `L1` is a label, and any other name is a slot. */
 import { printReason } from "../../model/reason.ts";
-import type { Arguments, Code, Constant, Instruction, Region, Temp } from "./ir.ts";
+import type { Arguments, IrFunction, Constant, Instruction, Block, Temp } from "./ir.ts";
 
 /** Prints a function, with the functions that it creates. */
-export function printCode(code: Code): string {
+export function printCode(code: IrFunction): string {
   return codeLines(code, "").join("\n");
 }
 
-function codeLines({ isAsync, kind, name, parameters, rest, label, region }: Code, prefix: string): readonly string[] {
+function codeLines(
+  { isAsync, kind, name, parameters, rest, label, region }: IrFunction,
+  prefix: string,
+): readonly string[] {
   const names = [...parameters.map((slot) => slot.name), ...(rest === undefined ? [] : [`...${rest.name}`])];
   return regionLines(`${prefix}${isAsync ? "async " : ""}${kind} ${name}(${names.join(", ")}) L${label}`, region);
 }
 
-function regionLines(head: string, { body, result }: Region): readonly string[] {
+function regionLines(head: string, { body, result }: Block): readonly string[] {
   const lines = [...body.flatMap(instructionLines), ...(result === undefined ? [] : [`result %${result}`])];
   return [`${head}:`, ...lines.map((line) => `  ${line}`)];
 }

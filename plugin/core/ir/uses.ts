@@ -2,28 +2,30 @@
 import { memoise } from "../../model/term.ts";
 import {
   PRIVATE_MEMBER,
-  type Code,
+  type IrFunction,
   type Instruction,
-  type Region,
+  type Block,
   type Slot,
   type Temp,
   type Arguments,
 } from "./ir.ts";
 
-export function regionsOf(instruction: Instruction): readonly Region[] {
+export function regionsOf(instruction: Instruction): readonly Block[] {
   if (instruction.op === "if") return [instruction.then, instruction.otherwise];
   if (instruction.op === "try") return [instruction.handler, instruction.region];
   return instruction.op === "statement" ? [instruction] : "region" in instruction ? [instruction.region] : [];
 }
 
-export const instructionsOf = memoise(({ body }: Region): readonly Instruction[] =>
+export const instructionsOf = memoise(({ body }: Block): readonly Instruction[] =>
   body.flatMap((one) => [one, ...regionsOf(one).flatMap((region) => instructionsOf(region))]),
 );
 
-export const hasTry = memoise(({ region }: Code): boolean => instructionsOf(region).some(({ op }) => op === "try"));
+export const hasTry = memoise(({ region }: IrFunction): boolean =>
+  instructionsOf(region).some(({ op }) => op === "try"),
+);
 
 /** Lists the members of the library that a region names, also in its functions. */
-export function librariesOf(region: Region): readonly string[] {
+export function librariesOf(region: Block): readonly string[] {
   return instructionsOf(region).flatMap((one) => {
     if (one.op === "closure") return librariesOf(one.code().region);
     return one.op === "library" ? [one.name] : one.op === "opaque" ? (one.libraries ?? []) : [];
@@ -31,7 +33,7 @@ export function librariesOf(region: Region): readonly string[] {
 }
 
 /** Lists the constructs without a translation in a function, and in those that it creates. */
-export function untranslatedUses({ region }: Code): readonly Extract<Instruction, { readonly op: "opaque" }>[] {
+export function untranslatedUses({ region }: IrFunction): readonly Extract<Instruction, { readonly op: "opaque" }>[] {
   return instructionsOf(region).flatMap((instruction) => {
     if (instruction.op === "closure") return untranslatedUses(instruction.code());
     return instruction.op === "opaque" ? [instruction] : [];
@@ -45,9 +47,9 @@ export function slotsOf(instruction: Instruction): readonly Slot[] {
 }
 
 /** Lists, for each statement that may end a function, the variables that the statements after it in its block use. */
-export const usesAfterExits = memoise((code: Code): ReadonlyMap<Instruction, readonly Slot[]> => {
+export const usesAfterExits = memoise((code: IrFunction): ReadonlyMap<Instruction, readonly Slot[]> => {
   const found = new Map<Instruction, readonly Slot[]>();
-  const exits = ({ body }: Region): boolean => {
+  const exits = ({ body }: Block): boolean => {
     const later = new Set<Slot>();
     return body.reduceRight((any, one) => {
       const isExit = one.op === "throw" || (one.op === "br" && one.label === code.label);
@@ -70,7 +72,7 @@ export function isAssignable({ mutable, isProperty }: Slot): boolean {
  * Lists the variables whose classes a function, or one that it creates, instantiates with `new`. Undefined stands for a
  * computed class. The classes of the library are omitted.
  */
-export function constructedBy(code: Code): readonly (Slot | undefined)[] {
+export function constructedBy(code: IrFunction): readonly (Slot | undefined)[] {
   const all = instructionsOf(code.region);
   const sourceOf = (temp: Temp): readonly (Slot | undefined)[] => {
     const source = definitionOf(all, temp);
@@ -85,7 +87,7 @@ export function constructedBy(code: Code): readonly (Slot | undefined)[] {
 }
 
 /** Tests whether a function, or one that it creates, may assign a `#` member. */
-export function mayAssignPrivate({ region }: Code): boolean {
+export function mayAssignPrivate({ region }: IrFunction): boolean {
   const all = instructionsOf(region);
   return all.some((instruction) => {
     if (instruction.op === "closure") return mayAssignPrivate(instruction.code());
@@ -100,14 +102,14 @@ export function definitionOf(all: readonly Instruction[], temp: Temp): Instructi
 }
 
 /** Tests whether a function, or an arrow function inside it, uses its own `this`. */
-export function usesReceiver({ self, region }: Code): boolean {
+export function usesReceiver({ self, region }: IrFunction): boolean {
   return self !== undefined && instructionsOf(region).some((one) => slotsOf(one).includes(self));
 }
 
 /** Describes a function whose one statement returns a literal, a variable or a chain of named properties. */
 export function returnedPath({
   region,
-}: Code): { readonly slot?: Slot; readonly keys: readonly unknown[] } | undefined {
+}: IrFunction): { readonly slot?: Slot; readonly keys: readonly unknown[] } | undefined {
   const all = instructionsOf(region).filter(({ op }) => op !== "statement");
   const keys: unknown[] = [];
   const last = all.at(-1);

@@ -1,7 +1,7 @@
 /** Checks the invariants of the IR that the analysis relies on. */
 import { operandsOf } from "./uses.ts";
 import { printPlace, type Span } from "../../model/span.ts";
-import type { Code, Instruction, Label, Region, Slot, Temp } from "./ir.ts";
+import type { IrFunction, Instruction, Label, Block, Slot, Temp } from "./ir.ts";
 
 /** What is visible at a point of a function. */
 interface Scope {
@@ -11,7 +11,7 @@ interface Scope {
 }
 
 /** Returns a message for each violation in a function and in the functions that it creates. */
-export function verify(code: Code): readonly string[] {
+export function verify(code: IrFunction): readonly string[] {
   const problems: string[] = [];
   const report = (span: Span, problem: string): void => void problems.push(`${printPlace(span)}: ${problem}`);
   const [assigned, labelled] = [new Set<Temp>(), new Set<Label>([code.label])];
@@ -27,7 +27,7 @@ export function verify(code: Code): readonly string[] {
     if (temp !== undefined && !scope.temps.has(temp)) report(span, `the temporary ${String(temp)} is not defined`);
   }
 
-  function enter(span: Span, region: Region, outer: Scope, label?: Label, temp?: Temp): void {
+  function enter(span: Span, region: Block, outer: Scope, label?: Label, temp?: Temp): void {
     const labels = label === undefined ? outer.labels : [...outer.labels, label];
     const scope = { temps: new Set(outer.temps), slots: new Set(outer.slots), labels };
     if (label !== undefined && labelled.has(label)) report(span, `the label ${String(label)} is not unique`);

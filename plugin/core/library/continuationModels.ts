@@ -3,13 +3,13 @@
  * call the same callbacks with the same values, but `$either` leaves the time and the order open. Only summaries use
  * them.
  */
-import { rows, type Entries } from "./pureRows.ts";
+import { rows, type NamedRows } from "./pureRows.ts";
 import type { Row } from "./row.ts";
 
 const MODEL: Row = { class: "model" };
 const TIMERS = "setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate";
 
-export const CONTINUATION_ROWS: Entries = [
+export const CONTINUATION_ROWS: NamedRows = [
   ...rows("", "Promise timers# timers/promises#", { class: "namespace" }),
   ...rows("", "$deferred Promise.withResolvers", { class: "continuation", primitive: "deferred" }),
   ...rows("", "$either", { class: "continuation", primitive: "either" }),

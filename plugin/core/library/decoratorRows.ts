@@ -1,5 +1,5 @@
 /** The decorators of packages that only record metadata, and so leave a class and its instances as they are. */
-import { rows, type Entries } from "./pureRows.ts";
+import { rows, type NamedRows } from "./pureRows.ts";
 import type { Row } from "./row.ts";
 
 /** Stands for every such decorator, and for what it returns. */
@@ -51,7 +51,7 @@ export const STORES_METADATA: ReadonlySet<string> = new Set([
   "@nestjs/common#SetMetadata",
 ]);
 
-export const DECORATOR_ROWS: Entries = [
+export const DECORATOR_ROWS: NamedRows = [
   ...rows("", "$decorate", { class: "memory", primitive: "decorate" }),
   ...rows("", `${INERT_DECORATOR} riven#inert Reflect.defineMetadata Reflect.metadata`, METADATA),
   ...rows("@nestjs/common#", `${NEST_DECORATORS} applyDecorators`, METADATA),

@@ -3,7 +3,7 @@
  * accepted.
  */
 import { anything, primitive, takesAll } from "./operands.ts";
-import { pure, rows, type Entries } from "./pureRows.ts";
+import { pure, rows, type NamedRows } from "./pureRows.ts";
 
 /** The class of all these exceptions. The analysis recognises the errors of the library by this ending. */
 const CLASS = "NestHttpError";
@@ -12,7 +12,7 @@ const EXCEPTIONS = `BadGateway BadRequest Conflict Forbidden GatewayTimeout Gone
   NotAcceptable NotFound NotImplemented PayloadTooLarge PreconditionFailed RequestTimeout ServiceUnavailable Unauthorized
   UnprocessableEntity UnsupportedMediaType Http`.replaceAll(/\w+/g, "$&Exception");
 
-export const NEST_ROWS: Entries = [
+export const NEST_ROWS: NamedRows = [
   ...rows("@nestjs/common#", EXCEPTIONS, { class: "namespace" }),
   ...rows(
     "new @nestjs/common#",

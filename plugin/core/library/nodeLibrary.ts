@@ -12,8 +12,8 @@ import {
   primitive,
   takes,
 } from "./operands.ts";
-import { pure, rows, type Entries } from "./pureRows.ts";
-import type { DigestRow, Operand, PureRow, Test } from "./row.ts";
+import { pure, rows, type NamedRows } from "./pureRows.ts";
+import type { DigestRow, CallOperand, PureRow, CallTest } from "./row.ts";
 
 const bytes = is("bytes", "Buffer");
 const buffer = is("Buffer");
@@ -31,7 +31,7 @@ const NUMBER_FORMATS = ["Int", "UInt", "Uint"]
   .concat("FloatLE", "FloatBE", "DoubleLE", "DoubleBE");
 const BIGINT_FORMATS = ["Int", "UInt", "Uint"].flatMap((kind) => [`Big${kind}64LE`, `Big${kind}64BE`]);
 
-const BUFFERS: Entries = [
+const BUFFERS: NamedRows = [
   ...rows("", "Buffer buffer#", { class: "namespace" }),
   ...rows(
     "Buffer.",
@@ -70,9 +70,9 @@ const BUFFERS: Entries = [
 ];
 
 const algorithm = oneOf("md5", "sha1", "sha224", "sha256", "sha384", "sha512", "sha3-256", "sha3-512");
-const open = ({ isOpen }: Operand): boolean => isOpen === true;
+const open = ({ isOpen }: CallOperand): boolean => isOpen === true;
 /** An unknown encoding is ignored, and then the result is a buffer. */
-const digest = (total: Test, at = 0): PureRow =>
+const digest = (total: CallTest, at = 0): PureRow =>
   pure(["string", "buffer"], total, {
     narrow: (_, args) => {
       const given = args?.[at];
@@ -83,7 +83,7 @@ const digest = (total: Test, at = 0): PureRow =>
 const step = (kind: DigestRow["step"], call: PureRow): DigestRow => ({ class: "digest", step: kind, call });
 const KEY = { instance: "KeyObject" };
 
-const CRYPTO: Entries = [
+const CRYPTO: NamedRows = [
   ["crypto#createHash", step("start", pure({ instance: "Hash" }, takes(anything, algorithm, absent)))],
   ["crypto#createHmac", step("start", pure({ instance: "Hmac" }, takes(anything, algorithm, data, absent)))],
   ["crypto#createVerify", step("start", pure({ instance: "Verify" }))],
@@ -106,7 +106,7 @@ const CRYPTO: Entries = [
  * The hidden properties of a typed array are its offset and its whole buffer, which may be a pool that the process
  * shares.
  */
-const hasNoTypedArray: Test = (_, args) =>
+const hasNoTypedArray: CallTest = (_, args) =>
   args?.every(({ types, contents = [] }) =>
     [...types, ...contents].every((type) => type !== "bytes" && type !== "Buffer" && !type.endsWith("Array")),
   ) === true;
@@ -118,13 +118,13 @@ const hasNoHiddenFormat = takes(
 );
 
 /** @param hidesProperties Holds if the call prints only enumerable properties. */
-const printing = (hidesProperties: Test, total?: Test): PureRow =>
+const printing = (hidesProperties: CallTest, total?: CallTest): PureRow =>
   pure("string", total, {
     seesCycles: true,
     applies: (...call) => hasNoError(...call) && (hidesProperties(...call) || hasNoTypedArray(...call)),
   });
 
-const UTIL: Entries = [
+const UTIL: NamedRows = [
   ...rows("", "util#", { class: "namespace" }),
   ...rows("util#", "inspect", printing(hasNoOptions, takes(anything, primitive, absent, absent, absent))),
   ...rows("util#", "format", printing(hasNoHiddenFormat)),
@@ -189,10 +189,10 @@ const nodeModels = {
 };
 `;
 
-export const ASSERT_ROWS: Entries = [
+export const ASSERT_ROWS: NamedRows = [
   ...ASSERT_MODULES.flatMap((module) => rows(module, " ok fail", { class: "model" })),
   ...COMPARISONS.flatMap(([name]) => rows("", name, { class: "model" })),
   ...rows("$", "assertionError", { class: "model" }),
 ];
 
-export const NODE_ROWS: Entries = [...BUFFERS, ...CRYPTO, ...UTIL, ...ASSERT_ROWS];
+export const NODE_ROWS: NamedRows = [...BUFFERS, ...CRYPTO, ...UTIL, ...ASSERT_ROWS];

@@ -1,41 +1,42 @@
 /** The conditions on operands from which the table builds its tests. Each is an allow-list of types. */
-import type { Operand, Test } from "./row.ts";
+import type { CallOperand, CallTest } from "./row.ts";
 
-export type Condition = (operand: Operand) => boolean;
+export type OperandTest = (operand: CallOperand) => boolean;
 
 /** The types whose conversion to a number cannot throw. */
 export const NUMERIC_TYPES = ["string", "number", "boolean", "undefined", "null"];
 /** The types whose conversion to a string cannot throw. */
 export const PRIMITIVE_TYPES = [...NUMERIC_TYPES, "bigint"];
 
-const MISSING: Operand = { types: new Set(["undefined"]), constant: { value: undefined } };
+const MISSING: CallOperand = { types: new Set(["undefined"]), constant: { value: undefined } };
 
-export const anything: Condition = () => true;
+export const anything: OperandTest = () => true;
 export const absent = is("undefined");
 export const numeric = is(...NUMERIC_TYPES);
 export const primitive = is(...PRIMITIVE_TYPES);
-export const globalRegExp: Condition = (operand) => is("regexp")(operand) && operand.flags?.includes("g") === true;
+export const globalRegExp: OperandTest = (operand) => is("regexp")(operand) && operand.flags?.includes("g") === true;
 
 /** The stack of an error names the generated files. */
-export const hasNoError: Test = (_, args) => args?.every(({ contents }) => contents?.has("stack") === false) === true;
+export const hasNoError: CallTest = (_, args) =>
+  args?.every(({ contents }) => contents?.has("stack") === false) === true;
 
-export function is(...types: readonly string[]): Condition {
+export function is(...types: readonly string[]): OperandTest {
   return (operand) => [...operand.types].every((type) => types.includes(type));
 }
 
-export function either(...conditions: readonly Condition[]): Condition {
+export function either(...conditions: readonly OperandTest[]): OperandTest {
   return (operand) => conditions.some((condition) => condition(operand));
 }
 
 /** Holds if the operand has one of the `outer` types, and everything inside it has one of the `inner` types. */
-export function holding(outer: readonly string[], inner: readonly string[]): Condition {
+export function holding(outer: readonly string[], inner: readonly string[]): OperandTest {
   return (operand) =>
     is(...outer)(operand) &&
     (primitive(operand) || (operand.contents !== undefined && is(...inner)({ types: operand.contents })));
 }
 
 /** Holds for a constant integer from `least` to `most`, inclusive. */
-export function between(least: number, most: number): Condition {
+export function between(least: number, most: number): OperandTest {
   return ({ constant }) =>
     typeof constant?.value === "number" &&
     Number.isInteger(constant.value) &&
@@ -43,12 +44,12 @@ export function between(least: number, most: number): Condition {
     constant.value <= most;
 }
 
-export function oneOf(...values: readonly string[]): Condition {
+export function oneOf(...values: readonly string[]): OperandTest {
   return ({ constant }) => typeof constant?.value === "string" && values.includes(constant.value);
 }
 
 /** Tests the receiver and the leading arguments. The member must ignore any further argument. */
-export function takes(self: Condition, ...parameters: readonly Condition[]): Test {
+export function takes(self: OperandTest, ...parameters: readonly OperandTest[]): CallTest {
   return (receiver, args, each) =>
     self(receiver) &&
     parameters.every((condition, i) =>
@@ -59,7 +60,7 @@ export function takes(self: Condition, ...parameters: readonly Condition[]): Tes
 }
 
 /** Tests the receiver and every argument. */
-export function takesAll(self: Condition, condition: Condition): Test {
+export function takesAll(self: OperandTest, condition: OperandTest): CallTest {
   return (receiver, args, each) =>
     self(receiver) && (args === undefined ? each !== undefined && condition(each) : args.every(condition));
 }

@@ -16,24 +16,24 @@ import {
   PRIMITIVE_TYPES,
   takes,
   takesAll,
-  type Condition,
+  type OperandTest,
 } from "./operands.ts";
-import type { Operand, PureRow, Result, Row, Test } from "./row.ts";
+import type { CallOperand, PureRow, CallResult, Row, CallTest } from "./row.ts";
 
-export type Entries = readonly (readonly [string, Row])[];
+export type NamedRows = readonly (readonly [string, Row])[];
 
 /** Gives one row to several members. `names` is separated by white space, and `prefix` precedes each name. */
-export function rows(prefix: string, names: string, row: Row): Entries {
+export function rows(prefix: string, names: string, row: Row): NamedRows {
   return names.split(/\s+/).map((name) => [prefix + name, row]);
 }
 
 type Details = Omit<PureRow, "class" | "result" | "total">;
 
-export function pure(result: Result | readonly Result[], total?: Test, details: Details = {}): PureRow {
+export function pure(result: CallResult | readonly CallResult[], total?: CallTest, details: Details = {}): PureRow {
   return { class: "pure", result: [result].flat(), ...(total && { total }), ...details };
 }
 
-const always: Test = () => true;
+const always: CallTest = () => true;
 const string = is("string");
 const regexp = is("regexp");
 const pattern = is(...PRIMITIVE_TYPES, "regexp");
@@ -43,17 +43,17 @@ const smallLength = between(0, 2 ** 20);
 export const ENGLISH: readonly string[] = ["en", "en-US"];
 const english = oneOf(...ENGLISH);
 const unless =
-  (test: Test): Test =>
+  (test: CallTest): CallTest =>
   (...call) =>
     !test(...call);
-const withoutOptions = (self: Condition): Test => takes(self, either(absent, english), absent);
-const getter = (result: Result): PureRow => pure(result, always, { getter: true });
+const withoutOptions = (self: OperandTest): CallTest => takes(self, either(absent, english), absent);
+const getter = (result: CallResult): PureRow => pure(result, always, { getter: true });
 
 const FLAGS = ["", "g", "i", "m", "s", "u", "gi", "ig", "gm", "gu", "iu"];
 const EXPRESSIONS = FLAGS.map((flags) => ({ instance: "regexp", flags }));
 
 const STRING = "String.prototype.";
-const STRINGS: Entries = [
+const STRINGS: NamedRows = [
   ...rows("", "String", pure("string", takes(anything, primitive))),
   ...rows("String.", "fromCharCode", pure("string", takesAll(anything, numeric))),
   ...rows("String.", "fromCodePoint", pure("string", takesAll(anything, between(0, 0x10ffff)))),
@@ -139,14 +139,14 @@ const STRINGS: Entries = [
   ),
 ];
 
-function hasNoGroup(operand: Operand): boolean {
+function hasNoGroup(operand: CallOperand): boolean {
   return operand.pattern?.includes("(") === false;
 }
 
 const number = is("number");
 const bigint = is("bigint");
 const radix = either(absent, between(2, 36));
-const NUMBERS: Entries = [
+const NUMBERS: NamedRows = [
   ...rows("", "Number parseFloat Number.parseFloat", pure("number", takes(anything, primitive), { isUniversal: true })),
   ...rows("", "parseInt Number.parseInt", pure("number", takes(anything, primitive, numeric))),
   ...rows("", "isNaN isFinite", pure("boolean", takes(anything, numeric), { isUniversal: true })),
@@ -191,9 +191,9 @@ const DESCRIBED_TYPES: ReadonlySet<string> = new Set([
   "bytes",
   "isolated",
 ]);
-const PRIMITIVES: readonly Result[] = ["string", "number", "bigint", "boolean", "undefined", "null"];
+const PRIMITIVES: readonly CallResult[] = ["string", "number", "bigint", "boolean", "undefined", "null"];
 const array = is("array");
-const DATA: Entries = [
+const DATA: NamedRows = [
   ...rows(
     "JSON.",
     "parse",
@@ -252,12 +252,12 @@ const DATA: Entries = [
 ];
 
 /** Describes a fresh typed array of a class. */
-export function typedResult(name: string): Result {
+export function typedResult(name: string): CallResult {
   return name === "Uint8Array" ? "bytes" : { instance: name, indexed: holdsBigints(name) ? "bigint" : "number" };
 }
 
 /** The members that do not change a typed array. */
-function typedArray(name: string): Entries {
+function typedArray(name: string): NamedRows {
   const type = name === "Uint8Array" ? "bytes" : name;
   const made = typedResult(name);
   const element = holdsBigints(name) ? "bigint" : "number";
@@ -268,7 +268,8 @@ function typedArray(name: string): Entries {
   // All typed arrays share their methods, so `Int8Array.prototype.slice.call(floats)` returns floats.
   const ofThisClass = { applies: takes(self) };
   // `Uint8Array.prototype.slice.call(buffer)` is the usual way to copy a buffer, and returns a buffer.
-  const keepClass = ({ types }: Operand): readonly Result[] => (types.has("Buffer") ? [made, "buffer"] : [made]);
+  const keepClass = ({ types }: CallOperand): readonly CallResult[] =>
+    types.has("Buffer") ? [made, "buffer"] : [made];
   return [
     ...rows("", name, { class: "namespace" }),
     ...rows("new ", name, pure(made, takes(anything, either(absent, smallLength, list, self)))),
@@ -299,7 +300,7 @@ function typedArray(name: string): Entries {
 
 const QUERY = { instance: "URLSearchParams" };
 const FORMAT = "Intl.NumberFormat";
-const INSTANCES: Entries = [
+const INSTANCES: NamedRows = [
   ...TYPED_ARRAYS.flatMap(typedArray),
   ...rows("", `TextEncoder TextDecoder URL URLSearchParams Intl ${FORMAT}`, { class: "namespace" }),
   ...rows("new ", "TextEncoder", pure({ instance: "TextEncoder" }, always)),
@@ -338,16 +339,16 @@ const INSTANCES: Entries = [
 
 const date = is("Date");
 const takesOne =
-  (...types: readonly string[]): Test =>
+  (...types: readonly string[]): CallTest =>
   (receiver, args) =>
     args?.length === 1 && takes(anything, is(...types))(receiver, args);
 /** Any other value is converted to a text, and parsed. */
 const isInstant = is("number", "boolean", "undefined", "null", "bigint", "Date");
 /** Any other text is read in the local time zone, or may be. */
-const isUniversal = ({ constant }: Operand): boolean =>
+const isUniversal = ({ constant }: CallOperand): boolean =>
   typeof constant?.value === "string" &&
   /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])(?:T[\d:.]+Z)?$/.test(constant.value);
-const takesCalendarFields: Test = (_, args = []) => args.length > 1 && args.every(primitive);
+const takesCalendarFields: CallTest = (_, args = []) => args.length > 1 && args.every(primitive);
 export const NEW_DATE: PureRow = pure({ instance: "Date" }, takesOne(...NUMERIC_TYPES, "Date"), {
   applies: (...call) => takesOne(...PRIMITIVE_TYPES, ...CONTAINERS)(...call) || takesCalendarFields(...call),
   isUniversal: true,
@@ -355,7 +356,7 @@ export const NEW_DATE: PureRow = pure({ instance: "Date" }, takesOne(...NUMERIC_
   zoned: (_, [first] = []) => first !== undefined && !isInstant(first) && !isUniversal(first),
 });
 const FIELDS = "FullYear Month Date Hours Minutes Seconds Milliseconds";
-const DATES: Entries = [
+const DATES: NamedRows = [
   ...rows("Date.prototype.get", `${FIELDS} Day TimezoneOffset`, pure("number", takes(date), { local: always })),
   ...rows("Date.prototype.set", FIELDS, pure("number", undefined, { changes: true, local: always })),
   ...rows("Date.prototype.to", "String DateString TimeString", pure("string", takes(date), { local: always })),
@@ -392,4 +393,4 @@ const DATES: Entries = [
   ),
 ];
 
-export const PURE_ROWS: Entries = [...STRINGS, ...NUMBERS, ...DATA, ...INSTANCES, ...DATES];
+export const PURE_ROWS: NamedRows = [...STRINGS, ...NUMBERS, ...DATA, ...INSTANCES, ...DATES];

@@ -1,9 +1,9 @@
 /** The rows of Riven's own API. A lattice is a map, a set or a record with the lattice's methods. */
-import type { Primitive, Row } from "./row.ts";
+import type { Intrinsic, Row } from "./row.ts";
 
 export const SINK = "$sink";
 
-const PRIMITIVES: { readonly [name: string]: Primitive } = {
+const PRIMITIVES: { readonly [name: string]: Intrinsic } = {
   "riven#peers": "peers",
   "riven#peer": "peer",
   "riven#port": "port",

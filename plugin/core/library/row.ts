@@ -7,7 +7,7 @@
 import type { Input } from "../../model/term.ts";
 
 /** The possible values of a result. */
-export type Result =
+export type CallResult =
   | "string"
   | "number"
   | "bigint"
@@ -38,7 +38,7 @@ export type Result =
   | { readonly instance: string; readonly indexed?: "number" | "bigint"; readonly flags?: string };
 
 /** What the analysis knows about the receiver or an argument of a call. */
-export interface Operand {
+export interface CallOperand {
   /**
    * The possible results of `typeof`, with `null` for null, `array` for an array, `regexp` for a regular expression,
    * `bytes` for a `Uint8Array`, `error` for an error, and the name of an `instance` for that instance. Promises,
@@ -68,7 +68,7 @@ export interface Operand {
  * Tests a call. `args` is undefined if their number is unknown, and `each` may then describe all of them. The receiver
  * of a function is `undefined`.
  */
-export type Test = (receiver: Operand, args: readonly Operand[] | undefined, each?: Operand) => boolean;
+export type CallTest = (receiver: CallOperand, args: readonly CallOperand[] | undefined, each?: CallOperand) => boolean;
 
 /**
  * A deterministic function of the contents of its receiver and arguments, which reads all of them and changes nothing.
@@ -77,16 +77,16 @@ export type Test = (receiver: Operand, args: readonly Operand[] | undefined, eac
  */
 export interface PureRow {
   readonly class: "pure";
-  readonly result: readonly Result[];
+  readonly result: readonly CallResult[];
   /**
    * Holds if the call cannot throw. Exhausting memory, the stack or the maximum string length does not
    * count. @defaultValue never
    */
-  readonly total?: Test;
+  readonly total?: CallTest;
   /** Returns the part of `result` that is possible for these operands. */
-  readonly narrow?: (receiver: Operand, args: readonly Operand[] | undefined) => readonly Result[];
+  readonly narrow?: (receiver: CallOperand, args: readonly CallOperand[] | undefined) => readonly CallResult[];
   /** The call is opaque unless this holds. @defaultValue always */
-  readonly applies?: Test;
+  readonly applies?: CallTest;
   /** The member is an accessor: reading the property is the call. */
   readonly getter?: true;
   /** The member compares its operands, or their elements, by identity, and never converts or calls them. */
@@ -114,12 +114,12 @@ export interface PureRow {
   /**
    * Holds if the result may depend on the time zone, on which only the processes of one node agree. @defaultValue never
    */
-  readonly zoned?: Test;
+  readonly zoned?: CallTest;
   /**
    * Holds if the call consults the time zone or the locale whatever its values are, which contradicts
    * `pure`. @defaultValue never
    */
-  readonly local?: Test;
+  readonly local?: CallTest;
   /**
    * No result shows the local text of a date among the arguments. The methods of a date never convert their receiver.
    */
@@ -145,7 +145,7 @@ export interface DigestRow {
 export interface InputRow {
   readonly class: "input";
   readonly source: Input["source"];
-  readonly result: Result;
+  readonly result: CallResult;
   /** The number of random bits, or `per byte` for eight times the first argument. @defaultValue 0 */
   readonly bits?: number | "per byte";
   /**
@@ -188,7 +188,7 @@ export interface RearrangeRow {
 }
 
 /** The operations that the analysis implements itself. Every other member is built from them. */
-export type Primitive =
+export type Intrinsic =
   /** Methods of maps and sets, and of the lattices that behave like them. `size` is an accessor. */
   | ("get" | "set" | "has" | "add" | "delete" | "clear" | "size")
   /** `Array.prototype.push` */
@@ -274,7 +274,7 @@ export type Row =
   | PureRow
   | ModelRow
   | RearrangeRow
-  | { readonly class: "memory"; readonly primitive: Primitive }
+  | { readonly class: "memory"; readonly primitive: Intrinsic }
   | { readonly class: "continuation"; readonly primitive: ContinuationPrimitive }
   /** An object that only holds other rows, such as `Math`, or a class that cannot be called without `new`. */
   | { readonly class: "namespace" }

@@ -4,13 +4,13 @@ import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { DECORATOR_ROWS } from "./decoratorRows.ts";
 import { NEST_ROWS } from "./nestRows.ts";
 import { INHERITED_BY_BUFFER, NODE_ROWS } from "./nodeLibrary.ts";
-import { NEW_DATE, PURE_ROWS, rows, type Entries } from "./pureRows.ts";
+import { NEW_DATE, PURE_ROWS, rows, type NamedRows } from "./pureRows.ts";
 import { CONTINUATION_ROWS } from "./continuationModels.ts";
 import { RIVEN_ROWS } from "./riven.ts";
-import type { Primitive, Row } from "./row.ts";
+import type { Intrinsic, Row } from "./row.ts";
 
 /** Gives each member the primitive of the same name. */
-function primitives(prefix: string, ...names: readonly Primitive[]): Entries {
+function primitives(prefix: string, ...names: readonly Intrinsic[]): NamedRows {
   return names.map((primitive) => [prefix + primitive, { class: "memory", primitive }]);
 }
 
@@ -18,7 +18,7 @@ function constants<Name extends string>(
   prefix: string,
   owner: Readonly<Record<NoInfer<Name>, number | undefined>>,
   ...names: readonly Name[]
-): Entries {
+): NamedRows {
   return names.map((name) => [prefix + name, { class: "constant", value: owner[name] }]);
 }
 
@@ -29,7 +29,7 @@ const VISITORS = "forEach some every find findIndex findLast findLastIndex reduc
 const MODEL: Row = { class: "model" };
 const VISITOR: Row = { class: "model", callback: { at: 0 } };
 
-const MEMORY: Entries = [
+const MEMORY: NamedRows = [
   ...primitives("Map.prototype.", "get", "set", "has", "delete", "clear", "size", "keys", "values", "entries"),
   ...primitives("Set.prototype.", "add", "has", "delete", "clear", "size", "keys", "values", "entries"),
   ...primitives(ARRAY, "push", "keys", "values", "entries"),
@@ -72,7 +72,7 @@ const MEMORY: Entries = [
   ...rows("new ", ERRORS, { class: "memory", primitive: "error" }),
 ];
 
-const REARRANGING: Entries = [
+const REARRANGING: NamedRows = [
   ...rows(ARRAY, "pop shift", { class: "rearrange", result: "element" }),
   ...rows(ARRAY, "unshift", { class: "rearrange", result: "number", inserts: 0 }),
   ...rows(ARRAY, "splice", { class: "rearrange", result: "removed", inserts: 2 }),
@@ -83,7 +83,7 @@ const REARRANGING: Entries = [
   ...rows(BYTES, "set", { class: "rearrange", result: "undefined", copies: true }),
 ];
 
-const MODELLED: Entries = [
+const MODELLED: NamedRows = [
   ...rows(ARRAY, `${VISITORS} map filter flatMap`, VISITOR),
   ...rows(ARRAY, "sort toSorted", { class: "model", callback: { at: 0, isOptional: true } }),
   ...["slice", "concat", "toReversed", "flat", "with", "toSpliced"].flatMap((name) =>
@@ -105,7 +105,7 @@ const MODELLED: Entries = [
   ),
 ];
 
-const OUTSIDE: Entries = [
+const OUTSIDE: NamedRows = [
   ...rows("", "Date.now performance.now", { class: "input", source: "clock", result: "number" }),
   ...rows("new ", "Date", { class: "input", source: "clock", result: "number", applied: NEW_DATE }),
   ...rows("Math.", "random", { class: "input", source: "random", result: "number", bits: 52 }),
@@ -117,7 +117,7 @@ const OUTSIDE: Entries = [
   }),
 ];
 
-const VALUES: Entries = [
+const VALUES: NamedRows = [
   ...rows("", "Math JSON Object Function Map Set RegExp Date console performance crypto crypto#", {
     class: "namespace",
   }),

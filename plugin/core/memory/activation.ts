@@ -16,11 +16,11 @@ import type { Escape, Heap, HeapObject, ObjectKind } from "../domain/heap.ts";
 import { defaultPrototype } from "../domain/heap.ts";
 import type { DependenceBudget, Iteration, Terms } from "../domain/terms.ts";
 import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../domain/types.ts";
-import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../domain/values.ts";
-import type { Code, Constant, Instruction, Program, Region, Slot } from "../ir/ir.ts";
+import type { Binding, Data, LoggedWrite, LocalObject, StatePath, LocalReference, Value } from "../domain/values.ts";
+import type { IrFunction, Constant, Instruction, IrProgram, Block, Slot } from "../ir/ir.ts";
 import type { Variant } from "../../model/protocol.ts";
-import type { CallContext, Control } from "./control.ts";
-import { EventLog, type LogMark } from "./eventLog.ts";
+import type { CallContext, ControlState } from "./control.ts";
+import { EventLog, type EventLogPosition } from "./eventLog.ts";
 import type { Precision } from "./precision.ts";
 import type { InitialTimer, Distributive, Action, Sequential, Event, LoopWatch } from "./events.ts";
 
@@ -33,7 +33,7 @@ export interface Violations {
 }
 
 /** What all executions of one program share. */
-export interface World {
+export interface ProgramContext {
   readonly violations: Violations;
   /** The variables of initialisation that a constructor or a handler has read. The runtime freezes their objects. */
   readonly readVariables: Set<Binding>;
@@ -41,7 +41,7 @@ export interface World {
   readonly executed: Set<Span>;
   /** The functions that code has read from an object other than a node, such as the prototype of its class. */
   readonly borrowed: Set<Span>;
-  readonly program: Program;
+  readonly program: IrProgram;
   readonly heap: Heap;
   readonly terms: Terms;
   readonly globals: Map<Slot, Binding>;
@@ -109,13 +109,13 @@ interface EntryLog {
   readonly misuses: EntryUses["misuses"][number][];
   readonly listened: EntryUses["listened"][number][];
   /** The functions that entries have received. One that has returned leaves `undefined`. */
-  readonly listeners: (Local | HeapObject | undefined)[];
+  readonly listeners: (LocalObject | HeapObject | undefined)[];
   /** The objects that functions of packages have created. */
   readonly created: { readonly part: HeapObject; readonly callee: HeapObject; readonly span: Span }[];
 }
 
 /** A store of the collection in the field `from` into the field `to`. */
-export interface Move {
+export interface FieldTransfer {
   readonly from: string;
   readonly to: string;
   readonly value: Data;
@@ -131,7 +131,7 @@ export interface Instance {
   /** The payload of each handler that has one. */
   payloads?: Map<string, Type>;
   /** The collections that handlers move out of each field; see moves.ts. */
-  moved?: Map<string, Move>;
+  moved?: Map<string, FieldTransfer>;
   isolation?: Isolation;
   /** The names of the durable fields. */
   durable?: readonly string[];
@@ -180,12 +180,12 @@ export interface Instance {
 /** A call of one of the author's functions, with the values that it has computed. */
 export interface CoveredCall {
   readonly run: Activation;
-  readonly code: Code;
+  readonly code: IrFunction;
   readonly temps: readonly Value[];
   readonly bindings: ReadonlyMap<Slot, Binding>;
 }
 
-export interface Mark extends LogMark {
+export interface Checkpoint extends EventLogPosition {
   readonly exits: number;
   readonly born: number;
   readonly guard: Guard;
@@ -197,10 +197,10 @@ export class Activation {
   readonly heap: Heap;
   readonly terms: Terms;
   readonly log = new EventLog();
-  readonly control: Control = { guard: ALWAYS, entry: ALWAYS, reachable: true, exits: [] };
+  readonly control: ControlState = { guard: ALWAYS, entry: ALWAYS, reachable: true, exits: [] };
   context: CallContext;
   /** The code that has run, and the calls of the author's functions. */
-  readonly reached = new Set<Instruction | Region>();
+  readonly reached = new Set<Instruction | Block>();
   readonly calls: CoveredCall[] = [];
   /** Numbers loop variables and iterations. */
   loops = 0;
@@ -224,7 +224,7 @@ export class Activation {
   storesFunctions = false;
   readonly storedConstants: { field: string; span: Span; stack: readonly Span[] }[] = [];
   /** The functions that outlive the activation, whether or not the analysis follows them. */
-  readonly keptFunctions = new Set<Local>();
+  readonly keptFunctions = new Set<LocalObject>();
   /** The functions that unanalysed calls have returned. Each may have captured the operands of its call. */
   readonly wrappers: {
     readonly results: readonly HeapObject[];
@@ -252,7 +252,7 @@ export class Activation {
   /** Set while a decorator runs: the actions that follow its application. */
   afterDecorator: (() => void)[] | undefined;
   /** Observes the reads of variables and local objects. */
-  onRead: ((subject: Binding | Local) => void) | undefined;
+  onRead: ((subject: Binding | LocalObject) => void) | undefined;
   /** The execution repeats a call without its guard, and is then taken back. */
   isUnguarded = false;
   /**
@@ -271,19 +271,19 @@ export class Activation {
   readonly startedAt: number;
   /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
-  readonly moves: Move[] = [];
+  readonly moves: FieldTransfer[] = [];
   /** The byte arrays of which the activation has created a view. */
   readonly viewed = new Map<HeapObject, Span>();
   /** For each part of the modules' top level, the parts whose variables and objects it has used. */
   readonly uses = new Map<Span, Set<Span>>();
   /** The objects that a constructor has created. */
-  readonly created: Local[] = [];
+  readonly created: LocalObject[] = [];
   readonly undefined: Data;
   /** The value of an expression that cannot complete. */
   readonly never: Data;
 
   constructor(
-    readonly world: World,
+    readonly world: ProgramContext,
     readonly instance: Instance,
     readonly phase: "module" | "constructor" | "handler",
     readonly name: string,
@@ -333,7 +333,7 @@ export class Activation {
     return this.terms.scope;
   }
 
-  data(term: Term, { bits, objects }: Type, place?: Place): Data {
+  data(term: Term, { bits, objects }: Type, place?: StatePath): Data {
     if (
       this.variant !== undefined &&
       bits !== 0 &&
@@ -488,9 +488,13 @@ export class Activation {
   }
 
   /** Creates an object that is described precisely. */
-  local(kind: ObjectKind, site: HeapObject, prototype: Local["prototype"] = defaultPrototype(kind)): Reference {
+  local(
+    kind: ObjectKind,
+    site: HeapObject,
+    prototype: LocalObject["prototype"] = defaultPrototype(kind),
+  ): LocalReference {
     const stored: Binding = { ...this.binding(), isPlace: true };
-    const object: Local = {
+    const object: LocalObject = {
       kind,
       site,
       prototype,
@@ -502,7 +506,7 @@ export class Activation {
       read: 0,
       stored,
     };
-    const reference: Reference = { kind: "local", object };
+    const reference: LocalReference = { kind: "local", object };
     stored.value = reference;
     if (this.phase === "constructor") this.created.push(object);
     return reference;
@@ -530,19 +534,22 @@ export class Activation {
   }
 
   /** Appends to the log of a local object. */
-  mutate(object: Local, write: Distributive<Entry, "conjuncts">, conjuncts?: readonly Conjunct[]): void {
-    const entry: Entry = { ...write, conjuncts: conjuncts ?? beyond(this.terms, this.control.guard, object.guard) };
+  mutate(object: LocalObject, write: Distributive<LoggedWrite, "conjuncts">, conjuncts?: readonly Conjunct[]): void {
+    const entry: LoggedWrite = {
+      ...write,
+      conjuncts: conjuncts ?? beyond(this.terms, this.control.guard, object.guard),
+    };
     if (object.sealed === true) this.heap.markWritten(object.site, undefined);
     object.log.push(entry);
     this.record({ kind: "mutate", entry, ...this.#ageOf(object) });
   }
 
   /** Notes an operation that a frozen copy of a local object would not reproduce, and that adds nothing to its log. */
-  noteChange(object: Local): void {
+  noteChange(object: LocalObject): void {
     this.record({ kind: "change", ...this.#ageOf(object) });
   }
 
-  #ageOf(object: Local): { readonly object: Local; readonly isOuter: boolean; readonly existed: boolean } {
+  #ageOf(object: LocalObject): { readonly object: LocalObject; readonly isOuter: boolean; readonly existed: boolean } {
     return {
       object,
       isOuter: object.born < this.context.born,
@@ -551,7 +558,7 @@ export class Activation {
   }
 
   /** Notes that a variable or a local object has been read. */
-  noteRead(subject: Binding | Local): void {
+  noteRead(subject: Binding | LocalObject): void {
     if (this.#probes) return;
     subject.read = this.world.clock;
     this.onRead?.(subject);
@@ -576,7 +583,7 @@ export class Activation {
     return result;
   }
 
-  mark(): Mark {
+  mark(): Checkpoint {
     return {
       events: this.log.events.length,
       effects: this.log.effects,
@@ -587,7 +594,7 @@ export class Activation {
   }
 
   /** Takes back everything that has happened since a mark, except what the heap has learned. */
-  rewind(mark: Mark): void {
+  rewind(mark: Checkpoint): void {
     this.log.rewind(mark);
     this.control.exits.length = mark.exits;
     this.control.guard = mark.guard;

@@ -5,15 +5,15 @@
 import { leavesOf } from "../domain/choices.ts";
 import { coinciding, isAsReceived, isNode, reachable, type HeapObject } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
-import { loopsOf, type Data, type Local, type Value } from "../domain/values.ts";
+import { loopsOf, type Data, type LocalObject, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { resolve } from "./locals.ts";
 import { partsOf } from "./observe.ts";
 
 /** Tests whether one object may occur twice in or among some values. */
 export function mayHoldAliases(run: Activation, values: readonly Value[]): boolean {
-  const seen = new Set<Local | HeapObject>();
-  const recurs = (object: Local | HeapObject): boolean => seen.size === seen.add(object).size;
+  const seen = new Set<LocalObject | HeapObject>();
+  const recurs = (object: LocalObject | HeapObject): boolean => seen.size === seen.add(object).size;
   const inData = ({ objects: all, term }: Data, loops: readonly Iteration[]): boolean => {
     const objects = all.filter((object) => !isNode(object));
     if (objects.length === 0) return false;
@@ -24,7 +24,7 @@ export function mayHoldAliases(run: Activation, values: readonly Value[]): boole
     const inner = loops.length > 0 ? objects : parts.flatMap((type) => type.objects);
     return [...reachable(inner)].some(({ flags }) => flags.has("shared") || flags.has("copied") || flags.has("exotic"));
   };
-  const inLocal = (object: Local, loops: readonly Iteration[]): boolean =>
+  const inLocal = (object: LocalObject, loops: readonly Iteration[]): boolean =>
     recurs(object) ||
     loops.some((loop) => !isWithin(object.scope, loop)) ||
     object.log.some((entry) => {

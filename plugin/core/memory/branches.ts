@@ -4,7 +4,7 @@ import type { Term } from "../../model/term.ts";
 import { under } from "../domain/choices.ts";
 import { assume, beyond, conjunct, termOfConjunct, type Conjunct, type Guard } from "../domain/guard.ts";
 import type { Value } from "../domain/values.ts";
-import type { Activation, Mark } from "./activation.ts";
+import type { Activation, Checkpoint } from "./activation.ts";
 import type { Exit } from "./control.ts";
 
 type Path = Pick<Exit, "guard" | "value" | "span">;
@@ -61,7 +61,7 @@ export function block(run: Activation, target: object, body: () => Value): Value
 }
 
 /** Continues after a construct, on any of the paths that have reached its end. */
-export function join(run: Activation, mark: Mark, paths: readonly Path[]): void {
+export function join(run: Activation, mark: Checkpoint, paths: readonly Path[]): void {
   const { terms } = run;
   const [first, second] = paths;
   const left = run.control.exits.slice(mark.exits);

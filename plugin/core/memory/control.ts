@@ -12,7 +12,7 @@ export interface Exit {
 }
 
 /** The paths on which the current instruction runs. Branches and loops change it in place. */
-export interface Control {
+export interface ControlState {
   guard: Guard;
   /** The guard at the beginning of the innermost statement. */
   entry: Guard;

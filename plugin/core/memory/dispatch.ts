@@ -5,14 +5,14 @@ import { prototypesOf } from "../domain/classes.ts";
 import { narrowed } from "../domain/guard.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { ANY, BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, TRUTHY, union, type Type } from "../domain/types.ts";
-import { bitsOf, type Data, type Reference, type Value } from "../domain/values.ts";
+import { bitsOf, type Data, type LocalReference, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { branch } from "./branches.ts";
 import { resolve } from "./locals.ts";
 import { peek } from "./observe.ts";
 import { inspect, useEscaped } from "./state.ts";
 
-export type Case = (Data | Reference) & Pick<Value, "site">;
+export type Case = (Data | LocalReference) & Pick<Value, "site">;
 
 /** More alternatives than this are not told apart, because nested dispatch would multiply them. */
 const MAX_ALTERNATIVES = 256;

@@ -15,8 +15,8 @@ import { leavesOf } from "../domain/choices.ts";
 import type { Conjunct, Guard } from "../domain/guard.ts";
 import { reachable } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
-import type { Binding, HeapObject, Local, Value } from "../domain/values.ts";
-import type { Activation, Mark } from "./activation.ts";
+import type { Binding, HeapObject, LocalObject, Value } from "../domain/values.ts";
+import type { Activation, Checkpoint } from "./activation.ts";
 import { operandsOf, type Event, type LoopWatch } from "./events.ts";
 import { peek } from "./observe.ts";
 import { isDurable } from "./state.ts";
@@ -48,7 +48,7 @@ function sharesChangingObject(run: Activation, { outerObjects }: LoopWatch, used
 
 interface Pass {
   readonly iteration: Iteration;
-  readonly start: Mark;
+  readonly start: Checkpoint;
   readonly span: Span;
   /** The body reads a variable or an object that it also changes. */
   readonly carries: boolean;
@@ -104,8 +104,8 @@ function partsOf(term: Term, { element }: Iteration): readonly Term[] {
 }
 
 /** Returns undefined for an object from before the loop that the heap has taken over, and so describes no longer. */
-function termsOf(run: Activation, value: Value, start: Mark): readonly Term[] | undefined {
-  const isLocal = ({ stored }: Local): boolean => stored.value?.kind === "local";
+function termsOf(run: Activation, value: Value, start: Checkpoint): readonly Term[] | undefined {
+  const isLocal = ({ stored }: LocalObject): boolean => stored.value?.kind === "local";
   const terms: Term[] = [];
   const choices = new Set([value]);
   for (const one of choices) {
@@ -125,7 +125,7 @@ function termsOf(run: Activation, value: Value, start: Mark): readonly Term[] | 
 }
 
 /** Recognises the order of a sorted list, and `if (this.entries.size === 0) return` before a loop over those entries. */
-function isIrrelevant(run: Activation, test: Conjunct, iteration: Iteration, start: Mark): boolean {
+function isIrrelevant(run: Activation, test: Conjunct, iteration: Iteration, start: Checkpoint): boolean {
   const { term, negated, ofLoop } = test;
   if (ofLoop === true && term.kind === "pure" && term.name === ".toSorted") return true;
   const [size, zero] = term.kind === "pure" && term.name === (negated ? "===" : ">") ? term.args : [];

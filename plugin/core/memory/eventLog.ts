@@ -1,7 +1,7 @@
 import type { Event } from "./events.ts";
 
 /** A position in a log: the numbers of events and of effects before it. */
-export interface LogMark {
+export interface EventLogPosition {
   readonly events: number;
   readonly effects: number;
 }
@@ -25,12 +25,12 @@ export class EventLog {
     if (!this.isKnownInexact) this.#inexactAt = this.events.length;
   }
 
-  since({ events }: LogMark): readonly Event[] {
+  since({ events }: EventLogPosition): readonly Event[] {
     return this.events.slice(events);
   }
 
   /** Removes the events since a mark, and undoes their changes to variables and local objects. */
-  rewind(mark: LogMark): void {
+  rewind(mark: EventLogPosition): void {
     for (const event of this.events.splice(mark.events).reverse()) {
       if (event.kind === "assign") event.binding.value = event.before;
       else if (event.kind === "mutate") event.object.log.pop();

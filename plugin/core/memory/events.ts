@@ -14,7 +14,7 @@ import type { Input, Term } from "../../model/term.ts";
 import type { Guard } from "../domain/guard.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import type { Iteration } from "../domain/terms.ts";
-import type { Binding, Entry, Local, Place, Value } from "../domain/values.ts";
+import type { Binding, LoggedWrite, LocalObject, StatePath, Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import type { Trace, TracedVariable } from "../trace.ts";
 
@@ -112,13 +112,13 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
     }
   | {
       readonly kind: "mutate";
-      readonly object: Local;
-      readonly entry: Entry;
+      readonly object: LocalObject;
+      readonly entry: LoggedWrite;
       readonly isOuter: boolean;
       readonly existed: boolean;
     }
   /** An operation has frozen a local object, or would throw if it were frozen, although it has written nothing. */
-  | { readonly kind: "change"; readonly object: Local; readonly isOuter: boolean; readonly existed: boolean }
+  | { readonly kind: "change"; readonly object: LocalObject; readonly isOuter: boolean; readonly existed: boolean }
   /** A write has put `value` at `path`, or has removed what was there. */
   | {
       readonly kind: "replace";
@@ -129,9 +129,9 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
       readonly scope: Iteration | undefined;
     }
   /** An object was used inside a loop by a path that was loaded before the loop. */
-  | { readonly kind: "use"; readonly place: Place }
+  | { readonly kind: "use"; readonly place: StatePath }
   /** The objects at this path are now also known without their path. */
-  | { readonly kind: "lose"; readonly place: Place; readonly objects: readonly HeapObject[] }
+  | { readonly kind: "lose"; readonly place: StatePath; readonly objects: readonly HeapObject[] }
   /** The beginning and the end of a statement or a call, and the results of expressions, for the trace. */
   | {
       readonly kind: "enter";
@@ -147,7 +147,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
       readonly writes: boolean;
       readonly guard: Guard;
       /** One path is known after all, and the access is listed under it. */
-      readonly via?: Place | undefined;
+      readonly via?: StatePath | undefined;
     }
 );
 
@@ -168,7 +168,7 @@ export interface LoopWatch {
 }
 
 export interface StoredFunction {
-  readonly object: Local;
+  readonly object: LocalObject;
   /** Has the arguments of all calls as properties, their results as `elements`, and their exceptions as `keys`. */
   readonly cell: HeapObject;
   /** The function as the heap describes it. */
@@ -177,7 +177,7 @@ export interface StoredFunction {
 
 /** A variable at the beginning of a statement, with the local objects that it reaches. */
 export interface Snapshot extends Omit<TracedVariable, "changed" | "creations"> {
-  readonly locals: ReadonlySet<Local>;
+  readonly locals: ReadonlySet<LocalObject>;
 }
 
 /** Lists the objects and the variables that an event of initialisation changes. */

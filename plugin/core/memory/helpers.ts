@@ -13,7 +13,7 @@
 import { writtenKey, type Term } from "../../model/term.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULLISH, union, type Type } from "../domain/types.ts";
-import type { Binding, Place } from "../domain/values.ts";
+import type { Binding, StatePath } from "../domain/values.ts";
 import type { Activation, Instance } from "./activation.ts";
 
 type Context = Pick<Activation, "heap" | "instance">;
@@ -210,7 +210,7 @@ export function helperOf(run: Context, objects: readonly HeapObject[]): string |
  */
 export function pathTo(
   run: Activation,
-  { objects, place }: { readonly objects: readonly HeapObject[]; readonly place: Place },
+  { objects, place }: { readonly objects: readonly HeapObject[]; readonly place: StatePath },
   key: Term | undefined,
 ): readonly Term[] {
   const helper = helperOf(run, objects);

@@ -7,7 +7,7 @@ import { subterms, type Term } from "../../model/term.ts";
 import { mapLeaves } from "../domain/choices.ts";
 import type { Conjunct } from "../domain/guard.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
-import type { Additions, Data, Entry, Local, Reference, Value } from "../domain/values.ts";
+import type { Additions, Data, LoggedWrite, LocalObject, LocalReference, Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 
 export interface Renaming {
@@ -31,7 +31,7 @@ export function renaming(
   const { terms } = run;
   const target = run.scope;
   const renamed = new Map<Term, Term>(loop.element && element && [[loop.element, element]]);
-  const objects = new Map<Local, Reference>();
+  const objects = new Map<LocalObject, LocalReference>();
   const scopes = new Map<Iteration | undefined, Iteration | undefined>([[loop, target]]);
 
   function scope(inner: Iteration | undefined): Iteration | undefined {
@@ -86,7 +86,7 @@ export function renaming(
     return run.data(term(one.term), one, place);
   }
 
-  function local(reference: Reference): Value {
+  function local(reference: LocalReference): Value {
     const { object } = reference;
     if (!isWithin(object.scope, loop)) return reference;
     if (object.kind === "function" || object.kind === "iterator")
@@ -95,14 +95,14 @@ export function renaming(
     if (known !== undefined) return known;
     const created = run.local(object.kind, object.site);
     const prototype = typeof object.prototype === "object" ? value(object.prototype) : object.prototype;
-    const copy: Local = {
+    const copy: LocalObject = {
       ...created.object,
       creation: object.creation,
       prototype,
       scope: scope(object.scope),
       sealed: true,
     };
-    const result: Reference = { kind: "local", object: copy };
+    const result: LocalReference = { kind: "local", object: copy };
     objects.set(object, result);
     object.sealed = true;
     run.heap.flag(object.site, "copied");
@@ -112,7 +112,7 @@ export function renaming(
     return result;
   }
 
-  function entry(one: Entry): Entry {
+  function entry(one: LoggedWrite): LoggedWrite {
     const conjuncts = one.conjuncts.map((inner) => conjunct(inner));
     switch (one.kind) {
       case "put":

@@ -16,7 +16,14 @@ import { termsWithin, writtenKey, type Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
 import { isWritten, keyPropertiesOf, type Heap, type HeapObject, type Name } from "../domain/heap.ts";
 import { NULLISH, type Type } from "../domain/types.ts";
-import { isPrimitive, type Data, type Place, type Reference, type Value, type AssumedKeys } from "../domain/values.ts";
+import {
+  isPrimitive,
+  type Data,
+  type StatePath,
+  type LocalReference,
+  type Value,
+  type AssumedKeys,
+} from "../domain/values.ts";
 import type { Activation, Instance } from "./activation.ts";
 import { lookup } from "./locals.ts";
 import { fieldOf, isDurable } from "./state.ts";
@@ -153,7 +160,7 @@ export function keyPropertiesAfter(
   key: Data,
   value: Value,
   type: Type,
-  place: Place | undefined,
+  place: StatePath | undefined,
 ): readonly string[] {
   // A map that only this field holds keeps an assumed property of its own entries, whichever alternative of the field
   // it is.
@@ -196,7 +203,7 @@ function casesOf(term: Term | undefined): readonly (Term | undefined)[] {
 }
 
 /** Returns a property of a local object, if it is a primitive with an exact term. */
-function propertyOf(run: Activation, { object }: Reference, name: string): Data | undefined {
+function propertyOf(run: Activation, { object }: LocalReference, name: string): Data | undefined {
   const { value, isExact } = lookup(run, object, run.constant(name), () => run.undefined);
   return isExact && value.kind !== "local" && isPrimitive(value) ? flatten(run.terms, value) : undefined;
 }

@@ -5,7 +5,7 @@ import { conjunct, holds, isExhaustive, type Conjunct } from "../domain/guard.ts
 import { hasMember, INDEX, isWritten, type Name } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import { ABSENT, isEmpty, NOTHING, present, union, type Type } from "../domain/types.ts";
-import { isPrimitive, loopsOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
+import { isPrimitive, loopsOf, type Data, type LoggedWrite, type LocalObject, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { pick } from "./instantiate.ts";
 import { cellAt, isAt, placeAt } from "./state.ts";
@@ -67,9 +67,9 @@ export function storedAt(run: Activation, path: readonly Term[], type: Type, aft
 }
 
 /** Lists the entries of a log that may have happened on the current path, without the conjuncts that certainly hold. */
-export function liveEntries(run: Activation, object: Local): readonly Entry[] {
+export function liveEntries(run: Activation, object: LocalObject): readonly LoggedWrite[] {
   run.noteRead(object);
-  return object.log.flatMap((entry): readonly Entry[] => {
+  return object.log.flatMap((entry): readonly LoggedWrite[] => {
     if (entry.conjuncts.length === 0) return [entry];
     const firstLoop = entry.conjuncts.findIndex(({ iteration }) => iteration?.closed === true);
     const known = entry.conjuncts.map((one, i) =>
@@ -82,7 +82,7 @@ export function liveEntries(run: Activation, object: Local): readonly Entry[] {
 }
 
 /** Lists the terms that decide which entries an object has, and where. */
-export function layoutOf(entries: readonly Entry[]): readonly Term[] {
+export function layoutOf(entries: readonly LoggedWrite[]): readonly Term[] {
   return entries.flatMap((entry) => [
     ...entry.conjuncts.flatMap(({ term, iteration }) =>
       iteration?.stopped === undefined ? [term] : [term, iteration.stopped],
@@ -118,7 +118,7 @@ interface Layer {
  */
 export function lookup(
   run: Activation,
-  object: Local,
+  object: LocalObject,
   key: Data,
   absent: () => Value,
   found = (value: Value) => value,
@@ -229,7 +229,7 @@ export function copied(run: Activation, { term, place }: Data, key: Data, type: 
   return run.data(part, type, place && { ...place, path: [...place.path, key.term] });
 }
 
-function isSameKey({ kind }: Local, a: Data, b: Data): boolean | undefined {
+function isSameKey({ kind }: LocalObject, a: Data, b: Data): boolean | undefined {
   if (a.term === b.term && a.objects.length === 0) return true;
   if (a.term.kind !== "literal" || b.term.kind !== "literal") return undefined;
   return kind === "map" || kind === "set"
@@ -242,7 +242,7 @@ function isSameKey({ kind }: Local, a: Data, b: Data): boolean | undefined {
  * exact.
  */
 export function positionsOf(
-  entries: readonly Entry[],
+  entries: readonly LoggedWrite[],
 ): readonly { readonly least: number; readonly isExact: boolean }[] {
   const positions = [{ least: 0, isExact: true }];
   for (const entry of entries) {
@@ -258,7 +258,7 @@ export function positionsOf(
 }
 
 /** Tests whether a local array may have holes. */
-export function mayHaveHoles(entries: readonly Entry[]): boolean {
+export function mayHaveHoles(entries: readonly LoggedWrite[]): boolean {
   const positions = positionsOf(entries);
   return entries.some((entry, i) => {
     if (entry.kind === "scramble")

@@ -8,9 +8,9 @@ import { leavesOf } from "../domain/choices.ts";
 import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
 import { isWithin, type Iteration, type Pending } from "../domain/terms.ts";
 import { NUMBER } from "../domain/types.ts";
-import { bitsOf, isPrimitive, valuesOf, type Binding, type Local, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, valuesOf, type Binding, type LocalObject, type Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
-import type { Activation, Mark } from "./activation.ts";
+import type { Activation, Checkpoint } from "./activation.ts";
 import type { Exit } from "./control.ts";
 import type { Event } from "./events.ts";
 import { conjunction, withGuard } from "./branches.ts";
@@ -18,11 +18,11 @@ import { copyRead, renaming } from "./instantiate.ts";
 import { layoutOf } from "./locals.ts";
 import { peek } from "./observe.ts";
 import { checkCarriedPlaces } from "./state.ts";
-import { Carried, type Boundary } from "./widening.ts";
+import { LoopCarried, type Boundary } from "./widening.ts";
 import { noteLoop } from "./entryLoops.ts";
 import { describeTotals } from "./totals.ts";
 
-export interface Loop {
+export interface ActiveLoop {
   /** The target of `continue`. */
   readonly target: object;
   readonly span: Span;
@@ -51,7 +51,7 @@ const CARRIED = "an earlier iteration";
  */
 export function repeatWithCounters(
   run: Activation,
-  loop: Loop,
+  loop: ActiveLoop,
   variables: ReadonlyMap<Slot, Binding>,
   body: () => void,
 ): void {
@@ -73,13 +73,13 @@ export function repeatWithCounters(
 /** Executes a loop, and returns what it has widened. `body` receives the loop variable's term. */
 export function repeat(
   run: Activation,
-  loop: Loop,
+  loop: ActiveLoop,
   body: (element: Term | undefined) => void,
-): ReadonlySet<Binding | Local> {
+): ReadonlySet<Binding | LocalObject> {
   const { terms } = run;
   const [start, outer] = [run.mark(), run.scope];
-  const carried = new Carried();
-  const widened = new Set<Binding | Local>(loop.counters);
+  const carried = new LoopCarried();
+  const widened = new Set<Binding | LocalObject>(loop.counters);
   for (const binding of loop.counters ?? []) carried.addCounter(binding);
   for (let passes = 1; ; passes += 1) {
     const pass = beginPass(run, loop);
@@ -97,7 +97,7 @@ export function repeat(
       after: start.effects,
       scope: outer,
     };
-    const isRead = (one: Binding | Local): boolean => (readTimes.get(one) ?? 0) >= head.born;
+    const isRead = (one: Binding | LocalObject): boolean => (readTimes.get(one) ?? 0) >= head.born;
     // The log of an object that the loop only writes describes all iterations as it is.
     const relevant = events.filter(
       (event) => event.kind !== "mutate" || isRead(event.object) || widened.has(event.object),
@@ -122,7 +122,7 @@ export function repeat(
   }
 }
 
-function changedBy(event: Event): readonly (Binding | Local)[] {
+function changedBy(event: Event): readonly (Binding | LocalObject)[] {
   return event.kind === "assign" ? [event.binding] : event.kind === "mutate" ? [event.object] : [];
 }
 
@@ -135,7 +135,7 @@ interface Pass {
   readonly isCarried: (term: Term) => boolean;
 }
 
-function beginPass(run: Activation, { over, span, leading = [] }: Loop): Pass {
+function beginPass(run: Activation, { over, span, leading = [] }: ActiveLoop): Pass {
   const { terms } = run;
   const variable = run.loops++;
   const iteration: { -readonly [K in keyof Iteration]: Iteration[K] } = {
@@ -169,10 +169,10 @@ function beginPass(run: Activation, { over, span, leading = [] }: Loop): Pass {
 
 function finish(
   run: Activation,
-  loop: Loop,
-  start: Mark,
+  loop: ActiveLoop,
+  start: Checkpoint,
   pass: Pass,
-  carried: Carried,
+  carried: LoopCarried,
   events: readonly Event[],
 ): void {
   const { terms } = run;

@@ -5,7 +5,7 @@
 import type { Term } from "../../model/term.ts";
 import { beyond } from "../domain/guard.ts";
 import type { Data } from "../domain/values.ts";
-import type { Activation, Move } from "./activation.ts";
+import type { Activation, FieldTransfer } from "./activation.ts";
 import type { Event } from "./events.ts";
 import { fieldOf } from "./state.ts";
 
@@ -27,7 +27,7 @@ function isTable({ objects }: Data): boolean {
 }
 
 /** Returns, at the end of an activation, the moved collections that may have two paths after all. */
-export function refutedMoves(run: Activation): readonly Move[] {
+export function refutedMoves(run: Activation): readonly FieldTransfer[] {
   const { moves, instance, heap, log } = run;
   if (moves.length > 0 && !areClean(run)) return moves;
   for (const move of moves) {
@@ -55,7 +55,7 @@ function areClean({ terms, moves, log }: Activation): boolean {
     .filter(({ action }) => action.kind === "write" && action.operation === "set" && action.cell.keys.length === 0);
   const [first] = assignments;
   if (first === undefined) return false;
-  const isReplacedAfterLoad = ({ from, value }: Move): boolean =>
+  const isReplacedAfterLoad = ({ from, value }: FieldTransfer): boolean =>
     assignments.some((one) => cellOf(one)?.field === from && one.id >= (value.place?.after ?? Infinity));
   return (
     events.every((event) => event.kind !== "inexact" || event.sequential === "async") &&

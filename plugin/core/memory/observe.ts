@@ -18,7 +18,15 @@ import {
   type Name,
 } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULLISH, NUMBER, PRIMITIVE, union, type Type } from "../domain/types.ts";
-import { bitsOf, isPrimitive, valuesOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
+import {
+  bitsOf,
+  isPrimitive,
+  valuesOf,
+  type Data,
+  type LoggedWrite,
+  type LocalObject,
+  type Value,
+} from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { layoutOf, liveEntries, lookup, mayHaveHoles, nameOf, resolve } from "./locals.ts";
 import { fieldOf, isState, query } from "./state.ts";
@@ -56,8 +64,8 @@ export function operandTerm(run: Activation, value: Value, reads: boolean): Term
 interface Walk {
   readonly run: Activation;
   readonly isOperand?: true;
-  readonly enclosing: Set<Local>;
-  readonly known: Map<Local, Term>;
+  readonly enclosing: Set<LocalObject>;
+  readonly known: Map<LocalObject, Term>;
 }
 
 /** @param within The expression to which reads are attributed. Undefined if the walk does not read. */
@@ -96,7 +104,7 @@ function describe(walk: Walk, given: Value, within: Span | undefined, isResolved
   }
 }
 
-function describeLocal(walk: Walk, object: Local, span: Span | undefined): Term {
+function describeLocal(walk: Walk, object: LocalObject, span: Span | undefined): Term {
   const { run } = walk;
   const { terms } = run;
   const entries = liveEntries(run, object);
@@ -111,7 +119,7 @@ function describeLocal(walk: Walk, object: Local, span: Span | undefined): Term 
   };
   if (object.whole?.length === object.log.length && entries.every((entry) => valuesOf(entry).every(isPrimitive)))
     return object.whole.term;
-  const list = (name: string, items: readonly Entry[]): Term =>
+  const list = (name: string, items: readonly LoggedWrite[]): Term =>
     terms.pure(
       name,
       items.map((entry) => {
@@ -152,7 +160,7 @@ function describeLocal(walk: Walk, object: Local, span: Span | undefined): Term 
   }
 }
 
-function isPlainRecord({ prototype }: Local, entries: readonly Entry[]): boolean {
+function isPlainRecord({ prototype }: LocalObject, entries: readonly LoggedWrite[]): boolean {
   const spreadsFirst = entries.every(
     ({ kind }, i) => kind !== "spread" || i === 0 || entries[i - 1]?.kind === "spread",
   );
@@ -167,7 +175,7 @@ function keyOf({ term, bits }: Data): Term {
 }
 
 /** Returns the array that a log copies element by element. */
-function copiedArray([only, other]: readonly Entry[]): Term | undefined {
+function copiedArray([only, other]: readonly LoggedWrite[]): Term | undefined {
   const [loop, further] = only?.conjuncts.map(({ iteration }) => iteration) ?? [];
   const isCopy = only?.kind === "append" && other === undefined && only.conjuncts.length === 1 && further === undefined;
   if (!isCopy || loop?.ofArray !== true || loop.stopped !== undefined || !loop.closed) return undefined;
@@ -188,7 +196,7 @@ function mayChange({ objects }: Type): boolean {
 function namesOfRest({
   source: { objects },
   except,
-}: Extract<Entry, { readonly kind: "spread" }>): readonly string[] | undefined {
+}: Extract<LoggedWrite, { readonly kind: "spread" }>): readonly string[] | undefined {
   if (except.length === 0) return undefined;
   const names = [...new Set(objects.flatMap(({ properties }) => [...properties.keys()]))].filter(
     (name) => !except.includes(name),
@@ -205,12 +213,12 @@ function namesOfRest({
 /** Describes a record whose property names are constant. Those that some paths omit form a last spread. */
 function describeRecord(
   { run, isOperand }: Walk,
-  object: Local,
-  entries: readonly Entry[],
+  object: LocalObject,
+  entries: readonly LoggedWrite[],
   termOf: (value: Value) => Term,
-  spreadOf: (optional: readonly Entry[]) => Term,
+  spreadOf: (optional: readonly LoggedWrite[]) => Term,
 ): Term | undefined {
-  const optional: Entry[] = [];
+  const optional: LoggedWrite[] = [];
   const keys = new Map<string, Data>();
   const spreads: Data[] = [];
   for (const entry of entries) {
@@ -281,10 +289,10 @@ function conditionsOf({ terms }: Activation, conjunct: Conjunct): readonly Term[
 export interface Contents {
   /** The primitives strictly inside. */
   readonly bits: number;
-  readonly locals: ReadonlySet<Local>;
+  readonly locals: ReadonlySet<LocalObject>;
   readonly objects: ReadonlySet<HeapObject>;
   /** The kinds of the objects strictly inside. */
-  readonly inner: readonly (Local | HeapObject)[];
+  readonly inner: readonly (LocalObject | HeapObject)[];
   /** The heap values that the value is, or that its local objects hold. */
   readonly data: readonly Data[];
   /** Those of them that have a place. */
@@ -294,9 +302,9 @@ export interface Contents {
 }
 
 export function contentsOf(run: Activation, value: Value): Contents {
-  const [locals, enclosing] = [new Set<Local>(), new Set<Local>()];
+  const [locals, enclosing] = [new Set<LocalObject>(), new Set<LocalObject>()];
   const data: Data[] = [];
-  const inner = new Set<Local | HeapObject>();
+  const inner = new Set<LocalObject | HeapObject>();
   let [bits, mayBeCyclic, hasHoles] = [0, false, false];
   const visit = (one: Value, isInner: boolean): void => {
     for (const leaf of leavesOf(run.terms, resolve(run, one))) {
@@ -308,7 +316,7 @@ export function contentsOf(run: Activation, value: Value): Contents {
       else if (!locals.has(leaf.object)) visitLocal(leaf.object);
     }
   };
-  const visitLocal = (object: Local): void => {
+  const visitLocal = (object: LocalObject): void => {
     locals.add(object);
     enclosing.add(object);
     hasHoles ||= object.kind === "array" && mayHaveHoles(object.log);
@@ -364,7 +372,7 @@ const DESCRIPTIONS: { readonly [kind in HeapObject["kind"]]?: string } = {
 };
 
 /** Names an object on which the codec throws. */
-export function unencodable(object: Local | HeapObject): string | undefined {
+export function unencodable(object: LocalObject | HeapObject): string | undefined {
   const heapObject = "site" in object ? object.site : object;
   if (object.kind === "handle") return isNode(heapObject) ? "a reference to a node" : "a part of the runtime";
   if (object.kind === "bytes" || (object.kind === "instance" && object.prototype === "Date")) return undefined;
@@ -383,7 +391,7 @@ export function encodingFailure({ locals, objects, mayBeCyclic }: Contents): str
 
 /** Names an object whose conversion to a primitive could run code of the program. */
 export function codeWithin({ locals, objects }: Contents): Reason | undefined {
-  const runsCode = (object: Local | HeapObject): boolean =>
+  const runsCode = (object: LocalObject | HeapObject): boolean =>
     object.kind === "function" || object.kind === "accessor" || object.kind === "iterator" || hasConversion(object);
   const found = [...locals, ...objects].find(runsCode);
   if (found !== undefined && "flags" in found && found.flags.has("untyped") && found.flags.has("borrowed"))
@@ -399,9 +407,9 @@ export function codeWithin({ locals, objects }: Contents): Reason | undefined {
  * whole value is data, those that may hold an object. Returns undefined if that may be any property.
  */
 export function unsafeColumnsOf(run: Activation, value: Value, isData: boolean): readonly string[] | undefined {
-  const objectsOf = (one: Value): readonly (Local | HeapObject)[] => referentsOf(run.terms, one);
-  const isUnsafe = ({ kind }: Local | HeapObject): boolean => !isData || kind === "accessor";
-  const own = (object: Local | HeapObject): readonly Name[] =>
+  const objectsOf = (one: Value): readonly (LocalObject | HeapObject)[] => referentsOf(run.terms, one);
+  const isUnsafe = ({ kind }: LocalObject | HeapObject): boolean => !isData || kind === "accessor";
+  const own = (object: LocalObject | HeapObject): readonly Name[] =>
     "log" in object
       ? object.log.flatMap((entry) =>
           entry.kind === "spread"
@@ -499,7 +507,7 @@ function findFacts(run: Activation, value: Value): ValueFacts {
 
 /** Finds what could tell a value from a copy that lives as long as a continuation. */
 function hazardsOf({ locals, objects }: Contents): Pick<ValueFacts, "isChangeable" | "mayBeDeep"> {
-  const siteOf = (one: Local | HeapObject): HeapObject => ("site" in one ? one.site : one);
+  const siteOf = (one: LocalObject | HeapObject): HeapObject => ("site" in one ? one.site : one);
   const all = [...locals, ...objects];
   const mayBeDeep = [...objects].some(
     (one) => one.flags.has("unchecked") || ((isRepeated(one) || isComputed(one)) && isNested(one)),
@@ -518,6 +526,6 @@ function peersField({ instance: { root } }: Activation, peers: HeapObject): stri
 const PRIMITIVE_FACTS: ValueFacts = { primitive: true, received: true, flat: true };
 
 /** Lists the values that an entry holds, including the objects that a spread shares. */
-export function partsOf(run: Activation, entry: Entry): readonly Value[] {
+export function partsOf(run: Activation, entry: LoggedWrite): readonly Value[] {
   return entry.kind === "spread" ? nested(run, entry.source) : valuesOf(entry);
 }

@@ -22,9 +22,9 @@ import {
   loopsOf,
   type Binding,
   type Data,
-  type Entry,
-  type Local,
-  type Place,
+  type LoggedWrite,
+  type LocalObject,
+  type StatePath,
   type Value,
   EVERY_KEY,
 } from "../domain/values.ts";
@@ -44,7 +44,7 @@ interface Walk {
   /** A `copy` describes the value a second time, and leaves it where it is. */
   readonly mode: "store" | "copy" | "escape";
   /** The guards under which each object has been described. A description omits the entries that its guard excludes. */
-  readonly seen: Map<Local, readonly Guard[]>;
+  readonly seen: Map<LocalObject, readonly Guard[]>;
   /** The loops that have stored the enclosing objects. An object from outside one of them is stored repeatedly. */
   readonly loops?: readonly Iteration[];
   /** Notes that the property being stored holds an input of the constructor. */
@@ -130,7 +130,7 @@ function storeAt(
   { run, site, isInside = false }: Walk,
   path: readonly Term[] | undefined,
   source: Store["source"],
-  from?: Place,
+  from?: StatePath,
 ): Store {
   return {
     span: site ?? run.span,
@@ -242,7 +242,7 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   return type;
 }
 
-function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined): Type {
+function visitLocal(walk: Walk, object: LocalObject, path: readonly Term[] | undefined): Type {
   const { run, mode, seen } = walk;
   const { site, stored } = object;
   const type = pointerTo(site);
@@ -339,13 +339,13 @@ export function addPrototype({ heap, span }: Activation, site: HeapObject, proto
   if (site.prototype !== before) heap.version += 1;
 }
 
-function isStorable({ closure, log, scope }: Local): boolean {
+function isStorable({ closure, log, scope }: LocalObject): boolean {
   const code = closure?.code();
   return code?.kind === "arrow" && code.rest === undefined && log.length === 0 && scope === undefined;
 }
 
 /** Describes a closure by a cell for its arguments and results. `runStoredFunctions` executes it later. */
-function storeFunction(run: Activation, object: Local): Type {
+function storeFunction(run: Activation, object: LocalObject): Type {
   const key = String(object.site.id);
   const cell = run.heap.object(`${key} calls`, "record", "handler");
   const stored = run.heap.object(
@@ -361,7 +361,7 @@ function storeFunction(run: Activation, object: Local): Type {
   return pointerTo(stored);
 }
 
-function isDescribed({ run, seen }: Walk, object: Local): boolean {
+function isDescribed({ run, seen }: Walk, object: LocalObject): boolean {
   return seen.get(object)?.some((guard) => beyond(run.terms, guard, run.control.guard).length === 0) === true;
 }
 
@@ -379,7 +379,7 @@ function typeOfPrototype(walk: Walk, prototype: Value): Type {
 }
 
 /** Adds the content of a local object to its heap object. */
-function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined): void {
+function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undefined): void {
   const { run } = walk;
   const { heap, terms } = run;
   const { site, kind } = object;
@@ -408,7 +408,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     for (const [other, type] of properties)
       if (name === undefined || name === other) properties.set(other, union(type, primitive(ABSENT)));
   };
-  const inside = (entry: Entry, value: Value, key: Term | undefined): Type => {
+  const inside = (entry: LoggedWrite, value: Value, key: Term | undefined): Type => {
     const loops = loopsOf(entry);
     const own = key !== undefined && loops.length === 0 ? key : terms.opaque("some key", layoutOf([entry]));
     const name = entry.kind === "put" && kind === "record" ? nameOf(entry.key) : undefined;
@@ -422,7 +422,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     if (walk.mode === "copy" && run.phase !== "handler") share(run, type);
     return type;
   };
-  const namesIn = (entry: Entry): readonly string[] => {
+  const namesIn = (entry: LoggedWrite): readonly string[] => {
     if (entry.kind === "spread") return entry.source.objects.flatMap((source) => [...source.properties.keys()]);
     return entry.kind === "put" ? [nameOf(entry.key) ?? []].flat() : [];
   };
@@ -501,7 +501,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
 }
 
 /** Notes an entry that stores a setting under a name that the runtime can compare. Returns whether it is one. */
-function noteSetting(owner: HeapObject, entry: Entry): boolean {
+function noteSetting(owner: HeapObject, entry: LoggedWrite): boolean {
   const name = entry.kind === "put" && isSetting(entry.value) ? nameOf(entry.key) : undefined;
   if (name === undefined || name.includes(PRIVATE_MEMBER)) return false;
   (owner.settings ??= new Map()).set(name, "unused");
@@ -509,7 +509,7 @@ function noteSetting(owner: HeapObject, entry: Entry): boolean {
 }
 
 /** Lists the literal properties of an object that was built by unconditional assignments alone. */
-function constantsOf(entries: readonly Entry[]): HeapObject["constants"] {
+function constantsOf(entries: readonly LoggedWrite[]): HeapObject["constants"] {
   const constants = new Map<string, Term>();
   for (const entry of entries) {
     const name = entry.kind === "put" && entry.conjuncts.length === 0 ? nameOf(entry.key) : undefined;
@@ -525,7 +525,7 @@ function constantsOf(entries: readonly Entry[]): HeapObject["constants"] {
  * cannot describe a closure of a handler, but this one is equivalent to an accessor that binds the instance in which it
  * is found.
  */
-function arrowMember(run: Activation, owner: Local, value: Value): HeapObject | undefined {
+function arrowMember(run: Activation, owner: LocalObject, value: Value): HeapObject | undefined {
   const closure = run.phase === "handler" && value.kind === "local" ? value.object.closure : undefined;
   if (closure === undefined || value.kind !== "local" || typeof owner.prototype !== "object") return undefined;
   const captured = closure.code().mentions.flatMap((slot) => {
@@ -543,7 +543,7 @@ function arrowMember(run: Activation, owner: Local, value: Value): HeapObject | 
   });
 }
 
-function isOverwritten(entries: readonly Entry[], index: number, name: string): boolean {
+function isOverwritten(entries: readonly LoggedWrite[], index: number, name: string): boolean {
   return entries.some(
     (later, i) => i > index && later.kind === "put" && later.conjuncts.length === 0 && nameOf(later.key) === name,
   );

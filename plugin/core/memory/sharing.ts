@@ -2,7 +2,7 @@
 import { leavesOf } from "../domain/choices.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import type { Type } from "../domain/types.ts";
-import type { Binding, Data, Local, Value } from "../domain/values.ts";
+import type { Binding, Data, LocalObject, Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
 import { contentsOf, partsOf } from "./observe.ts";
@@ -21,10 +21,10 @@ export function held(run: Activation, type: Type): Data {
 export function visitLocals(
   run: Activation,
   values: readonly Value[],
-  enters: (object: Local) => boolean,
+  enters: (object: LocalObject) => boolean,
   onVariable: (slot: Slot, binding: Binding) => void,
 ): void {
-  const [pending, seen] = [[...values], new Set<Local>()];
+  const [pending, seen] = [[...values], new Set<LocalObject>()];
   for (const value of pending) {
     for (const leaf of leavesOf(run.terms, value)) {
       if (leaf.kind === "data" || seen.has(leaf.object)) continue;
@@ -49,8 +49,8 @@ export function visitLocals(
  *
  * @param selects Limits the objects to visit.
  */
-export function detach(run: Activation, values: readonly Value[], selects?: (object: Local) => boolean): void {
-  const enters = (object: Local): boolean => {
+export function detach(run: Activation, values: readonly Value[], selects?: (object: LocalObject) => boolean): void {
+  const enters = (object: LocalObject): boolean => {
     if (selects?.(object) === false) return false;
     const reference = { kind: "local", object } as const;
     const isData = [...contentsOf(run, reference).locals].every(

@@ -26,7 +26,7 @@ import {
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
-import { bitsOf, type Binding, type Data, type Place, type Value, EVERY_KEY } from "../domain/values.ts";
+import { bitsOf, type Binding, type Data, type StatePath, type Value, EVERY_KEY } from "../domain/values.ts";
 import { iterationsOf, type Activation } from "./activation.ts";
 import type { Event, Sequential } from "./events.ts";
 import { withGuard } from "./branches.ts";
@@ -43,11 +43,11 @@ const DETACHED: ReasonParts = {
 const ENTRY_USE: Reason = { kind: "isolated", what: "a use of an isolated entry" };
 
 /** Returns the field that a place lies in, or undefined for `this`. */
-export function fieldOf({ path: [first] }: Pick<Place, "path">): string | undefined {
+export function fieldOf({ path: [first] }: Pick<StatePath, "path">): string | undefined {
   return first === undefined ? undefined : writtenKey(first);
 }
 
-export function isState(run: Activation, place: Pick<Place, "path"> | undefined): boolean {
+export function isState(run: Activation, place: Pick<StatePath, "path"> | undefined): boolean {
   const field = place === undefined ? undefined : fieldOf(place);
   return field !== undefined && run.instance.state.has(field);
 }
@@ -56,7 +56,7 @@ export function cellAt(path: readonly Term[], aspect: Aspect): Cell {
   return { field: fieldOf({ path }) ?? "", keys: path.slice(1), aspect };
 }
 
-export function placeAt(run: Activation, path: readonly Term[]): Place {
+export function placeAt(run: Activation, path: readonly Term[]): StatePath {
   return { path, after: run.log.effects, scope: run.scope };
 }
 
@@ -115,7 +115,7 @@ export function primitiveOf({ bits, objects }: Type): Primitive | undefined {
 }
 
 /** What an access observes of a container. */
-export interface Query {
+export interface ContainerQuery {
   /** Absent for the container as a whole. */
   readonly key?: Term;
   /** The constant name of a record's property, which only writes to that property change. */
@@ -130,7 +130,11 @@ export interface Query {
 }
 
 /** Reads from a heap object. */
-export function query(run: Activation, container: Data, { key, name, aspect, type, pure, deep, span }: Query): Data {
+export function query(
+  run: Activation,
+  container: Data,
+  { key, name, aspect, type, pure, deep, span }: ContainerQuery,
+): Data {
   const objects = deep === true ? [...reachable(container.objects)] : container.objects;
   if (deep === true && objects.some((object) => object === run.instance.root))
     return run.giveUp("an object that refers to `this`, as a value", span);
@@ -350,7 +354,7 @@ export function touch(
   span = run.span,
   why: Reason = UNTRACKED,
   sequential?: Sequential,
-  via?: Place,
+  via?: StatePath,
 ): void {
   run.inexact(why, span, sequential);
   run.record({ kind: "touch", objects, writes, guard: run.control.guard, via }, span);
@@ -373,7 +377,7 @@ function explainLostPlace(run: Activation, objects: readonly HeapObject[], write
   return { ...UNTRACKED, fix, origin: loss.span, path };
 }
 
-export interface Update {
+export interface StateUpdate {
   readonly key?: Term;
   readonly name?: Name;
   readonly operation: WriteOperation;
@@ -383,7 +387,7 @@ export interface Update {
 }
 
 /** Writes to a heap object. The caller adds the written values to the heap. */
-export function update(run: Activation, container: Data, { key, name, operation, term, value }: Update): void {
+export function update(run: Activation, container: Data, { key, name, operation, term, value }: StateUpdate): void {
   const { heap, phase } = run;
   const { place, objects } = container;
   inspect(run, objects, name);
@@ -524,12 +528,12 @@ function isExcluded(run: Activation, { conjuncts }: Guard): boolean {
 }
 
 /** Finds the first write since a load that may have put another object at its place. */
-function replacementOf(run: Activation, { path, after }: Place): Replacement | undefined {
+function replacementOf(run: Activation, { path, after }: StatePath): Replacement | undefined {
   const since = run.log.replacements.slice(run.log.replacements.findLastIndex(({ id }) => id < after) + 1);
   return since.find((event) => mayLeadTo(event.path, path) && !isExcluded(run, event.guard));
 }
 
-export function isDetached(run: Activation, place: Place): boolean {
+export function isDetached(run: Activation, place: StatePath): boolean {
   return replacementOf(run, place) !== undefined;
 }
 
@@ -537,7 +541,7 @@ export function isDetached(run: Activation, place: Place): boolean {
  * Returns the version of the memory in which an object last was at its place, if it may have left. A read from such an
  * object is exact at that version, provided that nothing has written to it since.
  */
-function detachedAt(run: Activation, place: Place, writes: boolean): number | undefined {
+function detachedAt(run: Activation, place: StatePath, writes: boolean): number | undefined {
   if (place.scope !== run.scope && place.path.length > 1) run.record({ kind: "use", place });
   const replaced = replacementOf(run, place);
   if (replaced === undefined) return undefined;
@@ -564,7 +568,7 @@ function detachedBy(replacement: Replacement, use: Span): Reason {
 export function checkCarriedPlaces(
   run: Activation,
   events: readonly Event[],
-  iteration: NonNullable<Place["scope"]>,
+  iteration: NonNullable<StatePath["scope"]>,
 ): void {
   const { element } = iteration;
   const replacements = events.filter((event) => event.kind === "replace");

@@ -15,14 +15,14 @@ import { assume, beyond, holds, termOfConjunct, type Conjunct } from "../domain/
 import type { Iteration, Terms } from "../domain/terms.ts";
 import { NUMBER, primitive } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Binding, type Value } from "../domain/values.ts";
-import type { Activation, Mark } from "./activation.ts";
+import type { Activation, Checkpoint } from "./activation.ts";
 import type { Event } from "./events.ts";
 
 type Assignment = Extract<Event, { readonly kind: "assign" }>;
 
 /** The last pass over the body of a loop. */
 interface Pass {
-  readonly start: Mark;
+  readonly start: Checkpoint;
   readonly iteration: Iteration;
   /** The condition that holds throughout the body. */
   readonly marker: Conjunct;

@@ -7,9 +7,9 @@ import {
   isPrimitive,
   type Binding,
   type Data,
-  type Entry,
-  type Local,
-  type Reference,
+  type LoggedWrite,
+  type LocalObject,
+  type LocalReference,
   type Value,
 } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
@@ -27,7 +27,7 @@ export interface Boundary {
   /** Local objects that were created later are summarised. */
   readonly born: number;
   /** Selects later objects that are kept nevertheless. */
-  readonly keeps?: (object: Local) => boolean;
+  readonly keeps?: (object: LocalObject) => boolean;
   readonly varies: (term: Term) => boolean;
   /** The version of the memory, and the iteration, to which a kept place is referred. */
   readonly after: number;
@@ -37,7 +37,7 @@ export interface Boundary {
 /** An increasing set of values. It has no terms, so that it stops growing. */
 export class Widened {
   #untracked: Type;
-  readonly #locals = new Map<Local, Reference>();
+  readonly #locals = new Map<LocalObject, LocalReference>();
   readonly #placed = new Map<string, { readonly path: readonly (Term | undefined)[]; type: Type; after: number }>();
 
   constructor(initial = NOTHING) {
@@ -105,9 +105,9 @@ interface Changes {
 }
 
 /** The variables and local objects from outside a region that the region changes. */
-export class Carried {
+export class LoopCarried {
   readonly variables = new Map<Binding, Widened>();
-  readonly #objects = new Map<Local, Changes>();
+  readonly #objects = new Map<LocalObject, Changes>();
 
   /** Lets a variable be any number, before a change to it is known. Its current value must be a number. */
   addCounter(binding: Binding): void {
@@ -115,8 +115,8 @@ export class Carried {
   }
 
   /** Adds the changes among `events`. Returns the variables and objects whose sets of values have grown. */
-  absorb(run: Activation, events: readonly Event[], boundary: Boundary): readonly (Binding | Local)[] {
-    const grown: (Binding | Local)[] = [];
+  absorb(run: Activation, events: readonly Event[], boundary: Boundary): readonly (Binding | LocalObject)[] {
+    const grown: (Binding | LocalObject)[] = [];
     for (const event of events) {
       if (event.kind === "assign" && event.binding.born < boundary.born) {
         const { binding, before, value } = event;
@@ -132,7 +132,7 @@ export class Carried {
     return grown;
   }
 
-  #absorbEntry(run: Activation, object: Local, entry: Entry, boundary: Boundary): boolean {
+  #absorbEntry(run: Activation, object: LocalObject, entry: LoggedWrite, boundary: Boundary): boolean {
     const changes: Changes = this.#objects.get(object) ?? { named: new Map(), others: undefined };
     this.#objects.set(object, changes);
     const name = entry.kind === "put" && object.kind === "record" ? nameOf(entry.key) : undefined;
@@ -172,7 +172,7 @@ export class Carried {
     run: Activation,
     unknown: () => Term,
     scope: Iteration | undefined,
-    filter: (object: Local) => boolean,
+    filter: (object: LocalObject) => boolean,
   ): void {
     for (const [object, { named, others }] of this.#objects) {
       if (!filter(object)) continue;

@@ -43,7 +43,7 @@ export function noteSpread(run: Activation, array: Value): void {
 }
 
 /** The caller's use of the result of a call. */
-export interface Usage {
+export interface ResultUse {
   /** Nothing uses the result, so `this.jobs.delete(id);` does not read whether the entry existed. */
   readonly discards: boolean;
   /** The result is awaited at once, so `await this.save()` runs in sequence and needs no promise. */
@@ -51,4 +51,4 @@ export interface Usage {
 }
 
 /** Assumes nothing about the caller. */
-export const ANY_USE: Usage = { discards: false, awaits: false };
+export const ANY_USE: ResultUse = { discards: false, awaits: false };

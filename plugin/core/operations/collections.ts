@@ -24,8 +24,8 @@ import { repeat } from "../memory/loops.ts";
 import { observe, peek } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
 import { currentRead, query, throwIfFrozen, update } from "../memory/state.ts";
-import { allArguments, type Given, type Usage } from "./arguments.ts";
-import { forEach, sample, withSource, type Source } from "./iteration.ts";
+import { allArguments, type Given, type ResultUse } from "./arguments.ts";
+import { forEach, sample, withSource, type IterationSource } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { boolean, checkKnown, noteComparison, objectsOf, operand, unanalysed } from "./operators.ts";
 import { checkWritable, elementBits, kindOf, lengthOf, moveElements, sizeTerm, writable } from "./properties.ts";
@@ -99,7 +99,7 @@ export function insert(run: Activation, collection: Case, key: Data, value?: Val
   );
 }
 
-export function deleteEntry(run: Activation, collection: Case, key: Data, { discards }: Usage): Value {
+export function deleteEntry(run: Activation, collection: Case, key: Data, { discards }: ResultUse): Value {
   const existed = discards ? run.undefined : includes(run, collection, key);
   if (collection.kind === "local") run.mutate(collection.object, { kind: "remove", key });
   else update(run, collection, { key: key.term, operation: "delete" });
@@ -112,7 +112,7 @@ export function clear(run: Activation, collection: Case): void {
     run.mutate(collection.object, { kind: "scramble", keys: NOTHING, by: run.terms.literal(undefined), ...single() });
 }
 
-export function push(run: Activation, array: Case, args: Given, { discards }: Usage): Value {
+export function push(run: Activation, array: Case, args: Given, { discards }: ResultUse): Value {
   const { terms } = run;
   const lengthTerm = (one: Data): Term =>
     query(run, one, { aspect: "size", type: primitive(NUMBER), pure: (term) => sizeTerm(run, term, "length") }).term;
@@ -154,8 +154,8 @@ export function push(run: Activation, array: Case, args: Given, { discards }: Us
 function sourcesOf(
   run: Activation,
   array: Value,
-): { readonly sources: readonly Source[]; readonly inputs: readonly Term[] } {
-  const sources: Source[] = [];
+): { readonly sources: readonly IterationSource[]; readonly inputs: readonly Term[] } {
+  const sources: IterationSource[] = [];
   withSource(run, array, run.span, (source) => sources.push(source));
   return { sources, inputs: sources.flatMap((source) => [source.over.term, ...source.inputs]) };
 }
@@ -194,7 +194,7 @@ export function rearrange(run: Activation, row: RearrangeRow, array: Case, args:
   if (mayFail) run.mayThrow("this method throws for some arguments");
   const own = sourcesOf(run, array);
   const inputs = [...others, ...own.inputs];
-  const samples = (sources: readonly Source[]): readonly Value[] =>
+  const samples = (sources: readonly IterationSource[]): readonly Value[] =>
     sources.map((source) => sample(run, source, others));
   const element = row.result === "element" ? samples(own.sources) : [];
   const removed = row.result === "removed" ? many(run, () => samples(own.sources)) : single();

@@ -8,7 +8,7 @@ import { bitsOfSchema } from "../domain/declaredTypes.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import { ABSENT, loaded, NOTHING, UNDEFINED, type Type } from "../domain/types.ts";
-import { valuesOf, type Local, type Value } from "../domain/values.ts";
+import { valuesOf, type LocalObject, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { liveEntries, lookup, mayHaveHoles, resolve } from "../memory/locals.ts";
 import { knownElements } from "./iteration.ts";
@@ -23,7 +23,7 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
     if (members.some(({ kind }) => kind === "unknown")) return true;
     const bits = members.reduce((all, member) => all | bitsOfSchema(member), extra);
     const isVariant = members.filter(({ kind }) => kind === "object").length > 1;
-    const fitsSome = (object: Local | HeapObject): boolean =>
+    const fitsSome = (object: LocalObject | HeapObject): boolean =>
       members.some((member) => fitsObject(object, member, isVariant));
     return leavesOf(run.terms, resolve(run, value)).every((leaf) =>
       leaf.kind === "local"
@@ -32,7 +32,7 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
     );
   }
 
-  function fitsObject(object: Local | HeapObject, schema: Schema, isVariant: boolean): boolean {
+  function fitsObject(object: LocalObject | HeapObject, schema: Schema, isVariant: boolean): boolean {
     const known = assumed.get(object) ?? new Set();
     if (known.has(schema)) return true;
     assumed.set(object, known.add(schema));
@@ -41,7 +41,7 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
     return result;
   }
 
-  function fitsKind(object: Local | HeapObject, schema: Schema, isVariant: boolean): boolean {
+  function fitsKind(object: LocalObject | HeapObject, schema: Schema, isVariant: boolean): boolean {
     const entries = "log" in object ? liveEntries(run, object) : [];
     const keys =
       "log" in object
@@ -106,7 +106,7 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
     return unknown({ ...type, bits: type.bits & ~ABSENT });
   }
 
-  function hasProperties(object: Local | HeapObject, { properties }: ObjectSchema, isVariant: boolean): boolean {
+  function hasProperties(object: LocalObject | HeapObject, { properties }: ObjectSchema, isVariant: boolean): boolean {
     return properties.every(({ name, schema, optional }) => {
       const value =
         "log" in object

@@ -4,7 +4,7 @@ import type { Term } from "../../model/term.ts";
 import { computesText, hasComputedName, prototypesOf } from "../domain/classes.ts";
 import { isIsolated, type HeapObject } from "../domain/heap.ts";
 import { pointerTo, primitive, STRING, type Type } from "../domain/types.ts";
-import { isPrimitive, valuesOf, type Local, type Value } from "../domain/values.ts";
+import { isPrimitive, valuesOf, type LocalObject, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { branch, isReachable } from "../memory/branches.ts";
@@ -48,7 +48,7 @@ export function runConversions(
   if (all.some(hasComputedName)) return { converts: false, code: "an instance of a class whose `name` is an object" };
   const code = codeWithin(contents);
   if (code === undefined) return { converts: false };
-  const isHarmless = (object: Local | HeapObject): boolean =>
+  const isHarmless = (object: LocalObject | HeapObject): boolean =>
     object.kind === "function"
       ? skipsFunctions && typeof object.prototype !== "object" && !all.some((one) => mayOwnMethod(one, names))
       : object.kind !== "accessor" && object.kind !== "iterator";
@@ -64,7 +64,7 @@ export function runConversions(
   return { converts };
 }
 
-function receiverFor(run: Activation, object: Local | HeapObject): Value {
+function receiverFor(run: Activation, object: LocalObject | HeapObject): Value {
   return "log" in object
     ? { kind: "local", object }
     : run.data(run.terms.opaque("some instance", []), pointerTo(object));
@@ -92,18 +92,18 @@ export function runPrintedGetters(run: Activation, contents: Contents, isAll = f
   );
 }
 
-function errorPrototypesOf(object: Local | HeapObject): readonly HeapObject[] | undefined {
+function errorPrototypesOf(object: LocalObject | HeapObject): readonly HeapObject[] | undefined {
   const chain = prototypesOf(object, (base) => base?.endsWith("Error") === true);
   return chain?.some(computesText) === true ? undefined : chain;
 }
 
-function mayOwnMethod(object: Local | HeapObject, names: readonly string[]): boolean {
+function mayOwnMethod(object: LocalObject | HeapObject, names: readonly string[]): boolean {
   return mayOwnObject(object, names, ({ kind }) => kind === "function" || kind === "foreign");
 }
 
 /** Tests whether one of some own properties may hold an object. In the heap, only the matching objects count. */
 export function mayOwnObject(
-  object: Local | HeapObject,
+  object: LocalObject | HeapObject,
   names: readonly string[],
   matches: (held: HeapObject) => boolean,
 ): boolean {

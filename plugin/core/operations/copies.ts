@@ -3,7 +3,7 @@ import { leavesOf } from "../domain/choices.ts";
 import { beyond } from "../domain/guard.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { NOTHING, NULLISH, STRING, TRUTHY } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Data, type LoggedWrite, type LocalObject, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
 import { dispatch, type Case } from "../memory/dispatch.ts";
@@ -48,12 +48,12 @@ export function assignProperty(run: Activation, target: Value, source: Value, ke
 export function assignAll(run: Activation, given: Value, source: Value): boolean {
   const target = resolve(run, given, true);
   if (target.kind !== "local" || target.object.scope !== run.scope || target.object.sealed === true) return false;
-  const holdsData = (entry: Entry): boolean =>
+  const holdsData = (entry: LoggedWrite): boolean =>
     entry.kind === "spread" ||
     (entry.kind === "put" &&
       entry.hidden !== true &&
       leavesOf(run.terms, entry.value).every((leaf) => kindOf(leaf) !== "accessor"));
-  const isOrdinary = ({ kind, prototype, site, log }: Local): boolean =>
+  const isOrdinary = ({ kind, prototype, site, log }: LocalObject): boolean =>
     kind === "record" && prototype === "Object" && site.escape === undefined && log.every(holdsData);
   const isOpen = ({ kind, escape, flags }: HeapObject): boolean =>
     kind === "record" && escape === undefined && flags.has("open");
@@ -114,7 +114,7 @@ export function spread(run: Activation, target: Value, source: Value, except: re
   dispatch(run, source, copy, false, () => true);
 }
 
-function copyDirectly(run: Activation, target: Local, source: Case, except: readonly string[]): boolean {
+function copyDirectly(run: Activation, target: LocalObject, source: Case, except: readonly string[]): boolean {
   if (source.kind === "data") {
     const objects = variantsOf(run, source);
     const isPlain = objects.every(
@@ -134,7 +134,7 @@ function copyDirectly(run: Activation, target: Local, source: Case, except: read
     return true;
   }
   const entries = liveEntries(run, source.object).filter((entry) => entry.kind !== "put" || entry.hidden !== true);
-  const isSimple = (entry: Entry): boolean => {
+  const isSimple = (entry: LoggedWrite): boolean => {
     if (entry.kind !== "put") return entry.kind === "spread";
     const mayBeExcepted = except.length > 0 && nameOf(entry.key) === undefined;
     const isAccessor = entry.value.kind !== "choice" && kindOf(entry.value) === "accessor";

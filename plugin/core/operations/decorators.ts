@@ -8,11 +8,18 @@ import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
 import type { Escape } from "../domain/heap.ts";
 import { ANY, UNDEFINED } from "../domain/types.ts";
-import { bitsOf, type Binding, type Data, type Local, type Reference, type Value } from "../domain/values.ts";
+import {
+  bitsOf,
+  type Binding,
+  type Data,
+  type LocalObject,
+  type LocalReference,
+  type Value,
+} from "../domain/values.ts";
 import type { Instruction, Temp } from "../ir/ir.ts";
 import { usesReceiver, operandsOf } from "../ir/uses.ts";
 import { DTO_DECORATORS, INERT_DECORATOR, STORES_METADATA } from "../library/decoratorRows.ts";
-import type { Activation, Mark, World } from "../memory/activation.ts";
+import type { Activation, Checkpoint, ProgramContext } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { lookup, nameOf } from "../memory/locals.ts";
 import { contentsOf, partsOf } from "../memory/observe.ts";
@@ -25,17 +32,17 @@ import { define } from "./assignments.ts";
 
 interface Application {
   readonly span: Span;
-  readonly owners: readonly Local[];
+  readonly owners: readonly LocalObject[];
   readonly wraps: boolean;
   /** The function that evaluates the expression after `@`. */
   readonly evaluate: Value;
   readonly problem: Reason | undefined;
   /** The older objects and variables that it has read, each with its version before the application. */
-  readonly read: ReadonlyMap<Local | Binding, unknown>;
-  readonly changed: readonly Local[];
+  readonly read: ReadonlyMap<LocalObject | Binding, unknown>;
+  readonly changed: readonly LocalObject[];
   /** For a legacy decorator of a method, the descriptor that the next one on that method receives. */
   readonly passes:
-    { readonly owner: Local; readonly key: string | undefined; readonly descriptor: Reference } | undefined;
+    { readonly owner: LocalObject; readonly key: string | undefined; readonly descriptor: LocalReference } | undefined;
 }
 
 const applications = new WeakMap<Activation, readonly Application[]>();
@@ -133,7 +140,7 @@ export function decorate(run: Activation, args: Given): Value {
       ]
     : [method ?? (is(kind, "field") ? run.undefined : target), context()];
 
-  const read = new Map<Local | Binding, unknown>();
+  const read = new Map<LocalObject | Binding, unknown>();
   run.onRead = (subject) => {
     if (subject.born < mark.born && subject !== received?.object && !read.has(subject))
       read.set(subject, versionOf(subject));
@@ -228,14 +235,14 @@ function ignoresReceiver(run: Activation, decorator: Value): boolean {
 const ATTRIBUTES = Object.entries({ writable: true, enumerable: false, configurable: true });
 
 /** Tests whether each attribute of a descriptor is absent, or is that of an ordinary method. */
-function keepsAttributes(run: Activation, { object }: Reference): boolean {
+function keepsAttributes(run: Activation, { object }: LocalReference): boolean {
   return ATTRIBUTES.every(([name, expected]) => {
     const { value } = lookup(run, object, run.constant(name), () => run.constant(expected));
     return value.kind === "data" && value.term === run.terms.literal(expected);
   });
 }
 
-function versionOf(subject: Local | Binding): unknown {
+function versionOf(subject: LocalObject | Binding): unknown {
   return "log" in subject ? subject.log.length : subject.value;
 }
 
@@ -249,8 +256,8 @@ function valueOf(run: Activation, descriptor: Value): Value {
 function findProblem(
   run: Activation,
   events: readonly Event[],
-  { born }: Mark,
-  owners: readonly Local[],
+  { born }: Checkpoint,
+  owners: readonly LocalObject[],
 ): Reason | undefined {
   for (const event of events) {
     if (event.kind === "opaque") return event.construct.why;
@@ -275,7 +282,7 @@ function findProblem(
 /** Lists the applications of a pass over the modules, each with the reason why it is opaque. */
 function classify(run: Activation): readonly (Application & { readonly why: Reason | undefined })[] {
   const all = applications.get(run) ?? [];
-  const registries = new Set<Local | Binding>(all.flatMap(({ changed }) => changed));
+  const registries = new Set<LocalObject | Binding>(all.flatMap(({ changed }) => changed));
   return all.map((one) => {
     const isStale = [...one.read].some(
       ([subject, version]) => registries.has(subject) || versionOf(subject) !== version,
@@ -308,16 +315,21 @@ export function escapeDecorated(run: Activation): void {
   }
 }
 
-function exposeRole(run: Activation, owners: readonly Local[], decorators: readonly Value[], cause: Escape): void {
+function exposeRole(
+  run: Activation,
+  owners: readonly LocalObject[],
+  decorators: readonly Value[],
+  cause: Escape,
+): void {
   const spares = owners.map(({ site }) => site);
   escape(run, [...decorators, ...owners.map(referenceTo)], [], { ...cause, spares, createsRoles: true });
 }
 
-function referenceTo(object: Local): Reference {
+function referenceTo(object: LocalObject): LocalReference {
   return { kind: "local", object };
 }
 
-function isRole({ world }: Activation, [constructs]: readonly Local[]): boolean {
+function isRole({ world }: Activation, [constructs]: readonly LocalObject[]): boolean {
   return world.roles
     .map((slot) => world.globals.get(slot)?.value)
     .some((role) => role?.kind === "local" && role.object === constructs);
@@ -362,7 +374,7 @@ const MOVES: ReadonlySet<Instruction["op"]> = new Set(["set", "br", "append", "d
  */
 function inspectedBy(run: Activation, one: Instruction, valueOf: (temp: Temp) => Value): readonly Temp[] {
   if (one.op === "store") return [one.object, one.key];
-  const isFollowed = (leaf: Data | Reference): boolean =>
+  const isFollowed = (leaf: Data | LocalReference): boolean =>
     leaf.kind === "local" ||
     leaf.objects.every(({ callee }) =>
       callee?.kind === "library" ? /^(?:\$decorate$|riven[#/])/.test(callee.name) : callee?.kind === "closure",
@@ -377,7 +389,7 @@ export function analysedDecorators(run: Activation): readonly Span[] {
 }
 
 /** Lists the wrappers once the modules have loaded, and makes unusable what the decorators may have changed. */
-export function finishDecorators(run: Activation): World["decorators"] {
+export function finishDecorators(run: Activation): ProgramContext["decorators"] {
   return classify(run).flatMap(({ span, wraps, why, changed }) => {
     // Each component applies the decorator again.
     const cause = { why: "a module object that a decorator changes", span, reported: false };

@@ -27,8 +27,8 @@ import {
   valuesOf,
   type Cursor,
   type Data,
-  type Entry,
-  type Local,
+  type LoggedWrite,
+  type LocalObject,
   type Value,
 } from "../domain/values.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
@@ -38,7 +38,7 @@ import { branch, withGuard } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick, renaming } from "../memory/instantiate.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, resolve } from "../memory/locals.ts";
-import { repeat, type Loop } from "../memory/loops.ts";
+import { repeat, type ActiveLoop } from "../memory/loops.ts";
 import { peek } from "../memory/observe.ts";
 import { inspect, mayEqual, isState, query, useEscaped } from "../memory/state.ts";
 import { allocate, memberOf, peersTerm } from "./objects.ts";
@@ -53,8 +53,8 @@ const NO_COLLECTION = {
 };
 
 /** What a loop needs to know about a collection. */
-export interface Source {
-  readonly over: NonNullable<Loop["over"]>;
+export interface IterationSource {
+  readonly over: NonNullable<ActiveLoop["over"]>;
   readonly leading: readonly Conjunct[];
   /** What decides the number and the order of the elements, besides `over`. */
   readonly inputs: readonly Term[];
@@ -196,7 +196,7 @@ function checkUnchanged(run: Activation, collections: readonly Case[], events: r
 }
 
 /** Calls `use` with the source of a loop, on the paths on which the collection may have elements. */
-export function withSource(run: Activation, iterable: Value, span: Span, use: (source: Source) => void): void {
+export function withSource(run: Activation, iterable: Value, span: Span, use: (source: IterationSource) => void): void {
   const cursor = cursorOf(iterable);
   let isReused = false;
   if (cursor !== undefined && iterable.kind === "local") {
@@ -233,7 +233,7 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
     return;
   }
   // The body runs once for all alternatives, so that each statement has one set of effects.
-  const sources: Source[] = [];
+  const sources: IterationSource[] = [];
   const content = dispatch(run, collection, (one) => {
     const before = sources.length;
     if (cursorOf(one) === undefined)
@@ -263,7 +263,7 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
 }
 
 /** Returns some item of a source. `inputs` decide which. */
-export function sample(run: Activation, source: Source, inputs: readonly Term[]): Value {
+export function sample(run: Activation, source: IterationSource, inputs: readonly Term[]): Value {
   const element = run.terms.opaque("some element", [source.over.term, ...source.inputs, ...inputs]);
   return withGuard(run, run.control.guard, () => source.enter(element));
 }
@@ -273,7 +273,7 @@ function pair(run: Activation, yields: Cursor["yields"], key: () => Value, value
 }
 
 /** Returns undefined if the collection is certainly empty, or is none. */
-function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | undefined {
+function sourceOf(run: Activation, one: Case, view: View, span: Span): IterationSource | undefined {
   const kind = kindOf(one);
   const [first] = one.kind === "data" ? one.objects : [];
   const isText = one.kind === "data" && (one.bits & STRING) !== 0;
@@ -322,12 +322,12 @@ export function mayHaveOwnIterator(one: Case): boolean {
 }
 
 /** The items of an isolated entry differ from each other, so each needs a term of its own. */
-function entrySource(run: Activation, items: Data): Source {
+function entrySource(run: Activation, items: Data): IterationSource {
   const enter = (element: Term): Value => run.data(run.terms.opaque("some element", [element, items.term]), items);
   return { ...unknownSource(items), enter };
 }
 
-function unknownSource(unknown: Data): Source {
+function unknownSource(unknown: Data): IterationSource {
   return {
     over: { term: unknown.term, fixed: false, ofArray: false, isOwnRead: false },
     leading: [],
@@ -337,7 +337,7 @@ function unknownSource(unknown: Data): Source {
   };
 }
 
-function generatorSource(run: Activation, generator: Data): Source | undefined {
+function generatorSource(run: Activation, generator: Data): IterationSource | undefined {
   resumeGenerator(run, generator);
   const values = generator.objects.map(({ elements }) => elements).reduce(union);
   return isEmpty(values) ? undefined : { ...unknownSource(generator), enter: () => held(run, values) };
@@ -356,7 +356,7 @@ export function resumeGenerator(run: Activation, { objects }: Data): void {
   branch(run, run.terms.unknown(why), () => run.undefined, fail);
 }
 
-function peersSource(run: Activation, peers: HeapObject): Source {
+function peersSource(run: Activation, peers: HeapObject): IterationSource {
   const over = { term: peersTerm(run, peers, "ids"), fixed: true, ofArray: false, isOwnRead: false };
   return {
     over,
@@ -367,7 +367,12 @@ function peersSource(run: Activation, peers: HeapObject): Source {
   };
 }
 
-function heapSource(run: Activation, given: Data, { yields, mode }: NonNullable<View>, span: Span): Source | undefined {
+function heapSource(
+  run: Activation,
+  given: Data,
+  { yields, mode }: NonNullable<View>,
+  span: Span,
+): IterationSource | undefined {
   const { terms, heap } = run;
   const container = { ...given, objects: variantsOf(run, given) };
   const { objects, place } = container;
@@ -426,7 +431,12 @@ function heapSource(run: Activation, given: Data, { yields, mode }: NonNullable<
   return { over, leading: [], inputs: [], mayHaveHoles: holes, enter };
 }
 
-function localSource(run: Activation, object: Local, view: NonNullable<View>, span: Span): Source | undefined {
+function localSource(
+  run: Activation,
+  object: LocalObject,
+  view: NonNullable<View>,
+  span: Span,
+): IterationSource | undefined {
   const { terms } = run;
   const entries = liveEntries(run, object).filter((entry) => entry.kind !== "put" || entry.hidden !== true);
   if (entries.length === 0) return undefined;
@@ -488,14 +498,14 @@ function localSource(run: Activation, object: Local, view: NonNullable<View>, sp
   };
 }
 
-function keysOf({ kind }: Local, entries: readonly Entry[], { mode }: NonNullable<View>): Type {
+function keysOf({ kind }: LocalObject, entries: readonly LoggedWrite[], { mode }: NonNullable<View>): Type {
   if (kind !== "map" && kind !== "set") return primitive(mode === "own" ? STRING : NUMBER);
   return entries
     .map((entry) => (entry.kind === "put" ? entry.key : entry.kind === "scramble" ? entry.keys : NOTHING))
     .reduce(union, NOTHING);
 }
 
-function heldBy(run: Activation, entry: Entry): readonly Value[] {
+function heldBy(run: Activation, entry: LoggedWrite): readonly Value[] {
   if (entry.kind !== "spread") return valuesOf(entry);
   const type = present(entry.source.objects.map((object) => run.heap.lookup(object, undefined)).reduce(union, NOTHING));
   return [copied(run, entry.source, run.data(run.terms.opaque("some key", [entry.source.term]), NOTHING), type)];
@@ -504,11 +514,11 @@ function heldBy(run: Activation, entry: Entry): readonly Value[] {
 /** Returns the source of the loop that has built a collection, if a single loop over another collection has. */
 function fuse(
   run: Activation,
-  object: Local,
-  entries: readonly Entry[],
+  object: LocalObject,
+  entries: readonly LoggedWrite[],
   view: NonNullable<View>,
   span: Span,
-): Source | undefined {
+): IterationSource | undefined {
   const { terms } = run;
   const [entry, sort, other] = entries;
   const [loop, nested] = entry === undefined ? [] : loopsOf(entry);

@@ -4,14 +4,14 @@ import { chainOf, hasComputedName } from "../domain/classes.ts";
 import { isWritten, type ObjectKind } from "../domain/heap.ts";
 import { ABSENT, NULL, NUMBER, primitive, STRING, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
-import type { ModelRow, Primitive, Row } from "../library/row.ts";
+import type { ModelRow, Intrinsic, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { mayHaveHoles } from "../memory/locals.ts";
 import { contentsOf, observe } from "../memory/observe.ts";
 import { touch } from "../memory/state.ts";
-import { allArguments, argumentAt, type Given, type Usage } from "./arguments.ts";
+import { allArguments, argumentAt, type Given, type ResultUse } from "./arguments.ts";
 import { callDigest, likeTyped, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
 import { callContinuation } from "./continuations.ts";
@@ -45,7 +45,7 @@ export function callLibrary(
   row: Exclude<Row, ModelRow>,
   receiver: Value,
   args: Given,
-  usage: Usage,
+  usage: ResultUse,
 ): Value {
   switch (row.class) {
     case "pure":
@@ -82,10 +82,10 @@ const WRAPPING = {
 function callPrimitive(
   run: Activation,
   name: string,
-  operation: Primitive,
+  operation: Intrinsic,
   receiver: Value,
   args: Given,
-  usage: Usage,
+  usage: ResultUse,
 ): Value {
   const arg = (index: number): Value => argumentAt(run, args, index);
   const key = (): ReturnType<typeof collections.entryKey> => collections.entryKey(run, arg(0));

@@ -11,7 +11,7 @@ import {
   isSender,
 } from "../domain/heap.ts";
 import { NUMBER, pointerTo, primitive, STRING } from "../domain/types.ts";
-import type { Data, Local, Value, Callee, Handle } from "../domain/values.ts";
+import type { Data, LocalObject, Value, Callee, Handle } from "../domain/values.ts";
 import { DECORATORS } from "../library/decoratorRows.ts";
 import { canonicalName, findRow, isOfPackage } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -26,7 +26,7 @@ export function allocate(
   run: Activation,
   kind: ObjectKind,
   tag = "",
-  prototype: Local["prototype"] | null = defaultPrototype(kind),
+  prototype: LocalObject["prototype"] | null = defaultPrototype(kind),
 ): Value {
   const site = run.site(kind, tag);
   if (!site.flags.has("copied") || !isWritten(site)) {

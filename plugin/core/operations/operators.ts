@@ -17,7 +17,7 @@ import {
   TRUTHY,
   TYPEOF,
 } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Closure, type Data, type Reference, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Closure, type Data, type LocalReference, type Value } from "../domain/values.ts";
 import type { BinaryOperator, UnaryOperator } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nullishTest } from "../memory/dispatch.ts";
@@ -313,7 +313,7 @@ export function ancestryOf(run: Activation, value: Value): readonly HeapObject[]
   return [...objectsOf(run, value).flatMap(chainOf), ...bases];
 }
 
-function isClass(leaf: Data | Reference): boolean {
+function isClass(leaf: Data | LocalReference): boolean {
   const constructs = (closure: Closure | undefined): boolean => closure?.code().target !== undefined;
   if (leaf.kind === "local") return constructs(leaf.object.closure);
   return leaf.objects.every(({ callee }) =>

@@ -21,7 +21,15 @@ import {
   union,
   type Type,
 } from "../domain/types.ts";
-import { bitsOf, isPrimitive, single, type Additions, type Data, type Local, type Value } from "../domain/values.ts";
+import {
+  bitsOf,
+  isPrimitive,
+  single,
+  type Additions,
+  type Data,
+  type LocalObject,
+  type Value,
+} from "../domain/values.ts";
 import { PRIVATE_MEMBER, REPEATED_CLASS } from "../ir/ir.ts";
 import { SINK } from "../library/riven.ts";
 import { findRow } from "../library/table.ts";
@@ -60,7 +68,7 @@ export function isError(one: Case): boolean {
 }
 
 /** Tests for an error. Its stack names the generated files, so a client could tell them from the original. */
-export function mayHaveStack({ kind, prototype }: Local | HeapObject): boolean {
+export function mayHaveStack({ kind, prototype }: LocalObject | HeapObject): boolean {
   return kind === "instance"
     ? typeof prototype === "string" && prototype.endsWith("Error")
     : kind === "record" && prototype !== undefined && prototypesOf({ prototype }) === undefined;
@@ -70,7 +78,7 @@ export function mayHaveStack({ kind, prototype }: Local | HeapObject): boolean {
  * Tests for an error whose name, message or stack may be an object. Printing it converts that object, and so does the
  * first read of its stack.
  */
-export function mayLackText(object: Local | HeapObject): boolean {
+export function mayLackText(object: LocalObject | HeapObject): boolean {
   return (
     mayHaveStack(object) &&
     (hasComputedName(object) ||
@@ -481,7 +489,7 @@ function findInPrimitive(run: Activation, { term, bits }: Data, key: Data): Valu
   );
 }
 
-function findInLocal(run: Activation, object: Local, key: Data): Value {
+function findInLocal(run: Activation, object: LocalObject, key: Data): Value {
   const name = nameOf(key);
   const absent = (): Value => inherited(run, { kind: "local", object }, key) ?? run.undefined;
   if (object.kind === "array" && name === "length") return lengthOf(run, object);
@@ -499,7 +507,7 @@ function findInLocal(run: Activation, object: Local, key: Data): Value {
   );
 }
 
-export function lengthOf(run: Activation, object: Local): Data {
+export function lengthOf(run: Activation, object: LocalObject): Data {
   // A model that numbers the elements of its own result need not lose what it knows about them.
   if (run.context.isModel && object.born > run.context.born && object.scope !== run.scope) {
     return run.data(
@@ -516,7 +524,7 @@ export function lengthOf(run: Activation, object: Local): Data {
     : run.data(sizeTerm(run, peek(run, { kind: "local", object }), "length"), primitive(NUMBER));
 }
 
-export function prototypeOf(one: Case): Local["prototype"] | Type {
+export function prototypeOf(one: Case): LocalObject["prototype"] | Type {
   return one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
 }
 
@@ -588,7 +596,7 @@ export function writable(run: Activation, { objects }: Data): readonly HeapObjec
   return objects.filter((object) => !isConstant(object) && !isUndeclared(object));
 }
 
-export function checkWritable(run: Activation, { site }: Local): void {
+export function checkWritable(run: Activation, { site }: LocalObject): void {
   if (site.flags.has("frozen")) run.mayThrowAnyway("the object may be frozen, and then this write throws");
 }
 

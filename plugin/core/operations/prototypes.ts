@@ -4,8 +4,8 @@ import { prototypesOf as chainOf } from "../domain/classes.ts";
 import { beyond } from "../domain/guard.ts";
 import { isClassPrototype, reachable, type HeapObject } from "../domain/heap.ts";
 import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
-import type { Code } from "../ir/ir.ts";
+import { bitsOf, isPrimitive, type LocalObject, type Value } from "../domain/values.ts";
+import type { IrFunction } from "../ir/ir.ts";
 import { isAssignable, returnedPath } from "../ir/uses.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
@@ -43,7 +43,7 @@ export function setPrototype(run: Activation, object: Value, prototype: Value): 
   return object;
 }
 
-function changeLocal(run: Activation, object: Local, own: Value, prototype: Value): void {
+function changeLocal(run: Activation, object: LocalObject, own: Value, prototype: Value): void {
   // The term of an object omits its prototype, so it is exact only if the allocation determines that prototype.
   if (beyond(run.terms, run.control.guard, object.guard).length > 0) run.inexact("a conditional change of a prototype");
   checkWritable(run, object);
@@ -64,7 +64,7 @@ function changeSites(run: Activation, sites: readonly HeapObject[], prototype: H
 }
 
 /** Tests whether no other description of an object exists, and no earlier iteration of a loop has used it. */
-function isUnshared(run: Activation, { stored, sealed, scope }: Local): boolean {
+function isUnshared(run: Activation, { stored, sealed, scope }: LocalObject): boolean {
   return run.phase === "handler" && sealed !== true && scope === run.scope && stored.value?.kind === "local";
 }
 
@@ -79,7 +79,7 @@ function isTransientError({ phase, instance: { root } }: Activation, site: HeapO
 }
 
 /** Extends {@link isClassPrototype} to the objects that the heap does not describe yet. */
-export function isPrototype(object: HeapObject | Local): boolean {
+export function isPrototype(object: HeapObject | LocalObject): boolean {
   if (!("log" in object)) return isClassPrototype(object);
   return object.log.some(
     (entry) => entry.kind === "put" && entry.hidden === true && nameOf(entry.key) === "constructor",
@@ -129,7 +129,7 @@ function computesName(run: Activation, { kind, properties }: HeapObject): boolea
 }
 
 /** Tests for a getter that returns a literal, a primitive constant, `Class.name` or `this.constructor.name`. */
-function returnsFixedName(run: Activation, code: Code): boolean {
+function returnsFixedName(run: Activation, code: IrFunction): boolean {
   const { slot, keys } = returnedPath(code) ?? {};
   const is = (...path: readonly string[]): boolean =>
     keys?.length === path.length && path.every((key, i) => key === keys[i]);

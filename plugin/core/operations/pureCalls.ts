@@ -27,9 +27,9 @@ import {
   union,
   type Type,
 } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type LocalObject, type Value } from "../domain/values.ts";
 import { between } from "../library/operands.ts";
-import type { InputRow, Operand, PureRow, Result } from "../library/row.ts";
+import type { InputRow, CallOperand, PureRow, CallResult } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { mayHoldAliases } from "../memory/aliases.ts";
 import { dispatch, required } from "../memory/dispatch.ts";
@@ -251,7 +251,7 @@ export function callInput(run: Activation, member: string, row: InputRow, args: 
 }
 
 /** Returns a value of one of the given kinds. */
-export function resultOf(run: Activation, results: readonly Result[], term: Term): Value {
+export function resultOf(run: Activation, results: readonly CallResult[], term: Term): Value {
   const [only, other] = results;
   if (holdsNow(term)) {
     const date = run.site("instance", "now", (object) =>
@@ -275,7 +275,7 @@ function holdsNow(date: Term): boolean {
   return time?.kind === "opaque" && time.input?.source === "clock" && other === undefined;
 }
 
-function typeOf(run: Activation, result: Result): Type {
+function typeOf(run: Activation, result: CallResult): Type {
   const array = (tag: string, elements: Type, initialize?: (object: HeapObject) => void): Type =>
     pointerTo(
       run.site("array", tag, (object) => {
@@ -340,9 +340,9 @@ function typeOf(run: Activation, result: Result): Type {
 }
 
 /** Describes a value for the tests of a row. */
-function describe(run: Activation, given: Value): Operand {
+function describe(run: Activation, given: Value): CallOperand {
   const value = run.refine(given);
-  const names = (bits: number, objects: readonly (Local | HeapObject)[]): Set<string> =>
+  const names = (bits: number, objects: readonly (LocalObject | HeapObject)[]): Set<string> =>
     new Set([
       ...[...TYPEOF].flatMap(([name, all]) =>
         bits & all & types.PRIMITIVE ? [name === "object" ? "null" : name] : [],
@@ -381,12 +381,12 @@ function describe(run: Activation, given: Value): Operand {
 }
 
 /** An instance of the program's own class may be an error too. */
-function isError({ prototype }: Local | HeapObject): boolean {
+function isError({ prototype }: LocalObject | HeapObject): boolean {
   return typeof prototype === "object" || prototype?.endsWith("Error") === true;
 }
 
 /** Only plain data and the instances of plain classes count as `object`, which the rows accept. */
-function typeName(object: Local | HeapObject): string {
+function typeName(object: LocalObject | HeapObject): string {
   const { kind, prototype } = object;
   if ("flags" in object && object.flags.has("isolated")) return "isolated";
   if (typeof prototype === "string" && prototype !== defaultPrototype(kind))

@@ -5,7 +5,15 @@ import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { isComputed, isNested, isRepeated, isSender, reachable, type HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, NOTHING, NULLISH, NUMBER, pointerTo, primitive, STRING, union, type Type } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Closure, type Data, type Local, type Value, type Handle } from "../domain/values.ts";
+import {
+  bitsOf,
+  isPrimitive,
+  type Closure,
+  type Data,
+  type LocalObject,
+  type Value,
+  type Handle,
+} from "../domain/values.ts";
 import { LATTICES } from "../library/riven.ts";
 import type { RivenPrimitive } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -130,7 +138,7 @@ function partsHolding(
   value: Value,
   selects: (object: HeapObject) => boolean,
   within: Span,
-  seen = new Set<Local>(),
+  seen = new Set<LocalObject>(),
 ): readonly Span[] {
   const span = run.siteOf(value, within);
   return leavesOf(run.terms, value).flatMap((leaf) => {

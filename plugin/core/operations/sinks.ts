@@ -3,7 +3,7 @@ import { consequence, type Reason } from "../../model/reason.ts";
 import { mapLeaves } from "../domain/choices.ts";
 import { assumeClosed, type HeapObject } from "../domain/heap.ts";
 import { BIGINT, NOTHING, STRING } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type LocalObject, type Value } from "../domain/values.ts";
 import { SINK } from "../library/riven.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
@@ -94,7 +94,7 @@ function mayFailToFormat(run: Activation, name: string, args: Given): boolean {
   });
 }
 
-function mayLackConversion(object: Local | HeapObject): boolean {
+function mayLackConversion(object: LocalObject | HeapObject): boolean {
   if (object.kind !== "record") return object.kind === "foreign";
   const names =
     "log" in object

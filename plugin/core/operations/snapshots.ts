@@ -1,7 +1,7 @@
 /** Describes variables at the entry of a statement, where a forward would read them. */
 import { beyond, holds } from "../domain/guard.ts";
 import { isSender } from "../domain/heap.ts";
-import type { Binding, Local, Value } from "../domain/values.ts";
+import type { Binding, LocalObject, Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import type { Snapshot } from "../memory/events.ts";
@@ -42,7 +42,7 @@ function snapshot(run: Activation, value: Value): Snapshot {
   const term = peek(run, value);
   const asKey = value.kind === "data" && facts.primitive ? canonicalKey(run, value, ifAssumed).term : term;
   // Code can change whatever it can reach, also through a closure or an iterator.
-  const locals = new Set<Local>();
+  const locals = new Set<LocalObject>();
   visitLocals(
     run,
     [value],

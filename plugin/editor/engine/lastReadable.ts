@@ -5,7 +5,7 @@
 import { resolve } from "node:path";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { CompileResult } from "../../pipeline.ts";
-import { moveDiagnostics, moverFrom, type Move } from "./moveDiagnostics.ts";
+import { moveDiagnostics, moverFrom, type SpanMapping } from "./moveDiagnostics.ts";
 
 /** Reads the current text of a file, given its absolute path. */
 type TextOf = (file: string) => string | undefined;
@@ -16,7 +16,7 @@ export interface DisplayedAnalysis {
   /** The diagnostics to display, at their current positions. */
   readonly diagnostics: readonly Diagnostic[];
   /** Moves a span of `result` to the current text. */
-  readonly move: Move;
+  readonly move: SpanMapping;
 }
 
 export class LastReadable {

@@ -5,10 +5,13 @@ import { placeIn } from "../../frontend/syntax/source/spanOf.ts";
 import type { Span } from "../../model/span.ts";
 
 /** Moves a span to the current text. Returns undefined if an edit has touched one of its ends. */
-export type Move = (span: Span) => Span | undefined;
+export type SpanMapping = (span: Span) => Span | undefined;
 
 /** @param analysed The texts to which the spans refer, by the spans' file names. */
-export function moverFrom(analysed: ReadonlyMap<string, string>, textOf: (file: string) => string | undefined): Move {
+export function moverFrom(
+  analysed: ReadonlyMap<string, string>,
+  textOf: (file: string) => string | undefined,
+): SpanMapping {
   const movers = new Map([...analysed].map(([file, text]) => [file, moverBetween(text, textOf(file) ?? "")]));
   return (span) => movers.get(span.file)?.(span);
 }
@@ -17,7 +20,7 @@ export function moverFrom(analysed: ReadonlyMap<string, string>, textOf: (file: 
  * Moves the diagnostics that survive the edits. Their fixes are dropped, because those were confirmed against the old
  * text, and so are TypeScript's errors, for which there are always current ones.
  */
-export function moveDiagnostics(diagnostics: readonly Diagnostic[], move: Move): readonly Diagnostic[] {
+export function moveDiagnostics(diagnostics: readonly Diagnostic[], move: SpanMapping): readonly Diagnostic[] {
   return diagnostics.flatMap((diagnostic) => {
     const span = move(diagnostic.span);
     if (span === undefined || diagnostic.code === "RVN100") return [];
@@ -29,7 +32,7 @@ export function moveDiagnostics(diagnostics: readonly Diagnostic[], move: Move):
   });
 }
 
-function moverBetween(before: string, now: string): Move {
+function moverBetween(before: string, now: string): SpanMapping {
   if (before === now) return (span) => span;
   const change = changeBetween(before, now);
   const growth = now.length - before.length;

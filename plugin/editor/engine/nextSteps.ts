@@ -11,7 +11,7 @@ import {
   movesIn,
   sendsOf,
   StepTrials,
-  type Move,
+  type MoveStep,
   type Step,
   type TriedStep,
 } from "../../planner/steps.ts";
@@ -57,7 +57,7 @@ export function* tryNextSteps(
 
 function stepsOf(role: Role, plan: RequestedPlan, components: readonly Component[]): readonly Step[] {
   const taken = new Set(["main", ...plan.components.map(({ name }) => name)]);
-  const move = (subject: string, moves: readonly string[], hint = subject): Move => {
+  const move = (subject: string, moves: readonly string[], hint = subject): MoveStep => {
     const name = hint.replaceAll(/\W+(.?)/g, (_, next: string) => next.toUpperCase());
     return moveOf(moves, subject, freshName([name, `${name}Component`], taken));
   };

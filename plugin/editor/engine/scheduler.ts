@@ -14,7 +14,7 @@ const WARM_UP_ITERATIONS = 20;
 /** A large protocol warms the code up in fewer iterations. */
 const WARM_UP_MILLISECONDS = 20_000;
 
-/** The editor's side of a {@link Scheduler}. */
+/** The editor's side of a {@link AnalysisScheduler}. */
 export interface Presenter {
   /** Shows the diagnostics that are available before code generation. */
   show(checked: Checked): void;
@@ -24,7 +24,7 @@ export interface Presenter {
   onPause(folders: readonly string[], signal: AbortSignal): Promise<void>;
 }
 
-export class Scheduler {
+export class AnalysisScheduler {
   readonly #thread: AnalysisThread;
   readonly #presenter: Presenter;
   readonly #documents = new Map<string, string>();

@@ -6,12 +6,12 @@ import { statSync } from "node:fs";
 import type { Connection, Diagnostic as LspDiagnostic } from "vscode-languageserver";
 import type { AnalysisThread } from "../engine/analysisThread.ts";
 import type { Checked } from "../engine/assistant.ts";
-import { Scheduler, type Presenter } from "../engine/scheduler.ts";
+import { AnalysisScheduler, type Presenter } from "../engine/scheduler.ts";
 import { convertDiagnostic, uriOf } from "./convert.ts";
 import type { Settings } from "./settings.ts";
 
 export class Publisher implements Presenter {
-  readonly scheduler: Scheduler;
+  readonly scheduler: AnalysisScheduler;
   readonly #connection: Pick<Connection, "sendDiagnostics">;
   readonly #thread: AnalysisThread;
   readonly #onSettled: () => void;
@@ -25,7 +25,7 @@ export class Publisher implements Presenter {
     onSettled: () => void,
     settings: () => Settings,
   ) {
-    this.scheduler = new Scheduler(thread, this);
+    this.scheduler = new AnalysisScheduler(thread, this);
     this.#connection = connection;
     this.#thread = thread;
     this.#onSettled = onSettled;

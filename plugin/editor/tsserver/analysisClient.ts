@@ -10,7 +10,7 @@ import { constants, setPriority } from "node:os";
 import { fileURLToPath } from "node:url";
 import type { ts } from "ts-morph";
 import { findProtocol } from "../engine/findProtocol.ts";
-import type { FromProcess, Result, ToProcess } from "./messages.ts";
+import type { FromProcess, CheckResult, ToProcess } from "./messages.ts";
 import { ServerFiles } from "./serverFiles.ts";
 import { displayedIn } from "./responses.ts";
 
@@ -21,7 +21,7 @@ export class AnalysisClient {
   readonly files: ServerFiles;
   readonly #log: (text: string) => void;
   readonly #refresh: () => void;
-  readonly #results = new Map<string, Result>();
+  readonly #results = new Map<string, CheckResult>();
   readonly #settling: (() => void)[] = [];
   #process: ChildProcess | undefined;
   #failure: string | undefined;
@@ -35,7 +35,7 @@ export class AnalysisClient {
     this.#refresh = refresh;
   }
 
-  get results(): readonly Result[] {
+  get results(): readonly CheckResult[] {
     return [...this.#results.values()];
   }
 
@@ -125,7 +125,7 @@ export class AnalysisClient {
     }
   }
 
-  #replace(folder: string, result: Result | undefined): void {
+  #replace(folder: string, result: CheckResult | undefined): void {
     const before = this.#displayed(folder);
     if (result === undefined) this.#results.delete(folder);
     else this.#results.set(folder, result);

@@ -5,13 +5,13 @@
 import { isAutomatic } from "../../diagnostics/diagnostic.ts";
 import { AnalysisThread } from "../engine/analysisThread.ts";
 import type { Checked } from "../engine/assistant.ts";
-import { Scheduler } from "../engine/scheduler.ts";
-import type { FromProcess, Result, ToProcess } from "./messages.ts";
+import { AnalysisScheduler } from "../engine/scheduler.ts";
+import type { FromProcess, CheckResult, ToProcess } from "./messages.ts";
 
 const thread = new AnalysisThread((reason) => {
   send({ kind: "failed", reason });
 });
-const scheduler = new Scheduler(thread, {
+const scheduler = new AnalysisScheduler(thread, {
   show,
   hide: (folder) => {
     send({ kind: "closed", folder });
@@ -53,7 +53,7 @@ async function complete(folder: string, signal: AbortSignal): Promise<void> {
   if (fixAll !== undefined) show({ ...latest, fixAll });
 }
 
-function show(result: Result): void {
+function show(result: CheckResult): void {
   send({ kind: "result", result });
 }
 

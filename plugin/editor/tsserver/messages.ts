@@ -8,13 +8,13 @@ export type ToProcess =
   | { readonly kind: "disk"; readonly changes: readonly DiskChange[] }
   | { readonly kind: "settle" };
 
-export interface Result extends Checked {
+export interface CheckResult extends Checked {
   /** The edits of `riven check --fix`, once they are known. */
   readonly fixAll?: readonly Edit[];
 }
 
 export type FromProcess =
-  | { readonly kind: "result"; readonly result: Result }
+  | { readonly kind: "result"; readonly result: CheckResult }
   | { readonly kind: "closed"; readonly folder: string }
   | { readonly kind: "failed"; readonly reason: string }
   | { readonly kind: "settled" };

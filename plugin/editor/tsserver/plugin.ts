@@ -7,7 +7,7 @@ import { normalize } from "node:path";
 import type { ts } from "ts-morph";
 import { catalog, type Code } from "../../diagnostics/catalog.ts";
 import { AnalysisClient } from "./analysisClient.ts";
-import { diagnosticsFor, FIX, fixAllFor, fixesFor, isOurs, numberOf, type Query } from "./responses.ts";
+import { diagnosticsFor, FIX, fixAllFor, fixesFor, isOurs, numberOf, type EditorQuery } from "./responses.ts";
 
 /** The state that all projects of a server share. */
 interface Shared {
@@ -92,7 +92,7 @@ function decorate(
   /**
    * Passes the latest edits on, and computes Riven's additions to a response. Logs a failure and returns no additions.
    */
-  const add = <T>(fileName: string, answer: (query: Query) => readonly T[]): readonly T[] => {
+  const add = <T>(fileName: string, answer: (query: EditorQuery) => readonly T[]): readonly T[] => {
     const program = projects.get(project) === true ? service.getProgram() : undefined;
     if (program === undefined) return [];
     try {

@@ -6,7 +6,7 @@ import type { Code } from "../../diagnostics/catalog.ts";
 import { numbered, type Diagnostic, type Edit, type Severity } from "../../diagnostics/diagnostic.ts";
 import { moveDiagnostics, moverFrom } from "../engine/moveDiagnostics.ts";
 import { messageOf } from "../messageOf.ts";
-import type { Result } from "./messages.ts";
+import type { CheckResult } from "./messages.ts";
 
 /** The fix id by which the server requests "fix all". */
 export const FIX = "riven";
@@ -20,10 +20,10 @@ interface Files {
 }
 
 /** The subject of a request, and what is known about it. */
-export interface Query {
+export interface EditorQuery {
   readonly program: ts.Program;
   readonly file: string;
-  readonly results: readonly Result[];
+  readonly results: readonly CheckResult[];
   readonly files: Files;
   readonly failure: string | undefined;
 }
@@ -38,14 +38,14 @@ export function isOurs(code: number): boolean {
 }
 
 /** Returns the diagnostics of a result at their current positions. */
-export function displayedIn({ diagnostics, texts }: Result, files: Files): readonly Diagnostic[] {
+export function displayedIn({ diagnostics, texts }: CheckResult, files: Files): readonly Diagnostic[] {
   return moveDiagnostics(
     diagnostics,
     moverFrom(texts, (file) => files.textOf(file)),
   );
 }
 
-export function diagnosticsFor(query: Query): readonly ts.Diagnostic[] {
+export function diagnosticsFor(query: EditorQuery): readonly ts.Diagnostic[] {
   const { program, file, files, failure } = query;
   const diagnostics = resultsFor(query)
     .flatMap((result) => displayedIn(result, files))
@@ -56,7 +56,7 @@ export function diagnosticsFor(query: Query): readonly ts.Diagnostic[] {
 
 /** Returns the fixes for the diagnostics that overlap a range and have one of `codes`. */
 export function fixesFor(
-  query: Query,
+  query: EditorQuery,
   start: number,
   end: number,
   codes: readonly number[],
@@ -77,7 +77,7 @@ export function fixesFor(
 }
 
 /** Returns the edits of `riven check --fix` for the file's protocol, reduced to the parts that change. */
-export function fixAllFor(query: Query): readonly ts.FileTextChanges[] {
+export function fixAllFor(query: EditorQuery): readonly ts.FileTextChanges[] {
   const edits = currentResultsFor(query).find(({ fixAll }) => fixAll !== undefined)?.fixAll ?? [];
   return edits.map(({ span: { file }, newText: whole }) => {
     const { start, end, newText } = changeBetween(query.files.textOf(file) ?? "", whole);
@@ -85,12 +85,12 @@ export function fixAllFor(query: Query): readonly ts.FileTextChanges[] {
   });
 }
 
-function resultsFor({ results, file }: Query): readonly Result[] {
+function resultsFor({ results, file }: EditorQuery): readonly CheckResult[] {
   return results.filter(({ texts }) => texts.has(file));
 }
 
 /** A fix is valid only for the texts that it was confirmed against. */
-function currentResultsFor(query: Query): readonly Result[] {
+function currentResultsFor(query: EditorQuery): readonly CheckResult[] {
   return resultsFor(query).filter(({ texts }) => [...texts].every(([file, text]) => query.files.textOf(file) === text));
 }
 

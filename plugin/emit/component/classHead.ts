@@ -1,14 +1,14 @@
 /** Edits the text of a class up to its opening brace. */
 import { ts } from "ts-morph";
-import { usesIn, type Use } from "../source/moduleSlice.ts";
-import { insertAt, removeWithSpace, type Edit } from "../text/pieceWriter.ts";
+import { usesIn, type UsedName } from "../source/moduleSlice.ts";
+import { insertAt, removeWithSpace, type Replacement } from "../text/pieceWriter.ts";
 import { rangeOf, subtract, type Range } from "../text/ranges.ts";
 import type { MemberContext } from "./editMember.ts";
 
 export interface ClassHead {
   readonly node: ts.ClassLikeDeclaration;
   /** Excludes the new names of the class and of its base. */
-  readonly edits: readonly Edit[];
+  readonly edits: readonly Replacement[];
   /** The ranges whose names the component still uses. */
   readonly remaining: readonly Range[];
   /** The offset after the `class` keyword. */
@@ -29,7 +29,7 @@ export interface ClassHead {
 export function editHead(
   node: ts.ClassLikeDeclaration,
   keepsBase: boolean,
-  uses: readonly Use[],
+  uses: readonly UsedName[],
   { role, selected, sources }: MemberContext,
   hasNeighbours: boolean,
 ): ClassHead {

@@ -5,12 +5,12 @@ import { memberOfField, type Role } from "../../model/protocol.ts";
 import { localTypesOf } from "../source/fileScope.ts";
 import { isLocalType } from "../source/localValues.ts";
 import { usesIn } from "../source/moduleSlice.ts";
-import type { Sources } from "../source/sources.ts";
+import type { ProgramSources } from "../source/sources.ts";
 import { needsSemicolon, withComments } from "../text/layout.ts";
-import { insertAt, removeWithSpace, type Edit } from "../text/pieceWriter.ts";
+import { insertAt, removeWithSpace, type Replacement } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf, subtract, type Range } from "../text/ranges.ts";
 import { isReceiver, parameterEdits } from "./parameterEdits.ts";
-import { isField, nameOf, type Member, type SelectedCode } from "./selectCode.ts";
+import { isField, nameOf, type MemberNode, type SelectedCode } from "./selectCode.ts";
 import { remainingRanges, slicesIn } from "./slices.ts";
 import { requiresRole } from "./wholeRole.ts";
 import { methodsOf } from "../../model/variants.ts";
@@ -19,13 +19,13 @@ export interface MemberContext {
   readonly role: Role;
   readonly component: Component;
   readonly selected: SelectedCode;
-  readonly sources: Sources;
+  readonly sources: ProgramSources;
 }
 
 export interface EditedMember {
   readonly node: ts.ClassElement;
   /** Excludes the calls of forwards. */
-  readonly edits: readonly Edit[];
+  readonly edits: readonly Replacement[];
   /** The ranges of the member's text that survive the edits. */
   readonly remaining: readonly Range[];
 }
@@ -33,7 +33,7 @@ export interface EditedMember {
 export function editMember(node: ts.ClassElement, context: MemberContext): EditedMember {
   const { outgoing } = context.selected;
   const isSliced = slicesIn(rangeOf(node), outgoing).length > 0;
-  const without = (ranges: readonly Range[], edits: readonly Edit[]): readonly Range[] =>
+  const without = (ranges: readonly Range[], edits: readonly Replacement[]): readonly Range[] =>
     ranges.flatMap((range) =>
       subtract(
         range,
@@ -45,7 +45,7 @@ export function editMember(node: ts.ClassElement, context: MemberContext): Edite
   const code = without(whole, removals);
   const hasParameters = ts.isConstructorDeclaration(node) ? node.body !== undefined : isSliced;
   const parameters = ts.isFunctionLike(node) && hasParameters ? editParameters(node, code, context) : [];
-  const members: readonly Member[] = ts.isConstructorDeclaration(node)
+  const members: readonly MemberNode[] = ts.isConstructorDeclaration(node)
     ? node.parameters.filter((one) => ts.isParameterPropertyDeclaration(one, node))
     : [node];
   const visibility = members.flatMap((member) => visibilityEdits(member, context.selected));
@@ -61,8 +61,11 @@ export function editMember(node: ts.ClassElement, context: MemberContext): Edite
  * Turns the role into `this` in the type of a receiver, as in `this: Server`, because the method now belongs to another
  * class.
  */
-function receiverEdits(node: ts.ClassElement, { selected, sources: { checker } }: MemberContext): readonly Edit[] {
-  const editsIn = (written: ts.TypeNode | undefined): readonly Edit[] => {
+function receiverEdits(
+  node: ts.ClassElement,
+  { selected, sources: { checker } }: MemberContext,
+): readonly Replacement[] {
+  const editsIn = (written: ts.TypeNode | undefined): readonly Replacement[] => {
     if (written === undefined || ts.isThisTypeNode(written)) return [];
     if (ts.isUnionTypeNode(written) || ts.isIntersectionTypeNode(written)) return written.types.flatMap(editsIn);
     if (ts.isParenthesizedTypeNode(written)) return editsIn(written.type);
@@ -80,7 +83,10 @@ function receiverEdits(node: ts.ClassElement, { selected, sources: { checker } }
  * Removes Riven's decorators where they are not true of the component: from a handler that it only calls as a helper,
  * and from a field that it does not store.
  */
-function decoratorEdits(node: ts.ClassElement, { role, component, selected, sources }: MemberContext): readonly Edit[] {
+function decoratorEdits(
+  node: ts.ClassElement,
+  { role, component, selected, sources }: MemberContext,
+): readonly Replacement[] {
   const name = nameOf(node) ?? "";
   const applies = isField(node)
     ? role.fields.some(
@@ -94,7 +100,7 @@ function decoratorEdits(node: ts.ClassElement, { role, component, selected, sour
 }
 
 /** Makes a private member protected if only initialisation needs it, because TypeScript may report it as unused. */
-function visibilityEdits(member: Member, { members, used }: SelectedCode): readonly Edit[] {
+function visibilityEdits(member: MemberNode, { members, used }: SelectedCode): readonly Replacement[] {
   if (!members.has(member) || ts.isConstructorDeclaration(member) || used.has(nameOf(member) ?? "")) return [];
   const modifiers = ts.canHaveModifiers(member) ? (ts.getModifiers(member) ?? []) : [];
   return modifiers
@@ -103,7 +109,7 @@ function visibilityEdits(member: Member, { members, used }: SelectedCode): reado
 }
 
 /** Removes the local types that only moved statements use. */
-function unusedTypes(code: readonly Range[], sources: Sources): readonly Edit[] {
+function unusedTypes(code: readonly Range[], sources: ProgramSources): readonly Replacement[] {
   const declared = findNodes(code, isLocalType);
   const rest = code.flatMap((range) => subtract(range, declared.map(rangeOf)));
   const needed = localTypesOf(usesIn(rest, sources), sources);
@@ -123,7 +129,7 @@ function editParameters(
   method: ts.ClassElement & ts.SignatureDeclaration,
   code: readonly Range[],
   { selected, sources, role, component }: MemberContext,
-): readonly Edit[] {
+): readonly Replacement[] {
   const { checker } = sources;
   const uses = usesIn(code, sources);
   const captured = slicesIn(rangeOf(method), selected.outgoing).flatMap(({ shape, first }) =>

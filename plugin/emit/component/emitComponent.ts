@@ -11,7 +11,7 @@ import { EmissionError } from "../emissionError.ts";
 import type { OutputClass } from "../outputClasses.ts";
 import { FileScope, localTypesOf, usesInType, type ScopeContext } from "../source/fileScope.ts";
 import { typesOfOuterValues } from "../source/localValues.ts";
-import { usesIn, type Use } from "../source/moduleSlice.ts";
+import { usesIn, type UsedName } from "../source/moduleSlice.ts";
 import { printHeader, printSourceMap, type EmittedFile } from "../text/emittedFile.ts";
 import { printImports, type ImportedName } from "../text/imports.ts";
 import {
@@ -25,7 +25,7 @@ import {
   withComments,
 } from "../text/layout.ts";
 import { camelCase } from "../text/names.ts";
-import { insertAt, PieceWriter, type Edit } from "../text/pieceWriter.ts";
+import { insertAt, PieceWriter, type Replacement } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { specifierOf } from "../text/specifiers.ts";
 import { afterName, editHead, interfacesOf, type ClassHead } from "./classHead.ts";
@@ -54,7 +54,7 @@ interface Method {
   readonly sender: MovedText["shape"]["sender"];
   readonly typeParameters: readonly ts.TypeParameterDeclaration[];
   readonly localTypes: readonly ts.Node[];
-  readonly uses: readonly Use[];
+  readonly uses: readonly UsedName[];
 }
 
 interface Emission {
@@ -67,7 +67,7 @@ interface Emission {
   /** The local name of Riven's `component` function. */
   readonly connect: string;
   /** Writes source text with the edits that apply to all of the component's code. */
-  readonly copy: (range: Range, edits: readonly Edit[]) => void;
+  readonly copy: (range: Range, edits: readonly Replacement[]) => void;
 }
 
 export interface EmittedComponent {
@@ -117,7 +117,7 @@ export function emitComponent(input: ComponentToEmit): EmittedComponent {
     { ...rangeOf(self), text: `(this as unknown as ${scope.nameOf(use.symbol) ?? ""}${typeArguments})` },
   ]);
   const writer = new PieceWriter((file) => posix.relative(posix.dirname(output.path), sources.pathOf(file)));
-  const copy = (range: Range, edits: readonly Edit[]): void => {
+  const copy = (range: Range, edits: readonly Replacement[]): void => {
     const calls = slicesIn(range, selected.outgoing).flatMap((moved) =>
       callEdits(moved, neighbours.find((one) => one.output.component === moved.target)?.field ?? ""),
     );
@@ -232,7 +232,7 @@ function describeMethod(slice: MovedText, { selected, sources }: ComponentToEmit
 function escapingSelves(
   code: readonly Range[],
   { selected, sources }: ComponentToEmit,
-): readonly { readonly self: ts.Node; readonly use: Use; readonly typeArguments: string }[] {
+): readonly { readonly self: ts.Node; readonly use: UsedName; readonly typeArguments: string }[] {
   const { checker } = sources;
   return selvesIn(code, selected.classes).flatMap((self) => {
     const owner = classOf(self);

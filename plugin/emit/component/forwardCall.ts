@@ -5,7 +5,7 @@ import { printCapturedValues, type ForwardShape } from "../forwardShape.ts";
 import { LINE_WIDTH } from "../text/emittedFile.ts";
 import { beginsLine, indentationAt, lineStart } from "../text/layout.ts";
 import { printAccess } from "../text/names.ts";
-import { insertAt, type Edit } from "../text/pieceWriter.ts";
+import { insertAt, type Replacement } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf } from "../text/ranges.ts";
 import { propertiesOf } from "../text/typeSyntax.ts";
 import type { MovedText } from "./slices.ts";
@@ -16,7 +16,7 @@ import type { MovedText } from "./slices.ts";
  *
  * @param field The field that refers to the receiving component.
  */
-export function callEdits(moved: MovedText, field: string): readonly Edit[] {
+export function callEdits(moved: MovedText, field: string): readonly Replacement[] {
   if (moved.signature !== undefined) return replaceCut(moved, field);
   const { answer } = moved;
   return [
@@ -25,7 +25,7 @@ export function callEdits(moved: MovedText, field: string): readonly Edit[] {
   ];
 }
 
-function replaceStatements(moved: MovedText, field: string): readonly Edit[] {
+function replaceStatements(moved: MovedText, field: string): readonly Replacement[] {
   const { shape, file, start, end, last } = moved;
   const { text } = file;
   const { yields } = shape.forward;
@@ -57,7 +57,7 @@ function replaceStatements(moved: MovedText, field: string): readonly Edit[] {
     ? [`{\n${indentation}  `, `,\n${indentation}  `, `,\n${indentation}}`]
     : ["{ ", ", ", " }"];
 
-  const edits: Edit[] = [];
+  const edits: Replacement[] = [];
   let [at, pending] = [start, begin + open + values.join(between)];
   for (const [i, { node, before, after }] of hoisted.entries()) {
     const separator = i + values.length > 0 ? between : "";
@@ -68,7 +68,7 @@ function replaceStatements(moved: MovedText, field: string): readonly Edit[] {
 }
 
 /** The operands of a cut are paths that cannot throw, so they need no place in the source map. */
-function replaceCut(moved: MovedText, field: string): readonly Edit[] {
+function replaceCut(moved: MovedText, field: string): readonly Replacement[] {
   const { shape, file, start, end } = moved;
   const { forward, sender } = shape;
   const paths = moved.hoisted.map(({ name, node }) => (name === node.getText() ? name : `${name}: ${node.getText()}`));
@@ -156,7 +156,7 @@ export function printMethodPrologue({ nodes }: ForwardShape, indentation: string
 }
 
 /** Returns the edits that replace the hoisted expressions of a moved statement with their names. */
-export function hoistEdits({ hoisted }: MovedText): readonly Edit[] {
+export function hoistEdits({ hoisted }: MovedText): readonly Replacement[] {
   return hoisted.flatMap(({ name, node }) => {
     const { parent } = node;
     const range = rangeOf(node);

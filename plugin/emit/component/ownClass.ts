@@ -10,7 +10,7 @@ import { compilerOptionsIn } from "../../frontend/project/openProject.ts";
 import type { RewrittenRole } from "../../model/component.ts";
 import { callOf, unwrapped } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
-import type { Sources } from "../source/sources.ts";
+import type { ProgramSources } from "../source/sources.ts";
 import { findNodes, rangeOf } from "../text/ranges.ts";
 import type { MemberContext } from "./editMember.ts";
 import { classOf, mentionsIn, nameOf } from "./selectCode.ts";
@@ -52,7 +52,7 @@ export function assertSameFields({ role, selected: { classes }, sources }: Membe
 }
 
 /** Follows a name through imports. */
-function declarationOf(expression: ts.Expression, sources: Sources): ts.Node | undefined {
+function declarationOf(expression: ts.Expression, sources: ProgramSources): ts.Node | undefined {
   const symbol = sources.checker.getSymbolAtLocation(unwrapped(expression));
   return symbol && sources.target(symbol).valueDeclaration;
 }

@@ -1,7 +1,7 @@
 /** Removes or renames the parameters that become unused, so that the output compiles under `noUnusedParameters`. */
 import { ts } from "ts-morph";
 import { boundNames } from "../../frontend/syntax/references.ts";
-import { insertAt, removeFromList, removeWithSpace, type Edit } from "../text/pieceWriter.ts";
+import { insertAt, removeFromList, removeWithSpace, type Replacement } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf } from "../text/ranges.ts";
 
 export interface ParameterUse {
@@ -13,7 +13,7 @@ export interface ParameterUse {
   readonly isCalled: boolean;
 }
 
-export function parameterEdits(method: ts.SignatureDeclaration, use: ParameterUse): readonly Edit[] {
+export function parameterEdits(method: ts.SignatureDeclaration, use: ParameterUse): readonly Replacement[] {
   const { parameters } = method;
   const retained = use.isCalled
     ? parameters.length
@@ -48,7 +48,7 @@ function isSimple({ name, initializer, propertyName }: ts.BindingElement): boole
 }
 
 /** Removes the unused properties of a pattern, and prefixes any other unused name with an underscore. */
-function dropUnused(name: ts.BindingName, use: ParameterUse, taken: ReadonlySet<string>): readonly Edit[] {
+function dropUnused(name: ts.BindingName, use: ParameterUse, taken: ReadonlySet<string>): readonly Replacement[] {
   if (ts.isIdentifier(name)) {
     if (use.isUsed(name) || name.text.startsWith("_")) return [];
     let prefix = "_";

@@ -13,19 +13,19 @@ import { findHandler, memberOfField, type Role } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
 import { EmissionError } from "../emissionError.ts";
 import { isInert, isStatic } from "../source/exposure.ts";
-import type { Sources } from "../source/sources.ts";
+import type { ProgramSources } from "../source/sources.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { workOf } from "../../analysis/slicing/work.ts";
 import { findSlices, incomingRanges, remainingRanges, type MovedText } from "./slices.ts";
 import { methodsOf } from "../../model/variants.ts";
 
 /** A class element, or a parameter of a constructor that declares a field. */
-export type Member = ts.ClassElement | ts.ParameterPropertyDeclaration;
+export type MemberNode = ts.ClassElement | ts.ParameterPropertyDeclaration;
 
 export interface SelectedCode {
   /** The role's class and its base classes, the most basic first. */
   readonly classes: readonly ts.ClassLikeDeclaration[];
-  readonly members: ReadonlySet<Member>;
+  readonly members: ReadonlySet<MemberNode>;
   /** The names of the members that activations use. The other members serve only initialisation and type checking. */
   readonly used: ReadonlySet<string>;
   /** The names of the members that some code of the component refers to. */
@@ -45,20 +45,20 @@ export function selectCode(
   role: Role,
   rewritten: RewrittenRole,
   component: Component,
-  sources: Sources,
+  sources: ProgramSources,
   identities: Identities | undefined,
 ): SelectedCode {
   const { primitives = [], failing = [] } = identities ?? {};
   const classes = lineage(sources.classOf(role), sources.checker).toReversed();
   const { outgoing, incoming } = findSlices(role, rewritten, component, sources);
   const all = classes.flatMap(membersOf).filter((member) => !isStatic(member));
-  const mentionsOf = (member: Member): readonly Mention[] => [
+  const mentionsOf = (member: MemberNode): readonly Mention[] => [
     ...mentionsIn(remainingRanges(rangeOf(member), outgoing), classes),
     ...(isWrapped(member, role, sources) ? [{ name: undefined, node: member, isSuper: false }] : []),
   ];
-  const named = ({ name }: Pick<Mention, "name">): readonly Member[] =>
+  const named = ({ name }: Pick<Mention, "name">): readonly MemberNode[] =>
     all.filter((member) => name === undefined || [name, undefined].includes(nameOf(member)));
-  const close = (start: Iterable<Member>, next: (mention: Mention) => readonly Member[]): Set<Member> => {
+  const close = (start: Iterable<MemberNode>, next: (mention: Mention) => readonly MemberNode[]): Set<MemberNode> => {
     const found = new Set(start);
     for (const member of found) for (const one of mentionsOf(member).flatMap(next)) found.add(one);
     return found;
@@ -76,7 +76,7 @@ export function selectCode(
   const work = workOf(role, rewritten, component);
   // An overridden member runs only through `super`. Where `this` escapes, the analysis usually knows which fields are
   // used.
-  const running = (mention: Omit<Mention, "node">): readonly Member[] =>
+  const running = (mention: Omit<Mention, "node">): readonly MemberNode[] =>
     mention.name === undefined
       ? all.filter(() => !work.every(({ isUnderstood }) => isUnderstood))
       : named(mention).filter((one, _, found) => mention.isSuper || classOf(one) === classOf(found.at(-1) ?? one));
@@ -125,7 +125,7 @@ export function selectCode(
   const checks = [...all.filter(isField), ...constructors].filter((member) =>
     failures.some((span) => within(rangeOf(member), sources.rangeAt(span))),
   );
-  let members = new Set<Member>([
+  let members = new Set<MemberNode>([
     ...[...roots, ...helpers.map((name) => ({ name }))].flatMap(named),
     ...starting,
     ...checks,
@@ -134,7 +134,7 @@ export function selectCode(
     before = members.size;
     // The arguments of a constructor may be one object, or parts of each other.
     const hasConstructor = constructors.some((one) => members.has(one));
-    const isShared = (one: Member): boolean =>
+    const isShared = (one: MemberNode): boolean =>
       isField(one) && (members.has(one) || (hasConstructor && ts.isParameter(one)));
     // An assignment can also hide a method, or add a property that no member declares. Any later use may change its
     // value.
@@ -144,7 +144,7 @@ export function selectCode(
       mention.name === undefined ||
       isUndeclared(mention) ||
       (!isPassive(mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, primitives));
-    const mayAct = (member: Member): boolean =>
+    const mayAct = (member: MemberNode): boolean =>
       ts.isConstructorDeclaration(member) ||
       (ts.isPropertyDeclaration(member) && member.initializer !== undefined && !isInert(member.initializer, sources));
     const initialisers = all.filter(
@@ -168,10 +168,10 @@ function readsPrimitive({ name, node }: Mention, primitives: readonly string[]):
   return name !== undefined && primitives.includes(name) && !isAssigned(node) && !ts.isDeleteExpression(use.parent);
 }
 
-function membersOf({ members }: ts.ClassLikeDeclaration): readonly Member[] {
+function membersOf({ members }: ts.ClassLikeDeclaration): readonly MemberNode[] {
   return members
     .filter((member) => !ts.isSemicolonClassElement(member) && !ts.isClassStaticBlockDeclaration(member))
-    .flatMap((member): readonly Member[] =>
+    .flatMap((member): readonly MemberNode[] =>
       ts.isConstructorDeclaration(member)
         ? [member, ...member.parameters.filter((one) => ts.isParameterPropertyDeclaration(one, member))]
         : [member],
@@ -182,12 +182,12 @@ export function classOf(node: ts.Node): ts.ClassLikeDeclaration | undefined {
   return ts.findAncestor(node.parent, ts.isClassLike);
 }
 
-export function isField(member: Member): boolean {
+export function isField(member: MemberNode): boolean {
   return ts.isPropertyDeclaration(member) || ts.isParameter(member);
 }
 
 /** Returns undefined for a computed name or an index signature, either of which may match any name. */
-export function nameOf(member: Member): string | undefined {
+export function nameOf(member: MemberNode): string | undefined {
   if (ts.isConstructorDeclaration(member)) return "constructor";
   return member.name === undefined || ts.isComputedPropertyName(member.name) ? undefined : member.name.text;
 }
@@ -216,7 +216,7 @@ function isOwnFunction(name: string | undefined, classes: readonly ts.ClassLikeD
   const declared = classes
     .flatMap(membersOf)
     .filter((one) => !isStatic(one) && [name, undefined].includes(nameOf(one)));
-  const isFunction = (member: Member): boolean =>
+  const isFunction = (member: MemberNode): boolean =>
     ts.isMethodDeclaration(member) ||
     (ts.isPropertyDeclaration(member) && member.initializer !== undefined && ts.isArrowFunction(member.initializer));
   return (
@@ -263,6 +263,6 @@ function assertPlaced(outgoing: readonly MovedText[], places: readonly Range[]):
 }
 
 /** Tests for a member with a foreign decorator that wraps it, and may use any other member. */
-function isWrapped(member: Member, { wrappers = [] }: Role, sources: Sources): boolean {
+function isWrapped(member: MemberNode, { wrappers = [] }: Role, sources: ProgramSources): boolean {
   return wrappers.some((span) => within(rangeOf(member), sources.rangeAt(span)));
 }

@@ -4,7 +4,7 @@ import { typeQueries } from "../../frontend/regions/types.ts";
 import type { Component, RewrittenRole } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
 import { printForwardProperties, shapesOf, type ForwardShape } from "../forwardShape.ts";
-import type { Sources } from "../source/sources.ts";
+import type { ProgramSources } from "../source/sources.ts";
 import { trimRange, withComments } from "../text/layout.ts";
 import { largestNodes, rangeOf, subtract, within, type Range } from "../text/ranges.ts";
 
@@ -30,7 +30,7 @@ export function findSlices(
   role: Role,
   { components }: RewrittenRole,
   { name }: Component,
-  sources: Sources,
+  sources: ProgramSources,
 ): { readonly outgoing: readonly MovedText[]; readonly incoming: readonly MovedText[] } {
   const all = components.flatMap((target) =>
     shapesOf(role, target).map((shape) => withSignature(locate(shape, target.name, sources))),
@@ -45,7 +45,7 @@ function distinct(slices: readonly MovedText[]): readonly MovedText[] {
   return slices.filter((one) => one === slices.find(({ shape }) => shape.forward.name === one.shape.forward.name));
 }
 
-function locate(shape: ForwardShape, target: string, sources: Sources): MovedText {
+function locate(shape: ForwardShape, target: string, sources: ProgramSources): MovedText {
   const region = sources.rangeAt(shape.forward.region);
   const nodes = largestNodes(region);
   const [first, last] = [nodes[0], nodes.at(-1)];

@@ -12,8 +12,8 @@ import { isReference, isWrapper, referencedSymbol } from "../../frontend/syntax/
 import type { Partitioning, RoutingKey } from "../../model/component.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
 import { classRoles, type Protocol } from "../../model/protocol.ts";
-import { ModuleGraph, type Item } from "../source/moduleGraph.ts";
-import { Sources } from "../source/sources.ts";
+import { ModuleGraph, type ModuleItem } from "../source/moduleGraph.ts";
+import { ProgramSources } from "../source/sources.ts";
 
 /** Returns the digests for the owners of all entries, and for each message whose key uses a declaration of a module. */
 export type KeyCode = (partitioning: Partitioning) => {
@@ -22,10 +22,10 @@ export type KeyCode = (partitioning: Partitioning) => {
 };
 
 export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
-  let scope: { readonly sources: Sources; readonly graph: ModuleGraph } | undefined;
+  let scope: { readonly sources: ProgramSources; readonly graph: ModuleGraph } | undefined;
   const openScope = (): NonNullable<typeof scope> => {
     // Unlike a component, a key also depends on the sources of installed packages.
-    const sources = new Sources(open, (specifier) => specifier.split("/")[0] !== "riven");
+    const sources = new ProgramSources(open, (specifier) => specifier.split("/")[0] !== "riven");
     const roles = classRoles(protocol).map((role) => sources.classOf(role));
     return { sources, graph: new ModuleGraph(sources, roles, analyseProject(open).loading) };
   };
@@ -75,10 +75,11 @@ function digestOf(texts: readonly string[]): string {
 }
 
 /** Describes declarations and all that they reach, without comments, formatting, types and file names. */
-function describeReach(roots: readonly ts.Symbol[], sources: Sources, graph: ModuleGraph): readonly unknown[] {
-  const reached: Item[] = [];
-  const numberOf = (item: Item): number => (reached.includes(item) ? reached.indexOf(item) : reached.push(item) - 1);
-  const targetsOf = (symbol: ts.Symbol | undefined, items: readonly Item[]): readonly unknown[] => [
+function describeReach(roots: readonly ts.Symbol[], sources: ProgramSources, graph: ModuleGraph): readonly unknown[] {
+  const reached: ModuleItem[] = [];
+  const numberOf = (item: ModuleItem): number =>
+    reached.includes(item) ? reached.indexOf(item) : reached.push(item) - 1;
+  const targetsOf = (symbol: ts.Symbol | undefined, items: readonly ModuleItem[]): readonly unknown[] => [
     ...items.filter((item) => !isErased(item)).map(numberOf),
     ...(symbol?.declarations ?? []).slice(0, 1).flatMap((one) => describeForeign(one.getSourceFile(), symbol?.name)),
   ];

@@ -2,13 +2,13 @@
 import { ts } from "ts-morph";
 import { isAssigned, isWrapper, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import { isScalar } from "../../frontend/types/typeKinds.ts";
-import type { Sources } from "./sources.ts";
+import type { ProgramSources } from "./sources.ts";
 
 /**
  * Tests whether evaluating a node only creates functions and literals, and therefore neither reads nor changes an
  * object.
  */
-export function isInert(node: ts.Node, sources: Sources): boolean {
+export function isInert(node: ts.Node, sources: ProgramSources): boolean {
   const all = (parts: readonly (ts.Node | undefined)[]): boolean =>
     parts.every((part) => part === undefined || isInert(part, sources));
   if (ts.isClassElement(node) || ts.isObjectLiteralElement(node)) {
@@ -40,7 +40,7 @@ const INERT: ReadonlySet<ts.SyntaxKind> = new Set([
   ts.SyntaxKind.TypeAliasDeclaration,
 ]);
 
-function isVariable(symbol: ts.Symbol | undefined, sources: Sources): boolean {
+function isVariable(symbol: ts.Symbol | undefined, sources: ProgramSources): boolean {
   const { flags = 0, valueDeclaration: declaration } = (symbol && sources.target(symbol)) ?? {};
   return declaration !== undefined && (flags & ts.SymbolFlags.Variable) !== 0 && !isConstant(declaration);
 }
@@ -59,13 +59,13 @@ export function isNonPublic(member: ts.Declaration | undefined): boolean {
   return (flags & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0;
 }
 
-function isAccessor(node: ts.Node, { checker }: Sources): boolean {
+function isAccessor(node: ts.Node, { checker }: ProgramSources): boolean {
   const symbol = ts.isPropertyAccessExpression(node) ? checker.getSymbolAtLocation(node) : undefined;
   return ((symbol?.flags ?? 0) & ts.SymbolFlags.Accessor) !== 0;
 }
 
 /** Tests for a function that closes over nothing but its module, also inside `pure(...)` or `injective(...)`. */
-export function isFunctionLiteral(node: ts.Node, sources: Sources): boolean {
+export function isFunctionLiteral(node: ts.Node, sources: ProgramSources): boolean {
   if (ts.isVariableDeclaration(node))
     return node.initializer !== undefined && isFunctionLiteral(unwrapped(node.initializer), sources);
   if (ts.isCallExpression(node))
@@ -80,7 +80,7 @@ export function isFunctionLiteral(node: ts.Node, sources: Sources): boolean {
  * Tests whether a use of a value may change it, or hand out one of its objects. Any other use reads a primitive by its
  * path.
  */
-export function exposes(node: ts.Node, sources: Sources): boolean {
+export function exposes(node: ts.Node, sources: ProgramSources): boolean {
   const { parent } = node;
   if (isAssigned(node) || ts.isDeleteExpression(parent) || isAccessor(node, sources)) return true;
   if (isWrapper(parent)) return exposes(parent, sources);

@@ -6,20 +6,20 @@ import { EmissionError } from "../emissionError.ts";
 import type { OutputContext } from "../outputClasses.ts";
 import type { ImportedName } from "../text/imports.ts";
 import { terminate, withComments } from "../text/layout.ts";
-import { insertAt, removeFromList, type Edit } from "../text/pieceWriter.ts";
+import { insertAt, removeFromList, type Replacement } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { isRelative, rebaseSpecifier, specifierOf } from "../text/specifiers.ts";
 import { meaningOf, rewriteType } from "../text/typeSyntax.ts";
 import { isNonPublic, isStatic } from "./exposure.ts";
 import { expandLocalValues, isLocalType, typesOfOuterValues } from "./localValues.ts";
-import type { Item } from "./moduleGraph.ts";
-import { isImport, sliceModule, usesIn, type ModuleSlice, type SliceScope, type Use } from "./moduleSlice.ts";
-import type { Sources } from "./sources.ts";
+import type { ModuleItem } from "./moduleGraph.ts";
+import { isImport, sliceModule, usesIn, type ModuleSlice, type SliceScope, type UsedName } from "./moduleSlice.ts";
+import type { ProgramSources } from "./sources.ts";
 
 export type ScopeContext = SliceScope & OutputContext;
 
 export interface CopiedStatement extends Range {
-  readonly edits: readonly Edit[];
+  readonly edits: readonly Replacement[];
 }
 
 export class FileScope {
@@ -33,8 +33,8 @@ export class FileScope {
 
   /** @param generated The names of the generated classes. */
   constructor(
-    uses: readonly Use[],
-    localTypes: readonly Item[],
+    uses: readonly UsedName[],
+    localTypes: readonly ModuleItem[],
     generated: readonly string[],
     private readonly context: ScopeContext,
   ) {
@@ -73,13 +73,13 @@ export class FileScope {
   private showsName(symbol: ts.Symbol): boolean {
     const { graph, identities } = this.context;
     const { named = [], isIncomplete = true } = identities ?? {};
-    const isShown = (item: Item): boolean =>
+    const isShown = (item: ModuleItem): boolean =>
       named.some((span) => graph.itemAt(span) === item) ||
       (isIncomplete && findNodes([rangeOf(item)], isCallable).length > 0);
     return this.isCopied(symbol) && graph.itemsOf(symbol).some(isShown);
   }
 
-  private bind({ symbol, asValue }: Use): void {
+  private bind({ symbol, asValue }: UsedName): void {
     const { sources, graph } = this.context;
     const [first] = symbol.declarations ?? [];
     const declaration = symbol.declarations?.find((one) => ts.findAncestor(one, ts.isImportDeclaration)) ?? first;
@@ -198,7 +198,7 @@ export class FileScope {
   }
 
   /** Returns the edits that keep the meaning of the names in copied code. */
-  editsIn(range: Range): readonly Edit[] {
+  editsIn(range: Range): readonly Replacement[] {
     const { sources, folder } = this.context;
     assertRelocatable(range, sources);
     const renamed = findNodes([range], ts.isIdentifier).flatMap((identifier) => {
@@ -220,7 +220,7 @@ export class FileScope {
   /**
    * A pattern has no form that may name a hidden static member, so the class is cast to a type in which it is public.
    */
-  private hiddenInPatterns(range: Range): readonly Edit[] {
+  private hiddenInPatterns(range: Range): readonly Replacement[] {
     const { checker } = this.context.sources;
     return objectPatterns(range).flatMap(({ keys, initializer, type }) => {
       const source = unwrapped(initializer);
@@ -248,7 +248,7 @@ export class FileScope {
   }
 
   /** Returns the further edits that code needs when it leaves its function. */
-  detach(range: Range): readonly Edit[] {
+  detach(range: Range): readonly Replacement[] {
     return typesOfOuterValues(range, this.context.sources).map((node) => ({
       ...rangeOf(node),
       text: this.typeText(node.getText(), node),
@@ -294,7 +294,7 @@ function objectPatterns(range: Range): readonly ObjectPattern[] {
 }
 
 /** Refuses to copy code that asks where its module is, because the copy lies in another file and another folder. */
-function assertRelocatable(range: Range, sources: Sources): void {
+function assertRelocatable(range: Range, sources: ProgramSources): void {
   const isLocation = (node: ts.Node): node is ts.Node => {
     // A bundler gives every module the same `import.meta.env`.
     if (ts.isMetaProperty(node) && node.keywordToken === ts.SyntaxKind.ImportKeyword)
@@ -360,7 +360,7 @@ function importedName(declaration: ts.Declaration): string {
  * Rewrites `Role.limit` to `Role["limit"]` if the member is private or protected. TypeScript allows that access from
  * outside the class, so the component shares the original member and needs no copy.
  */
-function hiddenStatics(range: Range, { checker }: Sources): readonly Edit[] {
+function hiddenStatics(range: Range, { checker }: ProgramSources): readonly Replacement[] {
   const isAccess = (node: ts.Node): node is ts.PropertyAccessExpression | ts.QualifiedName =>
     ts.isPropertyAccessExpression(node) || ts.isQualifiedName(node);
   const isHidden = (name: ts.Node): boolean =>
@@ -382,7 +382,7 @@ function isHiddenStatic(member: ts.Symbol | undefined, range: Range): boolean {
   return isNonPublic(declaration);
 }
 
-function resolveInType(node: ts.Node, at: ts.Node, { checker }: Sources): ts.Symbol | undefined {
+function resolveInType(node: ts.Node, at: ts.Node, { checker }: ProgramSources): ts.Symbol | undefined {
   const meaning = meaningOf(node);
   return meaning === undefined ? undefined : checker.resolveName(node.getText(), at, meaning, false);
 }
@@ -392,8 +392,8 @@ function resolveInType(node: ts.Node, at: ts.Node, { checker }: Sources): ts.Sym
  *
  * @throws EmissionError when the type has a name that is not in scope there.
  */
-export function usesInType(text: string, at: ts.Node, sources: Sources): readonly Use[] {
-  const uses: Use[] = [];
+export function usesInType(text: string, at: ts.Node, sources: ProgramSources): readonly UsedName[] {
+  const uses: UsedName[] = [];
   rewriteType(expandLocalValues(text, at, sources), (node) => {
     const symbol = resolveInType(node, at, sources);
     if (symbol !== undefined) uses.push({ symbol, asValue: false });
@@ -410,9 +410,9 @@ export function usesInType(text: string, at: ts.Node, sources: Sources): readonl
 }
 
 /** Finds the types that are declared inside functions and that some uses need, directly or through each other. */
-export function localTypesOf(uses: readonly Use[], sources: Sources): readonly Item[] {
-  const found = new Set<Item>();
-  const visit = ({ symbol }: Use): void => {
+export function localTypesOf(uses: readonly UsedName[], sources: ProgramSources): readonly ModuleItem[] {
+  const found = new Set<ModuleItem>();
+  const visit = ({ symbol }: UsedName): void => {
     for (const declaration of symbol.declarations ?? []) {
       if (!isLocalType(declaration) || found.has(declaration)) continue;
       found.add(declaration);

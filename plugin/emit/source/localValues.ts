@@ -4,7 +4,7 @@ import { FORMAT } from "../../frontend/regions/types.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { meaningOf, rewriteType } from "../text/typeSyntax.ts";
 import { withoutComputedNames } from "./computedNames.ts";
-import type { Sources } from "./sources.ts";
+import type { ProgramSources } from "./sources.ts";
 
 /**
  * Replaces each type that names a value of a function with its structure. After `enum Kind { A, B }`, for example,
@@ -12,7 +12,12 @@ import type { Sources } from "./sources.ts";
  *
  * @param text A type that is valid at the node `at`.
  */
-export function expandLocalValues(text: string, at: ts.Node, sources: Sources, open: readonly ts.Type[] = []): string {
+export function expandLocalValues(
+  text: string,
+  at: ts.Node,
+  sources: ProgramSources,
+  open: readonly ts.Type[] = [],
+): string {
   const { checker } = sources;
   const structureOf = (type: ts.Type): string => {
     if (type.isUnion() && type.flags & ts.TypeFlags.EnumLike) return type.types.map(structureOf).join(" | ");
@@ -44,7 +49,7 @@ export function expandLocalValues(text: string, at: ts.Node, sources: Sources, o
 }
 
 /** Lists the types in a local type or in moved statements that name a value which their function declares elsewhere. */
-export function typesOfOuterValues(code: Range, sources: Sources): readonly NamedType[] {
+export function typesOfOuterValues(code: Range, sources: ProgramSources): readonly NamedType[] {
   const { checker } = sources;
   return findNodes([code], isNamedType).filter((node) => {
     // A forward carries the variables that its statements name, so `typeof` stays valid there unless a test has
@@ -79,7 +84,7 @@ function localValueOf(symbol: ts.Symbol | undefined): ts.Node | undefined {
 }
 
 /** Returns the type that a name denotes, if it begins with a value of a function. */
-function localTypeAt(node: NamedType, at: ts.Node, { checker }: Sources): ts.Type | undefined {
+function localTypeAt(node: NamedType, at: ts.Node, { checker }: ProgramSources): ts.Type | undefined {
   const resolve = (name: ts.EntityName): ts.Symbol | undefined => {
     if (ts.isQualifiedName(name)) {
       const owner = resolve(name.left);

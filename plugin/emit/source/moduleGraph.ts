@@ -11,46 +11,46 @@ import type { Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import { findNodes, rangeOf, type Range } from "../text/ranges.ts";
 import { exposes, isConstant, isFunctionLiteral, isInert, isStatic } from "./exposure.ts";
-import type { Sources } from "./sources.ts";
+import type { ProgramSources } from "./sources.ts";
 
 /**
  * The unit of copying: a top-level statement, or one declarator of a variable statement. The class of a role is no
  * item, because no component runs it, but each of its static members is one.
  */
-export type Item = ts.Node;
+export type ModuleItem = ts.Node;
 
 /** A reference to the value of an item. */
-export interface Edge {
-  readonly target: Item;
+export interface ItemReference {
+  readonly target: ModuleItem;
   /** The reference may change the item's objects, or observe their identity. */
   readonly exposes: boolean;
 }
 
 export class ModuleGraph {
-  readonly items: readonly Item[];
+  readonly items: readonly ModuleItem[];
   /** The classes of the roles, and their base classes. */
   readonly roleClasses: ReadonlySet<ts.Node>;
   /** An item that changes the prototype of one of those classes. */
-  readonly patches = new Map<ts.Node, Item>();
+  readonly patches = new Map<ts.Node, ModuleItem>();
   /** The modules that the analysis has executed, in that order. */
   private readonly order: readonly ts.SourceFile[];
-  private readonly changers = new Map<Item, Set<Item>>();
+  private readonly changers = new Map<ModuleItem, Set<ModuleItem>>();
   /** The items whose variables and objects each item has read while the modules loaded. */
-  private readonly used = new Map<Item, Set<Item>>();
+  private readonly used = new Map<ModuleItem, Set<ModuleItem>>();
   /** The items whose changes are not all known. */
-  readonly unanalysed: Set<Item>;
+  readonly unanalysed: Set<ModuleItem>;
   /** The items whose objects or variables unanalysed code has obtained, or that the analysis has not executed. */
-  private readonly escaped: ReadonlySet<Item>;
+  private readonly escaped: ReadonlySet<ModuleItem>;
 
   constructor(
-    private readonly sources: Sources,
+    private readonly sources: ProgramSources,
     roles: readonly ts.ClassDeclaration[],
     { changes, uses, unanalysed, escaped, modules }: Loading,
   ) {
     this.roleClasses = new Set(roles.flatMap((role) => lineage(role, sources.checker)));
     this.items = [...sources.modules]
       .flatMap(({ statements }) => [...statements])
-      .flatMap((statement): readonly Item[] => {
+      .flatMap((statement): readonly ModuleItem[] => {
         if (ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement)) return [];
         if (ts.isVariableStatement(statement)) return statement.declarationList.declarations;
         const isRole = ts.isClassDeclaration(statement) && this.roleClasses.has(statement);
@@ -95,7 +95,7 @@ export class ModuleGraph {
   readonly itemAt = memoise((span: Span) => this.items.find(encloses(this.sources.rangeAt(span))));
 
   /** Returns the items that declare a top-level symbol. */
-  itemsOf({ declarations = [] }: ts.Symbol): readonly Item[] {
+  itemsOf({ declarations = [] }: ts.Symbol): readonly ModuleItem[] {
     return declarations.flatMap((declaration) => {
       if (!this.sources.modules.has(declaration.getSourceFile())) return [];
       const item = ts.findAncestor(declaration, isItem);
@@ -104,8 +104,8 @@ export class ModuleGraph {
   }
 
   /** Lists the other items that may change an object or a variable of an item while the modules load. */
-  readonly changersOf = memoise((item: Item): readonly Item[] => {
-    const mayChange = (other: Item): boolean =>
+  readonly changersOf = memoise((item: ModuleItem): readonly ModuleItem[] => {
+    const mayChange = (other: ModuleItem): boolean =>
       (this.isMutable(item) || !ts.isVariableDeclaration(other)) &&
       this.reach(other).some(({ target, exposes }) => exposes && target === item);
     const known = [...(this.changers.get(item) ?? [])];
@@ -115,7 +115,7 @@ export class ModuleGraph {
   });
 
   /** Lists the items on which the value of an item may depend: those that it reaches, and those that change them. */
-  sourcesOf(item: Item): ReadonlySet<Item> {
+  sourcesOf(item: ModuleItem): ReadonlySet<ModuleItem> {
     const found = new Set([item]);
     for (const one of found)
       for (const other of [...this.edgesOf(one).map(({ target }) => target), ...this.changersOf(one)]) found.add(other);
@@ -126,18 +126,18 @@ export class ModuleGraph {
    * Lists the sources of an item and of all that it has read on loading, by whatever path. That may be the class of a
    * role.
    */
-  readBy(item: Item): ReadonlySet<Item> {
+  readBy(item: ModuleItem): ReadonlySet<ModuleItem> {
     return new Set([item, ...(this.used.get(item) ?? [])].flatMap((one) => [...this.sourcesOf(one)]));
   }
 
   /** Tests whether an item runs before another when the modules load. */
-  precedes(item: Item, other: Item): boolean {
+  precedes(item: ModuleItem, other: ModuleItem): boolean {
     const [first, second] = [item, other].map((one) => this.order.indexOf(one.getSourceFile()));
     return first === second ? item.pos < other.pos : (first ?? 0) < (second ?? 0);
   }
 
   /** Tests whether unanalysed code could change the value of an item. */
-  private isMutable(item: Item): boolean {
+  private isMutable(item: ModuleItem): boolean {
     if (ts.isClassDeclaration(item)) return item.members.some((one) => ts.isPropertyDeclaration(one) && isStatic(one));
     if (ts.isPropertyDeclaration(item)) return !isScalar(this.sources.checker.getTypeAtLocation(item));
     if (!ts.isVariableDeclaration(item)) return ts.isModuleDeclaration(item);
@@ -146,26 +146,26 @@ export class ModuleGraph {
   }
 
   /** Lists the references of an item, and of every item that it reaches. */
-  readonly reach = memoise((item: Item): readonly Edge[] => {
+  readonly reach = memoise((item: ModuleItem): readonly ItemReference[] => {
     const reached = new Set([item]);
     for (const one of reached) for (const { target } of this.edgesOf(one)) reached.add(target);
     return [...reached].flatMap((one) => this.edgesOf(one));
   });
 
-  private readonly edgesOf = memoise((item: Item): readonly Edge[] =>
+  private readonly edgesOf = memoise((item: ModuleItem): readonly ItemReference[] =>
     findNodes([rangeOf(item)], ts.isIdentifier)
       .flatMap((identifier) => this.edgesAt(identifier))
       .filter(({ target }) => target !== item),
   );
 
   /** Lists the items whose values an identifier refers to, through imports. */
-  edgesAt(identifier: ts.Identifier): readonly Edge[] {
+  edgesAt(identifier: ts.Identifier): readonly ItemReference[] {
     if (!isReference(identifier) || isInType(identifier)) return [];
     const symbol = referencedSymbol(identifier, this.sources.checker);
     return symbol === undefined ? [] : this.edgesTo(symbol, identifier, new Set());
   }
 
-  private edgesTo(alias: ts.Symbol, use: ts.Node, seen: Set<ts.Symbol>): readonly Edge[] {
+  private edgesTo(alias: ts.Symbol, use: ts.Node, seen: Set<ts.Symbol>): readonly ItemReference[] {
     const { checker } = this.sources;
     const symbol = this.sources.target(alias);
     if (seen.has(symbol)) return [];
@@ -202,8 +202,8 @@ function isThis(node: ts.Node): node is ts.Node {
   return node.kind === ts.SyntaxKind.ThisKeyword || node.kind === ts.SyntaxKind.SuperKeyword;
 }
 
-function relate(relation: Map<Item, Set<Item>>, from: Item, to: Item): void {
-  relation.set(from, (relation.get(from) ?? new Set<Item>()).add(to));
+function relate(relation: Map<ModuleItem, Set<ModuleItem>>, from: ModuleItem, to: ModuleItem): void {
+  relation.set(from, (relation.get(from) ?? new Set<ModuleItem>()).add(to));
 }
 
 function encloses({ file, start, end }: Range): (node: ts.Node) => boolean {
@@ -225,7 +225,7 @@ function isModuleLevel(declaration: ts.Declaration): boolean {
 }
 
 /** Tests whether an item declares a `var` of its module. */
-export function declaresHoisted(item: Item): boolean {
+export function declaresHoisted(item: ModuleItem): boolean {
   const isHoisted = (node: ts.Node): boolean =>
     ts.isVariableDeclaration(node) && (ts.getCombinedNodeFlags(node) & ts.NodeFlags.BlockScoped) === 0
       ? isModuleLevel(node)

@@ -10,11 +10,11 @@ import type { Span } from "../../model/span.ts";
 import { EmissionError } from "../emissionError.ts";
 import { findNodes, rangeOf, type Range } from "../text/ranges.ts";
 import { isConstant, isInert } from "./exposure.ts";
-import { declaresHoisted, isInType, type Edge, type Item, type ModuleGraph } from "./moduleGraph.ts";
-import type { Sources } from "./sources.ts";
+import { declaresHoisted, isInType, type ItemReference, type ModuleItem, type ModuleGraph } from "./moduleGraph.ts";
+import type { ProgramSources } from "./sources.ts";
 
 /** A name that generated code uses. */
-export interface Use {
+export interface UsedName {
   readonly symbol: ts.Symbol;
   readonly asValue: boolean;
   /** Undefined in the printed type of a forward. */
@@ -23,15 +23,15 @@ export interface Use {
 
 export interface ModuleSlice {
   /** Also the local types that moved statements use. */
-  readonly copied: ReadonlySet<Item>;
+  readonly copied: ReadonlySet<ModuleItem>;
   /** The uses in the component and in the copied items. */
-  readonly uses: readonly Use[];
+  readonly uses: readonly UsedName[];
   /** Another module fills an object that the component imports, so the role's module must be loaded first. */
   readonly loadsOriginal: boolean;
 }
 
 export interface SliceScope {
-  readonly sources: Sources;
+  readonly sources: ProgramSources;
   readonly graph: ModuleGraph;
   /** The files of the role and of its base classes, from which code can be copied. */
   readonly files: readonly ts.SourceFile[];
@@ -40,7 +40,7 @@ export interface SliceScope {
 }
 
 /** Lists the names in ranges of code. */
-export function usesIn(ranges: readonly Range[], { checker }: Sources): readonly Use[] {
+export function usesIn(ranges: readonly Range[], { checker }: ProgramSources): readonly UsedName[] {
   return findNodes(ranges, ts.isIdentifier).flatMap((identifier) => {
     const symbol = isReference(identifier) ? referencedSymbol(identifier, checker) : undefined;
     return symbol === undefined ? [] : [{ symbol, asValue: !isInType(identifier), identifier }];
@@ -51,13 +51,17 @@ export function usesIn(ranges: readonly Range[], { checker }: Sources): readonly
  * @param localTypes Declarations from inside functions that the component needs at its top level.
  * @throws EmissionError when neither a copy nor an import would behave like the original.
  */
-export function sliceModule(own: readonly Use[], localTypes: readonly Item[], scope: SliceScope): ModuleSlice {
+export function sliceModule(
+  own: readonly UsedName[],
+  localTypes: readonly ModuleItem[],
+  scope: SliceScope,
+): ModuleSlice {
   const { sources, graph } = scope;
-  const copied = new Set<Item>(localTypes);
+  const copied = new Set<ModuleItem>(localTypes);
   for (;;) {
     const uses = [...own, ...usesIn([...copied].map(rangeOf), sources)];
     const before = copied.size;
-    const imported: Edge[] = [];
+    const imported: ItemReference[] = [];
     for (const { symbol, asValue, identifier } of uses) {
       const items = isImport(symbol) ? [] : graph.itemsOf(symbol);
       // A type of this module may share its name with an imported value, and a value with an imported type.
@@ -79,7 +83,7 @@ export function sliceModule(own: readonly Use[], localTypes: readonly Item[], sc
   }
 }
 
-function isType(item: Item): boolean {
+function isType(item: ModuleItem): boolean {
   return ts.isTypeAliasDeclaration(item) || ts.isInterfaceDeclaration(item);
 }
 
@@ -89,12 +93,16 @@ export function isImport({ flags, declarations = [] }: ts.Symbol): boolean {
 }
 
 /** Lists the items that must be copied because others are. */
-function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scope: SliceScope): readonly Item[] {
+function missingItems(
+  copied: ReadonlySet<ModuleItem>,
+  imported: readonly ItemReference[],
+  scope: SliceScope,
+): readonly ModuleItem[] {
   const { graph } = scope;
-  const exposed = (item: Item): readonly Item[] =>
+  const exposed = (item: ModuleItem): readonly ModuleItem[] =>
     graph.reach(item).flatMap((edge) => (edge.exposes ? edge.target : []));
-  const missing: Item[] = [];
-  const need = (item: Item, cause: Item | undefined): void => {
+  const missing: ModuleItem[] = [];
+  const need = (item: ModuleItem, cause: ModuleItem | undefined): void => {
     if (cause === undefined) return;
     const isCopyable =
       scope.files.includes(item.getSourceFile()) && !ts.isClassElement(item) && !graph.roleClasses.has(item);
@@ -105,8 +113,8 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
   for (const item of copied) for (const other of graph.changersOf(item)) if (!copied.has(other)) need(other, item);
   // An import through which the component would meet the original of a copy.
   const { compared = [], received = [], isIncomplete = true } = scope.identities ?? {};
-  const itemsAt = (spans: readonly Span[]): readonly Item[] => spans.flatMap((span) => graph.itemAt(span) ?? []);
-  const copyBehind = (target: Item, differs: (item: Item) => boolean): Item | undefined => {
+  const itemsAt = (spans: readonly Span[]): readonly ModuleItem[] => spans.flatMap((span) => graph.itemAt(span) ?? []);
+  const copyBehind = (target: ModuleItem, differs: (item: ModuleItem) => boolean): ModuleItem | undefined => {
     const reached = [...graph.sourcesOf(target)];
     return [
       // Even a primitive differs from its copy if it is drawn. Only code that is not fully analysed can use such a
@@ -117,10 +125,10 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
     ].find((one) => copied.has(one));
   };
   // Private members tell a class from its copy without any comparison.
-  const hasClass = (item: Item): boolean => findNodes([rangeOf(item)], ts.isClassLike).length > 0;
+  const hasClass = (item: ModuleItem): boolean => findNodes([rangeOf(item)], ts.isClassLike).length > 0;
   for (const { target } of imported) need(target, copyBehind(target, hasClass));
   // No copy can replace an argument of the constructor.
-  const hasPrivateName = (item: Item): boolean => findNodes([rangeOf(item)], ts.isPrivateIdentifier).length > 0;
+  const hasPrivateName = (item: ModuleItem): boolean => findNodes([rangeOf(item)], ts.isPrivateIdentifier).length > 0;
   const [met] = itemsAt(received).flatMap((target) => copyBehind(target, hasPrivateName) ?? []);
   if (met !== undefined) throw cannotCopy(met, scope.sources);
   // A copy would apply its change to an imported object a second time, or read that object in its final state.
@@ -139,7 +147,7 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
   return missing;
 }
 
-function notExported(node: Item, sources: Sources): EmissionError {
+function notExported(node: ModuleItem, sources: ProgramSources): EmissionError {
   const name = (ts.isClassDeclaration(node) ? node.name : undefined) ?? node;
   return new EmissionError(`role \`${name.getText()}\` is not exported`, sources.spanOf(name), {
     label: "generated code must import this class",
@@ -147,7 +155,7 @@ function notExported(node: Item, sources: Sources): EmissionError {
   });
 }
 
-function cannotCopy(item: Item, sources: Sources): EmissionError {
+function cannotCopy(item: ModuleItem, sources: ProgramSources): EmissionError {
   const name = ts.isVariableDeclaration(item) || ts.isDeclarationStatement(item) ? item.name : undefined;
   const subject = name === undefined ? "this statement" : `\`${name.getText()}\``;
   return new EmissionError(`a component cannot have its own copy of ${subject}`, sources.spanOf(name ?? item), {
@@ -157,7 +165,7 @@ function cannotCopy(item: Item, sources: Sources): EmissionError {
 }
 
 /** Refuses a variable that a function assigns, because that may happen after initialisation. */
-function assertConstant(item: Item, { sources }: SliceScope): void {
+function assertConstant(item: ModuleItem, { sources }: SliceScope): void {
   if (!ts.isVariableDeclaration(item) || isConstant(item)) return;
   const assigned = usesIn([rangeOf(item.getSourceFile())], sources).find(
     ({ symbol, identifier }) =>
@@ -175,7 +183,7 @@ function assertConstant(item: Item, { sources }: SliceScope): void {
 }
 
 /** Refuses to create the object behind a sink a second time. A metric, for example, can be registered only once. */
-function assertNoSink(item: Item, { sources }: SliceScope): void {
+function assertNoSink(item: ModuleItem, { sources }: SliceScope): void {
   if (!ts.isVariableDeclaration(item) || item.initializer === undefined) return;
   const value = unwrapped(item.initializer);
   if (!ts.isCallExpression(value) || sources.libraryName(value.expression) !== "sink") return;
@@ -186,7 +194,7 @@ function assertNoSink(item: Item, { sources }: SliceScope): void {
   });
 }
 
-function isFilledElsewhere(imported: readonly Edge[], graph: ModuleGraph): boolean {
+function isFilledElsewhere(imported: readonly ItemReference[], graph: ModuleGraph): boolean {
   const reached = new Set(imported.flatMap(({ target }) => [...graph.sourcesOf(target)]));
   return [...reached].some((item) =>
     graph.changersOf(item).some((one) => one.getSourceFile() !== item.getSourceFile()),

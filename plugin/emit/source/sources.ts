@@ -10,7 +10,7 @@ import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { largestNodes, type Range } from "../text/ranges.ts";
 
-export class Sources {
+export class ProgramSources {
   readonly checker: ts.TypeChecker;
   /** The files of the project that the protocol imports, directly or not. */
   readonly modules: ReadonlySet<ts.SourceFile>;

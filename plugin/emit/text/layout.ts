@@ -1,6 +1,6 @@
 /** Helpers for lines, indentation and the comments attached to code. */
 import { ts } from "ts-morph";
-import { insertAt, type Edit } from "./pieceWriter.ts";
+import { insertAt, type Replacement } from "./pieceWriter.ts";
 import { findNodes, rangeOf, type Range } from "./ranges.ts";
 
 /** Tests whether a statement or a member ends without its semicolon, so that other text after it could continue it. */
@@ -12,7 +12,7 @@ export function needsSemicolon(node: ts.Node): boolean {
 }
 
 /** Returns the edit that ends a statement or a member, if it needs one. */
-export function terminate(node: ts.Node): readonly Edit[] {
+export function terminate(node: ts.Node): readonly Replacement[] {
   return needsSemicolon(node) ? [insertAt(rangeOf(node), node.end, ";")] : [];
 }
 
@@ -71,13 +71,13 @@ export function withAllComments(node: ts.Node): Range {
 }
 
 /** Reindents every line of a range after the first. */
-export function indentEdits(range: Range, indentation: string): readonly Edit[] {
+export function indentEdits(range: Range, indentation: string): readonly Replacement[] {
   const { file, start, end } = range;
   const { text } = file;
   const old = indentationAt(text, start);
   const isText = (node: ts.Node): node is ts.Node => ts.isTemplateLiteralToken(node) || ts.isStringLiteral(node);
   const literals = findNodes([range], isText).map(rangeOf);
-  const edits: Edit[] = [];
+  const edits: Replacement[] = [];
   for (let line = text.indexOf("\n", start) + 1; line > 0 && line < end; line = text.indexOf("\n", line) + 1) {
     const isContent = literals.some((literal) => literal.start < line && line < literal.end);
     const present = indentationAt(text, line);

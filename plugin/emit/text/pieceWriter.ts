@@ -4,7 +4,7 @@ import type { ts } from "ts-morph";
 import type { Range } from "./ranges.ts";
 
 /** Replaces a range of the source with `text`. */
-export interface Edit extends Range {
+export interface Replacement extends Range {
   readonly text: string;
 }
 
@@ -24,12 +24,12 @@ export class PieceWriter {
    * Appends a range of the source, with the `edits` inside it applied and CRLF converted to LF. Of two overlapping
    * edits, the one that starts first wins, and then the longer one.
    */
-  original({ file, start, end }: Range, edits: readonly Edit[] = []): void {
+  original({ file, start, end }: Range, edits: readonly Replacement[] = []): void {
     if (start === end) return;
     const source = this.sources.get(file) ?? new MagicString(file.text, { filename: this.pathOf(file) });
     this.sources.set(file, source);
     const piece = source.snip(start, end);
-    const isInsertion = (edit: Edit): number => Number(edit.start === edit.end);
+    const isInsertion = (edit: Replacement): number => Number(edit.start === edit.end);
     let done = start;
     for (const edit of [...edits, ...carriageReturns({ file, start, end })].sort(
       (a, b) => a.start - b.start || isInsertion(b) - isInsertion(a) || b.end - a.end,
@@ -55,7 +55,7 @@ export class PieceWriter {
   }
 }
 
-function carriageReturns({ file, start, end }: Range): readonly Edit[] {
+function carriageReturns({ file, start, end }: Range): readonly Replacement[] {
   return [...file.text.slice(start, end).matchAll(/\r(?=\n)/g)].map(({ index }) => ({
     file,
     start: start + index,
@@ -64,18 +64,18 @@ function carriageReturns({ file, start, end }: Range): readonly Edit[] {
   }));
 }
 
-export function insertAt({ file }: Pick<Range, "file">, offset: number, text: string): Edit {
+export function insertAt({ file }: Pick<Range, "file">, offset: number, text: string): Replacement {
   return { file, start: offset, end: offset, text };
 }
 
 /** Returns an edit that removes a range and the white space after it. */
-export function removeWithSpace({ file, start, end }: Range): Edit {
+export function removeWithSpace({ file, start, end }: Range): Replacement {
   const rest = file.text.slice(end);
   return { file, start, end: end + rest.length - rest.trimStart().length, text: "" };
 }
 
 /** Returns the edits that remove elements of a comma-separated list. */
-export function removeFromList(all: readonly Range[], isRemoved: (index: number) => boolean): readonly Edit[] {
+export function removeFromList(all: readonly Range[], isRemoved: (index: number) => boolean): readonly Replacement[] {
   const firstKept = all.findIndex((_, i) => !isRemoved(i));
   return all.flatMap((each, i) => {
     if (!isRemoved(i)) return [];

@@ -10,13 +10,13 @@ import { isMutated } from "../syntax/isMutated.ts";
 import { isAssigned, referencedSymbol, unwrapped } from "../syntax/references.ts";
 import { visitTree } from "../syntax/walk.ts";
 
-export type Callee = ts.FunctionLikeDeclaration & { readonly body: ts.ConciseBody };
+export type FunctionWithBody = ts.FunctionLikeDeclaration & { readonly body: ts.ConciseBody };
 export type Invocation = ts.CallExpression | ts.NewExpression;
 
 export class CallGraph {
   /** The functions by their names, and those that are passed or stored as values. */
-  readonly #named = new Map<string, Callee[]>();
-  readonly #callbacks: Callee[] = [];
+  readonly #named = new Map<string, FunctionWithBody[]>();
+  readonly #callbacks: FunctionWithBody[] = [];
   /** The identifiers that are assigned, or whose object is changed, by their text. */
   readonly #writes = new Map<string, ts.Expression[]>();
 
@@ -68,7 +68,7 @@ export class CallGraph {
   );
 
   /** Lists the functions of the project that a call may run. */
-  readonly calleesOf = memoise((call: Invocation): readonly Callee[] => {
+  readonly calleesOf = memoise((call: Invocation): readonly FunctionWithBody[] => {
     const target = unwrapped(call.expression);
     const declaration = this.declarationOf(target);
     if (declaration === undefined || !this.isOwn(declaration) || this.pure.has(declaration)) return [];
@@ -77,7 +77,7 @@ export class CallGraph {
     return found.size > 0 ? [...found] : this.#callbacksFor(call);
   });
 
-  #implementations(target: ts.Expression): readonly Callee[] {
+  #implementations(target: ts.Expression): readonly FunctionWithBody[] {
     if (!ts.isPropertyAccessExpression(target) || target.expression.kind === ts.SyntaxKind.SuperKeyword) return [];
     const { checker } = this;
     const receiver = checker.getApparentType(checker.getTypeAtLocation(target.expression).getNonNullableType());
@@ -89,7 +89,7 @@ export class CallGraph {
   }
 
   /** A stored listener may be any function that is written where its type, or its type of message, is expected. */
-  #callbacksFor(call: Invocation): readonly Callee[] {
+  #callbacksFor(call: Invocation): readonly FunctionWithBody[] {
     const { checker } = this;
     const signature = checker.getResolvedSignature(call);
     const message = signature?.parameters[0] && checker.getTypeOfSymbol(signature.parameters[0]);
@@ -122,12 +122,12 @@ export class CallGraph {
   });
 }
 
-export function isCallee<T extends ts.Node>(node: T): node is T & Callee {
+export function isCallee<T extends ts.Node>(node: T): node is T & FunctionWithBody {
   return ts.isFunctionLike(node) && "body" in node && node.body !== undefined;
 }
 
 /** Returns the function that a declaration is, or is initialised with. */
-export function functionOf(declaration: ts.Node): Callee | undefined {
+export function functionOf(declaration: ts.Node): FunctionWithBody | undefined {
   const value = ts.hasOnlyExpressionInitializer(declaration) ? declaration.initializer : declaration;
   return value && isCallee(value) ? value : undefined;
 }

@@ -13,7 +13,7 @@ import type { Text, TopLevelName } from "../../model/predictor.ts";
 import { isAccess } from "../desugar/nodes.ts";
 import { callOf, isAssigned, isReference, isWrapper, unwrapped } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
-import { functionOf, isTopLevel, nameOf, type Callee, type CallGraph } from "./callGraph.ts";
+import { functionOf, isTopLevel, nameOf, type FunctionWithBody, type CallGraph } from "./callGraph.ts";
 import { isCallable, isHarmlessLibrary, isOfStandardLibrary } from "./harmless.ts";
 import { isDraw, isFixedDate } from "./knownInputs.ts";
 import { topLevelName } from "./topLevelNames.ts";
@@ -21,7 +21,7 @@ import { hasLiteralValue, isConstant, isPlainConstant, isPrimitive } from "./top
 
 const Kind = ts.SyntaxKind;
 
-export interface Scope {
+export interface CopyScope {
   readonly graph: CallGraph;
   readonly root: string;
   /** The plan's file, which no process loads. */
@@ -30,7 +30,7 @@ export interface Scope {
   readonly isKnown: (variable: ts.Node) => boolean;
 }
 
-export interface Blocker {
+export interface CopyBlocker {
   readonly node: ts.Node;
   readonly kind: "state" | "syntax" | "call" | "variable" | "constant" | "plan" | "unexported";
 }
@@ -49,7 +49,7 @@ const UNSUPPORTED: ReadonlySet<ts.SyntaxKind> = new Set([
 /** The methods of a constant that change nothing, and pass no part of it to a callback. */
 const LOOKUPS: ReadonlySet<string> = new Set(["get", "has", "at", "includes", "indexOf", "join"]);
 
-export function copyCode(scope: Scope, code: ts.Node): CopiedCode | Blocker {
+export function copyCode(scope: CopyScope, code: ts.Node): CopiedCode | CopyBlocker {
   const functions = new Set<ts.Node>();
   const blocker = findBlocker(scope, code, functions, new Set());
   if (blocker !== undefined) return blocker;
@@ -87,7 +87,12 @@ function namesIn(graph: CallGraph, code: ts.Node): readonly Name[] {
  * @param functions Receives the pure functions.
  * @param helpers The other functions that have been entered.
  */
-function findBlocker(scope: Scope, code: ts.Node, functions: Set<ts.Node>, helpers: Set<Callee>): Blocker | undefined {
+function findBlocker(
+  scope: CopyScope,
+  code: ts.Node,
+  functions: Set<ts.Node>,
+  helpers: Set<FunctionWithBody>,
+): CopyBlocker | undefined {
   const { graph } = scope;
   for (const node of nodesIn(code)) {
     if (node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword) return { node, kind: "state" };
@@ -124,12 +129,12 @@ function isUnknownMethod(graph: CallGraph, node: ts.Node, code: ts.Node): boolea
 }
 
 /** Returns the function that a top-level declaration of the project always denotes. */
-function helperOf(graph: CallGraph, declaration: ts.Node): Callee | undefined {
+function helperOf(graph: CallGraph, declaration: ts.Node): FunctionWithBody | undefined {
   const isFixed = ts.isFunctionDeclaration(declaration) || isConstant(declaration);
   return isFixed && graph.isOwn(declaration) && isTopLevel(declaration) ? functionOf(declaration) : undefined;
 }
 
-function examineValue(graph: CallGraph, use: ts.Node, declaration: ts.Declaration): Blocker["kind"] | undefined {
+function examineValue(graph: CallGraph, use: ts.Node, declaration: ts.Declaration): CopyBlocker["kind"] | undefined {
   if (ts.isEnumMember(declaration) || isHarmlessLibrary(declaration)) return undefined;
   if (ts.isNewExpression(use.parent) && isFixedDate(graph, use.parent)) return undefined;
   if (isCallable(graph, use) || !graph.isOwn(declaration)) return "call";
@@ -158,7 +163,7 @@ function isDefaulted(node: ts.Node): boolean {
 }
 
 /** Returns the text by which another module gets the value of a declaration. */
-function referenceTo({ graph, root }: Scope, declaration: ts.Declaration): string | TopLevelName | undefined {
+function referenceTo({ graph, root }: CopyScope, declaration: ts.Declaration): string | TopLevelName | undefined {
   if (ts.isEnumMember(declaration)) {
     const value = graph.checker.getConstantValue(declaration);
     return value === undefined ? undefined : `(${JSON.stringify(value)})`;
@@ -181,7 +186,7 @@ export function isInside(node: ts.Node, code: ts.Node): boolean {
 }
 
 /** Copies a list of parameters without their types, which the plan infers. */
-export function copyParameters(scope: Scope, parameters: readonly ts.ParameterDeclaration[]): Text {
+export function copyParameters(scope: CopyScope, parameters: readonly ts.ParameterDeclaration[]): Text {
   const textOf = (node: ts.Node): Text => {
     const copied = copyCode(scope, node);
     return "text" in copied ? copied.text : [node.getText()];

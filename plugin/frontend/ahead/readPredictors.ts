@@ -6,7 +6,7 @@ import type { Report, ReportDetails } from "../reporter.ts";
 import { literalName, withoutAssertions } from "../syntax/literalOf.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { describePure } from "./capturedValues.ts";
-import { copyCode, copyParameters, isInside, type Blocker, type Scope } from "./copyCode.ts";
+import { copyCode, copyParameters, isInside, type CopyBlocker, type CopyScope } from "./copyCode.ts";
 import { readCallGraph } from "./readCallGraph.ts";
 
 const SHAPE = {
@@ -19,7 +19,7 @@ const WITHOUT_CALL = {
   help: "declare the computation at the top of a module, as `const verify = pure(…)`, and call it here.",
 };
 
-const BLOCKERS: Record<Blocker["kind"], ReportDetails> = {
+const BLOCKERS: Record<CopyBlocker["kind"], ReportDetails> = {
   state: {
     label: "a front has no state",
     help: "use the message and the sender. For the constructor's arguments, write `ahead: (keys) => ({ … })`.",
@@ -76,13 +76,13 @@ function readCode(
   { compilerNode: written }: Written,
   outer: ArrowFunction | undefined,
   open: OpenProject,
-): Pick<Predictor, "text" | "configuration" | "functions"> | { node: Blocker["node"]; details: ReportDetails } {
+): Pick<Predictor, "text" | "configuration" | "functions"> | { node: CopyBlocker["node"]; details: ReportDetails } {
   const graph = readCallGraph(open);
   if (graph === undefined) return { node: written, details: WITHOUT_CALL };
   const { root } = open;
   const configuration = outer?.compilerNode.parameters;
   const parameters = [...(configuration ?? []), ...written.parameters];
-  const scope: Scope = {
+  const scope: CopyScope = {
     graph,
     root,
     plan: open.plan?.compilerNode,

@@ -12,9 +12,9 @@ import { ts } from "ts-morph";
 import { wordsIn, type Predictor, type Text } from "../../model/predictor.ts";
 import { boundNames } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import { isCallee, nameOf, type Callee, type CallGraph } from "./callGraph.ts";
+import { isCallee, nameOf, type FunctionWithBody, type CallGraph } from "./callGraph.ts";
 import { describePure } from "./capturedValues.ts";
-import { copyCode, copyParameters, type CopiedCode, type Scope } from "./copyCode.ts";
+import { copyCode, copyParameters, type CopiedCode, type CopyScope } from "./copyCode.ts";
 
 const MAX_HELPER_DEPTH = 4;
 
@@ -40,7 +40,7 @@ export function suggestPredictors(
 
 /** Slices the body of one function. Each method returns statements, or nothing if they would make no pure call. */
 class Slicer {
-  readonly scope: Scope;
+  readonly scope: CopyScope;
   readonly #known = new Set<ts.Node>();
 
   /**
@@ -50,7 +50,7 @@ class Slicer {
   constructor(
     graph: CallGraph,
     root: string,
-    private readonly callers: readonly Callee[],
+    private readonly callers: readonly FunctionWithBody[],
     readonly functions: Set<ts.Node>,
   ) {
     this.scope = { graph, root, plan: undefined, isKnown: (variable) => this.#known.has(variable) };

@@ -19,7 +19,7 @@ const assignedNames = memoise((file: ts.SourceFile): readonly ts.Identifier[] =>
   return found;
 });
 
-export type Binding =
+export type ResolvedName =
   | { readonly kind: "slot"; readonly slot: Slot; readonly declaration: ts.Node }
   | { readonly kind: "library"; readonly name: string }
   /** A module of the project or a TypeScript namespace. Its members are global slots, and it has no object. */
@@ -41,7 +41,7 @@ const NODE_GLOBALS: ReadonlySet<string> = new Set([
 
 export class Bindings {
   readonly checker: ts.TypeChecker;
-  private readonly names = new Map<ts.Identifier, Binding>();
+  private readonly names = new Map<ts.Identifier, ResolvedName>();
   private readonly slots = new Map<ts.Node, Slot>();
   private readonly hiddenSlots = new Map<ts.Node, Map<Hidden, Slot>>();
   private readonly scopes = new Map<Slot, ts.Node>();
@@ -61,12 +61,12 @@ export class Bindings {
     return this.scopes.get(slot);
   }
 
-  ofName(name: ts.Identifier): Binding {
+  ofName(name: ts.Identifier): ResolvedName {
     return cached(this.names, name, () => this.lookUp(name));
   }
 
   /** Resolves a name, or a member of a namespace or package. Returns undefined for any other expression. */
-  ofPath(expression: ts.Expression): Binding | undefined {
+  ofPath(expression: ts.Expression): ResolvedName | undefined {
     const node = unwrapped(expression);
     if (ts.isIdentifier(node)) return this.ofName(node);
     if (!ts.isPropertyAccessExpression(node)) return undefined;
@@ -101,7 +101,7 @@ export class Bindings {
       : undefined;
   }
 
-  ofSymbol(symbol: ts.Symbol, seen = new Set<ts.Symbol>()): Binding {
+  ofSymbol(symbol: ts.Symbol, seen = new Set<ts.Symbol>()): ResolvedName {
     const declarations = symbol.declarations ?? [];
     const declaration = declarations.find((node) => declaresVariable(node) && !isAmbient(node));
     if (declaration !== undefined) return { kind: "slot", slot: this.slotAt(declaration, symbol), declaration };
@@ -161,7 +161,7 @@ export class Bindings {
       : undefined;
   }
 
-  private lookUp(name: ts.Identifier): Binding {
+  private lookUp(name: ts.Identifier): ResolvedName {
     const symbol = variableSymbol(this.checker, name);
     if (name.text === "undefined" && (symbol?.declarations ?? []).length === 0) return { kind: "undefined" };
     if (name.text === "eval" || name.text === "arguments") return { kind: "opaque", why: `\`${name.text}\`` };
@@ -179,7 +179,7 @@ export class Bindings {
     return isInside ? { ...binding, slot: this.hidden(declaration, "class") } : binding;
   }
 
-  private ambient(symbol: ts.Symbol): Binding {
+  private ambient(symbol: ts.Symbol): ResolvedName {
     const { name } = symbol;
     const isGlobal = this.checker.resolveName(name, undefined, ts.SymbolFlags.Value, false) === symbol;
     const isStandard = (node: ts.Node): boolean => this.program.isSourceFileDefaultLibrary(node.getSourceFile());
@@ -188,7 +188,7 @@ export class Bindings {
   }
 
   /** Follows one import or export. The checker would skip the specifiers, which identify packages. */
-  private aliased(node: ts.Node, seen: Set<ts.Symbol>): Binding | undefined {
+  private aliased(node: ts.Node, seen: Set<ts.Symbol>): ResolvedName | undefined {
     const statement = ts.findAncestor(node, (outer) => ts.isImportDeclaration(outer) || ts.isExportDeclaration(outer));
     if (statement === undefined) return undefined;
     const specifier = statement.moduleSpecifier;
@@ -201,7 +201,7 @@ export class Bindings {
   }
 
   /** Resolves an export of a module or, without a name, the module itself. */
-  private imported(specifier: ts.Expression, name: string | undefined, seen: Set<ts.Symbol>): Binding | undefined {
+  private imported(specifier: ts.Expression, name: string | undefined, seen: Set<ts.Symbol>): ResolvedName | undefined {
     if (!ts.isStringLiteralLike(specifier)) return undefined;
     const file = projectFile(this.program, specifier);
     if (file === undefined) return { kind: "library", name: `${specifier.text}#${name ?? ""}` };
@@ -210,7 +210,7 @@ export class Bindings {
     return name === undefined ? { kind: "namespace", symbol } : this.exportOf(symbol, name, seen);
   }
 
-  exportOf(module: ts.Symbol, name: string, seen: Set<ts.Symbol>): Binding | undefined {
+  exportOf(module: ts.Symbol, name: string, seen: Set<ts.Symbol>): ResolvedName | undefined {
     const own = module.exports?.get(ts.escapeLeadingUnderscores(name));
     if (own !== undefined) return this.ofSymbol(own, seen);
     for (const statement of module.declarations?.find(ts.isSourceFile)?.statements ?? []) {

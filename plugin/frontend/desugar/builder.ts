@@ -2,11 +2,11 @@
 import { ts } from "ts-morph";
 import type {
   BinaryOperator,
-  Code,
+  IrFunction,
   Constant,
   Instruction,
   Label,
-  Region,
+  Block,
   Slot,
   Temp,
   UnaryOperator,
@@ -26,7 +26,7 @@ export interface Unit {
   readonly expression: (b: Builder, node: ts.Expression) => Temp;
   readonly defineClass: (b: Builder, node: ts.ClassLikeDeclaration) => Temp;
   /** Returns a function, or the constructor of a class. */
-  readonly code: (node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaration | ts.Decorator) => Code;
+  readonly code: (node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaration | ts.Decorator) => IrFunction;
 }
 
 type Without<T, Key extends string> = T extends unknown ? Omit<T, Key> : never;
@@ -87,7 +87,7 @@ export class Builder {
   }
 
   /** Collects what `build` emits. If it returns a temporary, that is the region's result. */
-  region(build: () => Built): Region {
+  region(build: () => Built): Block {
     const [outer, body] = [this.body, new Array<Instruction>()];
     this.body = body;
     const result = build();
@@ -96,7 +96,7 @@ export class Builder {
   }
 
   /** Emits the instructions of a region that was built ahead. */
-  splice(region: Region): void {
+  splice(region: Block): void {
     this.body.push(...region.body);
   }
 

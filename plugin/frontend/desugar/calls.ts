@@ -4,11 +4,11 @@ import { ENVIRONMENT, type Arguments, type Label, type Temp } from "../../core/i
 import { returnsCode } from "../types/typeKinds.ts";
 import type { Builder } from "./builder.ts";
 import { arrayOf } from "./literals.ts";
-import { contains, isAccess, thisContainer, type Access } from "./nodes.ts";
+import { contains, isAccess, thisContainer, type MemberAccess } from "./nodes.ts";
 import { accessKey, isSuper, loadProperty, loadSuper, readBinding } from "./places.ts";
 import { callOf, unwrapped } from "../syntax/references.ts";
 
-type Link = Access | ts.CallExpression;
+type Link = MemberAccess | ts.CallExpression;
 
 /** A value, with the object that becomes `this` if the value is called. */
 interface Reference {

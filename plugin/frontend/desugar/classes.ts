@@ -1,7 +1,7 @@
 /** Class definitions and constructors. */
 import { ts } from "ts-morph";
 import type { Reason } from "../../model/reason.ts";
-import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
+import type { IrFunction, Slot, Temp } from "../../core/ir/ir.ts";
 import { Builder, RETURN, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
 import { applyDecorators, hasLegacyDecorators } from "./decorators.ts";
@@ -119,7 +119,7 @@ function defineFields(
   for (const field of fields) defineField(b, object, field);
 }
 
-export function constructorCode(unit: Unit, node: ts.ClassLikeDeclaration): Code {
+export function constructorCode(unit: Unit, node: ts.ClassLikeDeclaration): IrFunction {
   const b = new Builder(unit);
   const members = membersOf(b, node);
   const written = members.find(ts.isConstructorDeclaration);

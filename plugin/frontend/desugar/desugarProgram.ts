@@ -4,7 +4,7 @@
  * symbols; only `termination.ts` asks for types.
  */
 import { ts } from "ts-morph";
-import { LIBRARY_FILE, type Code, type Program, type Slot } from "../../core/ir/ir.ts";
+import { LIBRARY_FILE, type IrFunction, type IrProgram, type Slot } from "../../core/ir/ir.ts";
 import { CONTINUATION_MODELS } from "../../core/library/continuationModels.ts";
 import { MODELS } from "../../core/library/models.ts";
 import { NODE_MODELS } from "../../core/library/nodeLibrary.ts";
@@ -22,14 +22,14 @@ import { Mentions } from "./mentions.ts";
 import { evaluationOrder } from "./modules.ts";
 import { statement } from "./statements.ts";
 
-export interface Desugared extends Program {
+export interface Desugared extends IrProgram {
   /** Follows imports. A symbol that is not a variable of the project gets a slot that is never initialised. */
   readonly slotOf: (symbol: ts.Symbol) => Slot;
   readonly classSlot: (node: ts.ClassDeclaration) => Slot;
   /** Returns a function without parameters that evaluates an expression, which may mention only module-level names. */
-  readonly expression: (node: ts.Expression) => Code;
+  readonly expression: (node: ts.Expression) => IrFunction;
   /** Returns the top-level code of a file, which need not be among `modules`. It does not load the file's imports. */
-  readonly module: (file: ts.SourceFile) => Code;
+  readonly module: (file: ts.SourceFile) => IrFunction;
   /** Returns the node of a span of this program's instructions and functions, by identity. */
   readonly nodeOf: (span: Span) => ts.Node | undefined;
 }
@@ -78,7 +78,7 @@ function hoist(b: Builder, file: ts.SourceFile): void {
   enterScope(b, file.statements);
 }
 
-function topLevel(unit: Unit, node: ts.Node, build: (b: Builder) => Built): Code {
+function topLevel(unit: Unit, node: ts.Node, build: (b: Builder) => Built): IrFunction {
   const b = new Builder(unit);
   const span = unit.span(node);
   const region = b.region(() => build(b));
@@ -114,16 +114,16 @@ function createUnit(bindings: Bindings, nodes: Map<Span, ts.Node>, roles: readon
   return unit;
 }
 
-let models: ReadonlyMap<string, () => Code> | undefined;
+let models: ReadonlyMap<string, () => IrFunction> | undefined;
 
-function model(name: string): Code {
+function model(name: string): IrFunction {
   models ??= parseModels();
   const code = models.get(name);
   if (code === undefined) throw new Error(`The library has no model of ${name}.`);
   return code();
 }
 
-function parseModels(): ReadonlyMap<string, () => Code> {
+function parseModels(): ReadonlyMap<string, () => IrFunction> {
   const fileName = "/models.ts";
   const file = ts.createSourceFile(
     fileName,

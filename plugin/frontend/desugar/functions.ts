@@ -1,7 +1,7 @@
 /** Functions and their parameters. */
 import { ts } from "ts-morph";
 import type { Reason } from "../../model/reason.ts";
-import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
+import type { IrFunction, Slot, Temp } from "../../core/ir/ir.ts";
 import { Builder, RETURN, type Built, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
 import { contains, hasModifier, isErased, thisContainer } from "./nodes.ts";
@@ -11,9 +11,9 @@ import { statements } from "./statements.ts";
 import { boundNames } from "../syntax/references.ts";
 
 /** The parts of a function that its parameters and body do not determine. */
-export type Head = Pick<Code, "name" | "span" | "kind" | "self" | "target" | "mentions">;
+export type Head = Pick<IrFunction, "name" | "span" | "kind" | "self" | "target" | "mentions">;
 
-export function functionCode(unit: Unit, node: ts.FunctionLikeDeclaration): Code {
+export function functionCode(unit: Unit, node: ts.FunctionLikeDeclaration): IrFunction {
   const b = new Builder(unit);
   const ownName = ts.isFunctionExpression(node) && node.name !== undefined ? b.bindings.declaredBy(node) : undefined;
   const isPlain = ts.isFunctionDeclaration(node) || ts.isFunctionExpression(node);
@@ -37,7 +37,7 @@ export function nameOf(node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaratio
 }
 
 /** Adds the parameters and what `build` emits, or a single `opaque` if the function has no translation. */
-export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclaration, build: () => Built): Code {
+export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclaration, build: () => Built): IrFunction {
   const declared = parametersOf(node);
   const parameters = declared.filter((each) => !each.dotDotDotToken).map((each) => argumentSlot(b, each));
   const last = declared.find((each) => each.dotDotDotToken);

@@ -4,7 +4,7 @@ import type { Slot } from "../../core/ir/ir.ts";
 import { DECORATORS } from "../../core/library/decoratorRows.ts";
 import { cached } from "../../model/lookUp.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
-import { isScope, type Binding, type Bindings } from "./bindings.ts";
+import { isScope, type ResolvedName, type Bindings } from "./bindings.ts";
 import { baseOf, forEachOperand, isDynamicImport, thisContainer } from "./nodes.ts";
 
 export class Mentions {
@@ -70,7 +70,7 @@ export class Mentions {
   }
 
   /** A namespace that is used as a value gives access to all of its members. */
-  private add(binding: Binding | undefined, found: Set<Slot>, seen: Set<ts.Symbol>): void {
+  private add(binding: ResolvedName | undefined, found: Set<Slot>, seen: Set<ts.Symbol>): void {
     if (binding?.kind === "slot" || binding?.kind === "member") found.add(binding.slot);
     if (binding?.kind !== "namespace" || seen.has(binding.symbol)) return;
     seen.add(binding.symbol);

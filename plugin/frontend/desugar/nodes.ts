@@ -5,9 +5,9 @@ import { isAssignmentOperator, isIncrement, isWrapper } from "../syntax/referenc
 
 const Kind = ts.SyntaxKind;
 
-export type Access = ts.PropertyAccessExpression | ts.ElementAccessExpression;
+export type MemberAccess = ts.PropertyAccessExpression | ts.ElementAccessExpression;
 
-export function isAccess(node: ts.Node): node is Access {
+export function isAccess(node: ts.Node): node is MemberAccess {
   return ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node);
 }
 

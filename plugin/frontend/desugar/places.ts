@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import type { Temp } from "../../core/ir/ir.ts";
 import { unwrapped } from "../syntax/references.ts";
-import type { Binding } from "./bindings.ts";
+import type { ResolvedName } from "./bindings.ts";
 import type { Builder } from "./builder.ts";
 import {
   baseOf,
@@ -13,16 +13,16 @@ import {
   privateKey,
   privateMember,
   thisContainer,
-  type Access,
+  type MemberAccess,
 } from "./nodes.ts";
 
 /** A target whose object and key have been evaluated. */
-export interface Place {
+export interface AssignmentTarget {
   readonly read: () => Temp;
   readonly write: (node: ts.Node, value: Temp, hint?: "update" | "default") => void;
 }
 
-export function readBinding(b: Builder, node: ts.Node, binding: Binding): Temp {
+export function readBinding(b: Builder, node: ts.Node, binding: ResolvedName): Temp {
   switch (binding.kind) {
     case "slot":
       return b.get(node, binding.slot);
@@ -44,7 +44,7 @@ export function readThis(b: Builder, node: ts.Node): Temp {
   return slot === undefined ? b.constant(node, undefined) : b.get(node, slot);
 }
 
-export function place(b: Builder, target: ts.Expression): Place {
+export function place(b: Builder, target: ts.Expression): AssignmentTarget {
   const node = unwrapped(target);
   const binding = b.bindings.ofPath(node);
   const isMutable = binding?.kind === "slot" && binding.slot.mutable;
@@ -54,7 +54,7 @@ export function place(b: Builder, target: ts.Expression): Place {
   }
   if (binding !== undefined || !isAccess(node) || ts.isOptionalChain(node) || isSuper(node.expression)) {
     const why = "an assignment to something other than a variable or a property";
-    const write: Place["write"] = (_, value) => {
+    const write: AssignmentTarget["write"] = (_, value) => {
       b.opaque(node, why, [value]);
       // Code that is only searched, as that of an isolated entry is, must show which global `globalThis.count = 0` names.
       if (binding?.kind === "library") readBinding(b, node, binding);
@@ -80,7 +80,7 @@ export function isSuper(node: ts.Node): boolean {
   return node.kind === ts.SyntaxKind.SuperKeyword;
 }
 
-export function accessKey(b: Builder, node: Access): Temp {
+export function accessKey(b: Builder, node: MemberAccess): Temp {
   if (ts.isElementAccessExpression(node)) return b.value(node.argumentExpression);
   return b.constant(node.name, ts.isPrivateIdentifier(node.name) ? memberKey(b, node.name) : node.name.text);
 }
@@ -105,7 +105,7 @@ export function propertyKey(b: Builder, name: ts.PropertyName): Temp {
   return b.constant(name, ts.isNumericLiteral(name) ? Number(name.text) : literalKey(name));
 }
 
-export function loadProperty(b: Builder, node: Access, object: Temp, key: Temp): Temp {
+export function loadProperty(b: Builder, node: MemberAccess, object: Temp, key: Temp): Temp {
   checkBrand(b, node, object);
   const isNamed = ts.isPropertyAccessExpression(node) || ts.isStringLiteralLike(node.argumentExpression);
   const isPath = isNamed && b.bindings.ofPath(node.expression)?.kind === "library";
@@ -116,7 +116,7 @@ export function loadProperty(b: Builder, node: Access, object: Temp, key: Temp):
  * An access to a private member throws if the object lacks it. The core checks the `this` of an instance member, unless
  * the private member is static: it would let a subclass inherit that.
  */
-function checkBrand(b: Builder, node: Access, object: Temp): void {
+function checkBrand(b: Builder, node: MemberAccess, object: Temp): void {
   if (!ts.isPropertyAccessExpression(node) || !ts.isPrivateIdentifier(node.name)) return;
   const container = node.expression.kind === ts.SyntaxKind.ThisKeyword ? thisContainer(node) : undefined;
   const present = presenceKey(node.name);
@@ -132,7 +132,7 @@ function checkBrand(b: Builder, node: Access, object: Temp): void {
 }
 
 /** Evaluates `super.name`, and returns it with the receiver for a call. */
-export function loadSuper(b: Builder, node: Access): { readonly value: Temp; readonly receiver?: Temp } {
+export function loadSuper(b: Builder, node: MemberAccess): { readonly value: Temp; readonly receiver?: Temp } {
   const member = thisContainer(node);
   if (member === undefined || !ts.isClassLike(member.parent) || baseOf(member.parent) === undefined) {
     return { value: b.opaque(node, "`super` outside a derived class") };

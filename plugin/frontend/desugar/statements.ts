@@ -1,6 +1,6 @@
 /** Statements. A kind of statement that is not listed here is opaque. */
 import { ts } from "ts-morph";
-import type { Label, Region, Slot, Temp } from "../../core/ir/ir.ts";
+import type { Label, Block, Slot, Temp } from "../../core/ir/ir.ts";
 import { describe, RETURN, type Builder } from "./builder.ts";
 import {
   declareVariables,
@@ -269,7 +269,7 @@ function tryCatch(b: Builder, node: ts.TryStatement): void {
   });
 }
 
-function protect(b: Builder, node: ts.Node, region: Region, handle: (caught: Temp) => void): void {
+function protect(b: Builder, node: ts.Node, region: Block, handle: (caught: Temp) => void): void {
   const caught = b.temp();
   b.emit(node, { op: "try", region, caught, handler: b.region(() => handle(caught)) });
 }

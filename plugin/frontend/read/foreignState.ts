@@ -13,7 +13,7 @@ import { comesFromSink, notHoldable, notPlain } from "../syntax/plainData.ts";
 import { isAssigned } from "../syntax/references.ts";
 import { decoratorOf } from "../syntax/riven/decoratorOf.ts";
 import { isBinding } from "../syntax/riven/rivenName.ts";
-import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { declaredFields } from "./readFields.ts";
 import { isolatedFields } from "./readIsolated.ts";
@@ -22,12 +22,12 @@ import { requestedChange } from "./requestedChange.ts";
 type Field = PropertyDeclaration | ParameterDeclaration;
 
 /** Lists the fields of a role that may hold such objects, and do. Each makes the role opaque. */
-export function foreignFields(open: OpenProject, role: RoleDeclaration): readonly OpaqueConstruct[] {
+export function foreignFields(open: OpenProject, role: DecoratedClass): readonly OpaqueConstruct[] {
   return role.external || requestedChange(open, role) === "rewrite" ? [] : findForeignFields(open, role);
 }
 
 /** Lists the fields whose types show such objects, unless they are isolated. In a rewritten role, each is an error. */
-export function findForeignFields(open: OpenProject, role: RoleDeclaration): readonly OpaqueConstruct[] {
+export function findForeignFields(open: OpenProject, role: DecoratedClass): readonly OpaqueConstruct[] {
   const isolated = isolatedFields(open, role);
   const { checker, root, cache } = open;
   const ask = cache?.ask ?? askAnew;

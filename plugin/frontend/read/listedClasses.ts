@@ -3,13 +3,13 @@ import { ts } from "ts-morph";
 import { declaredName, resolveAlias } from "../syntax/declarationOf.ts";
 import { unwrapped } from "../syntax/references.ts";
 import { decoratorOf } from "../syntax/riven/decoratorOf.ts";
-import type { FieldDeclaration } from "./readFields.ts";
+import type { FieldNode } from "./readFields.ts";
 
 /**
  * Names the classes that the options of a field return: those that `{ classes: () => [A, B] }` names. `undefined`
  * stands for any others.
  */
-export function listedClasses(field: FieldDeclaration, checker: ts.TypeChecker): readonly (string | undefined)[] {
+export function listedClasses(field: FieldNode, checker: ts.TypeChecker): readonly (string | undefined)[] {
   const [options] = decoratorOf(field, "Durable")?.node.getArguments() ?? [];
   if (options === undefined) return [];
   const literal = unwrapped(options.compilerNode as ts.Expression);

@@ -11,7 +11,7 @@ import type { OpenProject } from "../project/project.ts";
 import { readBy } from "./readKeys.ts";
 import type { Report } from "../reporter.ts";
 import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
-import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 
 const STEP_PROPERTIES = ["moves", "ahead", "by", "into", "hold", "borrows", "isolated", "order", "restart"];
@@ -29,7 +29,7 @@ const MOVE =
 /** Reads the components of a `plan` call. Invalid entries are reported and omitted. */
 export function readComponents(
   call: CallExpression,
-  role: RoleDeclaration,
+  role: DecoratedClass,
   open: OpenProject,
   report: Report,
 ): readonly RequestedComponent[] {

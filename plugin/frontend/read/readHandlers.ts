@@ -4,7 +4,7 @@ import type { HandlerTrigger, Parameter } from "../../model/protocol.ts";
 import { instanceMethods, lineageOf } from "../syntax/lineage.ts";
 import { isAsk } from "../syntax/riven/asks.ts";
 import { optionOf, rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
-import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { typeText } from "../types/typeText.ts";
 
@@ -15,7 +15,7 @@ export interface HandlerMethod {
 
 /** Lists the handlers of a class, including inherited ones. */
 export function handlerMethods(
-  declaration: Pick<RoleDeclaration, "node" | "external">,
+  declaration: Pick<DecoratedClass, "node" | "external">,
   root: string,
 ): readonly HandlerMethod[] {
   const { classes } = lineageOf(declaration.node);

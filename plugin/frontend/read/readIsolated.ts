@@ -7,11 +7,11 @@ import type { OpenProject } from "../project/project.ts";
 import { globalType, symbolOf } from "../syntax/declarationOf.ts";
 import { literalOf } from "../syntax/literalOf.ts";
 import { rivenName } from "../syntax/riven/rivenName.ts";
-import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { propertiesOf, type NamedValue } from "./planProperties.ts";
 
 /** Lists the fields that the plan of a role, or its `@Service`, declares to be isolated. */
-export function isolatedFields({ plan }: OpenProject, role: RoleDeclaration): readonly string[] {
+export function isolatedFields({ plan }: OpenProject, role: DecoratedClass): readonly string[] {
   const components = role.isService ? role.decorator.node.getArguments() : componentsOf(plan, role);
   const lists = components
     .flatMap(propertiesIn)
@@ -24,7 +24,7 @@ export function isolatedFields({ plan }: OpenProject, role: RoleDeclaration): re
 }
 
 /** Lists the values of the components in the plan of a role. */
-export function componentsOf(plan: OpenProject["plan"], role: RoleDeclaration): readonly Node[] {
+export function componentsOf(plan: OpenProject["plan"], role: DecoratedClass): readonly Node[] {
   const exported = plan?.getExportAssignment((assignment) => !assignment.isExportEquals());
   return (exported?.getDescendantsOfKind(SyntaxKind.CallExpression) ?? [])
     .filter((call) => isPlanOf(call, role))
@@ -33,7 +33,7 @@ export function componentsOf(plan: OpenProject["plan"], role: RoleDeclaration): 
     .map(({ value }) => value);
 }
 
-function isPlanOf(call: CallExpression, role: RoleDeclaration): boolean {
+function isPlanOf(call: CallExpression, role: DecoratedClass): boolean {
   const [subject] = call.getArguments();
   const name = Node.isPropertyAccessExpression(subject) ? subject.getNameNode() : subject;
   if (rivenName(call.getExpression()) !== "plan" || !Node.isIdentifier(name)) return false;

@@ -13,7 +13,7 @@ import { readServicePlan } from "./readServices.ts";
 import { Reporter, type Report } from "../reporter.ts";
 import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import { rivenName } from "../syntax/riven/rivenName.ts";
-import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 
 const EXPORT_HELP = "write `export default plan(Role, { ... })`, or export an array of such calls.";
@@ -30,7 +30,7 @@ export interface PlansRead {
  *
  * @param roles The roles of the same project.
  */
-export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]): PlansRead {
+export function readPlans(open: OpenProject, roles: readonly DecoratedClass[]): PlansRead {
   const { report, diagnostics } = new Reporter(open.root);
   const services = roles.filter(({ isService }) => isService);
   // RVN196 refuses a plan's file beside a service.
@@ -111,9 +111,9 @@ function planCall(expression: Expression, report: Report): readonly CallExpressi
 /** Resolves the role of a `plan` call. */
 function plannedRole(
   call: CallExpression,
-  roles: readonly RoleDeclaration[],
+  roles: readonly DecoratedClass[],
   report: Report,
-): RoleDeclaration | undefined {
+): DecoratedClass | undefined {
   const [first] = call.getArguments();
   if (!Node.isIdentifier(first) && !Node.isPropertyAccessExpression(first)) {
     report("RVN410", "the first argument of `plan` must name a role class", first ?? call, {

@@ -16,7 +16,7 @@ import type { OpenProject } from "../project/project.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
 import { parameterNames } from "../types/parameterNames.ts";
-import { roleDeclarations, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import { roleDeclarations, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanBetween, spanOf } from "../syntax/source/spanOf.ts";
 import { typeText } from "../types/typeText.ts";
 import { analyseProject, rolesOf, type ProjectAnalysis, type ProjectOptions } from "./analyseRoles.ts";
@@ -24,7 +24,7 @@ import { foreignDecorators } from "./foreignDecorators.ts";
 import { foreignFields } from "./foreignState.ts";
 import { inheritanceBlockers } from "./inheritance.ts";
 import { readColumns } from "./readColumns.ts";
-import { durableFields, fieldDeclarations, type FieldDeclaration } from "./readFields.ts";
+import { durableFields, fieldDeclarations, type FieldNode } from "./readFields.ts";
 import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts";
 import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";
@@ -62,7 +62,7 @@ export function readProtocol(open: OpenProject, options?: ProjectOptions): Proto
   };
 }
 
-function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: ProjectAnalysis): Role {
+function readRole(declaration: DecoratedClass, open: OpenProject, analysis: ProjectAnalysis): Role {
   const { root, cache } = open;
   const owner = declaration.node;
   const span = (node: Node): Span => spanOf(node, root);
@@ -73,7 +73,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
   const active = (analysed?.decorators ?? []).filter((one) => foreign.some((own) => contains(own, one.span)));
 
   /** Reads a field and, if it holds a helper object, that object's properties. */
-  function readFields(field: FieldDeclaration, name = field.getName()): readonly Field[] {
+  function readFields(field: FieldNode, name = field.getName()): readonly Field[] {
     const helper = analysis.classNamed(analysed?.helpers.get(name) ?? "");
     const parts = [...(analysed?.fields.keys() ?? [])].filter(
       (part) => part.slice(0, part.lastIndexOf(".")) === name && part.includes("."),
@@ -94,7 +94,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
       : { name, file: span(node).file };
   }
 
-  function readField(field: FieldDeclaration, name: string): Field {
+  function readField(field: FieldNode, name: string): Field {
     const unknown = {
       kind: "opaque",
       id: 0,
@@ -235,7 +235,7 @@ function assumptionsOf(name: string, all: readonly HandlerMethod[]): Pick<Handle
   return determines.length === 0 ? {} : { determines };
 }
 
-function exportedAs({ node: owner, name }: RoleDeclaration): Pick<Role, "exportedAs"> {
+function exportedAs({ node: owner, name }: DecoratedClass): Pick<Role, "exportedAs"> {
   const names = (owner.getSourceFile().getSymbol()?.getExports() ?? [])
     .filter((one) => (one.getAliasedSymbol() ?? one).compilerSymbol.valueDeclaration === owner.compilerNode)
     .map((one) => one.getName());

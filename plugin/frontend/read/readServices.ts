@@ -5,7 +5,7 @@ import type { Role } from "../../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";
 import type { Report } from "../reporter.ts";
-import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { requestedChange } from "./requestedChange.ts";
 import { readComponent } from "./readComponents.ts";
@@ -15,7 +15,7 @@ const OPTIONS = ["ahead", "by", "borrows", "isolated", "order", "restart"];
 /** The number with which a service is verified, and deployed by default. On threads it follows the cores. */
 const PARTITIONS = 2;
 
-export function readServicePlan(role: RoleDeclaration, open: OpenProject, report: Report): RequestedPlan {
+export function readServicePlan(role: DecoratedClass, open: OpenProject, report: Report): RequestedPlan {
   const { name, decorator } = role;
   const span = spanOf(decorator.node, open.root);
   // RVN120 reports an argument that is no literal.
@@ -39,7 +39,7 @@ export function readServicePlan(role: RoleDeclaration, open: OpenProject, report
 }
 
 /** Models the application as an external role that receives only replies, so that no rule needs to know about services. */
-export function readServiceClient(roles: readonly RoleDeclaration[], root: string): readonly Role[] {
+export function readServiceClient(roles: readonly DecoratedClass[], root: string): readonly Role[] {
   const service = roles.find(({ isService }) => isService);
   if (service === undefined || roles.some(({ name }) => name === SERVICE_CLIENT)) return [];
   const span = spanOf(service.decorator.node, root);

@@ -5,13 +5,13 @@
 import { SyntaxKind, type Expression, type Node, type ObjectLiteralExpression } from "ts-morph";
 import type { OpenProject } from "../project/project.ts";
 import { withoutAssertions } from "../syntax/literalOf.ts";
-import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { componentsOf } from "./readIsolated.ts";
 
 /** With `none` and `front`, the role's own class runs, in one instance for each node. */
 export type RequestedChange = "none" | "front" | "rewrite";
 
-export function requestedChange({ plan }: OpenProject, role: RoleDeclaration): RequestedChange {
+export function requestedChange({ plan }: OpenProject, role: DecoratedClass): RequestedChange {
   if (role.isService) {
     // Each option but `ahead` concerns a partitioning.
     const options = objectOf(role.decorator.node.getArguments()[0]);

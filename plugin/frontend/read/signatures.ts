@@ -3,7 +3,7 @@ import type { Declarations } from "../../core/declarations.ts";
 import { omitsNull } from "../config/compilerOptions.ts";
 import type { OpenProject } from "../project/project.ts";
 import { isAsk } from "../syntax/riven/asks.ts";
-import { roleDeclarations, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import { roleDeclarations, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { type TypeDescriber, createTypeDescriber } from "../types/describeType.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { parameterNames } from "../types/parameterNames.ts";
@@ -26,7 +26,7 @@ export function readSignatures(open: OpenProject): Signatures {
   /** Caches the answers, because the interpreter asks at every execution of a send. */
   function query<Part extends keyof PortMethod>(
     part: Part,
-    ofRole: (role: RoleDeclaration, message: string) => PortMethod[Part] | undefined,
+    ofRole: (role: DecoratedClass, message: string) => PortMethod[Part] | undefined,
   ) {
     const known = new Map<string, PortMethod[Part] | undefined>();
     return (name: string, message: string): PortMethod[Part] | undefined => {

@@ -4,7 +4,7 @@
  */
 import { ts } from "ts-morph";
 import type { Trace } from "../../core/trace.ts";
-import { UNKNOWN, type Answer, type ColumnFacts, type LocalUse, type Region } from "../../model/effect.ts";
+import { UNKNOWN, type ReplyExpression, type ColumnFacts, type LocalUse, type Region } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { boundNames, isAssigned } from "../syntax/references.ts";
 import { isOnlyResolved, resolvedArgument } from "./answers.ts";
@@ -27,7 +27,7 @@ interface Surroundings {
   /** The enclosing function's result matters, whatever its declared type says. */
   readonly yields: boolean;
   /** The way in which the result of the enclosing function becomes a reply, if it has no other use. */
-  readonly result: Answer["via"] | undefined;
+  readonly result: ReplyExpression["via"] | undefined;
 }
 
 interface Described {
@@ -213,7 +213,7 @@ function describeAnswer(
   trace: Trace,
   children: readonly Region[],
   around: Surroundings,
-): Answer | undefined {
+): ReplyExpression | undefined {
   const { seen } = around;
   const isReturn = around.result !== undefined && ts.isReturnStatement(statement);
   const node = isReturn ? statement.expression : resolvedArgument(statement, trace, children, seen);

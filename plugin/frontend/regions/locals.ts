@@ -6,7 +6,7 @@ import { isAssigned, isReference, referencedSymbol } from "../syntax/references.
 import { visitTree } from "../syntax/walk.ts";
 
 /** A variable, parameter, function or type that is declared inside a function. */
-export interface Local {
+export interface LocalDeclaration {
   readonly symbol: ts.Symbol;
   readonly declaration: ts.Node;
   /** False for a type. */
@@ -16,24 +16,24 @@ export interface Local {
   readonly assignments: readonly ts.Identifier[];
 }
 
-export interface Scope {
-  readonly locals: readonly Local[];
+export interface LexicalScope {
+  readonly locals: readonly LocalDeclaration[];
   /** Every name that the function declares or refers to. */
   readonly names: readonly string[];
 }
 
 /** Local symbols belong to their syntax tree, so an entry stays valid across programs. */
-const scopes = new WeakMap<ts.Node, Scope>();
+const scopes = new WeakMap<ts.Node, LexicalScope>();
 
 /** Returns the names of the outermost function around a node. */
-export function scopeOf(node: ts.Node, checker: ts.TypeChecker): Scope {
+export function scopeOf(node: ts.Node, checker: ts.TypeChecker): LexicalScope {
   let outermost = node;
   for (let around = node; !ts.isSourceFile(around); around = around.parent)
     if (ts.isFunctionLike(around)) outermost = around;
   return cached(scopes, outermost, () => readScope(outermost, checker));
 }
 
-function readScope(root: ts.Node, checker: ts.TypeChecker): Scope {
+function readScope(root: ts.Node, checker: ts.TypeChecker): LexicalScope {
   const names = new Set<string>();
   const occurrences = new Map<ts.Symbol, ts.Identifier[]>();
   visitTree(root, (node) => {
@@ -42,7 +42,7 @@ function readScope(root: ts.Node, checker: ts.TypeChecker): Scope {
     const symbol = referencedSymbol(node, checker);
     if (symbol !== undefined) cached(occurrences, symbol, () => []).push(node);
   });
-  const locals = [...occurrences].flatMap(([symbol, all]): readonly Local[] => {
+  const locals = [...occurrences].flatMap(([symbol, all]): readonly LocalDeclaration[] => {
     const declaration = symbol.valueDeclaration ?? symbol.declarations?.[0];
     if (declaration === undefined || declaration === root) return [];
     if (declaration.getSourceFile() !== root.getSourceFile() || !encloses(root, declaration)) return [];
@@ -77,7 +77,7 @@ export function encloses(outer: ts.Node, inner: ts.Node): boolean {
 export function variablesIn(
   node: ts.Node,
   checker: ts.TypeChecker,
-): readonly { readonly local: Local; readonly identifiers: readonly [ts.Identifier, ...ts.Identifier[]] }[] {
+): readonly { readonly local: LocalDeclaration; readonly identifiers: readonly [ts.Identifier, ...ts.Identifier[]] }[] {
   return scopeOf(node, checker)
     .locals.flatMap((local) => {
       if (!local.isValue || encloses(node, local.declaration)) return [];

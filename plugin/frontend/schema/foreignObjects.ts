@@ -4,7 +4,7 @@ import { durableObjects } from "../read/durableObjects.ts";
 import { isKeptInstance } from "../read/foreignState.ts";
 import { requestedChange } from "../read/requestedChange.ts";
 import { searchAnew } from "../syntax/ask.ts";
-import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { roleCode } from "../validate/roleCode.ts";
 import { SearchedCode } from "../validate/searchedCode.ts";
 import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
@@ -13,7 +13,7 @@ import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
  * Decides `RoleSchema.foreign`. Such a role is always opaque, so its durable data is frozen, and no write to volatile
  * state can concern the log.
  */
-export function mayHoldForeignObjects(open: OpenProject, role: Role, declaration: RoleDeclaration): boolean {
+export function mayHoldForeignObjects(open: OpenProject, role: Role, declaration: DecoratedClass): boolean {
   if (role.hasForeignFields === true) return true;
   if (role.external || opaqueCausesIn(role).length === 0) return false;
   const change = requestedChange(open, declaration);

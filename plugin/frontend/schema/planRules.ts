@@ -8,7 +8,7 @@ import {
   type ValuePath,
 } from "../../../decorators/schema.ts";
 import { findComparedValues } from "../../analysis/comparisons/comparedValues.ts";
-import type { Part } from "../../analysis/comparisons/traceValues.ts";
+import type { ValuePart } from "../../analysis/comparisons/traceValues.ts";
 import type { Reliance } from "../../model/component.ts";
 import type { Protocol } from "../../model/protocol.ts";
 import { messageOf } from "../../model/variants.ts";
@@ -49,7 +49,7 @@ function groupPaths(named: readonly (readonly [string, ValuePath])[]): Record<st
 const ALL_BELOW: readonly ValuePath[] = [[]];
 
 /** Returns the paths to a part of a type, or none if it can hold neither a number nor a date. */
-function locateNumbers(type: Schema, part: Part, definitions: Definitions): readonly ValuePath[] {
+function locateNumbers(type: Schema, part: ValuePart, definitions: Definitions): readonly ValuePath[] {
   const [step, ...path] = part.path;
   const below = (inner: Schema, taken: ValuePath[number]): readonly ValuePath[] =>
     locateNumbers(inner, { ...part, path }, definitions).map((rest) => [taken, ...rest]);

@@ -4,7 +4,7 @@ import { moduleNameOf, packageOf } from "../../loader/packageOf.ts";
 import type { OpenProject } from "../project/project.ts";
 import { searchAnew } from "../syntax/ask.ts";
 import { externalName } from "../syntax/externalName.ts";
-import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { roleCode } from "../validate/roleCode.ts";
 import { SearchedCode } from "../validate/searchedCode.ts";
 
@@ -13,7 +13,7 @@ import { SearchedCode } from "../validate/searchedCode.ts";
  * a module to another plugin. `debounce(() => entry.count++)` would then change the entry outside any activation, where
  * the log misses it. The runtime therefore checks that a loader has bound each of them.
  */
-export function timerDeclarations(open: OpenProject, role: RoleDeclaration): readonly BoundDeclaration[] {
+export function timerDeclarations(open: OpenProject, role: DecoratedClass): readonly BoundDeclaration[] {
   const code = new SearchedCode(open.cache?.search ?? searchAnew);
   const ownPackage = packageOf(role.node.getSourceFile().getFilePath());
   const units = roleCode(role, code).units.filter((unit) => code.find(unit, "is a scheduler", isScheduler).length > 0);

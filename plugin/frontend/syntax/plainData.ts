@@ -51,7 +51,7 @@ export function notPlain(
   type: Type,
   at: Node,
   checker: ts.TypeChecker,
-  use: Use = "message",
+  use: DataUse = "message",
   tested: readonly string[] = [],
 ): NotPlain | undefined {
   return search(type, at, [], undefined, { seen: new Set(), checker, use, tested });
@@ -81,12 +81,12 @@ export function classesIn(type: Type, at: Node, checker: ts.TypeChecker): readon
 /**
  * A message carries data, a durable field also instances of the author's classes, and a volatile field also functions.
  */
-export type Use = "message" | "durable" | "volatile";
+export type DataUse = "message" | "durable" | "volatile";
 
 interface Walk {
   readonly seen: Set<unknown>;
   readonly checker: ts.TypeChecker;
-  readonly use: Use;
+  readonly use: DataUse;
   readonly tested: readonly string[];
   readonly classes?: ClassDeclaration[];
   readonly admitsForeign?: boolean;

@@ -47,7 +47,7 @@ export function assignmentTo(field: PropertyDeclaration, { classes }: RoleCode, 
 }
 
 /** One check, or a group of closely related ones. */
-export type Validator = (check: Check) => void;
+export type LanguageCheck = (check: Check) => void;
 
 /**
  * Runs `inspect` on every evaluated node.

@@ -6,14 +6,14 @@ import { roleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { isRef } from "../syntax/riven/rivenTypes.ts";
 import { spanBetween } from "../syntax/source/spanOf.ts";
 import type { Check } from "./check.ts";
-import { isMessage, type Entry } from "./roleCode.ts";
+import { isMessage, type EntryMethod } from "./roleCode.ts";
 
 export const ONE_PAYLOAD_NOTE = "a message carries exactly one payload, and the runtime adds the sender.";
 
 /** Checks that the decorator of each handler lists its parameters, if it must. One fix completes all the lists. */
 export function checkNamedParameters(
   role: ClassDeclaration,
-  entries: readonly Entry[],
+  entries: readonly EntryMethod[],
   { report, open }: Pick<Check, "report" | "open">,
 ): void {
   // The runtime finds the names of a service's parameters in its schema.
@@ -60,7 +60,7 @@ function printOption(names: readonly string[]): string {
   return `parameters: [${names.map((name) => JSON.stringify(name)).join(", ")}]`;
 }
 
-function listing({ trigger }: Entry, names: readonly string[], root: string): Edit | undefined {
+function listing({ trigger }: EntryMethod, names: readonly string[], root: string): Edit | undefined {
   const call = trigger.node.getCallExpression();
   if (call === undefined) return undefined;
   const replace = (start: number, end: number, newText: string): Edit => ({

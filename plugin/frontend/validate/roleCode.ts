@@ -14,21 +14,21 @@ import { rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorO
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { lineageOf, type Lineage } from "../syntax/lineage.ts";
 import { rivenName } from "../syntax/riven/rivenName.ts";
-import { roleDeclaration, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
+import { roleDeclaration, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import type { SearchedCode } from "./searchedCode.ts";
 
 export interface RoleCode extends Lineage {
-  readonly role: RoleDeclaration;
+  readonly role: DecoratedClass;
   /** The classes, and every top-level function, constant and class that they use transitively. */
   readonly units: readonly Node[];
   /** The methods that the runtime calls, except overridden ones. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly EntryMethod[];
   /** The message handlers. Those of an external role are its abstract methods. */
   readonly messages: readonly MethodDeclaration[];
 }
 
 /** A method that is triggered by a message, a timer, or the start or recovery of the node. */
-export interface Entry {
+export interface EntryMethod {
   readonly method: MethodDeclaration;
   /**
    * `On`, `Ask`, `Every`, `After`, `OnStart` or `OnRecover`. An override inherits the trigger of the overridden method.
@@ -47,7 +47,7 @@ export function isMessage(trigger: string | undefined): boolean {
   return trigger === "On" || trigger === "Ask";
 }
 
-export function roleCode(role: RoleDeclaration, code: SearchedCode): RoleCode {
+export function roleCode(role: DecoratedClass, code: SearchedCode): RoleCode {
   const { classes, foreignBase } = lineageOf(role.node);
   const entries = entriesOf(classes);
   const messages = role.external
@@ -56,7 +56,7 @@ export function roleCode(role: RoleDeclaration, code: SearchedCode): RoleCode {
   return { role, classes, foreignBase, units: reachable(classes, code), entries, messages };
 }
 
-export function entriesOf(classes: readonly ClassDeclaration[]): readonly Entry[] {
+export function entriesOf(classes: readonly ClassDeclaration[]): readonly EntryMethod[] {
   const methods = new Map<string, MethodDeclaration>();
   const triggers = new Map<string, RivenDecorator>();
   for (const method of classes.flatMap((node) => node.getMethods()).filter((method) => !isInvariant(method))) {

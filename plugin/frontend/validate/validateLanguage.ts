@@ -5,7 +5,7 @@ import { analyseProject } from "../read/analyseRoles.ts";
 import { Reporter } from "../reporter.ts";
 import { askAnew, searchAnew } from "../syntax/ask.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
-import type { Check, Validator } from "./check.ts";
+import type { Check, LanguageCheck } from "./check.ts";
 import { findLiveCode } from "./liveCode.ts";
 import { entriesOf, roleCode } from "./roleCode.ts";
 import { SearchedCode } from "./searchedCode.ts";
@@ -30,7 +30,7 @@ import { validateTypes } from "./checks/validateTypes.ts";
 import { validateValues } from "./checks/validateValues.ts";
 import { validateInstances } from "./checks/validateInstances.ts";
 
-const validators: readonly Validator[] = [
+const validators: readonly LanguageCheck[] = [
   validateTypes,
   validateRoles,
   validateServices,

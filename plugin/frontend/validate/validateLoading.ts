@@ -10,9 +10,9 @@ import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
-import type { Check, Validator } from "./check.ts";
+import type { Check, LanguageCheck } from "./check.ts";
 
-export const validateLoading: Validator = (check) => {
+export const validateLoading: LanguageCheck = (check) => {
   const loads = listLoads(check.open);
   checkLinks(loads, check);
   checkPackages(loads, check);

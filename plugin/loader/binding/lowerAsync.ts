@@ -16,7 +16,7 @@ import {
   startOf,
   useOf,
   type Path,
-  type Use,
+  type SyntaxUse,
 } from "./syntax.ts";
 
 /**
@@ -179,15 +179,15 @@ function lowerLoop(path: Path, loop: ForOfStatement, edits: Edits): void {
   );
 }
 
-function findUses(paths: readonly Path[]): ReadonlyMap<Node, ReadonlySet<Use>> {
-  const uses = new Map<Node, Set<Use>>();
+function findUses(paths: readonly Path[]): ReadonlyMap<Node, ReadonlySet<SyntaxUse>> {
+  const uses = new Map<Node, Set<SyntaxUse>>();
   for (const path of paths) {
     const { node } = path;
     const waits = node.type === "VariableDeclaration" && node.kind === "await using";
     const use = waits ? "native" : useOf(path);
     if (use === undefined) continue;
     for (const owner of sharingThis(path).slice(0, waits ? 1 : undefined))
-      uses.set(owner, (uses.get(owner) ?? new Set<Use>()).add(use));
+      uses.set(owner, (uses.get(owner) ?? new Set<SyntaxUse>()).add(use));
   }
   return uses;
 }

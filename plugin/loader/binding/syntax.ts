@@ -146,7 +146,7 @@ export function inferredName({ parent, key }: Path): string | undefined {
  * `native` stands for syntax that would change its meaning in a generator. Such a function stays as it is, and a host
  * rejects its promise.
  */
-export type Use = "this" | "super" | "arguments" | "native";
+export type SyntaxUse = "this" | "super" | "arguments" | "native";
 
 /** Lists the arrow functions around a node, and then the code whose `this` they share. */
 export function sharingThis(path: Path): readonly Node[] {
@@ -155,7 +155,7 @@ export function sharingThis(path: Path): readonly Node[] {
   return owner.node.type === "ArrowFunctionExpression" ? [owner.node, ...sharingThis(owner)] : [owner.node];
 }
 
-export function useOf(path: Path): Use | undefined {
+export function useOf(path: Path): SyntaxUse | undefined {
   const { node, key } = path;
   if (node.type === "ThisExpression" || (node.type === "JSXIdentifier" && node.name === "this")) return "this";
   if (node.type === "Super") return key === "callee" ? "native" : "super";

@@ -1,7 +1,7 @@
 /** The graph of a finished plan. Its nodes are components, and its edges are the forwards that access state. */
 import type { Component, Forward } from "../../model/component.ts";
 
-export interface Edge {
+export interface ChannelEdge {
   readonly from: Component;
   readonly to: Component;
   readonly forward: Forward;
@@ -12,7 +12,7 @@ export function isStateful({ channel }: Forward): boolean {
   return channel !== undefined && channel !== "once";
 }
 
-export function edgesOf(components: readonly Component[]): readonly Edge[] {
+export function edgesOf(components: readonly Component[]): readonly ChannelEdge[] {
   return components.flatMap((to) =>
     to.forwards
       .filter(isStateful)
@@ -23,13 +23,13 @@ export function edgesOf(components: readonly Component[]): readonly Edge[] {
 }
 
 /** Returns `begin` and the components that are reachable from it, nearest first. */
-export function reachable(begin: Component, edges: readonly Edge[]): readonly Component[] {
+export function reachable(begin: Component, edges: readonly ChannelEdge[]): readonly Component[] {
   const found = new Set([begin]);
   for (const component of found) for (const { from, to } of edges) if (from === component) found.add(to);
   return [...found];
 }
 
 /** Returns `begin` and the components that edges in either direction connect to it, nearest first. */
-export function connected(begin: Component, edges: readonly Edge[]): readonly Component[] {
+export function connected(begin: Component, edges: readonly ChannelEdge[]): readonly Component[] {
   return reachable(begin, [...edges, ...edges.map((edge) => ({ ...edge, from: edge.to, to: edge.from }))]);
 }

@@ -49,7 +49,7 @@ import { contains } from "../../model/span.ts";
 import { hasOwnInputs, mayBothHappen } from "../decoupling/refusals/splitRefusals.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { headline } from "../wording.ts";
-import { connected, edgesOf, isStateful, reachable, type Edge } from "./channelGraph.ts";
+import { connected, edgesOf, isStateful, reachable, type ChannelEdge } from "./channelGraph.ts";
 import { cannotPartition } from "./partitionedSequence.ts";
 
 export const channelShapes: CompositionRule = {
@@ -70,13 +70,13 @@ interface Fault {
   readonly note: string;
   readonly help: string;
   /** The other forward that is involved. */
-  readonly beside?: Edge;
+  readonly beside?: ChannelEdge;
   /** The component whose partitioning causes the fault. */
   readonly partitioned?: Component;
 }
 
 /** Tests the conditions that the kind of an edge's receiver imposes. */
-function findFault(composition: Composition, edges: readonly Edge[], edge: Edge): Fault | undefined {
+function findFault(composition: Composition, edges: readonly ChannelEdge[], edge: ChannelEdge): Fault | undefined {
   const { from, to, forward } = edge;
   const mixed = edges.find((one) => one.to === to && one.forward.channel !== forward.channel);
   if (mixed !== undefined) return twoSenders(edge, mixed);
@@ -103,7 +103,7 @@ function findFault(composition: Composition, edges: readonly Edge[], edge: Edge)
   }
 }
 
-function twoSenders({ from, to, forward }: Edge, beside: Edge): Fault {
+function twoSenders({ from, to, forward }: ChannelEdge, beside: ChannelEdge): Fault {
   return {
     summary: `the forwards of \`${beside.from.name}\` could overtake those of \`${from.name}\``,
     note: `\`${forward.handler}\` counts as done before \`${to.name}\` applies its forward. A later \`${beside.forward.handler}\` could arrive there first, and see stale state.`,
@@ -113,7 +113,7 @@ function twoSenders({ from, to, forward }: Edge, beside: Edge): Fault {
 }
 
 /** Finds a forward by which a component that may lag behind passes state on. */
-function findRelay(edges: readonly Edge[], { from, to }: Edge): Fault | undefined {
+function findRelay(edges: readonly ChannelEdge[], { from, to }: ChannelEdge): Fault | undefined {
   const beside = edges.find((one) => one.from === to);
   if (beside === undefined) return undefined;
   return {
@@ -125,7 +125,7 @@ function findRelay(edges: readonly Edge[], { from, to }: Edge): Fault | undefine
 }
 
 /** Finds another acknowledged channel of the sender, or one that closes a ring. */
-function findSecondWait(edges: readonly Edge[], { from, to }: Edge): Fault | undefined {
+function findSecondWait(edges: readonly ChannelEdge[], { from, to }: ChannelEdge): Fault | undefined {
   const waits = edges.filter(({ forward }) => forward.channel === "acknowledged");
   const rival = waits.find((one) => one.from === from && one.to !== to);
   if (rival !== undefined)
@@ -144,7 +144,11 @@ function findSecondWait(edges: readonly Edge[], { from, to }: Edge): Fault | und
 }
 
 /** Finds a component whose output can cause a direct input of a follower. */
-function findWitness({ protocol, role }: Composition, edges: readonly Edge[], edge: Edge): Fault | undefined {
+function findWitness(
+  { protocol, role }: Composition,
+  edges: readonly ChannelEdge[],
+  edge: ChannelEdge,
+): Fault | undefined {
   const { from, to, forward } = edge;
   const third = connected(to, edges).filter((one) => one !== from && one !== to);
   if (third.length === 0) return undefined;
@@ -161,7 +165,7 @@ function findWitness({ protocol, role }: Composition, edges: readonly Edge[], ed
 }
 
 /** Returns the code whose sends and replies originate in a component. */
-function outputsOf(role: Role, edges: readonly Edge[], { handlers, forwards }: Component): readonly Causes[] {
+function outputsOf(role: Role, edges: readonly ChannelEdge[], { handlers, forwards }: Component): readonly Causes[] {
   const entering = handlers.map((handler) => {
     const moved = edges.flatMap(({ forward }) => (forward.handler === handler ? forward.effects : []));
     const effects = findHandler(role, handler)?.body?.effects.map(({ id }) => id);
@@ -171,7 +175,11 @@ function outputsOf(role: Role, edges: readonly Edge[], { handlers, forwards }: C
 }
 
 /** Finds a way for another source of the receiver to precede a start handler, or to come between two fragments. */
-function findInterleaving(role: Role, edges: readonly Edge[], { from, to, forward }: Edge): Fault | undefined {
+function findInterleaving(
+  role: Role,
+  edges: readonly ChannelEdge[],
+  { from, to, forward }: ChannelEdge,
+): Fault | undefined {
   const { handler } = forward;
   const { trigger, body } = findHandler(role, handler) ?? {};
   const mergesPartitions = from.partitioning !== undefined && to.partitioning === undefined;
@@ -211,7 +219,7 @@ function isInLoop(region: Region, forward: Forward): boolean {
   );
 }
 
-function refuse({ plan }: Composition, { to, forward }: Edge, fault: Fault): Diagnostic {
+function refuse({ plan }: Composition, { to, forward }: ChannelEdge, fault: Fault): Diagnostic {
   const { summary, note, help, beside, partitioned } = fault;
   const label = `this is forwarded to \`${to.name}\``;
   if (partitioned !== undefined) {

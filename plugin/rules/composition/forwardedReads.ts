@@ -24,7 +24,7 @@ import type { Diagnostic, Related } from "../../diagnostics/diagnostic.ts";
 import { findHandler, type Handler } from "../../model/protocol.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { cannotMove, requestOf } from "../wording.ts";
-import { edgesOf, type Edge } from "./channelGraph.ts";
+import { edgesOf, type ChannelEdge } from "./channelGraph.ts";
 import { dependantsOf, findOutput } from "./forwardedRecords.ts";
 import { durableWritesOf } from "./startupDurability.ts";
 
@@ -38,7 +38,7 @@ export const forwardedReads: CompositionRule = {
       .slice(0, 1),
 };
 
-function check(composition: Composition, edge: Edge): readonly Diagnostic[] {
+function check(composition: Composition, edge: ChannelEdge): readonly Diagnostic[] {
   const { role, components, codeOf } = composition;
   const { from, to, forward } = edge;
   if (durableWritesOf(role, to, components).length === 0) return [];
@@ -71,7 +71,7 @@ function check(composition: Composition, edge: Edge): readonly Diagnostic[] {
 
 function refuse(
   composition: Composition,
-  { to }: Edge,
+  { to }: ChannelEdge,
   { cell, span }: StateAccess,
   {
     related,

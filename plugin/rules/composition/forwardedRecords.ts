@@ -27,7 +27,7 @@ import type { Span } from "../../model/span.ts";
 import { followersOf } from "../decoupling/causes.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { cannotMove, requestOf } from "../wording.ts";
-import { edgesOf, isStateful, type Edge } from "./channelGraph.ts";
+import { edgesOf, isStateful, type ChannelEdge } from "./channelGraph.ts";
 
 export const forwardedRecords: CompositionRule = {
   name: "forwarded records",
@@ -42,7 +42,12 @@ export const forwardedRecords: CompositionRule = {
   },
 };
 
-function check(composition: Composition, edges: readonly Edge[], edge: Edge, write: Effect): readonly Diagnostic[] {
+function check(
+  composition: Composition,
+  edges: readonly ChannelEdge[],
+  edge: ChannelEdge,
+  write: Effect,
+): readonly Diagnostic[] {
   const { role, codeOf } = composition;
   const { from, to, forward } = edge;
   const refuse = (summary: string, related: Related, note: string, help: string): readonly Diagnostic[] => [
@@ -101,7 +106,7 @@ export function dependantsOf(
 /** Finds a send, a reply or a forward to a third component in the given handlers of the sender's code. */
 export function findOutput(
   { components }: Composition,
-  { to }: Edge,
+  { to }: ChannelEdge,
   code: Role,
   handlers: readonly string[],
 ): Span | undefined {

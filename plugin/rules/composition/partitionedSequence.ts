@@ -10,7 +10,7 @@ import { effectsIn, findHandler, isFifo, movedEffects, type Protocol, type Role 
 import { findUpstreamAccess } from "../decoupling/refusals/separatedDurability.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { headline } from "../wording.ts";
-import { edgesOf, type Edge } from "./channelGraph.ts";
+import { edgesOf, type ChannelEdge } from "./channelGraph.ts";
 
 /**
  * Re-proves each ordered or acknowledged channel after its ends have been partitioned. Such a channel orders the
@@ -48,7 +48,10 @@ function check(composition: Composition): readonly Diagnostic[] {
   });
 }
 
-function refuseLogs({ role, plan }: Composition, { from: sender, to: receiver, forward }: Edge): readonly Diagnostic[] {
+function refuseLogs(
+  { role, plan }: Composition,
+  { from: sender, to: receiver, forward }: ChannelEdge,
+): readonly Diagnostic[] {
   const handler = findHandler(role, forward.handler);
   const durable = movedEffects(role, forward).find((effect) => isDurable(role, effect));
   if (receiver.partitioning === undefined || handler === undefined || durable === undefined) return [];
@@ -87,7 +90,10 @@ function ownedBy(role: Role, { handlers, forwards }: Component): readonly string
   return effects.flatMap((effect) => inferEffectFootprint(effect).writes?.field ?? []);
 }
 
-function preservesOrder({ protocol, role }: Composition, { from: sender, to: receiver, forward }: Edge): boolean {
+function preservesOrder(
+  { protocol, role }: Composition,
+  { from: sender, to: receiver, forward }: ChannelEdge,
+): boolean {
   if ([sender, receiver].some(({ partitioning }) => partitioning?.replication !== undefined)) return false;
   if (forward.channel === "repeatable" || forward.channel === "reliable") return true;
   const isAcknowledged = forward.channel === "acknowledged";
@@ -114,7 +120,7 @@ function isSameKey(one: RoutingKey | undefined, other: RoutingKey | undefined): 
 }
 
 /** Suggests only those changes to the plan that preserve the order of the forward. */
-function helpForOrder(composition: Composition, { from: sender, to: receiver, forward }: Edge): string {
+function helpForOrder(composition: Composition, { from: sender, to: receiver, forward }: ChannelEdge): string {
   const preserves = (from: Component["partitioning"], to: Component["partitioning"]): boolean =>
     preservesOrder(composition, {
       from: { ...sender, partitioning: from },
@@ -139,7 +145,7 @@ function helpForOrder(composition: Composition, { from: sender, to: receiver, fo
     : `${leave}.`;
 }
 
-function refuse(composition: Composition, edge: Edge): Diagnostic {
+function refuse(composition: Composition, edge: ChannelEdge): Diagnostic {
   const { plan } = composition;
   const { from: sender, to: receiver, forward } = edge;
   const { from, handler, region } = forward;

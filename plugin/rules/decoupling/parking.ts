@@ -17,7 +17,7 @@
  */
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import { findRoutingProblem, isKeyTerm, isRouteTerm, toKeySegment } from "../../analysis/keys/keyTerms.ts";
-import type { OrderBlocker, Parking } from "../../analysis/monotonicity/orderBlocker.ts";
+import type { OrderBlocker, ParkingKey } from "../../analysis/monotonicity/orderBlocker.ts";
 import { explainRepeatedKey } from "../../analysis/uniqueness/repeatedKeys.ts";
 import { findUniqueKey, type UniqueKey } from "../../analysis/uniqueness/uniqueKeys.ts";
 import type { AwaitedEntry } from "../../model/component.ts";
@@ -39,7 +39,7 @@ export interface ParkedMessages {
   readonly blockers: readonly OrderBlocker[];
 }
 
-export function resolveParking(split: Split, parks: { readonly [handler: string]: Parking }): ParkedMessages {
+export function resolveParking(split: Split, parks: { readonly [handler: string]: ParkingKey }): ParkedMessages {
   const found = Object.entries(parks).map(([handler, parking]) => {
     const { field } = parking;
     const creators = writesOf(split, field);
@@ -107,7 +107,7 @@ function entryOf(split: Split, name: string, { cell: { field, keys } }: WriteEff
 export function awaitedEntry(
   { receiver, slices }: Split,
   name: string,
-  { field, key }: Parking,
+  { field, key }: ParkingKey,
 ): AwaitedEntry | undefined {
   const handler = findHandler(receiver.role, name);
   if (handler === undefined || !isKeyTerm(key) || !isRouteTerm(key)) return undefined;

@@ -11,7 +11,7 @@ import {
   usedFields,
   type StateAccess,
 } from "../../analysis/footprints/inferFootprints.ts";
-import type { Division } from "../../analysis/replication/divideState.ts";
+import type { StatePlacement } from "../../analysis/replication/divideState.ts";
 import type { PartitionedState } from "../../analysis/replication/partitionedState.ts";
 import { checkReplicated } from "../../analysis/replication/replicatedHandler.ts";
 import { findSealAround } from "../../analysis/replication/seals.ts";
@@ -31,7 +31,7 @@ interface Borrower {
 export interface Arrangement extends Classification, Pick<Borrowing, "lent"> {
   readonly borrowers: readonly Borrower[];
   /** The component without its borrowers. */
-  readonly division: Division;
+  readonly division: StatePlacement;
   /** The reads of loans that may observe an order which the partitions do not keep. */
   readonly scans: readonly StateAccess[];
 }

@@ -23,7 +23,7 @@ import { borrowing, classify, keyedPart } from "./borrowing.ts";
 import { partitionAround, withoutReplicas } from "./partialPartitioning.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import { explainAlias, explainSharedField, isDueToAlias } from "./refusals/keyRefusals.ts";
-import { refuse, type Refusal } from "./refusals/refusal.ts";
+import { refuse, type PartitioningRefusal } from "./refusals/refusal.ts";
 import { withSharing } from "./refusals/sharedValues.ts";
 
 type Borrower = Arrangement["borrowers"][number];
@@ -86,7 +86,8 @@ function refuseBorrower(
     ? strays.find((stray) => undivided.has(stray.cell.field) && !namesEntry(stray))
     : strays.find(({ cell }) => isMisusedShare(arranged, handler, cell.field));
   if (shared !== undefined) {
-    const explain = (write: StateAccess, reader: string): Refusal => explainSharedField(step, write, reader);
+    const explain = (write: StateAccess, reader: string): PartitioningRefusal =>
+      explainSharedField(step, write, reader);
     return [refuse(step, withSharing(step, shared, explain, { isCause: usesOneEntry }))];
   }
   // With `borrows`, an observed order and a second key have refusals that lead to a loan.

@@ -53,7 +53,7 @@ import { inferKeys } from "../../analysis/keys/inferKeys.ts";
 import { keyProblem } from "../../analysis/keys/keyProblem.ts";
 import { findRoutingProblem, isRouteTerm, toKeySegment } from "../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../analysis/quote.ts";
-import type { Division } from "../../analysis/replication/divideState.ts";
+import type { StatePlacement } from "../../analysis/replication/divideState.ts";
 import { findStartingEntries } from "../../analysis/replication/divisionBlockers.ts";
 import type { Borrowing, Merges, Partitioning, Proof } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -96,7 +96,12 @@ function attempt(step: PartitioningStep): Omit<Attempt, "isNearMiss"> | undefine
   const replication = rest?.outcome.replication;
   if (rest === undefined || replication === undefined || !keepsRoutes(arranged, rest.outcome)) return undefined;
   const state = { ...division.state, fields: new Set([...division.state.fields, ...indexes]) };
-  const lending: Division = { ...division, state, replicated: borrowers.map(({ handler }) => handler), others: [] };
+  const lending: StatePlacement = {
+    ...division,
+    state,
+    replicated: borrowers.map(({ handler }) => handler),
+    others: [],
+  };
   const starting = findStartingEntries(lending);
   const hidden = refuseHiddenClasses(step, arranged);
   const unnamed = refuseUnnamed(step, arranged);

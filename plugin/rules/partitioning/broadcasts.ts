@@ -24,7 +24,7 @@ import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
 import { primitiveOfTerm } from "../../analysis/dependencies/primitives.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { isDurable } from "../../analysis/footprints/unstableReads.ts";
-import { divisionsOf, type Division } from "../../analysis/replication/divideState.ts";
+import { divisionsOf, type StatePlacement } from "../../analysis/replication/divideState.ts";
 import { findDivisionBlockers, findStartingEntries } from "../../analysis/replication/divisionBlockers.ts";
 import { isWhole } from "../../analysis/replication/partitionedState.ts";
 import { checkReplicated } from "../../analysis/replication/replicatedHandler.ts";
@@ -90,7 +90,7 @@ export function tryBroadcasts(step: PartitioningStep, rule: string): Omit<Attemp
  * Lists the fields of a forward that only refills them, as by `this.data = new Map(pairs)`, or by `clear` and a loop
  * with `set`. Dropping the foreign entries then takes no longer than creating them.
  */
-function findReplacedFields(handler: Handler, division: Division, partitioning: Partitioning): readonly string[] {
+function findReplacedFields(handler: Handler, division: StatePlacement, partitioning: Partitioning): readonly string[] {
   const { effects = [], reads = [], sequence } = handler.body ?? {};
   const writes = effects.filter((effect) => effect.kind === "write");
   const fields = [...new Set(writes.map(({ cell }) => cell.field))];
@@ -108,7 +108,7 @@ function findReplacedFields(handler: Handler, division: Division, partitioning: 
 /** Tests whether the key of an entry is its routing key. A record turns 1 into "1", which has another partition. */
 function isRoutedByName(
   field: string,
-  { state: { role }, others }: Division,
+  { state: { role }, others }: StatePlacement,
   { owners, unknownOwners = [], positions }: Partitioning,
 ): boolean {
   const is = findStateField(role, field)?.is;

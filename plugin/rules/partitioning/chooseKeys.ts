@@ -55,14 +55,14 @@ export interface ChosenKeys {
   /** For each segment of the routing key, the policy of each group of handlers. */
   readonly policies: readonly (readonly KeyPolicy[])[];
   readonly draws: { readonly [handler: string]: Draw };
-  readonly blockers: readonly Blocker[];
+  readonly blockers: readonly RoutingBlocker[];
 }
 
 /**
  * The reasons why a routing key is illegal. `out-of-scope` means that a moved statement cannot see a column of the key,
  * and `fragments` that the key is taken from a collection that `send` may seal.
  */
-export type Blocker =
+export type RoutingBlocker =
   | KeyBlocker
   | RecoveryBlocker
   | DrawBlocker
@@ -101,7 +101,7 @@ export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis
     ([name, draw]) => [name, { ...draw, rotates: rotating.some((one) => one.name === name) }] as const,
   );
   const [first = [], ...others] = policies;
-  const checkRecovery = (name: string): readonly Blocker[] => recoveryBlockers(step.role, name, policies);
+  const checkRecovery = (name: string): readonly RoutingBlocker[] => recoveryBlockers(step.role, name, policies);
   const ofDraws = { keys: {}, positions: placed.positions, through: {} };
   return {
     keys: { ...groups, ...Object.fromEntries(free.map((one) => [one.name, rotating.includes(one) ? [] : one.key])) },
@@ -117,7 +117,7 @@ function findFragmented(
   { protocol, original }: PartitioningStep,
   name: string,
   key: readonly KeyTerm[],
-): readonly Blocker[] {
+): readonly RoutingBlocker[] {
   const handler = findHandler(original, name);
   return key.flatMap((segment) => {
     const [send] = leavesOf(segment).flatMap((leaf) =>
@@ -259,7 +259,7 @@ function bySender(step: PartitioningStep, keys: KeyPolicy["keys"]): boolean {
 
 interface FreeKey {
   readonly key: readonly RouteTerm[];
-  readonly blockers: readonly Blocker[];
+  readonly blockers: readonly RoutingBlocker[];
 }
 
 function keyOfStateless(step: PartitioningStep, handler: Handler | undefined): FreeKey {
@@ -294,7 +294,11 @@ function counterOf(handler: Handler, forward: Forward): readonly RouteTerm[] | u
 }
 
 /** Returns a blocker for each segment of a key that the moved statement cannot see. */
-function findOutOfScope({ original }: PartitioningStep, forward: Forward, key: readonly KeyTerm[]): readonly Blocker[] {
+function findOutOfScope(
+  { original }: PartitioningStep,
+  forward: Forward,
+  key: readonly KeyTerm[],
+): readonly RoutingBlocker[] {
   const handler = findHandler(original, forward.handler);
   return key.flatMap((segment) =>
     handler === undefined || !isRouteTerm(segment) || keyReachesForward(handler, forward, segment)

@@ -112,7 +112,7 @@ import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { names } from "../../analysis/quote.ts";
 import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
-import { divisionsOf, isKeyless, type Division } from "../../analysis/replication/divideState.ts";
+import { divisionsOf, isKeyless, type StatePlacement } from "../../analysis/replication/divideState.ts";
 import { checkReplicated, type ReplicationCheck } from "../../analysis/replication/replicatedHandler.ts";
 import {
   clearedFields,
@@ -225,7 +225,7 @@ function* attempts(step: PartitioningStep): Generator<Attempt> {
 
 /** The facts about a division that do not depend on the requested key. */
 interface Prepared {
-  readonly division: Division;
+  readonly division: StatePlacement;
   readonly checks: readonly (ReplicationCheck & { readonly handler: Handler })[];
   readonly everywhere: Prepared["checks"];
   readonly keyed: Pick<PartitioningStep, "role" | "handlers">;
@@ -242,7 +242,7 @@ function preparedDivisions(step: PartitioningStep): Preparations {
   const known = preparations(step.protocol)(step.role);
   const isAnyOrder = step.order !== undefined;
   const id = JSON.stringify([isAnyOrder, step.handlers, step.fragments.map(({ name, handler }) => [name, handler])]);
-  const prepared = memoise((division: Division) =>
+  const prepared = memoise((division: StatePlacement) =>
     prepareDivision(step, { ...division, state: { ...division.state, isAnyOrder } }),
   );
   const found = known.get(id) ?? divisionsOf(step.role, step.handlers).map((division) => () => prepared(division));
@@ -250,7 +250,7 @@ function preparedDivisions(step: PartitioningStep): Preparations {
   return found;
 }
 
-function prepareDivision(step: PartitioningStep, division: Division): Prepared | undefined {
+function prepareDivision(step: PartitioningStep, division: StatePlacement): Prepared | undefined {
   const checks = division.replicated.map((handler) => ({ handler, ...checkReplicated(handler, division.state) }));
   const everywhere = checks.filter((one) => !isKeyed(one));
   const conflicting = checks.filter(isKeyed);
@@ -267,7 +267,7 @@ function prepareDivision(step: PartitioningStep, division: Division): Prepared |
 /** Decides a division that another rule has chosen. `keyed` has the code that the partitions run under a key. */
 export function partitionAround(
   step: PartitioningStep,
-  division: Division,
+  division: StatePlacement,
   keyed: Prepared["keyed"],
 ): Attempt | undefined {
   const checks = division.replicated.map((handler) => ({ handler, ...checkReplicated(handler, division.state) }));
@@ -352,7 +352,7 @@ function positionsOfLoopState(
 }
 
 function describeRound(
-  division: Division,
+  division: StatePlacement,
   { handler, sends, isPerEntry }: Prepared["checks"][number],
 ): ReplicatedHandler {
   const clears = clearedFields(division, handler);
@@ -368,7 +368,7 @@ function describeRound(
 }
 
 /** Lists the scans of a handler that sends entries in the order of their partitions. */
-function concatenatedReads({ state }: Division, { handler, sends }: Prepared["checks"][number]): readonly Span[] {
+function concatenatedReads({ state }: StatePlacement, { handler, sends }: Prepared["checks"][number]): readonly Span[] {
   const columns = Object.values(sends).flatMap((send) => (send.kind === "sealed" ? send.columns : []));
   if (!columns.some(({ isConcatenated }) => isConcatenated)) return [];
   return inferFootprint(state.role, handler)
@@ -380,7 +380,7 @@ function isKeyed({ blockers }: ReplicationCheck): boolean {
   return blockers.some(({ reason }) => reason.kind === "keyed");
 }
 
-function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]): boolean {
+function looksIntended({ replicas, state }: StatePlacement, checks: Prepared["checks"]): boolean {
   // The search may replicate any collection. If one of its writers cannot run everywhere, the fault lies with the code
   // that ignores its keys.
   const isCollection = (field: string): boolean => replicas.has(field) && !isKeyless(state.role, field);
@@ -412,7 +412,7 @@ function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]
 /** Replicas are constant between two replicated activations, so keyed handlers can treat them as configuration. */
 export function withoutReplicas(
   step: PartitioningStep,
-  { replicas }: Division,
+  { replicas }: StatePlacement,
   handlers: readonly Handler[],
 ): PartitioningStep {
   const selected = new Set(handlers.map(({ name }) => name));
@@ -427,7 +427,7 @@ export function withoutReplicas(
 }
 
 /** Tests whether any keyed message uses partitioned state. If none does, partitioning gains nothing. */
-function hasKeyedState({ state }: Division, handlers: readonly Handler[]): boolean {
+function hasKeyedState({ state }: StatePlacement, handlers: readonly Handler[]): boolean {
   return handlers.some(
     (handler) =>
       handler.trigger.kind === "message" &&
@@ -438,7 +438,10 @@ function hasKeyedState({ state }: Division, handlers: readonly Handler[]): boole
 /**
  * Finds replicated handlers that are split across components, have an unsuitable trigger, or send to `@Fifo` handlers.
  */
-function findPlacementBlockers(step: PartitioningStep, { replicated, state }: Division): readonly DivisionBlocker[] {
+function findPlacementBlockers(
+  step: PartitioningStep,
+  { replicated, state }: StatePlacement,
+): readonly DivisionBlocker[] {
   return replicated.flatMap((handler): readonly DivisionBlocker[] => {
     const { name } = handler;
     const isFragment = step.fragments.some((fragment) => fragment.name === name);
@@ -462,7 +465,7 @@ function distinctSeals(blockers: readonly SealBlocker[]): readonly SealBlocker[]
 
 function prove(
   step: PartitioningStep,
-  { replicas, others }: Division,
+  { replicas, others }: StatePlacement,
   keyed: Proof,
   everywhere: readonly (ReplicationCheck & { readonly handler: Handler })[],
 ): Proof {

@@ -15,7 +15,7 @@ import type { KeySegment, RoutingKey } from "../../model/component.ts";
 import { findStateField } from "../../model/protocol.ts";
 import { keyOf, overlap } from "../../model/span.ts";
 import type { Partitioning } from "../../model/component.ts";
-import { chooseKeys, positionsOf, type ChosenKeys, type Blocker } from "./chooseKeys.ts";
+import { chooseKeys, positionsOf, type ChosenKeys, type RoutingBlocker } from "./chooseKeys.ts";
 import { proveKeys } from "./proveKeys.ts";
 import { refusePartitionedFifo } from "./refusals/partitionedFifo.ts";
 import { refuseKey, refuseOpaquePartitioning, refuseMissingKey } from "./refusals/keyRefusals.ts";
@@ -68,7 +68,7 @@ function requestsFunctions({ by }: PartitioningStep): boolean {
 interface Owners {
   readonly owners: { readonly [field: string]: RoutingKey };
   readonly unknown: readonly string[];
-  readonly blockers: readonly Blocker[];
+  readonly blockers: readonly RoutingBlocker[];
 }
 
 /** Computes the function from entry keys to routing keys, for each field where it is not the identity. */
@@ -87,7 +87,7 @@ function ownersOf(problem: KeyProblem, { policies }: ChosenKeys): Owners {
   return {
     owners: Object.fromEntries(found.flatMap(({ field, key }) => (key === undefined ? [] : [[field, key] as const]))),
     unknown: found.flatMap(({ field, key }) => (key === undefined ? [field] : [])),
-    blockers: found.flatMap(({ field, key }): readonly Blocker[] => {
+    blockers: found.flatMap(({ field, key }): readonly RoutingBlocker[] => {
       if (key !== undefined || findStateField(problem.role, field)?.durable !== true) return [];
       const access = allAccesses(problem).find(({ cell }) => cell.field === field);
       const route = access && policies[0]?.flatMap(({ keys }) => lookUp(keys, access.handler) ?? [])[0];

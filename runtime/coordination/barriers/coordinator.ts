@@ -8,7 +8,7 @@
  */
 import { Queue } from "./queue.ts";
 
-export interface Decided<Input> {
+export interface DecidedRound<Input> {
   readonly round: number;
   readonly input: Input;
 }
@@ -58,7 +58,7 @@ export class Coordinator<Input> {
    *
    * @throws Error when the round does not exist, or would be decided before an earlier one.
    */
-  vote(round: number, partition: number): Decided<Input> | undefined {
+  vote(round: number, partition: number): DecidedRound<Input> | undefined {
     if (round <= this.decided) return undefined;
     const first = this.#open.at(0);
     const ballot = this.#open.at(round - (first?.round ?? round));

@@ -11,7 +11,7 @@ import { Borrower } from "../loans/borrower.ts";
 import type { Loan } from "../loans/loanRound.ts";
 import { splitIntoPieces } from "../loans/pieces.ts";
 import type { Escalation, LoanVote } from "../loans/messages.ts";
-import { Coordinator, type Decided } from "./coordinator.ts";
+import { Coordinator, type DecidedRound } from "./coordinator.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import { Queue } from "./queue.ts";
 import { WrittenEntries } from "./writtenEntries.ts";
@@ -42,7 +42,7 @@ export class CoordinatorParticipant implements Participant {
   readonly #borrower: Borrower | undefined;
   #coordinator: Coordinator<Input>;
   /** The oldest undecided loan, and the inputs behind it. The partitions must see those in this order. */
-  readonly #waiting = new Queue<Loan | Decided<Input>>(({ input }) => input.payload.length);
+  readonly #waiting = new Queue<Loan | DecidedRound<Input>>(({ input }) => input.payload.length);
   /** The periodic handlers that have a loan in that queue. */
   readonly #ticking = new Set<string>();
   /** Commits have consecutive numbers of their own, because a loan that changes nothing has no commit. */
@@ -211,7 +211,7 @@ export class CoordinatorParticipant implements Participant {
     };
   }
 
-  #prepare({ round, input }: Decided<Input>): void {
+  #prepare({ round, input }: DecidedRound<Input>): void {
     // The release has told the partitions to stay frozen for a recovery handler.
     if (this.#context.role.timers.get(input.handler)?.trigger.kind === "recover")
       for (const { partition } of this.voters) this.#vote({ round, partition });
@@ -248,7 +248,7 @@ export class CoordinatorParticipant implements Participant {
     this.#commit({ round, input });
   }
 
-  #commit({ round, input: { handler, from, payload, clock, ask } }: Decided<Input>): void {
+  #commit({ round, input: { handler, from, payload, clock, ask } }: DecidedRound<Input>): void {
     if (clock !== undefined && this.#context.role.handlers.get(handler)?.replicated?.readsClock === true)
       this.#broadcast(coordinationHandler("clock", this.#component), encodePayload({ clock }), round);
     if (coordinationKind(handler) === "commit") this.#commitLoan(round, decodePayload(payload) as Uint8Array[]);

@@ -12,7 +12,7 @@
 import { randomUUID } from "node:crypto";
 import { isAbandoned, withDeadline } from "../../kernel/host/openRequests.ts";
 import type { Fences, FencesOptions } from "../../kernel/parts/coordinationPart.ts";
-import type { HostCoordination, Mark } from "../../kernel/parts/participant.ts";
+import type { HostCoordination, ConfirmedLevel } from "../../kernel/parts/participant.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import { targetOf } from "../../kernel/system/references.ts";
 import { printInstance, printLogical, type DeployedInstance } from "../../kernel/wire/address.ts";
@@ -21,7 +21,7 @@ import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import type { Incoming, Outgoing } from "../../kernel/wire/message.ts";
 import { FENCE, FENCE_PASSED, resumptionOf } from "../../kernel/wire/reservedHandlers.ts";
 import type { Delivery } from "../../kernel/wire/transport.ts";
-import { Lane, type Group } from "./lane.ts";
+import { Lane, type RoundMembers } from "./lane.ts";
 import { PATIENCE_SECONDS } from "./partitionGate.ts";
 
 const REPEAT_SECONDS = 0.5;
@@ -40,14 +40,14 @@ export function createFences(options: FencesOptions): Fences | undefined {
 class ProcessFences implements Fences {
   readonly #options: FencesOptions;
   /** By the instance number of each member. */
-  readonly #groups: (Group | undefined)[] = [];
+  readonly #groups: (RoundMembers | undefined)[] = [];
   /** By the instance number of the sender. */
-  readonly #lanes = new Map<number, Map<Group, Lane>>();
+  readonly #lanes = new Map<number, Map<RoundMembers, Lane>>();
   readonly #blocked = new Set<Lane>();
   #returning: { readonly isDue: () => boolean; readonly message: Outgoing }[] = [];
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(options: FencesOptions, groups: readonly Group[]) {
+  constructor(options: FencesOptions, groups: readonly RoundMembers[]) {
     this.#options = options;
     for (const group of groups) for (const { number } of group.members) this.#groups[number] = group;
   }
@@ -127,9 +127,9 @@ class ProcessFences implements Fences {
     this.#timer = undefined;
   }
 
-  #laneOf(sender: DeployedInstance, group: Group): Lane {
+  #laneOf(sender: DeployedInstance, group: RoundMembers): Lane {
     let lanes = this.#lanes.get(sender.number);
-    if (lanes === undefined) this.#lanes.set(sender.number, (lanes = new Map<Group, Lane>()));
+    if (lanes === undefined) this.#lanes.set(sender.number, (lanes = new Map<RoundMembers, Lane>()));
     let lane = lanes.get(group);
     if (lane === undefined) lanes.set(group, (lane = new Lane(sender, group)));
     return lane;
@@ -220,7 +220,7 @@ function idOf(payload: Uint8Array): string {
 /** The payload with which a fence returns. */
 interface Passed {
   readonly id: string;
-  readonly marks: readonly Mark[];
+  readonly marks: readonly ConfirmedLevel[];
 }
 
 /** Returns undefined for a malformed payload, which must not end the process. */
@@ -234,7 +234,7 @@ function readPassed(payload: Uint8Array): Passed | undefined {
   }
 }
 
-function groupsOf({ roles }: Deployment): readonly Group[] {
+function groupsOf({ roles }: Deployment): readonly RoundMembers[] {
   return [...roles.values()].flatMap(({ components, handlers, instances }) =>
     components.flatMap(({ coordinator: index, loans, route }, component) => {
       if (index === undefined) return [];

@@ -2,7 +2,7 @@
 import type { ChannelCounters, ChannelsOptions } from "../../kernel/parts/coordinationPart.ts";
 import { type Incoming, MAX_PAYLOAD_BYTES } from "../../kernel/wire/message.ts";
 import { printInstance, printLogical } from "../../kernel/wire/address.ts";
-import type { SealedColumn } from "../../kernel/routing/routingTable.ts";
+import type { MergedColumn } from "../../kernel/routing/routingTable.ts";
 import { Fragments } from "./fragments.ts";
 import { mergePayloads } from "./mergePayloads.ts";
 
@@ -50,7 +50,7 @@ export class FragmentIntake {
     for (const evicted of this.#fragments.tick()) this.#drop(evicted, "the others have not arrived");
   }
 
-  #merge(message: Incoming, fragments: readonly Incoming[], columns: readonly SealedColumn[]): Incoming | undefined {
+  #merge(message: Incoming, fragments: readonly Incoming[], columns: readonly MergedColumn[]): Incoming | undefined {
     try {
       const payload = mergePayloads(
         fragments.map((fragment) => fragment.payload),

@@ -5,7 +5,7 @@
  * other instances are confirmed, and later messages to those wait until it is confirmed itself. Messages to one instance
  * share a link, and never wait for each other. A message that may escalate is wide unless a mark covers it (levels.ts).
  */
-import type { Mark } from "../../kernel/parts/participant.ts";
+import type { ConfirmedLevel } from "../../kernel/parts/participant.ts";
 import type { DeployedHandler } from "../../kernel/system/deployment.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import type { DeployedInstance } from "../../kernel/wire/address.ts";
@@ -15,7 +15,7 @@ import { levelOf } from "./levels.ts";
 import { Queue } from "./queue.ts";
 
 /** The instances of one node that take part in the same rounds. */
-export interface Group {
+export interface RoundMembers {
   readonly coordinator: DeployedInstance;
   /** The coordinator and the partitions. */
   readonly members: readonly DeployedInstance[];
@@ -58,7 +58,7 @@ export class Lane {
 
   constructor(
     readonly sender: DeployedInstance,
-    readonly group: Group,
+    readonly group: RoundMembers,
   ) {}
 
   /** Tests whether the present incarnation of a message's partition will handle it without escalating. */
@@ -98,7 +98,7 @@ export class Lane {
   }
 
   /** Takes the marks with which a fence has returned. */
-  learn(id: string, marks: readonly Mark[]): void {
+  learn(id: string, marks: readonly ConfirmedLevel[]): void {
     const levels = [...this.#marks.values()].find(({ fence }) => fence === id)?.levels;
     if (levels === undefined) return;
     for (const { handler, by, level } of marks)

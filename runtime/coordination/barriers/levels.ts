@@ -15,7 +15,7 @@
  * A partition stops if a covered message escalates, or if the field falls. Like a violation of ownership, either shows a
  * defect in the compiler. The verifier thus tests the proof, although its senders place no fences.
  */
-import type { Mark } from "../../kernel/parts/participant.ts";
+import type { ConfirmedLevel } from "../../kernel/parts/participant.ts";
 import type { LevelRoute } from "../../kernel/routing/routingTable.ts";
 import type { Method } from "../../kernel/system/componentObject.ts";
 import type { DeployedHandler } from "../../kernel/system/deployment.ts";
@@ -88,7 +88,7 @@ export class HandledLevels {
     return undefined;
   }
 
-  marksFor(sender: LogicalAddress): readonly Mark[] {
+  marksFor(sender: LogicalAddress): readonly ConfirmedLevel[] {
     const highest = this.#highest.get(sender);
     return [...this.#routes].map(([handler, route]) => {
       // A message that has failed to raise the field must not hide the lower ones that follow it.

@@ -1,7 +1,7 @@
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { kindOf } from "../../kernel/wire/codec/plainData.ts";
-import type { SealedColumn } from "../../kernel/routing/routingTable.ts";
+import type { MergedColumn } from "../../kernel/routing/routingTable.ts";
 
 /**
  * Merges the payloads of a sealed message. In each sealed column, arrays are concatenated in partition order, and Maps,
@@ -11,7 +11,7 @@ import type { SealedColumn } from "../../kernel/routing/routingTable.ts";
  * @param fragments At least one encoded payload, in partition order.
  * @throws Error when the payloads are incompatible.
  */
-export function mergePayloads(fragments: readonly Uint8Array[], columns: readonly SealedColumn[]): Uint8Array {
+export function mergePayloads(fragments: readonly Uint8Array[], columns: readonly MergedColumn[]): Uint8Array {
   const payloads = fragments.map((bytes) => decodePayload(bytes));
   const merged = columns.reduce((payload, column) => {
     const pieces = payloads.map((one) => valueAt(one, column.path));
@@ -25,7 +25,7 @@ export function mergePayloads(fragments: readonly Uint8Array[], columns: readonl
   return encodePayload(merged);
 }
 
-function unite(pieces: readonly unknown[], { path, order }: SealedColumn): unknown {
+function unite(pieces: readonly unknown[], { path, order }: MergedColumn): unknown {
   const [first] = pieces;
   if (pieces.every((piece) => piece === undefined)) return undefined;
   if (pieces.every((piece) => typeof piece === "number")) return pieces.reduce((sum, count) => sum + count);
@@ -42,7 +42,7 @@ function unite(pieces: readonly unknown[], { path, order }: SealedColumn): unkno
 }
 
 /** Encodes a payload with null in place of its sealed columns. */
-function skeletonOf(payload: unknown, columns: readonly SealedColumn[]): Uint8Array {
+function skeletonOf(payload: unknown, columns: readonly MergedColumn[]): Uint8Array {
   const skeleton = columns.reduce(
     (rest, { path }) => (valueAt(payload, path) === undefined ? rest : withValueAt(rest, path, null)),
     payload,

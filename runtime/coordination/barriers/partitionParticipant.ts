@@ -4,10 +4,10 @@ import type { DeployedComponent, DeployedHandler } from "../../kernel/system/dep
 import type { Method } from "../../kernel/system/componentObject.ts";
 import { type ChangeListener, FieldSlot } from "../../kernel/state/changes.ts";
 import type { Incoming } from "../../kernel/wire/message.ts";
-import type { ReplicatedSend } from "../../kernel/routing/routingTable.ts";
+import type { ReplicatedSendRoute } from "../../kernel/routing/routingTable.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { printInstance, type DeployedInstance, type LogicalAddress } from "../../kernel/wire/address.ts";
-import type { CoordinationContext, Mark, Participant, Sending } from "../../kernel/parts/participant.ts";
+import type { CoordinationContext, ConfirmedLevel, Participant, Sending } from "../../kernel/parts/participant.ts";
 import type { Release, Vote } from "./coordinatorParticipant.ts";
 import { Lender } from "../loans/lender.ts";
 import type { Escalation, LoanEnd, LoanRequest, LoanVote } from "../loans/messages.ts";
@@ -82,7 +82,7 @@ export class PartitionParticipant implements Participant {
     return this.gate.isStopped;
   }
 
-  marksFor(sender: LogicalAddress): readonly Mark[] {
+  marksFor(sender: LogicalAddress): readonly ConfirmedLevel[] {
     return this.#levels.marksFor(sender);
   }
 
@@ -170,7 +170,7 @@ export class PartitionParticipant implements Participant {
     return this.#sending(isRejection ? undefined : this.#running?.handler.replicated?.sends["reply"]);
   }
 
-  #sending(send: ReplicatedSend | undefined): Sending {
+  #sending(send: ReplicatedSendRoute | undefined): Sending {
     return shareOfSend(this.#context, this.#partitions, this.#running, send);
   }
 
@@ -256,7 +256,7 @@ export function shareOfSend(
   context: CoordinationContext,
   partitions: number,
   running: Running | undefined,
-  send: ReplicatedSend | undefined,
+  send: ReplicatedSendRoute | undefined,
 ): Sending {
   if (running === undefined || partitions === 1) return SEND_WHOLE;
   const { handler, round } = running;

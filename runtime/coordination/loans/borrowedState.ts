@@ -4,7 +4,7 @@ import type { BorrowingHost, LenderStorage } from "../../kernel/parts/participan
 import { mergeShares, shareOf } from "../../kernel/routing/shares.ts";
 import type { ComponentRoute } from "../../kernel/routing/routingTable.ts";
 import { FieldSlot } from "../../kernel/state/changes.ts";
-import type { Place } from "../../kernel/state/membrane.ts";
+import type { RestrictedLocation } from "../../kernel/state/membrane.ts";
 import { isMutable, walkReferences } from "../../kernel/state/walkReferences.ts";
 import { depthOf, type Extent, type Lent, type LoanChanges } from "./messages.ts";
 import { Copy, Withheld, type Names } from "./objectGraph.ts";
@@ -151,9 +151,9 @@ export class BorrowedState {
     };
   }
 
-  #placeFor({ field, keys, others }: Extent, container: unknown): Place {
+  #placeFor({ field, keys, others }: Extent, container: unknown): RestrictedLocation {
     const lent = new Set(isCollection(container) ? keys : keys.map(String));
-    const place: Place = {
+    const place: RestrictedLocation = {
       write: () => undefined,
       holds: () => true,
       whole: () => (others === "nothing" ? this.#lack({ field, others: "keys" }) : undefined),

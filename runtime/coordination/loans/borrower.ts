@@ -17,7 +17,7 @@
  */
 import type { BorrowingHost, CoordinationContext, LoanInput } from "../../kernel/parts/participant.ts";
 import { locateField } from "../../kernel/routing/fieldPaths.ts";
-import type { LoanExtent } from "../../kernel/routing/routingTable.ts";
+import type { RoutedLoanExtent } from "../../kernel/routing/routingTable.ts";
 import type { DeployedComponent } from "../../kernel/system/deployment.ts";
 import { describeError } from "../../kernel/system/errors.ts";
 import { printLogical } from "../../kernel/wire/address.ts";
@@ -204,7 +204,7 @@ export class Borrower {
   }
 }
 
-function listKeys(extent: LoanExtent, { payload, from }: LoanInput): readonly unknown[] {
+function listKeys(extent: RoutedLoanExtent, { payload, from }: LoanInput): readonly unknown[] {
   if (typeof extent !== "function") return [];
   try {
     return [...extent(decodePayload(payload) as never, from)].filter((key) => Object(key) !== key);

@@ -6,7 +6,7 @@ import { indexOf } from "../../kernel/state/properties.ts";
 
 type Pair = readonly [key: unknown, value: unknown];
 /** Sets an entry or, without a value, deletes it. */
-export type Edit = Pair | readonly [key: unknown];
+export type EntryEdit = Pair | readonly [key: unknown];
 
 export function keysOf(container: object): readonly unknown[] {
   if (isCollection(container)) return [...container.keys()];
@@ -42,7 +42,7 @@ export function put(container: object, key: unknown, value: unknown): void {
   else Object.defineProperty(container, key, { value, writable: true, enumerable: true, configurable: true });
 }
 
-export function applyEdit(container: object, edit: Edit): void {
+export function applyEdit(container: object, edit: EntryEdit): void {
   if (edit.length === 1) removeEntry(container, edit[0]);
   else put(container, ...edit);
 }
@@ -53,13 +53,13 @@ export function emptyLike(container: object): object {
 }
 
 /** Lists the edits that turn the earlier {@link itemsOf} a container into its content, including its order. */
-export function editsSince(earlier: readonly unknown[], container: object): readonly Edit[] {
+export function editsSince(earlier: readonly unknown[], container: object): readonly EntryEdit[] {
   const items = itemsOf(container);
   if (items.length === earlier.length && items.every((item, i) => Object.is(item, earlier[i]))) return [];
   const before = inPairs(earlier);
   const after = inPairs(items);
   const isCutOff = (key: unknown): boolean => Array.isArray(container) && Number(key) >= container.length;
-  const edits = before.flatMap(([key]): Edit[] => (hasKey(container, key) || isCutOff(key) ? [] : [[key]]));
+  const edits = before.flatMap(([key]): EntryEdit[] => (hasKey(container, key) || isCutOff(key) ? [] : [[key]]));
   const positions = new Map(before.map(([key], position) => [key, position]));
   // An insertion goes to the end, so every entry after the first new or displaced one is inserted again.
   let last = -1;

@@ -11,7 +11,7 @@ import { copyPayload } from "../../kernel/wire/codec/messageShapes.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { classNameOf, classOf, kindOf, isObject } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../../kernel/wire/codec/typedArrays.ts";
-import { applyEdit, editsSince, itemsOf, keysOf, put, valueAt, type Edit } from "./containers.ts";
+import { applyEdit, editsSince, itemsOf, keysOf, put, valueAt, type EntryEdit } from "./containers.ts";
 import { isNumeral } from "../../kernel/state/properties.ts";
 
 /** The objects of a value, beginning with the value itself. In `items`, `[i]` stands for the object at index i. */
@@ -209,7 +209,7 @@ export class Copy {
 type Holder = readonly [container: object, key: unknown];
 
 /** The edit of a leaf is its new content. */
-type Change = readonly [target: object, ...edit: Edit];
+type Change = readonly [target: object, ...edit: EntryEdit];
 
 /** Repeats the changes of a {@link Copy} on the object whose fields were lent. */
 export function applyChanges(instance: object, graph: Graph, names: Names): void {

@@ -28,7 +28,7 @@ export function unite(field: string, parts: readonly unknown[], depth: number): 
   return united;
 }
 
-export interface Division {
+export interface FieldPartitioning {
   readonly field: string;
   readonly depth: number;
   readonly owner: Owner;
@@ -43,7 +43,12 @@ interface Step {
 }
 
 /** Changes the parts in place, so that their union is `value`. */
-export function divide(division: Division, value: unknown, parts: readonly object[], path: readonly Step[] = []): void {
+export function divide(
+  division: FieldPartitioning,
+  value: unknown,
+  parts: readonly object[],
+  path: readonly Step[] = [],
+): void {
   const united = requireDivisible(division.field, value);
   division.onDivided(rawOf(united) ?? united);
   for (const part of parts) for (const key of keysOf(part)) if (!hasKey(united, key)) removeEntry(part, key);
@@ -65,7 +70,7 @@ export function divide(division: Division, value: unknown, parts: readonly objec
   }
 }
 
-function ownerAmong(parts: readonly object[], { field, owner }: Division, steps: readonly Step[]): object {
+function ownerAmong(parts: readonly object[], { field, owner }: FieldPartitioning, steps: readonly Step[]): object {
   const readings = [steps.map(({ key }) => key), steps.map(({ orNumber }) => orNumber)];
   const [first = 0, second = first] = readings.flatMap((keys) => {
     try {

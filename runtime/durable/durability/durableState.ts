@@ -11,7 +11,7 @@ import { inspectedReplays, takeOnce } from "./inspectedLogs.ts";
 import { LargeRecords } from "./largeRecords.ts";
 import type { JournalEntry } from "../../kernel/state/journals.ts";
 import { OverlappingBytes } from "./overlappingBytes.ts";
-import { RecordWriter, type Draft, type LoggedState } from "./recordWriter.ts";
+import { RecordWriter, type SnapshotDraft, type LoggedState } from "./recordWriter.ts";
 import {
   type Change,
   type FieldSlot,
@@ -46,7 +46,7 @@ export class DurableState implements DurableFields {
   readonly #own: readonly RuntimeState[];
   readonly #slots = new Map<string, FieldSlot>();
   #numbers = new ContainerNumbers();
-  #draft: Draft | undefined;
+  #draft: SnapshotDraft | undefined;
   #activity: TrackedState | undefined;
   readonly #limits: SizeLimits;
   #logged: LoggedState = { slots: this.#slots, classes: ANY_CLASS, largeRecords: new LargeRecords() };
@@ -254,7 +254,7 @@ export class DurableState implements DurableFields {
     return replay;
   }
 
-  #writerOf(draft: Draft): RecordWriter {
+  #writerOf(draft: SnapshotDraft): RecordWriter {
     return new RecordWriter(this.#logged, draft.numbers, draft);
   }
 

@@ -18,7 +18,7 @@ import {
   isMap,
   isSet,
   kindOf,
-  type ObjectKind,
+  type DataKind,
 } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf, typedArrayTag } from "../../kernel/wire/codec/typedArrays.ts";
 import type { ContainerNumbers } from "./containerNumbers.ts";
@@ -46,7 +46,7 @@ interface Unfilled {
  * A change may insert a key that the snapshot has yet to reach. The order is still right at the end, because a live
  * iterator visits the remaining keys in their final order, and a `fill` moves each to the end.
  */
-export interface Draft {
+export interface SnapshotDraft {
   readonly numbers: ContainerNumbers;
   readonly unfilled: Unfilled[];
   readonly pieceBytes: number;
@@ -64,7 +64,7 @@ export interface LoggedState {
 /** Writes one record, and numbers the containers that the record makes reachable. */
 export class RecordWriter implements ChangeListener {
   readonly #largeRecords: LargeRecords;
-  readonly #draft: Draft | undefined;
+  readonly #draft: SnapshotDraft | undefined;
   readonly #slots: ReadonlyMap<string, FieldSlot>;
   readonly #classes: StoredClasses;
   readonly #numbers: ContainerNumbers;
@@ -89,7 +89,11 @@ export class RecordWriter implements ChangeListener {
   #unfilled: Unfilled[] | undefined;
 
   /** @param draft Leaves the containers that do not fit in this record to later ones. */
-  constructor({ slots, classes, largeRecords, isFrozen }: LoggedState, numbers: ContainerNumbers, draft?: Draft) {
+  constructor(
+    { slots, classes, largeRecords, isFrozen }: LoggedState,
+    numbers: ContainerNumbers,
+    draft?: SnapshotDraft,
+  ) {
     this.#slots = slots;
     this.#classes = classes;
     this.#isFrozen = isFrozen === true;
@@ -500,7 +504,7 @@ export function isStorableRecord(value: object): boolean {
   return storedKindOf(value) === "record";
 }
 
-function storedKindOf(value: object): ObjectKind {
+function storedKindOf(value: object): DataKind {
   const kind = kindOf(value);
   if (kind !== "other") return kind;
   return typedArrayTag(value) !== undefined

@@ -13,7 +13,7 @@ import {
   segmentName,
   writeManifest,
   type ListedSegment,
-  type Manifest,
+  type LogManifest,
 } from "./logManifest.ts";
 import { encodeLogRecords, type RecordKind } from "./logRecord.ts";
 import { SEGMENT_BYTES, SEGMENT_HEAD } from "./readLog.ts";
@@ -61,7 +61,7 @@ export class FileLog implements Storage {
   readonly counters = { records: 0, syncs: 0 };
   readonly #directory: string;
   readonly #options: FileLogOptions;
-  readonly #identity: Omit<Manifest, "segments">;
+  readonly #identity: Omit<LogManifest, "segments">;
   /** Set while the manifest lags behind. */
   #manifestTimer: NodeJS.Timeout | undefined;
   #isManifestDue = false;

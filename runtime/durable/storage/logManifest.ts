@@ -22,7 +22,7 @@ export interface ListedSegment {
   readonly hash: string;
 }
 
-export interface Manifest {
+export interface LogManifest {
   /** Changes whenever the log is opened or rewritten, so that two copies of a log differ once either is used. */
   readonly id: string;
   /** The id before the log was last opened. */
@@ -52,15 +52,16 @@ export function hasManifest(directory: string): boolean {
 }
 
 /** Replaces the manifest atomically. The bytes that it lists must already be on stable storage. */
-export function writeManifest(files: FileOperations, directory: string, manifest: Manifest): void {
+export function writeManifest(files: FileOperations, directory: string, manifest: LogManifest): void {
   replaceFile(files, directory, MANIFEST_FILE, `${JSON.stringify({ ...manifest, digest: digest(manifest) })}\n`);
 }
 
 /** @throws DamagedLogError when the manifest is missing or damaged. */
-export function readManifest(directory: string): Manifest {
+export function readManifest(directory: string): LogManifest {
   const file = join(directory, MANIFEST_FILE);
   if (!existsSync(file)) throw new DamagedLogError(`${existsSync(directory) ? file : directory} is missing.`);
-  const stored = parseJson(readFileSync(file, "utf8")) as (Manifest & { readonly digest?: string }) | null | undefined;
+  const stored = parseJson(readFileSync(file, "utf8")) as
+    (LogManifest & { readonly digest?: string }) | null | undefined;
   if (typeof stored?.digest === "string") {
     const { digest: recorded, ...manifest } = stored;
     if (recorded === digest(manifest)) return manifest;

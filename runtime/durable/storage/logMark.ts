@@ -9,23 +9,23 @@ import { printInstance } from "../../kernel/wire/address.ts";
 import { diskFiles } from "./fileOperations.ts";
 import { addressOfLog, findLogs } from "./instanceDirectory.ts";
 import type { Layout, LogMark } from "./layout.ts";
-import { readManifest, type Manifest } from "./logManifest.ts";
+import { readManifest, type LogManifest } from "./logManifest.ts";
 import { catchDamage, DamagedLogError } from "./readLog.ts";
 
-export function markOf({ id, segments }: Manifest): LogMark {
+export function markOf({ id, segments }: LogManifest): LogMark {
   const { first = 0, bytes = 0 } = segments.at(-1) ?? {};
   return { id, first, bytes };
 }
 
 /** Returns the manifest of a log, or the reason why it is not the log that the layout expects at this path. */
-export function identifyLog(directory: string, layout: Layout, path: string): Manifest | DamagedLogError {
+export function identifyLog(directory: string, layout: Layout, path: string): LogManifest | DamagedLogError {
   const manifest = catchDamage(() => readManifest(join(directory, path)));
   if (manifest instanceof DamagedLogError) return manifest;
   const difference = compareWithMark(layout, path, manifest);
   return difference === undefined ? manifest : new DamagedLogError(`${join(directory, path)} ${difference}.`);
 }
 
-function compareWithMark({ marks, starting }: Layout, path: string, manifest: Manifest): string | undefined {
+function compareWithMark({ marks, starting }: Layout, path: string, manifest: LogManifest): string | undefined {
   const [mark, found] = [marks[path], markOf(manifest)];
   if (mark === "any") return undefined;
   if (mark?.id === found.id) {

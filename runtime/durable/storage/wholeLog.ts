@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { digest } from "../../kernel/routing/tableVersion.ts";
 import type { FileOperations } from "./fileOperations.ts";
-import { listSegment, segmentName, writeManifest, type Manifest } from "./logManifest.ts";
+import { listSegment, segmentName, writeManifest, type LogManifest } from "./logManifest.ts";
 import { encodeLogRecords } from "./logRecord.ts";
 import { SEGMENT_BYTES, SEGMENT_HEAD } from "./readLog.ts";
 
@@ -16,7 +16,7 @@ export function writeWholeLog(
   directory: string,
   payloads: readonly Uint8Array[],
   origin: unknown,
-): Manifest {
+): LogManifest {
   const segments: { readonly first: number; bytes: number; readonly pieces: Buffer[] }[] = [];
   for (const [index, payload] of payloads.entries()) {
     let segment = segments.at(-1);

@@ -3,7 +3,7 @@
  */
 import { printRejection } from "../schema/inputRules.ts";
 import { type DeployedHandler, type Deployment, receives } from "../system/deployment.ts";
-import { References, sendToOutbox, type Outbox, type Target } from "../system/references.ts";
+import { References, sendToOutbox, type Outbox, type ReferencedNode } from "../system/references.ts";
 import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
@@ -44,7 +44,7 @@ export class ClientOutbox implements Outbox {
     }
   }
 
-  send(target: Target, handler: DeployedHandler, written: unknown): Routed | string {
+  send(target: ReferencedNode, handler: DeployedHandler, written: unknown): Routed | string {
     const { input, shapes } = handler;
     const payload = encodePayload(written, shapes.writing);
     const mismatch = input?.read(this.#self.role, payload).problem;

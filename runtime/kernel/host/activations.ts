@@ -5,7 +5,7 @@
  * the log cannot store, prevents the commit: the host undoes the activation if it can, and otherwise stops the
  * instance.
  */
-import { NATIVE_PROMISE, type Scheduler, type Thenable } from "../parts/asyncPart.ts";
+import { NATIVE_PROMISE, type ContinuationScheduler, type Thenable } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
 import type { LoanSteps } from "../parts/participant.ts";
@@ -24,17 +24,17 @@ import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
 import type { ComponentHostOptions, HostCounters, ActivationFailure } from "./hostOptions.ts";
 import type { HostOutbox } from "./hostOutbox.ts";
 import type { OneShotTimers } from "./oneShotTimers.ts";
-import type { OwnershipCheck, Scope } from "./ownershipCheck.ts";
+import type { OwnershipCheck, HandlerPermissions } from "./ownershipCheck.ts";
 import type { OwnershipError } from "./ownershipError.ts";
 
 /** The entry point of an activation: a handler, a coordination method, or an event that resumes a continuation. */
-export interface Entry {
+export interface EntryPoint {
   readonly name: string;
   /** The name of the method, which differs from that of a variant's route. */
   readonly message: string;
   readonly decode: (payload: Uint8Array) => unknown;
   /** Undefined when ownership is not checked. */
-  readonly scope: Scope | undefined;
+  readonly scope: HandlerPermissions | undefined;
   readonly drawTest?: DrawTest | undefined;
   /** True for the handler of a one-shot timer. */
   readonly isOneShot?: boolean;
@@ -53,7 +53,7 @@ export interface ActivationParts {
   readonly membrane: StateMembrane;
   readonly outbox: HostOutbox;
   readonly scope: HostScope;
-  readonly continuations: Scheduler | undefined;
+  readonly continuations: ContinuationScheduler | undefined;
   readonly ownership: OwnershipCheck | undefined;
   readonly oneShots: OneShotTimers | undefined;
   readonly durability: ActivationLog | undefined;
@@ -90,7 +90,7 @@ export class Activations {
    * @param request Present if the sender waits for a reply.
    */
   run(
-    entry: Entry,
+    entry: EntryPoint,
     method: Method,
     from?: NodeReference,
     argument?: Uint8Array | number | string,
@@ -157,7 +157,12 @@ export class Activations {
   }
 
   /** Makes a driver issue its n-th operation. Returns the operation's id, or undefined if the request failed. */
-  issue(entry: Entry, request: ClientDriver["request"], n: number, choose: Choose | undefined): string | undefined {
+  issue(
+    entry: EntryPoint,
+    request: ClientDriver["request"],
+    n: number,
+    choose: Choose | undefined,
+  ): string | undefined {
     let promised: string | undefined;
     const method: Method = () => {
       const result: unknown = request.call(this.#parts.membrane.view, n, choose);
@@ -215,7 +220,7 @@ export class Activations {
    * @returns the handler's result, unless that is a promise or a reply.
    */
   #start(
-    entry: Entry,
+    entry: EntryPoint,
     method: Method,
     from: NodeReference | undefined,
     argument: Uint8Array | number | string | undefined,
@@ -247,7 +252,7 @@ export class Activations {
   }
 
   /** Runs the reactions that the activation has queued. */
-  #drain(continuations: Scheduler): void {
+  #drain(continuations: ContinuationScheduler): void {
     const { options, ownership } = this.#parts;
     // The activation will be undone, which a continuation of an earlier one would prevent.
     if (ownership?.violation !== undefined) return;
@@ -283,7 +288,7 @@ export class Activations {
   }
 
   /** A client can cause this with the key "constructor", so it is a fault only where that stops no instance. */
-  #refuseReplacedBuiltIn({ name }: Entry): void {
+  #refuseReplacedBuiltIn({ name }: EntryPoint): void {
     const error = new TypeError(CHANGED_BUILT_IN);
     if (this.#canUndo() && this.#parts.continuations?.hasResumed !== true) throw error;
     this.#reject(name, error, undefined);
@@ -318,7 +323,7 @@ export class Activations {
   }
 
   /** A continuation of an earlier activation cannot be undone, so a violation stays one once that has run. */
-  #isAbandoned({ loan, scope }: Entry): boolean {
+  #isAbandoned({ loan, scope }: EntryPoint): boolean {
     if (loan !== undefined) return loan.isAbandoned();
     const { ownership, continuations } = this.#parts;
     const field = ownership?.violation?.access.field;

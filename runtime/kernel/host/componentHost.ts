@@ -5,7 +5,7 @@
 import { ownProperty } from "../../../decorators/constants.ts";
 import type { AwaitedEvent } from "../parts/asyncPart.ts";
 import type { Channels, Front } from "../parts/coordinationPart.ts";
-import { ABANDONED, type Entry } from "./activations.ts";
+import { ABANDONED, type EntryPoint } from "./activations.ts";
 import type { Participant } from "../parts/participant.ts";
 import { resumptionOf } from "../wire/reservedHandlers.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
@@ -265,7 +265,7 @@ export class ComponentHost {
   }
 
   /** Describes an event that resumes a continuation. Its origin supplies the scope. */
-  #resumption(name: string): Entry {
+  #resumption(name: string): EntryPoint {
     return { name, message: name, decode: undecoded, scope: this.#assembly.ownership?.scopeOf(name) };
   }
 

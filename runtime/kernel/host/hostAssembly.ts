@@ -3,7 +3,7 @@
 import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
 import { describeDurableClasses } from "../../../decorators/markers.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/schema.ts";
-import type { Scheduler } from "../parts/asyncPart.ts";
+import type { ContinuationScheduler } from "../parts/asyncPart.ts";
 import type { Channels, Front, Precomputed } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
 import { missingPart, requirePart } from "../parts/parts.ts";
@@ -11,7 +11,7 @@ import { HostScope } from "../scope/hostScope.ts";
 import { KERNEL_GLOBALS } from "../scope/hostedGlobals.ts";
 import { requireSameInitialState } from "../system/initialState.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { Activations, type Entry } from "./activations.ts";
+import { Activations, type EntryPoint } from "./activations.ts";
 import { HostOutbox } from "./hostOutbox.ts";
 import type { LenderStorage, LoanInput, LoanSteps, Participant, CoordinationContext } from "../parts/participant.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
@@ -79,7 +79,7 @@ const noop = (): void => undefined;
 export const undecoded = (payload: Uint8Array): unknown => payload;
 
 /** A handler of the component, or a coordination method that replaces it. */
-export interface HostedHandler extends Entry {
+export interface HostedHandler extends EntryPoint {
   readonly ask: DeployedAsk | undefined;
   readonly yields: boolean;
   readonly method: Method;
@@ -106,7 +106,7 @@ export class HostAssembly {
   readonly ownership: OwnershipCheck | undefined;
   readonly front: Front | undefined;
   readonly precomputed: Precomputed | undefined;
-  readonly continuations: Scheduler | undefined;
+  readonly continuations: ContinuationScheduler | undefined;
   /** Set at the start: true if the node has run before. */
   recovers: boolean | undefined;
   readonly #journals = new Journals();
@@ -206,7 +206,7 @@ export class HostAssembly {
     return continues;
   }
 
-  #createScheduler(): Scheduler | undefined {
+  #createScheduler(): ContinuationScheduler | undefined {
     const { parts, clock, observer } = this.options;
     if (parts.async === undefined) return undefined;
     return new parts.async.Scheduler({

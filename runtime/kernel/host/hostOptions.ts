@@ -102,11 +102,11 @@ export interface ComponentHostOptions {
   /** Wraps the pure calls of a role that has no front. */
   readonly callPure?: CallPure | undefined;
   /** Wraps the constructor and every handler of the component. */
-  readonly guard?: Guard | undefined;
+  readonly guard?: Watchdog | undefined;
 }
 
 /** Runs protocol code, and throws if that code has to be aborted. */
-export type Guard = <T>(run: () => T) => T;
+export type Watchdog = <T>(run: () => T) => T;
 
 export interface HostTimer {
   readonly handler: string;

@@ -1,14 +1,14 @@
 /** Turns the send statements of one instance into routed messages, and holds them until their activation ends. */
 import { framesOf } from "../system/errors.ts";
 import { printableError } from "./thrownErrors.ts";
-import type { Scheduler } from "../parts/asyncPart.ts";
+import type { ContinuationScheduler } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
 import { replyTo, withRequest, type Outcome, type Request } from "../system/replies.ts";
 import type { Participant } from "../parts/participant.ts";
 import type { InternalChannel } from "../routing/routingTable.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
 import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
-import type { Outbox, Target } from "../system/references.ts";
+import type { Outbox, ReferencedNode } from "../system/references.ts";
 import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
@@ -39,7 +39,7 @@ export class HostOutbox implements Outbox {
   readonly #instance: DeployedInstance;
   readonly #role: DeployedRole;
   readonly #component: number;
-  readonly #requireScheduler: () => Scheduler;
+  readonly #requireScheduler: () => ContinuationScheduler;
   readonly #router: Router;
   /** The messages of the running activation, or undefined between activations. */
   #messages: Outgoing[] | undefined;
@@ -58,7 +58,7 @@ export class HostOutbox implements Outbox {
     options: ComponentHostOptions,
     role: DeployedRole,
     component: number,
-    requireScheduler: () => Scheduler,
+    requireScheduler: () => ContinuationScheduler,
   ) {
     this.#host = host;
     this.#options = options;
@@ -119,7 +119,7 @@ export class HostOutbox implements Outbox {
   }
 
   /** Executes the call of a method on a reference, and returns the promise of the reply if there is one. */
-  send(target: Target, handler: DeployedHandler, payload: unknown): unknown {
+  send(target: ReferencedNode, handler: DeployedHandler, payload: unknown): unknown {
     const { ask } = handler;
     const sent = this.#messages?.length ?? 0;
     this.#send(target, handler, payload);
@@ -200,7 +200,7 @@ export class HostOutbox implements Outbox {
   }
 
   /** Executes a send statement. The payload is encoded immediately, so later mutations do not reach the receiver. */
-  #send(target: Target, handler: DeployedHandler, payload: unknown): void {
+  #send(target: ReferencedNode, handler: DeployedHandler, payload: unknown): void {
     if (this.#messages === undefined) {
       throw new Error(`${target.role}.${handler.name} was sent outside a handler. Only handlers can send messages.`);
     }
@@ -253,7 +253,7 @@ export class HostOutbox implements Outbox {
     if (stamped !== undefined) this.#messages.push(stamped);
   }
 
-  #encode({ role }: Target, { message, shapes }: DeployedHandler, payload: unknown): Uint8Array {
+  #encode({ role }: ReferencedNode, { message, shapes }: DeployedHandler, payload: unknown): Uint8Array {
     try {
       return encodePayload(payload, shapes.writing);
     } catch (error) {
@@ -271,14 +271,14 @@ export class HostOutbox implements Outbox {
    * still runs to its end: the rules take a send for a statement that completes, and may have moved what follows it. The
    * asker of a request that cannot arrive learns of that through its promise.
    */
-  #fail({ role }: Target, { message, ask }: DeployedHandler, problem: string): void {
+  #fail({ role }: ReferencedNode, { message, ask }: DeployedHandler, problem: string): void {
     if (this.#role.external || ask !== undefined) return;
     this.#unsent ??= new Error(`${printLogical(this.#instance)} could not send ${role}.${message}: ${problem}.`);
     if (this.request !== undefined) this.request.failure ??= this.#unsent;
   }
 
   /** @throws InputError when this is an external role. */
-  #reject(target: Target, handler: string, problem: string): void {
+  #reject(target: ReferencedNode, handler: string, problem: string): void {
     const rejection = printRejection(printLogical(this.#instance), target.role, handler, problem);
     this.reportRejection(rejection);
     if (this.#role.external) throw new InputError(rejection);

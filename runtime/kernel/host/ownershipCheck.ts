@@ -2,7 +2,7 @@
  * Checks at run time that each activation touches only what the routing table gives to its instance. The compiler has
  * proved that it does, so a violation reveals a defect in the compiler, or code that breaks one of its assumptions.
  *
- * Fields, and containers above the routing key, have a {@link Place} that sees each access before it happens. The
+ * Fields, and containers above the routing key, have a {@link RestrictedLocation} that sees each access before it happens. The
  * entries below the key have none, and cost nothing. A constant container may be stored anywhere, so writes to those
  * are found by identity, in the undo log, which only a tracked instance has.
  */
@@ -14,7 +14,7 @@ import { partitionOf } from "../routing/partitionOf.ts";
 import type { KeyedState, KeyFunction, KeyValue, RoleRoutes, StateShare } from "../routing/routingTable.ts";
 import { type StateActivity, listenToTargets } from "../state/changes.ts";
 import { hasVisibleKeys, isOrdinaryProperty } from "../state/checkedFields.ts";
-import type { Field, Place, StateGuard } from "../state/membrane.ts";
+import type { FieldValue, RestrictedLocation, StateGuard } from "../state/membrane.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { isDeletedByClass } from "../state/properties.ts";
 import { walkReferences } from "../state/walkReferences.ts";
@@ -26,7 +26,7 @@ import { isPausedInDebugger } from "./debugger.ts";
 import { OwnershipError, printKey } from "./ownershipError.ts";
 
 /** What the activations of one handler may do beyond the component's ordinary rules. */
-export interface Scope {
+export interface HandlerPermissions {
   readonly handler: string;
   readonly key: KeyFunction | undefined;
   readonly isMessage: boolean;
@@ -48,17 +48,17 @@ export class OwnershipCheck implements StateGuard {
   isIdle = false;
   /** Changes whenever a key that was approved earlier must be checked again. */
   epoch = 0;
-  scope: Scope;
+  scope: HandlerPermissions;
 
   readonly instance: DeployedInstance;
   readonly #routes: RoleRoutes;
   readonly #partitions: number;
   readonly #isExact: boolean;
   readonly #rules = new Map<string, Rule>();
-  readonly #timers = new Map<string, Place | undefined>();
-  readonly #fields = new Map<string, Place | undefined>();
+  readonly #timers = new Map<string, RestrictedLocation | undefined>();
+  readonly #fields = new Map<string, RestrictedLocation | undefined>();
   /** The containers inside constants and replicas. */
-  readonly #readOnly = new WeakMap<object, Place>();
+  readonly #readOnly = new WeakMap<object, RestrictedLocation>();
   #hasReadOnly = false;
   readonly #checkWrite = (container: object): void => this.#readOnly.get(container)?.write();
   /** An assignment to a field is checked when it happens. */
@@ -89,7 +89,7 @@ export class OwnershipCheck implements StateGuard {
     this.scope = this.scopeOf("");
   }
 
-  scopeOf(handler: string): Scope {
+  scopeOf(handler: string): HandlerPermissions {
     const { components, handlers, timers } = this.#routes;
     const own = components[this.instance.component];
     const message = lookUp(handlers, handler);
@@ -133,7 +133,7 @@ export class OwnershipCheck implements StateGuard {
   }
 
   /** Registers the containers that the constant fields hold. It must be called before the first activation. */
-  protect(fields: Iterable<Field>): void {
+  protect(fields: Iterable<FieldValue>): void {
     const roots = [...fields].flatMap(({ name, value }) => withParts(this.field(name), value));
     // A constant may refer to a helper object with state, whose own rules apply.
     const helpers = new Set(roots.flatMap(([place, value]) => (place instanceof RecordPlace ? [value] : [])));
@@ -144,7 +144,7 @@ export class OwnershipCheck implements StateGuard {
    * Registers the objects that several partitioned entries share. It must be called while all initial entries are
    * present.
    */
-  protectShared(fields: Iterable<Field>): void {
+  protectShared(fields: Iterable<FieldValue>): void {
     const roots = [...fields].flatMap(({ name, value }) => withParts(this.field(name), value));
     // The value of a field has the rules of that field.
     const [seen, values] = [new Set<object>(), new Set(roots.map(([, value]) => value))];
@@ -161,7 +161,7 @@ export class OwnershipCheck implements StateGuard {
     }
   }
 
-  begin(scope: Scope, payload: unknown, from: { readonly id: string } | undefined): void {
+  begin(scope: HandlerPermissions, payload: unknown, from: { readonly id: string } | undefined): void {
     this.scope = scope;
     if (this.#inserted.length !== 0) this.#inserted.length = 0;
     if (!this.#isExact) return;
@@ -187,7 +187,7 @@ export class OwnershipCheck implements StateGuard {
     };
   }
 
-  field(name: string): Place | undefined {
+  field(name: string): RestrictedLocation | undefined {
     if (!this.#fields.has(name)) this.#fields.set(name, this.#placeAt(name, "constant"));
     return this.#fields.get(name);
   }
@@ -204,7 +204,7 @@ export class OwnershipCheck implements StateGuard {
     if (place instanceof ReplicaPlace) this.markReplica(container, place);
   }
 
-  markReplica(container: object, place: Place): void {
+  markReplica(container: object, place: RestrictedLocation): void {
     this.followsReplicas = this.#hasReadOnly = true;
     this.#readOnly.set(container, place);
     if (isLattice(container)) this.#readOnly.set(contentOf(container), place);
@@ -267,7 +267,7 @@ export class OwnershipCheck implements StateGuard {
   }
 
   /** Builds the place of a field or of a property below it. A rule also covers what lies below its path. */
-  #placeAt(path: string, inherited: Rule): Place | undefined {
+  #placeAt(path: string, inherited: Rule): RestrictedLocation | undefined {
     const rule = this.#rules.get(path) ?? inherited;
     const below = [...this.#rules.keys()].filter((other) => other.startsWith(`${path}.`));
     const place = this.#placeFor(path, rule);
@@ -277,7 +277,7 @@ export class OwnershipCheck implements StateGuard {
     return new RecordPlace(properties, place);
   }
 
-  #placeFor(path: string, rule: Rule): Place | undefined {
+  #placeFor(path: string, rule: Rule): RestrictedLocation | undefined {
     switch (rule) {
       case "whole":
         return undefined;
@@ -295,12 +295,12 @@ export class OwnershipCheck implements StateGuard {
     }
   }
 
-  #markReadOnly(container: object, place: Place): void {
+  #markReadOnly(container: object, place: RestrictedLocation): void {
     this.#hasReadOnly = true;
     this.#readOnly.set(container, place);
   }
 
-  #protect(place: Place, root: unknown, helpers: ReadonlySet<unknown>): void {
+  #protect(place: RestrictedLocation, root: unknown, helpers: ReadonlySet<unknown>): void {
     const pending = [root];
     while (pending.length > 0) {
       const value = containerOf(pending.pop());
@@ -313,7 +313,10 @@ export class OwnershipCheck implements StateGuard {
 }
 
 /** Lists a value with its place, and likewise the properties of a record whose properties have rules of their own. */
-function withParts(place: Place | undefined, value: unknown): readonly (readonly [Place | undefined, unknown])[] {
+function withParts(
+  place: RestrictedLocation | undefined,
+  value: unknown,
+): readonly (readonly [RestrictedLocation | undefined, unknown])[] {
   if (!(place instanceof RecordPlace) || !isContainer(value)) return [[place, value]];
   return [
     [place, value],
@@ -322,7 +325,7 @@ function withParts(place: Place | undefined, value: unknown): readonly (readonly
 }
 
 /** A place whose rule is the same for everything below it, so that its containers need no place. */
-abstract class UniformPlace implements Place {
+abstract class UniformPlace implements RestrictedLocation {
   constructor(
     protected readonly check: OwnershipCheck,
     protected readonly field: string,
@@ -338,7 +341,7 @@ abstract class UniformPlace implements Place {
     return false;
   }
 
-  entry(): Place | undefined {
+  entry(): RestrictedLocation | undefined {
     return this;
   }
 }
@@ -395,7 +398,7 @@ abstract class ExclusivePlace extends UniformPlace {
     this.write();
   }
 
-  override entry(): Place | undefined {
+  override entry(): RestrictedLocation | undefined {
     this.write();
     return undefined;
   }
@@ -436,11 +439,11 @@ class ForeignPlace extends ExclusivePlace {
 }
 
 /** A record whose properties have rules of their own. */
-class RecordPlace implements Place {
+class RecordPlace implements RestrictedLocation {
   /** @param rest The place of the other properties. */
   constructor(
-    readonly parts: ReadonlyMap<unknown, Place | undefined>,
-    private readonly rest: Place | undefined,
+    readonly parts: ReadonlyMap<unknown, RestrictedLocation | undefined>,
+    private readonly rest: RestrictedLocation | undefined,
   ) {}
 
   write(): void {
@@ -457,14 +460,14 @@ class RecordPlace implements Place {
   }
 
   /** @param isQuiet Does not count as an access. */
-  entry(name: unknown, isName: boolean, isQuiet = false): Place | undefined {
+  entry(name: unknown, isName: boolean, isQuiet = false): RestrictedLocation | undefined {
     if (this.parts.has(name)) return this.parts.get(name);
     return isQuiet ? this.rest : this.rest?.entry(name, isName);
   }
 }
 
 /** A partitioned container, or a container inside it that lies above the last key that determines the owner. */
-class KeyedPlace implements Place {
+class KeyedPlace implements RestrictedLocation {
   readonly restricts = "uses";
   readonly #depth: number;
   /** True if the key in this container is the routing key itself. */
@@ -513,7 +516,7 @@ class KeyedPlace implements Place {
     return true;
   }
 
-  entry(key: unknown, isName: boolean): Place | undefined {
+  entry(key: unknown, isName: boolean): RestrictedLocation | undefined {
     const { check } = this;
     if (key === this.#approved && check.epoch === this.#approvedIn) return undefined;
     if (this.outer.length + 1 < this.#depth)

@@ -10,7 +10,7 @@ import type { Incoming, Outgoing } from "../wire/message.ts";
 export interface AsyncPart {
   /** The replacements for all globals that loaders bind, including `Promise` and the timers. */
   readonly globals: object;
-  readonly Scheduler: new (options: SchedulerOptions) => Scheduler;
+  readonly Scheduler: new (options: SchedulerOptions) => ContinuationScheduler;
   bindPort(deployment: Deployment, outbox: Outbox, name: string, deadline: number): object;
   openPorts(options: PortCallsOptions): PortCalls | undefined;
 }
@@ -69,7 +69,7 @@ export interface HeldValues {
 }
 
 /** Runs the continuations of one host. */
-export interface Scheduler {
+export interface ContinuationScheduler {
   /** Set by the membrane of a tracked instance, after construction. */
   held: HeldValues | undefined;
   /** Defined only during construction. */

@@ -1,8 +1,8 @@
 /** The interface to the optional part that gives handlers views of their state, for a log, an observer or a loan. */
 import type { FieldSlot } from "../state/changes.ts";
-import type { Place, StateGuard, StateMembrane } from "../state/membrane.ts";
+import type { RestrictedLocation, StateGuard, StateMembrane } from "../state/membrane.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
-import type { Scheduler } from "./asyncPart.ts";
+import type { ContinuationScheduler } from "./asyncPart.ts";
 import type { ActivationLog } from "./durablePart.ts";
 
 export interface MembranePart {
@@ -16,7 +16,7 @@ export interface MembraneOptions {
   /**
    * Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance.
    */
-  readonly continuations?: Pick<Scheduler, "held" | "wasUsed" | "wasSuspended"> | undefined;
+  readonly continuations?: Pick<ContinuationScheduler, "held" | "wasUsed" | "wasSuspended"> | undefined;
   /** The durable fields that hold only primitives. If there is another, or the list is absent, all state is tracked. */
   readonly primitives?: readonly string[];
   /** See `RoleSchema.durableFrozen`. */
@@ -38,7 +38,7 @@ export interface LoanViews {
   /** The fields that refuse to store an object. */
   primitiveSlots: readonly FieldSlot[];
   /** Returns a view if the place or the field restricts the value, and otherwise the value itself. */
-  lend(value: unknown, holder: object, key: undefined, place?: Place): unknown;
+  lend(value: unknown, holder: object, key: undefined, place?: RestrictedLocation): unknown;
   /** Checks a value that the handler assigns to a field, and returns it. */
   adopt(value: unknown, field: FieldSlot, key: undefined): unknown;
   /** Applies the removals that the views have deferred. */

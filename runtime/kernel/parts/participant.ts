@@ -125,11 +125,11 @@ export interface HostCoordination {
   /** The number of rounds that a coordinator has begun, including the decided ones. */
   readonly begun?: number;
   /** Returns what a partition tells a sender with each fence. It must be called between activations. */
-  marksFor?(sender: LogicalAddress): readonly Mark[];
+  marksFor?(sender: LogicalAddress): readonly ConfirmedLevel[];
 }
 
 /** A partition's word that the messages of a handler do not escalate up to a level, until it restarts. */
-export interface Mark {
+export interface ConfirmedLevel {
   readonly handler: string;
   /** See `LevelRoute.by`. */
   readonly by: string;

@@ -10,7 +10,7 @@ export type KeyValue = string | number | bigint | boolean | null | undefined | r
 export type KeyFunction = (payload: never, from: { readonly id: string }) => KeyValue;
 
 /** The messages to the method `message` that have `value` in the column `path`. */
-export interface Variant {
+export interface VariantRoute {
   readonly message: string;
   readonly path: readonly string[];
   readonly value: string | number;
@@ -21,7 +21,7 @@ export interface HandlerRoute {
   /**
    * Restricts the route to one variant of a message. The route's own name, such as `receive:put`, is then no method.
    */
-  readonly variant?: Variant;
+  readonly variant?: VariantRoute;
   /** Without a key, every message goes to the first partition. */
   readonly key?: KeyFunction;
   /**
@@ -121,7 +121,7 @@ export type Bound = number | bigint | string | readonly Bound[];
  * partition sends an unlisted message.
  */
 export interface ReplicatedRoute {
-  readonly sends?: { readonly [message: string]: ReplicatedSend };
+  readonly sends?: { readonly [message: string]: ReplicatedSendRoute };
   /** The coordinator reads `Date.now()` when it decides the round, and every partition sees that reading. */
   readonly readsClock?: boolean;
   /** The handler acts only for single entries, so every partition sends all of its own messages and replies. */
@@ -140,7 +140,7 @@ export interface ReplicatedRoute {
  * effect if the loan is too large, holds a value that cannot be copied, or puts one object into several partitions.
  */
 export interface LoanRoute {
-  readonly [field: string]: LoanExtent;
+  readonly [field: string]: RoutedLoanExtent;
 }
 
 /**
@@ -151,20 +151,20 @@ export interface LoanRoute {
  * - `on demand`: no entry.
  * - A function lists keys of the field's outermost container.
  */
-export type LoanExtent =
+export type RoutedLoanExtent =
   "whole" | "on demand" | ((payload: never, from: { readonly id: string }) => readonly KeyValue[]);
 
-export type ReplicatedSend =
+export type ReplicatedSendRoute =
   /** Every partition sends its own messages. */
   | "each"
   /** Every partition sends a fragment, and the receiver's runtime merges these columns. */
-  | { readonly sealed: readonly SealedColumn[] };
+  | { readonly sealed: readonly MergedColumn[] };
 
 /**
  * A column to merge. Lists are concatenated; maps, sets and records are united; counts are added. `order` sorts the
  * elements or `[key, value]` pairs.
  */
-export interface SealedColumn {
+export interface MergedColumn {
   readonly path: readonly string[];
   readonly order?: (a: never, b: never) => number;
 }

@@ -11,7 +11,7 @@ import {
   type Schema,
   type TupleSchema,
 } from "../../../decorators/schema.ts";
-import { classNameOf, classOf, HEADROOM, kindOf, MAX_NESTING, type ObjectKind } from "../wire/codec/plainData.ts";
+import { classNameOf, classOf, HEADROOM, kindOf, MAX_NESTING, type DataKind } from "../wire/codec/plainData.ts";
 import { matchesText } from "./matchesText.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isCopyable } from "./isCopyable.ts";
@@ -197,7 +197,7 @@ function compileDeclared(schema: Schema, context: Context): Validator {
     (value) =>
       matches(value) ? undefined : fail(value);
   const container =
-    (kind: ObjectKind, validateContent: (value: never) => Mismatch | undefined): Validator =>
+    (kind: DataKind, validateContent: (value: never) => Mismatch | undefined): Validator =>
     (value) => {
       const actual = typeof value === "object" && value !== null ? kindOf(value) : undefined;
       return actual === kind ? validateContent(value as never) : fail(value);

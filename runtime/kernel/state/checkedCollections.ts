@@ -6,12 +6,12 @@
 import { containerOf } from "../../../decorators/lattice.ts";
 import { CHECKED, isObject } from "../wire/codec/plainData.ts";
 import type { RawCollection } from "./changes.ts";
-import type { Place } from "./membrane.ts";
+import type { RestrictedLocation } from "./membrane.ts";
 import { Existing } from "./membraneViews.ts";
 import { printable } from "./plainView.ts";
 
 interface Check {
-  readonly place: Place;
+  readonly place: RestrictedLocation;
   /**
    * True while the place has approved each present key for all handlers. Only absent keys then need to be hashed, so
    * `for (const key of this.rows.keys()) this.rows.get(key)` costs what it does in a plain class.
@@ -46,7 +46,7 @@ export function isCheckable(value: unknown): boolean {
 }
 
 /** Makes a collection, or the one inside a lattice, report to a place. Any other value is left alone. */
-export function checkCollection(value: unknown, place: Place): void {
+export function checkCollection(value: unknown, place: RestrictedLocation): void {
   if (!isCheckable(value)) return;
   const collection = containerOf(value) as RawCollection;
   const isChecked = CHECKED in collection;
@@ -55,7 +55,7 @@ export function checkCollection(value: unknown, place: Place): void {
 }
 
 /** Ends the check of a collection that has left its place, unless another place has taken it. */
-export function releaseCollection(value: unknown, place: Place): void {
+export function releaseCollection(value: unknown, place: RestrictedLocation): void {
   if (!isObject(value) || !(CHECKED in value) || Checked.get(value).place !== place) return;
   Reflect.setPrototypeOf(value, value instanceof Map ? Map.prototype : Set.prototype);
 }

@@ -7,11 +7,11 @@ import { OPAQUE } from "../../../decorators/ambient.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import { checkedValues, isObject, kindOf, VIEWED } from "../wire/codec/plainData.ts";
 import { checkCollection, isCheckable, releaseCollection } from "./checkedCollections.ts";
-import type { Place } from "./membrane.ts";
+import type { RestrictedLocation } from "./membrane.ts";
 import { isDeletedByClass, isNumeral } from "./properties.ts";
 
 /** @param placeOf Returns undefined for a field that needs no check. */
-export function checkFields(instance: object, placeOf: (name: string) => Place | undefined): void {
+export function checkFields(instance: object, placeOf: (name: string) => RestrictedLocation | undefined): void {
   for (const name of Object.getOwnPropertyNames(instance)) {
     const place = placeOf(name);
     // Nothing intercepts the deletion of an accessor.
@@ -31,7 +31,7 @@ export function hasVisibleKeys(value: unknown): boolean {
   return isCheckable(value) || (isObject(value) && ["record", "array"].includes(kindOf(value)));
 }
 
-function checkProperty(holder: object, name: string, place: Place, configurable: boolean): void {
+function checkProperty(holder: object, name: string, place: RestrictedLocation, configurable: boolean): void {
   const property: TypedPropertyDescriptor<unknown> = Object.getOwnPropertyDescriptor(holder, name) ?? {};
   const slot = { value: property.value };
   if (!isOrdinaryProperty(holder, name)) return void checkValue(slot.value, place);
@@ -54,7 +54,7 @@ function checkProperty(holder: object, name: string, place: Place, configurable:
 }
 
 /** Returns the view through which code must use the value, if it cannot be checked in place. */
-function checkValue(value: unknown, place: Place): object | undefined {
+function checkValue(value: unknown, place: RestrictedLocation): object | undefined {
   if (!isObject(value) || isBound(value) || OPAQUE in value) return undefined;
   if (place.parts !== undefined) {
     checkHelper(value, place.parts);
@@ -69,7 +69,7 @@ function checkValue(value: unknown, place: Place): object | undefined {
   return isExclusive || (place.restricts === "uses" && hasVisibleKeys(value)) ? viewFor(value, place) : undefined;
 }
 
-function checkHelper(helper: object, parts: NonNullable<Place["parts"]>): void {
+function checkHelper(helper: object, parts: NonNullable<RestrictedLocation["parts"]>): void {
   for (const [name, place] of parts) {
     if (place?.parts !== undefined) checkValue(Object.getOwnPropertyDescriptor(helper, String(name))?.value, place);
     else if (place?.restricts !== undefined) checkProperty(helper, String(name), place, true);
@@ -78,15 +78,15 @@ function checkHelper(helper: object, parts: NonNullable<Place["parts"]>): void {
 }
 
 /** Creates the view of a partitioned record or array, or of any object that the running code must not use. */
-function viewFor(raw: object, place: Place): object {
+function viewFor(raw: object, place: RestrictedLocation): object {
   const isArray = Array.isArray(raw);
-  const entry = (name: string): Place | undefined => {
+  const entry = (name: string): RestrictedLocation | undefined => {
     if (!isArray) return place.entry(name, true);
     if (isNumeral(name)) return place.entry(Number(name), false);
     place.whole();
     return undefined;
   };
-  const read = (name: string | symbol): Place | undefined => {
+  const read = (name: string | symbol): RestrictedLocation | undefined => {
     if (typeof name === "symbol") return undefined;
     // An inherited member, such as `hasOwnProperty`, is not an entry.
     const isMember = place.read === undefined && !Object.hasOwn(raw, name) && name in raw;

@@ -1,7 +1,7 @@
 import type { Change, FieldSlot, OverlaidCollection, StateActivity } from "./changes.ts";
 import type { CellAspect, CellStep, StateObserver } from "./stateObserver.ts";
 
-export type Field = Readonly<Pick<FieldSlot, "name" | "value">>;
+export type FieldValue = Readonly<Pick<FieldSlot, "name" | "value">>;
 
 /** The state of an instance as its host sees it, whether it is tracked or not. */
 export interface StateMembrane {
@@ -34,7 +34,7 @@ export interface StateMembrane {
 /** Restricts the accesses of handlers. Its methods, and those of its places, throw to refuse one. */
 export interface StateGuard {
   /** Returns undefined for a field without restrictions. */
-  field(name: string): Place | undefined;
+  field(name: string): RestrictedLocation | undefined;
   /** True if {@link follow} must be called for every container that a handler receives. */
   readonly followsReplicas: boolean;
   /** Permits everything. Untracked state sets it between activations, where the runtime reads the same objects. */
@@ -45,9 +45,9 @@ export interface StateGuard {
 }
 
 /** A restricted location in the state. The membrane calls it before each access. */
-export interface Place {
+export interface RestrictedLocation {
   /** The places of the properties that have rules of their own. */
-  readonly parts?: ReadonlyMap<unknown, Place | undefined>;
+  readonly parts?: ReadonlyMap<unknown, RestrictedLocation | undefined>;
   /** What untracked state must report about the container at this place. By default it reports only assignments. */
   readonly restricts?: "writes" | "uses";
   /** Tests whether the running code may use the whole container. */
@@ -65,7 +65,7 @@ export interface Place {
    *
    * @param isName True if the container has converted the key to a string.
    */
-  entry(key: unknown, isName: boolean): Place | undefined;
+  entry(key: unknown, isName: boolean): RestrictedLocation | undefined;
 }
 
 /** The part of `StateTracker` that the log reads. */
@@ -93,7 +93,7 @@ export interface ViewTracker {
   readonly deletions: { readonly always: Set<DeletionChecks>; readonly once: Set<DeletionChecks> };
   record(change: Change): void;
   recordOverlay(collection: OverlaidCollection): void;
-  lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown;
+  lend(value: unknown, holder: object, key: CellStep, place?: RestrictedLocation): unknown;
   adopt(value: unknown, holder: object, key: CellStep): unknown;
   putsBack(previous: unknown, next: unknown, holder: object, key: CellStep): boolean;
   noteHolder(value: object, holder: object, key: CellStep): void;

@@ -8,12 +8,12 @@ import type {
   ReplicatedRoute,
   RoleRoutes,
   RoutingTable,
-  SealedColumn,
+  MergedColumn,
 } from "../routing/routingTable.ts";
 import { coordinationHandler, type CoordinationKind } from "../wire/reservedHandlers.ts";
 
 /** The columns in which a message's fragments are merged, by the `Role.handler` that sends them. */
-export type SealedColumns = ReadonlyMap<string, readonly SealedColumn[]>;
+export type SealedColumns = ReadonlyMap<string, readonly MergedColumn[]>;
 
 /** The deployment of a handler that every partition runs. */
 export interface DeployedReplication extends Pick<ReplicatedRoute, "perEntry" | "clears" | "repeats"> {

@@ -12,11 +12,11 @@ import { followPath } from "../routing/fieldPaths.ts";
 /** Collects the messages of the running activation. */
 export interface Outbox {
   /** @returns the promise of the reply, if the handler has one. */
-  send(target: Target, handler: DeployedHandler, payload: unknown): unknown;
+  send(target: ReferencedNode, handler: DeployedHandler, payload: unknown): unknown;
 }
 
 /** The node that a reference names. `node` is undefined when the deployment has no node with that id. */
-export interface Target {
+export interface ReferencedNode {
   readonly role: string;
   readonly id: string;
   readonly node: DeployedNode | undefined;
@@ -27,10 +27,10 @@ export interface Target {
 /** A reference to a node. Each role has a subclass with one method for each of its handlers. */
 export class NodeReference {
   readonly id: string;
-  readonly #target: Target;
+  readonly #target: ReferencedNode;
   readonly #outbox: Outbox;
 
-  constructor(target: Target, outbox: Outbox) {
+  constructor(target: ReferencedNode, outbox: Outbox) {
     this.id = target.id;
     this.#target = target;
     this.#outbox = outbox;
@@ -38,7 +38,7 @@ export class NodeReference {
   }
 
   /** Is static so that protocol code sees only the id and the message methods. */
-  static targetOf(reference: NodeReference): Target {
+  static targetOf(reference: NodeReference): ReferencedNode {
     return reference.#target;
   }
 
@@ -213,7 +213,7 @@ function openMembership(role: string, at: (id: string) => NodeReference): Member
   return membership;
 }
 
-type ReferenceClass = new (target: Target, outbox: Outbox) => NodeReference;
+type ReferenceClass = new (target: ReferencedNode, outbox: Outbox) => NodeReference;
 
 /**
  * Caches one class per role. A simulation creates thousands of hosts, and a shared class keeps call sites monomorphic.
@@ -274,7 +274,7 @@ export function sendToOutbox(reference: object, message: string, payload: unknow
   return (payloadSenders.get(method) ?? method).call(reference as NodeReference, payload);
 }
 
-export function targetOf(role: DeployedRole, id: string): Target {
+export function targetOf(role: DeployedRole, id: string): ReferencedNode {
   const instances = role.instances.get(id) ?? (role.isOpen ? [[unlistedInstance(role.name, id)]] : []);
   return { role: role.name, id, node: instances[0]?.[0]?.node, instances };
 }

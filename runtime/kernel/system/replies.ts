@@ -4,7 +4,7 @@
  */
 import { describeError, errorOfRejection, rejectionOf } from "./errors.ts";
 import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
-import { targetOf, type Target } from "./references.ts";
+import { targetOf, type ReferencedNode } from "./references.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
@@ -29,7 +29,7 @@ export type Outcome = { readonly value: unknown } | { readonly error: unknown; r
 /** A request that a handler has to answer. */
 export interface Request {
   readonly ask: DeployedAsk;
-  readonly asker: Target;
+  readonly asker: ReferencedNode;
   /**
    * Undefined if no caller waits, as in a repeated round. A result that cannot be sent fails the handler all the same.
    */

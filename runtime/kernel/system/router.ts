@@ -3,7 +3,7 @@ import { partitionOfMessage } from "../routing/partitionOf.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import { MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 import type { DeployedHandler } from "./deployment.ts";
-import type { Target } from "./references.ts";
+import type { ReferencedNode } from "./references.ts";
 import { followPath } from "../routing/fieldPaths.ts";
 
 /** Consecutive Fibonacci numbers, of which the larger is prime. */
@@ -24,7 +24,7 @@ export class Router {
    * @param isFragment The fragments of a message must meet, so they do not rotate.
    */
   destinationOf(
-    target: Pick<Target, "instances">,
+    target: Pick<ReferencedNode, "instances">,
     { component, key, rotates, onward }: DeployedHandler,
     payload: unknown,
     from: LogicalAddress,

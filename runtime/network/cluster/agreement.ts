@@ -31,7 +31,7 @@ export interface Trouble {
 }
 
 /** What a process tells its siblings on connecting and after every change. */
-export interface Report extends Trouble {
+export interface SiblingReport extends Trouble {
   /**
    * The latest known incarnation of each volatile process, in the order of {@link NodeShape.volatile}; 0 if unknown.
    */
@@ -48,7 +48,7 @@ export interface Agreement {
   readonly self: string;
   readonly view: readonly number[];
   /** The latest report of each connected sibling, in the order of {@link NodeShape.processes}. */
-  readonly reports: readonly (Report | null)[];
+  readonly reports: readonly (SiblingReport | null)[];
   readonly isRunning: boolean;
   /**
    * True if the node runs its recovery handlers in this view. Until the process runs, it speaks only of its own past.
@@ -59,7 +59,7 @@ export interface Agreement {
 export interface AgreementEvent {
   readonly from: string;
   /** Null when the connection has closed. */
-  readonly report: Report | null;
+  readonly report: SiblingReport | null;
 }
 
 /** Returns the state of a process that has just recovered from its log. */
@@ -81,7 +81,7 @@ export function advance(state: Agreement, { from, report }: AgreementEvent): Agr
   return runIfAgreed({ ...state, view, reports });
 }
 
-export function reportOf(state: Agreement): Report {
+export function reportOf(state: Agreement): SiblingReport {
   const isConnected = siblingsOf(state).every(({ report }) => report !== null);
   const { view, isRunning, recovers } = state;
   return { view, phase: isRunning ? "running" : isConnected ? "connected" : "waiting", recovers };
@@ -125,11 +125,11 @@ function runIfAgreed(state: Agreement): Agreement {
 }
 
 /** Requiring every pair of siblings to be connected keeps a node from running for three seconds at a time. */
-function agrees({ view }: Agreement, report: Report | null): boolean {
+function agrees({ view }: Agreement, report: SiblingReport | null): boolean {
   return report !== null && report.phase !== "waiting" && isSameView(report.view, view);
 }
 
-function siblingsOf({ node, self, reports }: Agreement): readonly { name: string; report: Report | null }[] {
+function siblingsOf({ node, self, reports }: Agreement): readonly { name: string; report: SiblingReport | null }[] {
   return node.processes.flatMap((name, index) => (name === self ? [] : [{ name, report: reports[index] ?? null }]));
 }
 

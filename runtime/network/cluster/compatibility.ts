@@ -6,7 +6,7 @@ import type { ObjectSchema, Schema } from "../../../decorators/schema.ts";
 import { isWidening } from "../../durable/durability/isWidening.ts";
 import type { LogicalAddress } from "../../kernel/wire/address.ts";
 import type { Outgoing } from "../../kernel/wire/message.ts";
-import type { Contract, HandlerContract, Message } from "./contract.ts";
+import type { Contract, HandlerContract, MessageContract } from "./contract.ts";
 
 /** The roles of a process, and its version. */
 interface Party {
@@ -15,7 +15,7 @@ interface Party {
 }
 
 /** A message that a sender's version may send, and that a receiver's version cannot take. */
-export interface Conflict {
+export interface VersionConflict {
   readonly from: string;
   readonly to: string;
   readonly handler: string;
@@ -35,9 +35,9 @@ export function partyOf(contract: Contract, nodes: readonly LogicalAddress[]): P
 }
 
 export function conflictOf(
-  conflicts: readonly Conflict[],
+  conflicts: readonly VersionConflict[],
   { from, destination, handler }: Outgoing,
-): Conflict | undefined {
+): VersionConflict | undefined {
   return conflicts.find((one) => one.handler === handler && one.from === from.role && one.to === destination.role);
 }
 
@@ -56,13 +56,13 @@ export function findIncompatibility(one: Party, other: Party): string | undefine
   );
 }
 
-export function findConflicts(sender: Party, receiver: Party): readonly Conflict[] {
+export function findConflicts(sender: Party, receiver: Party): readonly VersionConflict[] {
   return sender.roles.flatMap((from) =>
     receiver.roles.flatMap((to) => conflictsBetween(sender.contract, from, receiver.contract, to)),
   );
 }
 
-function conflictsBetween(sender: Contract, from: string, receiver: Contract, to: string): readonly Conflict[] {
+function conflictsBetween(sender: Contract, from: string, receiver: Contract, to: string): readonly VersionConflict[] {
   const accepted = new Map(Object.entries(receiver.roles[to]?.handlers ?? {}));
   const sendable = Object.entries(sender.roles[to]?.handlers ?? {}).filter(([, one]) => one.senders.includes(from));
   const [isFromClient, isToClient] = [sender.roles[from]?.external === true, sender.roles[to]?.external === true];
@@ -97,8 +97,8 @@ function conflictsBetween(sender: Contract, from: string, receiver: Contract, to
 /** Describes the part of a written message that its reader may not accept. */
 function findMisfit(
   root: string,
-  [writer, written]: readonly [Contract, Message],
-  [reader, read]: readonly [Contract, Message],
+  [writer, written]: readonly [Contract, MessageContract],
+  [reader, read]: readonly [Contract, MessageContract],
   ignoresUndeclared: boolean,
 ): string | undefined {
   if (!written.merges.every((merge) => read.merges.includes(merge))) return `the fragments of the ${root}`;

@@ -1,7 +1,7 @@
 /** Describes what a process assumes about the processes that it exchanges messages with. */
 import type { Definitions, Schema } from "../../../decorators/schema.ts";
 import { ROUTING_HASH } from "../../kernel/routing/partitionOf.ts";
-import type { SealedColumn } from "../../kernel/routing/routingTable.ts";
+import type { MergedColumn } from "../../kernel/routing/routingTable.ts";
 import { digest, tableVersion } from "../../kernel/routing/tableVersion.ts";
 import { sealedReplies } from "../../kernel/system/coordinationLayout.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "../../kernel/system/deployment.ts";
@@ -34,11 +34,11 @@ export interface HandlerContract {
   readonly senders: readonly string[];
   /** Describes how a sender chooses the instance. */
   readonly route: string;
-  readonly message: Message;
-  readonly reply?: Message | undefined;
+  readonly message: MessageContract;
+  readonly reply?: MessageContract | undefined;
 }
 
-export interface Message {
+export interface MessageContract {
   readonly schema: Schema;
   /** For each handler that sends it in fragments, a digest of the way in which its receiver merges them. */
   readonly merges: readonly string[];
@@ -127,6 +127,6 @@ function describeHandler(
   };
 }
 
-function digestOfMerge([sender, columns]: readonly [string, readonly SealedColumn[]]): string {
+function digestOfMerge([sender, columns]: readonly [string, readonly MergedColumn[]]): string {
   return digest([sender, columns.map(({ path, order }) => [path, order !== undefined])]);
 }

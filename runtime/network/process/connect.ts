@@ -8,7 +8,7 @@ import { declaredMembership, deployMembership, type Program } from "../../kernel
 import { createTcpRuntime, type TcpRuntime, type TcpRuntimeOptions } from "./tcpRuntime.ts";
 import { roleOf } from "../../kernel/routing/roleHandlers.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
-import { openAccess, watchAccess, type Access, type AccessOptions } from "../transport/clusterAccess.ts";
+import { openAccess, watchAccess, type ClusterAccess, type AccessOptions } from "../transport/clusterAccess.ts";
 import { RefusedError, type Hello } from "../transport/handshake.ts";
 import { permitsClient } from "../transport/security.ts";
 import type { Neighbour } from "../transport/tcpTransport.ts";
@@ -63,14 +63,14 @@ function explainWait(neighbours: readonly Neighbour[], instance: DeployedInstanc
 }
 
 /** Returns the id that the certificate has in a role, if any, or a stand-in on plain TCP. */
-export function certifiedId(role: string, { security }: Access): string | undefined {
+export function certifiedId(role: string, { security }: ClusterAccess): string | undefined {
   if (security === "insecure-loopback") return "local";
   const prefix = `${encodeURIComponent(role)}/`;
   const identity = security.identities.find((one) => one.startsWith(prefix));
   return identity && decodeURIComponent(identity.slice(prefix.length));
 }
 
-function defaultId(role: string, access: Access): string {
+function defaultId(role: string, access: ClusterAccess): string {
   const id = certifiedId(role, access);
   if (id === undefined)
     throw new Error(`The certificate is not for a node of ${role}. Issue one: riven deploy --client ${role}/<id>.`);
@@ -91,7 +91,7 @@ type Reopen = (unsent: readonly Outgoing[]) => void;
 /** The clients of one process, for an application or a relay. */
 export class Clients {
   readonly #options: Omit<ConnectOptions, "id">;
-  readonly #access: Access;
+  readonly #access: ClusterAccess;
   readonly #log: Log;
   readonly #name: string;
   #view: ClientView;
@@ -102,7 +102,7 @@ export class Clients {
   #onChange = (): void => undefined;
 
   /** @throws Error when the files are unusable, or do not permit the clients. */
-  constructor(options: Omit<ConnectOptions, "id">, addressesOf: (access: Access) => readonly LogicalAddress[]) {
+  constructor(options: Omit<ConnectOptions, "id">, addressesOf: (access: ClusterAccess) => readonly LogicalAddress[]) {
     this.#options = options;
     this.#access = openAccess(options);
     this.#log = options.log ?? (() => undefined);

@@ -6,7 +6,7 @@ import { setTimeout as elapse } from "node:timers/promises";
 import { DRAIN_MILLISECONDS } from "../../kernel/host/openRequests.ts";
 import type { DeployedRole } from "../../kernel/system/deployment.ts";
 import { coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
-import type { Work } from "../transport/control.ts";
+import type { RemainingWork } from "../transport/control.ts";
 import { TICK_MILLISECONDS, type Link } from "../transport/link.ts";
 import type { TcpRuntime } from "./tcpRuntime.ts";
 
@@ -100,7 +100,7 @@ export class Drain {
     return peer.instances.some(({ component }) => targets.includes(component));
   }
 
-  #announce(isEnding: boolean): Work {
+  #announce(isEnding: boolean): RemainingWork {
     const { runtime, transport } = this.#process;
     const partners = transport.neighbours.filter(({ link }) => this.#isPartner(link));
     // A handler that hands its tail off suspends only at the sibling.
@@ -110,7 +110,7 @@ export class Drain {
     return work;
   }
 
-  #ownWork(): Work {
+  #ownWork(): RemainingWork {
     const { runtime, transport } = this.#process;
     const hasBacklog = transport.flow.admission.isOverloaded || transport.flow.budget.hasPostponed;
     if (hasBacklog || runtime.hasOpenRequests()) return "requests";

@@ -8,13 +8,13 @@ import {
   addressOfNode,
 } from "../cluster/clusterFile.ts";
 import { CLUSTER_REPAIR } from "../../durable/durability/sharedLogs.ts";
-import { openAccess, type Access, type AccessOptions } from "../transport/clusterAccess.ts";
+import { openAccess, type ClusterAccess, type AccessOptions } from "../transport/clusterAccess.ts";
 import { dial, type Connection } from "../transport/connection.ts";
 import { greetingOf } from "../transport/handshake.ts";
 import { identityOf, OPERATOR } from "../transport/security.ts";
-import type { Usage } from "./usage.ts";
+import type { ProcessUsage } from "./usage.ts";
 
-export type Command =
+export type OperatorCommand =
   | { readonly kind: "status" }
   /** Formats a directory that has never served. Its first incarnation will follow `incarnation`. */
   | { readonly kind: "format"; readonly incarnation: number; readonly generation?: string | undefined }
@@ -47,7 +47,7 @@ export interface ProcessReport {
   readonly isDurable: boolean;
   /** The processes whose logs must agree with this one's, because they share durable replicated state. */
   readonly sharesStateWith: readonly string[];
-  readonly usage: Usage;
+  readonly usage: ProcessUsage;
 }
 
 export type ProcessStatus =
@@ -56,7 +56,7 @@ export type ProcessStatus =
 /** Fewer than a process admits at once, in case all addresses lead to one machine. */
 const CONCURRENCY = 32;
 
-export function openOperator(options: AccessOptions): Access {
+export function openOperator(options: AccessOptions): ClusterAccess {
   const access = openAccess(options);
   if (access.security !== "insecure-loopback") access.security.require(OPERATOR);
   return access;
@@ -69,7 +69,7 @@ export function openOperator(options: AccessOptions): Access {
  * @throws Error when the process is unreachable, or refuses the command.
  */
 export function sendCommand(
-  { file, security }: Access,
+  { file, security }: ClusterAccess,
   process: ClusterProcess,
   command: object,
   signal?: AbortSignal,
@@ -87,9 +87,9 @@ export function sendCommand(
 
 /** Sends a command, and leaves the connection open for answers that may take long. */
 export function openCommand(
-  { file, security }: Access,
+  { file, security }: ClusterAccess,
   process: ClusterProcess,
-  command: Command,
+  command: OperatorCommand,
 ): Promise<Connection> {
   return dial(parseAddress(process.address), security, undefined, (connection) => {
     writeCommand(connection, file.id, process, command);
@@ -104,7 +104,7 @@ function writeCommand(connection: Connection, cluster: string, process: ClusterP
 
 /** @throws Error when a process has not answered after this many seconds. It need not be serving. */
 export async function requireReachable(
-  access: Access,
+  access: ClusterAccess,
   processes: readonly ClusterProcess[],
   seconds: number,
 ): Promise<void> {
@@ -128,7 +128,7 @@ export function isCertifiedFor({ identities }: Connection, process: ClusterProce
   return identities?.includes(identityOf(addressOfNode(process))) !== false;
 }
 
-async function ask(access: Access, process: ClusterProcess, command: Command): Promise<ProcessStatus> {
+async function ask(access: ClusterAccess, process: ClusterProcess, command: OperatorCommand): Promise<ProcessStatus> {
   try {
     return (await sendCommand(access, process, command)) as ProcessReport;
   } catch (error) {
@@ -137,9 +137,9 @@ async function ask(access: Access, process: ClusterProcess, command: Command): P
 }
 
 async function askAll(
-  access: Access,
+  access: ClusterAccess,
   processes: readonly ClusterProcess[],
-  command: Command,
+  command: OperatorCommand,
 ): Promise<readonly ProcessStatus[]> {
   const answers: ProcessStatus[] = [];
   for (let first = 0; first < processes.length; first += CONCURRENCY) {

@@ -6,7 +6,7 @@ import { setTimeout as elapse } from "node:timers/promises";
 import type { ClusterFile, ClusterProcess } from "../cluster/clusterFile.ts";
 import { findAgeProblem, TESTIMONY, type Testimony } from "../cluster/history.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
-import type { Access } from "../transport/clusterAccess.ts";
+import type { ClusterAccess } from "../transport/clusterAccess.ts";
 import type { Connection } from "../transport/connection.ts";
 import { refuse, type Witness } from "../transport/handshake.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
@@ -14,7 +14,7 @@ import { isCertifiedFor, sendCommand } from "./operator.ts";
 import { testimonyOf, type ProcessDirectory } from "./processDirectory.ts";
 
 interface Options {
-  readonly access: Access;
+  readonly access: ClusterAccess;
   readonly name: string;
   readonly directory: ProcessDirectory;
   readonly log: Log;

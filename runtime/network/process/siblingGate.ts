@@ -8,13 +8,13 @@ import type { Log } from "../../kernel/wire/transport.ts";
 import type { NodeShape } from "../cluster/agreement.ts";
 import type { ClusterProcess } from "../cluster/clusterFile.ts";
 import { keyedValues } from "../cluster/siblings.ts";
-import type { Access } from "../transport/clusterAccess.ts";
+import type { ClusterAccess } from "../transport/clusterAccess.ts";
 import type { Connection } from "../transport/connection.ts";
 import { refuse } from "../transport/handshake.ts";
 import { isCertifiedFor, sendCommand } from "./operator.ts";
 
 interface Options {
-  readonly access: Access;
+  readonly access: ClusterAccess;
   readonly self: ClusterProcess;
   readonly log: Log;
 }

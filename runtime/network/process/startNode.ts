@@ -21,7 +21,7 @@ import type { Log } from "../../kernel/wire/transport.ts";
 import { printInstance, printLogical, type DeployedInstance } from "../../kernel/wire/address.ts";
 import { startMonitor, type Monitor } from "./monitor.ts";
 import { NodeProcess, probeHost } from "./nodeProcess.ts";
-import type { Command, ProcessReport } from "./operator.ts";
+import type { OperatorCommand, ProcessReport } from "./operator.ts";
 import { SiblingGate } from "./siblingGate.ts";
 import { PeerWitness } from "./peerWitness.ts";
 import { ProcessDirectory } from "./processDirectory.ts";
@@ -151,7 +151,7 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
       sharesStateWith: sharersOf(deployment, placements, instances).filter((other) => other !== name),
     };
   };
-  const execute = async (command: Command): Promise<void> => {
+  const execute = async (command: OperatorCommand): Promise<void> => {
     if (directory.record?.admitted === true || stopping !== undefined) return;
     if (command.kind === "format") await directory.format(command.incarnation, command.generation);
     if (command.kind !== "admit" || directory.record === undefined) return;
@@ -161,7 +161,7 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
   /** Commands run one at a time, and only after the directory has been opened. */
   let commands = Promise.resolve();
   const onCommand = async (connection: Connection, json: unknown): Promise<void> => {
-    const command = Object(json) as Command & { readonly process?: unknown };
+    const command = Object(json) as OperatorCommand & { readonly process?: unknown };
     if ("compares" in command) return gate.answer(connection);
     // Two starting processes ask each other, so this cannot wait for the other commands.
     if (command.process === name && "testimony" in command) {

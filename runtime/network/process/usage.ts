@@ -2,7 +2,7 @@ import { createCounters, type HostCounters } from "../../kernel/host/hostOptions
 import type { NodeRuntime } from "../../kernel/host/nodeRuntime.ts";
 
 /** The work of a process so far. The times count from its start, and the counters from that of its incarnation. */
-export interface Usage extends Readonly<HostCounters> {
+export interface ProcessUsage extends Readonly<HostCounters> {
   readonly seconds: number;
   /** User and system CPU time. */
   readonly cpuMicroseconds: number;
@@ -13,7 +13,7 @@ export interface Usage extends Readonly<HostCounters> {
 }
 
 /** @param runtime Undefined while the process has no incarnation. */
-export function usageOf(runtime: NodeRuntime | undefined): Usage {
+export function usageOf(runtime: NodeRuntime | undefined): ProcessUsage {
   const { user, system } = process.cpuUsage();
   const { counters = createCounters(), transport } = runtime ?? {};
   const { messages = 0, writes = 0, dropped = 0 } = transport?.counters ?? {};

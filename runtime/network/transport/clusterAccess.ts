@@ -21,7 +21,7 @@ export interface AccessOptions {
   readonly insecureLoopback?: boolean | undefined;
 }
 
-export interface Access {
+export interface ClusterAccess {
   readonly file: ClusterFile;
   readonly security: Security;
 }
@@ -29,7 +29,7 @@ export interface Access {
 const RELOAD_MILLISECONDS = 2000;
 
 /** @throws Error when the cluster file or the TLS files are unusable. */
-export function openAccess({ cluster, tls, insecureLoopback = false }: AccessOptions): Access {
+export function openAccess({ cluster, tls, insecureLoopback = false }: AccessOptions): ClusterAccess {
   const file = typeof cluster === "string" ? readClusterFile(cluster) : checkClusterFile(cluster, "in the options");
   if ((tls !== undefined) === insecureLoopback)
     throw new Error("Give either the directory of the TLS files (--tls) or, for plain TCP, --insecure-loopback.");
@@ -47,7 +47,7 @@ export function openAccess({ cluster, tls, insecureLoopback = false }: AccessOpt
  */
 export function watchAccess(
   { cluster }: AccessOptions,
-  { file, security }: Access,
+  { file, security }: ClusterAccess,
   log: Log,
   adopt: (file: ClusterFile) => void,
 ): () => void {

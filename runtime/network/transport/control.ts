@@ -1,5 +1,5 @@
 /** The frames that the transport itself interprets. */
-import type { Report } from "../cluster/agreement.ts";
+import type { SiblingReport } from "../cluster/agreement.ts";
 import { objectOf, STRING, NUMBER, BOOLEAN, listOf } from "../cluster/clusterFile.ts";
 import type { ClockReading } from "../cluster/nodeClock.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
@@ -7,12 +7,12 @@ import { FrameError } from "./frame.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 
 /** The work that a draining process has left: open requests, or else only messages on their way. */
-export type Work = "requests" | "traffic" | "none";
+export type RemainingWork = "requests" | "traffic" | "none";
 
 export interface Draining {
   /** False if the process only drains for the sake of a sibling. */
   readonly isEnding: boolean;
-  readonly work: Work;
+  readonly work: RemainingWork;
   /** The handlers that are known to suspend. Their messages count as requests, even without `@Ask`. */
   readonly suspending: readonly string[];
 }
@@ -37,10 +37,10 @@ export interface Status {
   /** Positive while work waits too long, here or up to that many hops minus one away. */
   readonly pressure: number;
   /** Present between siblings. */
-  readonly report?: Report | undefined;
+  readonly report?: SiblingReport | undefined;
 }
 
-export type Control =
+export type ControlMessage =
   | Status
   /** Precedes a write to a sibling. Like a status, it is not part of the stream. */
   | ClockReading
@@ -53,7 +53,7 @@ export type Control =
   /** The process is stopping, and this incarnation will not reconnect. */
   | { readonly kind: "goodbye" };
 
-const kind = (value: Control["kind"]) => ({ kind: "literal", value }) as const;
+const kind = (value: ControlMessage["kind"]) => ({ kind: "literal", value }) as const;
 const CONTROL = {
   kind: "union",
   members: [
@@ -96,10 +96,10 @@ const CONTROL = {
 } as const;
 
 /** @throws FrameError when the content is malformed. */
-export function readControl(content: Uint8Array): Control {
+export function readControl(content: Uint8Array): ControlMessage {
   try {
     const control = decodePayload(content, undefined, 0, true);
-    if (findMismatch(CONTROL, control) === undefined) return control as Control;
+    if (findMismatch(CONTROL, control) === undefined) return control as ControlMessage;
   } catch {
     // Reported below.
   }

@@ -1,6 +1,6 @@
 /** Decides what the statuses of a process say: how much it has handled, and how much its peers may send. */
 
-import type { Report } from "../cluster/agreement.ts";
+import type { SiblingReport } from "../cluster/agreement.ts";
 import { Admission } from "./admission.ts";
 import { Budget } from "./budget.ts";
 import type { Draining } from "./control.ts";
@@ -13,7 +13,7 @@ export interface FlowOptions extends Pick<LinkOwner, "isClient" | "slowdown"> {
   /** The budget for queued input and output. @defaultValue 64 MiB */
   readonly maxQueueBytes?: number | undefined;
   /** Returns what the process tells its siblings. */
-  readonly report: () => Report | undefined;
+  readonly report: () => SiblingReport | undefined;
 }
 
 /** A read whose messages are in the mailbox. */

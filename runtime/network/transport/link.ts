@@ -8,9 +8,9 @@ import type { Outgoing } from "../../kernel/wire/message.ts";
 import { resumptionOf } from "../../kernel/wire/reservedHandlers.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 import type { NodeClock } from "../cluster/nodeClock.ts";
-import type { Conflict } from "../cluster/compatibility.ts";
+import type { VersionConflict } from "../cluster/compatibility.ts";
 import type { Connection } from "./connection.ts";
-import { readControl, type Control, type Status } from "./control.ts";
+import { readControl, type ControlMessage, type Status } from "./control.ts";
 import { appendControl, LinkDecoder, LinkEncoder, type Numbering, type Peer } from "./linkCodec.ts";
 import { SendQueue } from "./sendQueue.ts";
 import type { Delivery, Log, TransportCounters } from "../../kernel/wire/transport.ts";
@@ -107,7 +107,7 @@ export class Link {
   token: string = randomUUID();
   peerToken: string | undefined;
   /** The messages that the peer's version cannot take. */
-  conflicts: readonly Conflict[] = [];
+  conflicts: readonly VersionConflict[] = [];
   /** The latest known incarnation of the peer. */
   incarnation = 0;
   /** The latest status on the current connection. */
@@ -471,7 +471,7 @@ function isReply({ ask, handler }: Outgoing): boolean {
   return ask !== undefined && resumptionOf(handler) !== undefined;
 }
 
-function frameOf(control: Control): Uint8Array {
+function frameOf(control: ControlMessage): Uint8Array {
   const frames = new FrameBuffer(128);
   appendControl(frames, control);
   return frames.contents();

@@ -12,7 +12,7 @@ import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import type { Fragment } from "../../kernel/wire/fragment.ts";
 import { type Outgoing, MAX_PAYLOAD_BYTES } from "../../kernel/wire/message.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
-import type { Control } from "./control.ts";
+import type { ControlMessage } from "./control.ts";
 import type { Delivery } from "../../kernel/wire/transport.ts";
 
 /** The process at the other end of a link. */
@@ -59,7 +59,7 @@ export function findClient({ roles }: Deployment, { role: name, id }: LogicalAdd
   return role.instances.get(id)?.[0]?.[0] ?? (role.isOpen ? unlistedInstance(name, id) : undefined);
 }
 
-export function appendControl(frames: FrameBuffer, control: Control): void {
+export function appendControl(frames: FrameBuffer, control: ControlMessage): void {
   frames.appendControl(encodePayload(control));
 }
 

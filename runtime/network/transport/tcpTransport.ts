@@ -3,8 +3,8 @@ import { randomUUID } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { Placement } from "../cluster/clusterFile.ts";
-import type { Report } from "../cluster/agreement.ts";
-import { conflictOf, findConflicts, partyOf, type Conflict } from "../cluster/compatibility.ts";
+import type { SiblingReport } from "../cluster/agreement.ts";
+import { conflictOf, findConflicts, partyOf, type VersionConflict } from "../cluster/compatibility.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import type { DeployedInstance, LogicalAddress } from "../../kernel/wire/address.ts";
 import type { Outgoing } from "../../kernel/wire/message.ts";
@@ -41,9 +41,9 @@ import { FlowControl, type FlowOptions } from "./flowControl.ts";
 
 /** Connects the transport to the restart agreement. */
 export interface Siblings {
-  report(): Report;
+  report(): SiblingReport;
   /** Receives each report of a sibling, or null when its connection has closed. */
-  onReport(sibling: string, report: Report | null): void;
+  onReport(sibling: string, report: SiblingReport | null): void;
   runsWith(sibling: string): boolean;
   /** Called after each status of a sibling, and when its connection has closed. */
   onLink?(link: Link): void;
@@ -100,7 +100,7 @@ export class TcpTransport implements Transport {
   /** The links to clients, by role and id. */
   readonly #clients = new Map<string, Map<string, Link>>();
   /** The conflicts that have cost a message. An upgrade would otherwise fill the log. */
-  readonly #reported = new WeakSet<Conflict>();
+  readonly #reported = new WeakSet<VersionConflict>();
   readonly #ticker = setInterval(() => this.#tick(), TICK_MILLISECONDS);
   #isClosed = false;
 

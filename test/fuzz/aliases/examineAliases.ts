@@ -6,7 +6,7 @@ import { setImmediate } from "node:timers/promises";
 import { ambient } from "../../../decorators/ambient.ts";
 import { capturesOf } from "../../../runtime/async/captures.ts";
 import { running } from "../../../runtime/async/continuations.ts";
-import { isAlive, merge, type Holder } from "../../../runtime/async/holders.ts";
+import { isAlive, merge, type SuspendedActivation } from "../../../runtime/async/holders.ts";
 import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
 import { Stage, type Actor } from "../../runtime/async/stage.ts";
 import { fault, FAULT } from "../../support/fault.ts";
@@ -143,7 +143,7 @@ function runHosted(events: readonly Event[], mode: Mode): readonly string[] {
   const observer = { onRead: () => undefined, onWrite: () => undefined };
   const stage = new Stage({ isVolatile: mode !== "durable", ...(mode === "observed" && { observer }) });
   const log: string[] = [];
-  const sleepers: Holder[] = [];
+  const sleepers: SuspendedActivation[] = [];
   const sleep = (): Promise<void> => {
     sleepers.push(running().origin);
     return new (globals().Promise)((resolve) => globals().setTimeout(resolve, 1));

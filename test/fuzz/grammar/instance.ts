@@ -3,7 +3,7 @@ import { transformSync } from "@swc/core";
 import { createHash, createHmac, randomBytes, randomInt, randomUUID, timingSafeEqual } from "node:crypto";
 import { types } from "node:util";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally, injective, pure } from "riven";
-import type { Program } from "../../../plugin/core/ir/ir.ts";
+import type { IrProgram } from "../../../plugin/core/ir/ir.ts";
 import { Halt, run, type RunOptions } from "../../support/core/interpreter.ts";
 import { printGraph } from "../../support/printGraph.ts";
 import { compileWithContinuations, continues, runContinuations, takeInterval } from "./continuations.ts";
@@ -69,7 +69,7 @@ export function inV8({ source }: FuzzedProgram): Engine {
   return (riven, console) => evaluate(riven, console, iterate, ...Object.values(CRYPTO)) as (name: string) => unknown;
 }
 
-export function inInterpreter(program: FuzzedProgram, ir: Program, options: RunOptions = {}): Engine {
+export function inInterpreter(program: FuzzedProgram, ir: IrProgram, options: RunOptions = {}): Engine {
   return (riven, console) => {
     const exports = Object.fromEntries(Object.entries(riven).map(([name, value]) => [`riven#${name}`, value]));
     const crypto = Object.entries(CRYPTO).map(([name, value]) => [`node:crypto#${name}`, value] as const);

@@ -1,5 +1,5 @@
 import { HeldState } from "../../../runtime/membrane/heldState.ts";
-import type { Holder } from "../../../runtime/async/holders.ts";
+import type { SuspendedActivation } from "../../../runtime/async/holders.ts";
 import type { StateTracker } from "../../../runtime/membrane/membraneTracker.ts";
 
 /** Creates the state of a node whose activations all receive one record without a view. */
@@ -13,7 +13,7 @@ it("inspects a bounded number of holders per activation, however many timers are
   const state = holding(settings);
   let inspections = 0;
   for (let i = 0; i < count; i++) {
-    const holder: Holder = {
+    const holder: SuspendedActivation = {
       held: [],
       get pending() {
         inspections++;

@@ -5,7 +5,16 @@
  * A closure captures only the slots that its `Code.mentions` lists, so an omission there halts the run.
  */
 import { printReason } from "../../../plugin/model/reason.ts";
-import type { Arguments, Code, Instruction, Label, Program, Region, Slot, Temp } from "../../../plugin/core/ir/ir.ts";
+import type {
+  Arguments,
+  IrFunction,
+  Instruction,
+  Label,
+  IrProgram,
+  Block,
+  Slot,
+  Temp,
+} from "../../../plugin/core/ir/ir.ts";
 import { findRow, ROWS } from "../../../plugin/core/library/table.ts";
 import { BINARY, UNARY } from "./operators.ts";
 import { defineOwn, PRIMITIVES } from "./primitives.ts";
@@ -27,14 +36,14 @@ export interface Machine {
   /** Returns the value of a global slot, which may also be given by its `global` name. */
   readonly global: (slot: Slot | string) => unknown;
   /** Returns the function for a code that mentions only global slots. */
-  readonly closure: (code: Code) => unknown;
+  readonly closure: (code: IrFunction) => unknown;
 }
 
 /** Ends a run that has no meaning: it met `opaque`, malformed IR or the step limit. The program cannot catch it. */
 export class Halt extends Error {}
 
 /** Evaluates the modules of a program. Throws what they throw. */
-export function run(program: Program, options: RunOptions = {}): Machine {
+export function run(program: IrProgram, options: RunOptions = {}): Machine {
   const interpreter = new Interpreter(program, options);
   for (const code of program.modules) interpreter.invoke(code, new Map(), undefined, []);
   return { global: (slot) => interpreter.global(slot), closure: (code) => interpreter.closure(code, new Map()) };
@@ -86,7 +95,7 @@ class Interpreter {
   private steps = 0;
 
   constructor(
-    private readonly program: Program,
+    private readonly program: IrProgram,
     private readonly options: RunOptions,
   ) {}
 
@@ -96,7 +105,7 @@ class Interpreter {
     return found[1].value;
   }
 
-  closure(code: Code, outer: Bindings): unknown {
+  closure(code: IrFunction, outer: Bindings): unknown {
     const captured: Bindings = new Map(code.mentions.map((slot) => [slot, this.binding(outer, slot)]));
     const invoke = (self: unknown, args: unknown[], target?: unknown): unknown =>
       this.invoke(code, captured, self, args, target);
@@ -117,7 +126,7 @@ class Interpreter {
     return Object.defineProperty(constructs, "name", { value: code.name === "(anonymous)" ? "" : code.name });
   }
 
-  invoke(code: Code, captured: Bindings, self: unknown, args: readonly unknown[], target?: unknown): unknown {
+  invoke(code: IrFunction, captured: Bindings, self: unknown, args: readonly unknown[], target?: unknown): unknown {
     const bindings = new Map(captured);
     if (code.self) bindings.set(code.self, code.kind === "derived" ? {} : { value: self });
     if (code.target) bindings.set(code.target, { value: target });
@@ -166,7 +175,7 @@ class Interpreter {
     return Reflect.construct(callee as Callable, args, target as Callable);
   }
 
-  private region({ body, result }: Region, frame: Frame): Completion {
+  private region({ body, result }: Block, frame: Frame): Completion {
     return this.sequence(body, frame) ?? { value: result === undefined ? undefined : frame.temps[result] };
   }
 

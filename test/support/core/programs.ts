@@ -1,7 +1,7 @@
 /** Desugars programs that are given as strings, and runs them both in the reference interpreter and in V8. */
 import { inspect } from "node:util";
 import { Project, ts } from "ts-morph";
-import type { Code, Instruction, Program } from "../../../plugin/core/ir/ir.ts";
+import type { IrFunction, Instruction, IrProgram } from "../../../plugin/core/ir/ir.ts";
 import { desugarProgram, type Desugared } from "../../../plugin/frontend/desugar/desugarProgram.ts";
 import { openInMemory } from "../openInMemory.ts";
 import { Halt, run, type RunOptions } from "./interpreter.ts";
@@ -32,7 +32,7 @@ function openWith(files: Files, options: ts.CompilerOptions): { readonly program
  * Desugars function bodies, in which `log(value)` records and returns its argument. They share one checker, whose creation
  * dominates the cost, so pass many at once.
  */
-export function desugarBodies(bodies: readonly string[], options?: ts.CompilerOptions): readonly Program[] {
+export function desugarBodies(bodies: readonly string[], options?: ts.CompilerOptions): readonly IrProgram[] {
   const source = (body: string): string => `declare function log<T>(value: T): T;\nexport ${wrap(body)}`;
   const files = Object.fromEntries(bodies.map((body, index) => [`body${String(index)}.ts`, source(body)]));
   const { desugar } = openFiles(files, options);
@@ -47,7 +47,7 @@ function wrap(body: string): string {
 export type Trace = readonly string[];
 
 /** Runs one of the programs of {@link desugarBodies}. Throws `Halt` if it meets an opaque instruction. */
-export function traceOfIr(program: Program, options: RunOptions = {}): Trace {
+export function traceOfIr(program: IrProgram, options: RunOptions = {}): Trace {
   return trace((log) => {
     const machine = run(program, { ...options, library: { "ambient#log": log, ...options.library } });
     return (machine.global(`${program.modules[0]?.span.file ?? ""}#main`) as () => unknown)();
@@ -93,7 +93,7 @@ function show(value: unknown, ancestors: readonly unknown[]): string {
 }
 
 /** Lists the instructions of a function in source order, including those of the functions that it creates. */
-export function instructionsOf(code: Code): readonly Instruction[] {
+export function instructionsOf(code: IrFunction): readonly Instruction[] {
   return code.region.body.flatMap(withNested);
 }
 

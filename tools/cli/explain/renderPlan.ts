@@ -1,8 +1,8 @@
 /** Renders the components that the plan produces, with the justification for each rewrite. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
-import type { PlannedComponent, PlannedRole } from "../../../plugin/internal.ts";
+import type { PlannedComponent, RolePlanSummary } from "../../../plugin/internal.ts";
 
-export function renderPlan(roles: readonly PlannedRole[], colours: Colours): string {
+export function renderPlan(roles: readonly RolePlanSummary[], colours: Colours): string {
   return roles
     .map(({ role, components, restarts }) =>
       [

@@ -2,7 +2,7 @@
  * Holds the directory of a running process through the process itself, because volumes on different machines cannot be
  * mounted together. A hold lasts as long as its connection, so the processes resume if the command dies.
  */
-import { type Access, type ClusterProcess, type Connection, openCommand } from "../../../runtime/index.ts";
+import { type ClusterAccess, type ClusterProcess, type Connection, openCommand } from "../../../runtime/index.ts";
 import type { HeldVolume, Volume } from "./volume.ts";
 
 /** A command blocks while it converts data, so the kernels exchange the heartbeats. */
@@ -14,7 +14,7 @@ interface Request {
 }
 
 /** Resolves when the process has stopped serving, and has sealed its logs. */
-export async function holdProcess(access: Access, process: ClusterProcess): Promise<HeldVolume> {
+export async function holdProcess(access: ClusterAccess, process: ClusterProcess): Promise<HeldVolume> {
   const fail = (error: unknown): never => {
     throw new Error(`${process.name}: ${(error as Error).message}`, { cause: error });
   };

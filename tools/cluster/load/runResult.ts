@@ -1,6 +1,6 @@
 /** The measurements of a run, as JSON-serializable data. */
 import type { LoadMeasurement } from "./loadMeter.ts";
-import { type Deployment, type HostCounters, roleSchemaOf, type Usage } from "../../../runtime/index.ts";
+import { type Deployment, type HostCounters, roleSchemaOf, type ProcessUsage } from "../../../runtime/index.ts";
 
 export interface RunResult extends LoadMeasurement {
   readonly system: string;
@@ -65,8 +65,8 @@ export interface Load {
 export function measureProcess(
   name: string,
   kind: ProcessMeasurement["kind"],
-  before: Usage,
-  after: Usage,
+  before: ProcessUsage,
+  after: ProcessUsage,
 ): ProcessMeasurement {
   return {
     ...Object.fromEntries(Object.entries(after).filter(([, count]) => count > 0)),

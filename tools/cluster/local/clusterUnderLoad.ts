@@ -27,7 +27,7 @@ import {
   type TcpRuntime,
   temporaryDirectory,
   type TemporaryDirectory,
-  type Usage,
+  type ProcessUsage,
   usageOf,
 } from "../../../runtime/index.ts";
 import { planCluster } from "../deploy/planCluster.ts";
@@ -213,7 +213,10 @@ function deployWithDrivers(program: Program, file: ClusterFile): Deployment {
   return deploy({ ...system, clients }, { rewritten: program.rewritten, schema, partitions: file.partitions, open });
 }
 
-function usagesOfIncarnation(before: ProcessStatus | undefined, after: ProcessStatus): [Usage, Usage] | undefined {
+function usagesOfIncarnation(
+  before: ProcessStatus | undefined,
+  after: ProcessStatus,
+): [ProcessUsage, ProcessUsage] | undefined {
   if (before === undefined || before.state === "unreachable" || after.state === "unreachable") return undefined;
   return before.incarnation === after.incarnation ? [before.usage, after.usage] : undefined;
 }

@@ -1,6 +1,6 @@
 /** The commands that `riven` and every bundle have in common. A bundle contains this file, but not the compiler. */
 import {
-  type Access,
+  type ClusterAccess,
   type AccessOptions,
   identityOf,
   type LogicalAddress,
@@ -79,7 +79,11 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
 }
 
 /** @throws Error when the certificate is for none of the listed clients of a role. */
-function permittedClients(role: string, listed: readonly string[], { security }: Access): readonly LogicalAddress[] {
+function permittedClients(
+  role: string,
+  listed: readonly string[],
+  { security }: ClusterAccess,
+): readonly LogicalAddress[] {
   const clients = listed.map((id) => ({ role, id }));
   if (security === "insecure-loopback") return clients;
   const permitted = clients.filter((client) => security.identities.includes(identityOf(client)));

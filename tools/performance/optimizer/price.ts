@@ -6,7 +6,7 @@
  * The work of a handler is its measured time, plus the transport's price for its messages. If a plan splits the
  * handler, the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
  */
-import { describeFragments, type Fragment, type Imbalance } from "../../../plugin/internal.ts";
+import { describeFragments, type HandlerFragment, type Imbalance } from "../../../plugin/internal.ts";
 import {
   type Component,
   findHandler,
@@ -99,7 +99,7 @@ export function scales({ isDivisible, coordinator }: ComponentLoad): boolean {
   return isDivisible && (coordinator?.pauses ?? []).every(({ rounds }) => rounds === 0);
 }
 
-const knownFragments = new WeakMap<readonly Component[], readonly Fragment[]>();
+const knownFragments = new WeakMap<readonly Component[], readonly HandlerFragment[]>();
 
 export function loadsOf(
   role: Role,
@@ -198,12 +198,12 @@ export function loadsOf(
 }
 
 /** Names the message or the forward that runs a fragment. */
-function routeOf(role: Role, { forward, handler }: Fragment): string {
+function routeOf(role: Role, { forward, handler }: HandlerFragment): string {
   return `${role.name}.${forward?.name ?? findHandler(role, handler)?.variant?.message ?? handler}`;
 }
 
 /** Returns the column that is a fragment's whole routing key, if there is one. */
-function columnOf(component: Component, fragment: Fragment): string | undefined {
+function columnOf(component: Component, fragment: HandlerFragment): string | undefined {
   const key = keyOf(component, fragment) ?? [];
   return key.length === 1 && key[0]?.kind !== "applied" ? key.flatMap(columnsOf)[0] : undefined;
 }
@@ -211,7 +211,7 @@ function columnOf(component: Component, fragment: Fragment): string | undefined 
 interface Priced {
   /** The front from which the message comes. */
   readonly via?: string;
-  readonly fragment: Fragment;
+  readonly fragment: HandlerFragment;
   readonly handler: HandlerProfile;
   readonly activations: number;
   readonly microseconds: number;
@@ -222,19 +222,19 @@ interface Priced {
 /** Divides the measured time of a handler among its fragments, of which the first receives the message. */
 function priceFragments(
   handler: HandlerProfile,
-  fragments: readonly Fragment[],
+  fragments: readonly HandlerFragment[],
   calibration: Calibration,
 ): readonly Priced[] {
   const [entry] = fragments;
   if (entry === undefined) return [];
   const received = Object.keys(handler.senders).length > 0 ? handler.activations : 0;
   // The entry gets whatever the analysis attributes to no fragment, such as the effects of opaque code.
-  const shareOf = (fragment: Fragment, has: (one: Fragment) => boolean): number => {
+  const shareOf = (fragment: HandlerFragment, has: (one: HandlerFragment) => boolean): number => {
     const having = fragments.filter(has);
     return having.length === 0 ? Number(fragment === entry) : Number(has(fragment)) / having.length;
   };
   // The replies to a request, its deadline and its continuations are where the request is.
-  const requestsOf = (fragment: Fragment): number =>
+  const requestsOf = (fragment: HandlerFragment): number =>
     total(Object.entries(handler.sends), ([message, traffic]) =>
       traffic.areRequests ? traffic.messages * shareOfSend(fragments, fragment, message) : 0,
     );
@@ -293,8 +293,12 @@ function priceFragments(
 }
 
 /** Returns a fragment's share of the messages of one kind. The first fragment sends those that no other does. */
-function shareOfSend([entry, ...moved]: readonly Fragment[], fragment: Fragment, message: string): number {
-  const shareOf = ({ sends, forward }: Fragment): number => {
+function shareOfSend(
+  [entry, ...moved]: readonly HandlerFragment[],
+  fragment: HandlerFragment,
+  message: string,
+): number {
+  const shareOf = ({ sends, forward }: HandlerFragment): number => {
     if (forward?.yields !== undefined && resumptionOf(message)?.kind === "reply") return 1;
     const answered = forward?.handOff?.replies;
     return sends[message] ?? Number(answered !== undefined && message.endsWith(`.${replyHandler(answered)}`));
@@ -343,7 +347,7 @@ function withFront(
 }
 
 /** Estimates how often a fragment runs, from the effects that it contains. */
-function activationsOf(handler: HandlerProfile, fragment: Fragment, sent: number): number {
+function activationsOf(handler: HandlerProfile, fragment: HandlerFragment, sent: number): number {
   const { forward, isRepeated, sends, writes, reads } = fragment;
   if (forward === undefined) return handler.activations;
   // The later sends of a cut happen in its continuations.
@@ -424,7 +428,7 @@ function inLog(records: number, calibration: Calibration): number {
 
 type RoutingKey = NonNullable<Component["partitioning"]>["keys"][string];
 
-function keyOf({ partitioning }: Component, { forward, handler }: Fragment): RoutingKey | undefined {
+function keyOf({ partitioning }: Component, { forward, handler }: HandlerFragment): RoutingKey | undefined {
   const name = forward?.name ?? handler;
   const key =
     partitioning !== undefined && Object.hasOwn(partitioning.keys, name) ? partitioning.keys[name] : undefined;

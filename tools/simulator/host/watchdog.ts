@@ -9,7 +9,7 @@ import { Script } from "node:vm";
 import { isDeepStrictEqual } from "node:util";
 import { isNativeError } from "node:util/types";
 import { withMutedSinks } from "../../../decorators/sink.ts";
-import { type Guard, resetAmbient, resetEncoder } from "../../../runtime/index.ts";
+import { type Watchdog, resetAmbient, resetEncoder } from "../../../runtime/index.ts";
 import { restoringTraps } from "./hostCalls.ts";
 
 /** The time that one activation may take, in milliseconds. */
@@ -69,14 +69,14 @@ const CALLEE = Symbol.for("riven.watchdog");
 const call = new Script(`globalThis[Symbol.for("riven.watchdog")]()`);
 const realGlobal = new Script("globalThis").runInThisContext() as Record<symbol, unknown>;
 
-let current: Guard | undefined;
+let current: Watchdog | undefined;
 
 /**
  * Returns the guard for a host that is constructed now, if it needs one.
  *
  * @param running Identifies the activation that the host is about to run; undefined while it is constructed.
  */
-export function currentGuard(running: () => Parameters<ActivationMonitor["begin"]> | undefined): Guard | undefined {
+export function currentGuard(running: () => Parameters<ActivationMonitor["begin"]> | undefined): Watchdog | undefined {
   const [timed, observer] = [current, monitor];
   if (observer === undefined) return timed;
   return (run) => {
@@ -162,7 +162,7 @@ function isConclusive({ terminated, isStarved }: Attempt, previous: Attempt | un
   return terminated.length === 0 || (!isStarved && isDeepStrictEqual(terminated, previous?.terminated));
 }
 
-function createGuard(stretch: number, attempt: Attempt): Guard {
+function createGuard(stretch: number, attempt: Attempt): Watchdog {
   let activations = 0;
   return (activation) => {
     // The original is replayed afterwards. It counts as bounded only if it is clearly faster than what was terminated.

@@ -14,7 +14,7 @@ import {
   type LogicalAddress,
   printInOrder,
   printPayload,
-  type SealedColumn,
+  type MergedColumn,
   type Outgoing,
 } from "../../../runtime/index.ts";
 import type { Activation, LogicalMessage } from "../../simulator/index.ts";
@@ -71,7 +71,7 @@ export class SealedMessages {
 }
 
 /** Sorts a sealed column by content, unless the routing table specifies its order. */
-function withoutOrder(payload: unknown, { path, order }: SealedColumn): unknown {
+function withoutOrder(payload: unknown, { path, order }: MergedColumn): unknown {
   if (order !== undefined) return payload;
   return changeAt(payload, path, (column) => {
     if (Array.isArray(column)) return sorted(column, printPayload);

@@ -7,7 +7,7 @@ import type {
   PlannedComponent,
   PredictedPlan,
   Prediction,
-  Refusal,
+  RefusalSummary,
 } from "../../../plugin/internal.ts";
 import type { Recording } from "../run/recording.ts";
 
@@ -33,7 +33,7 @@ export interface Forecast extends Pick<Prediction, "curve" | "best"> {
 }
 
 /** A diagnostic as the page shows it. */
-export interface Reason extends Refusal {
+export interface Reason extends RefusalSummary {
   /** Describes the code at `place`. */
   readonly label: string;
 }

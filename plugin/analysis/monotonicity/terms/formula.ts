@@ -10,12 +10,12 @@ import {
   nameTerm,
   readsState,
   simplify,
-  type Binding,
+  type TermSubstitution,
 } from "./normaliseTerms.ts";
 
 export type Comparison = "<" | "<=" | ">" | ">=" | "===" | "!==";
 
-export type Test =
+export type AtomicFormula =
   /** An entry or element exists, or a cell holds its mark. `observed` is the cell that is read to find out. */
   | { readonly kind: "present"; readonly cell: Cell; readonly observed?: Cell; readonly negated: boolean }
   | {
@@ -34,7 +34,8 @@ export type Test =
   | { readonly kind: "truth"; readonly term: Term; readonly negated: boolean };
 
 export type Formula =
-  { readonly kind: "and" | "or"; readonly of: readonly Formula[] } | { readonly kind: "test"; readonly test: Test };
+  | { readonly kind: "and" | "or"; readonly of: readonly Formula[] }
+  | { readonly kind: "test"; readonly test: AtomicFormula };
 
 /** Interprets tests of a cell's value as tests of whether the cell holds its mark. */
 export interface CellMeaning {
@@ -147,7 +148,7 @@ const choicesIn = memoise((term): number => {
   return Math.max(0, ...term.args.map((arg, i) => choicesIn(arg) + (term.name === "?:" && i === 0 ? 1 : 0)));
 });
 
-function test(one: Test): Formula {
+function test(one: AtomicFormula): Formula {
   return { kind: "test", test: one };
 }
 
@@ -190,7 +191,7 @@ function marked(cell: Cell, means: "present" | "absent", negated: boolean): Form
 }
 
 /** Normalises a comparison: state moves to the left, and existence checks become presence tests. */
-function compare(given: Omit<Extract<Test, { kind: "compare" }>, "kind">, meaning: CellMeaning): Formula {
+function compare(given: Omit<Extract<AtomicFormula, { kind: "compare" }>, "kind">, meaning: CellMeaning): Formula {
   const { left, is, right } = given;
   if (!readsState(left) && readsState(right))
     return compare({ ...given, left: right, is: MIRRORED[is], right: left }, meaning);
@@ -262,7 +263,7 @@ export function termsIn(formula: Formula): readonly Term[] {
 }
 
 /** Returns a canonical string that is equal for equal formulas. See {@link nameTerm}. */
-export function nameFormula(formula: Formula, bindings: readonly Binding[]): string {
+export function nameFormula(formula: Formula, bindings: readonly TermSubstitution[]): string {
   if (formula.kind !== "test") {
     const parts = formula.of.map((part) => nameFormula(part, bindings)).toSorted();
     return parts.length === 1 ? (parts[0] ?? "") : `${formula.kind}(${parts.join(",")})`;

@@ -94,7 +94,7 @@ export const hasAmbiguousVariables = memoise((term): boolean => {
 const MAX_NAME_LENGTH = 4000;
 
 /** A canonical name that replaces every occurrence of a term. */
-export interface Binding {
+export interface TermSubstitution {
   readonly term: Term;
   readonly name: string;
 }
@@ -103,7 +103,7 @@ export interface Binding {
  * Returns a string that is equal for terms that are equal up to their bindings: `m.id` in one handler and `m.ballot.id`
  * in another may both be the key. Loops are numbered by first occurrence. An opaque term has the name of no other.
  */
-export function nameTerm(term: Term, bindings: readonly Binding[]): string {
+export function nameTerm(term: Term, bindings: readonly TermSubstitution[]): string {
   const loops: number[] = [];
   const name = memoise((one): string => {
     const text = spell(one);

@@ -6,7 +6,7 @@ import { TYPED_ARRAYS } from "../../../../decorators/constants.ts";
 import { defaultPrototype, type Heap, type HeapObject } from "../../domain/heap.ts";
 import type { Type } from "../../domain/types.ts";
 import type { Value } from "../../domain/values.ts";
-import type { Code, Instruction, Slot, Temp } from "../../ir/ir.ts";
+import type { IrFunction, Instruction, Slot, Temp } from "../../ir/ir.ts";
 import { definitionOf, instructionsOf, isAssignable, regionsOf, slotsOf, operandsOf } from "../../ir/uses.ts";
 import type { Activation } from "../activation.ts";
 
@@ -32,7 +32,7 @@ const VISITORS: readonly unknown[] = ["every", "filter", "find", "findIndex", "f
  */
 export function exposedParts(
   run: Activation,
-  code: Code,
+  code: IrFunction,
   slot: Slot,
   summarise: Describe,
 ): readonly HeapObject[] | undefined {
@@ -51,14 +51,14 @@ export function exposedParts(
  */
 export function findExposed(
   heap: Heap,
-  start: Code,
+  start: IrFunction,
   variable: Slot,
   objects: readonly HeapObject[],
 ): readonly HeapObject[] {
   const exposed = new Set(objects.filter((one) => !isPlain(one)));
   const seen = new Set<string>();
 
-  function followVariable(code: Code, slot: Slot, object: HeapObject): void {
+  function followVariable(code: IrFunction, slot: Slot, object: HeapObject): void {
     for (const one of instructionsOf(code.region).filter((other) => slotsOf(other).includes(slot))) {
       if (one.op === "closure") followVariable(one.code(), slot, object);
       else if (one.op === "get") follow(code, one.to, object);
@@ -66,7 +66,7 @@ export function findExposed(
     }
   }
 
-  function follow(code: Code, temp: Temp, object: HeapObject): void {
+  function follow(code: IrFunction, temp: Temp, object: HeapObject): void {
     const key = String([heap.idOf(code), temp, object.id]);
     if (seen.has(key)) return;
     seen.add(key);
@@ -86,7 +86,7 @@ export function findExposed(
     }
   }
 
-  function followParts(code: Code, temp: Temp, holder: HeapObject, key: unknown): void {
+  function followParts(code: IrFunction, temp: Temp, holder: HeapObject, key: unknown): void {
     // A computed number may have written under the text of any number.
     const name = typeof key === "string" && String(Number(key)) !== key ? key : undefined;
     if (holder.kind === "bytes" && name === "buffer") exposed.add(holder);
@@ -102,7 +102,7 @@ export function findExposed(
 }
 
 /** Tests for a variable that only a function and those inside it can read. */
-function isOwnedBy({ region }: Code, slot: Slot): boolean {
+function isOwnedBy({ region }: IrFunction, slot: Slot): boolean {
   return slot.global === undefined && instructionsOf(region).some((one) => one.op === "declare" && one.slot === slot);
 }
 

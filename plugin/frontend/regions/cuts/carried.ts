@@ -5,31 +5,32 @@ import type { Span } from "../../../model/span.ts";
 import { callOf, isAssigned, isWrapper } from "../../syntax/references.ts";
 import { nodesIn } from "../../syntax/walk.ts";
 import { isScalar } from "../../types/typeKinds.ts";
-import { encloses, variablesIn, type Local } from "../locals.ts";
+import { encloses, variablesIn, type LocalDeclaration } from "../locals.ts";
 import { readsIn } from "../observations.ts";
 import { formOf, propertyOf } from "../operands.ts";
 import { thisBinder } from "../statements.ts";
 import { usesOf } from "../describeRegions.ts";
 import type { Executions } from "./executions.ts";
-import { statementsOf, type Place } from "./places.ts";
+import { statementsOf, type BlockSuffix } from "./places.ts";
 
-export interface Carried {
+export interface CarriedValues {
   readonly live: readonly { readonly use: LocalUse; readonly nodes: readonly ts.Node[] }[];
   readonly hoisted: readonly { readonly operand: Operand; readonly node: ts.Node }[];
   /** The variables for which no copy would do. */
-  readonly missing: readonly { readonly local: Local; readonly node: ts.Node }[];
+  readonly missing: readonly { readonly local: LocalDeclaration; readonly node: ts.Node }[];
 }
 
-export function findCarried(place: Place, span: Span, executions: Executions): Carried {
+export function findCarried(place: BlockSuffix, span: Span, executions: Executions): CarriedValues {
   const code = statementsOf(place);
   const isInside = (node: ts.Node): boolean => code.some((piece) => encloses(piece, node));
-  const hoist = (root: ts.Node): Carried["hoisted"] => hoistedPath(root as ts.Expression, place, span, executions);
+  const hoist = (root: ts.Node): CarriedValues["hoisted"] =>
+    hoistedPath(root as ts.Expression, place, span, executions);
   const locals = new Set(
     code.flatMap((node) => variablesIn(node, executions.seen.context.checker)).map(({ local }) => local),
   );
   const variables = [...locals]
     .filter(({ declaration }) => !isInside(declaration))
-    .map((local): Carried => {
+    .map((local): CarriedValues => {
       const nodes = local.occurrences.filter(isInside);
       const use = describeVariable(local, place, executions);
       if (use?.isCopyable === true) return { live: [{ use: use.use, nodes }], hoisted: [], missing: [] };
@@ -50,8 +51,8 @@ export function findCarried(place: Place, span: Span, executions: Executions): C
 
 /** Returns undefined for a variable that may get another value while the moved code can still read it. */
 function describeVariable(
-  { symbol, declaration, assignments }: Local,
-  place: Place,
+  { symbol, declaration, assignments }: LocalDeclaration,
+  place: BlockSuffix,
   executions: Executions,
 ): { readonly use: LocalUse; readonly isCopyable: boolean } | undefined {
   const { seen } = executions;
@@ -81,7 +82,12 @@ function describeVariable(
  * Finds the shortest path from `node` whose value the head can take for the moved code: `this.ballot`, `entry.slot`, or
  * an object that a message would copy anyway. The code must read it before it awaits anything.
  */
-function hoistedPath(node: ts.Expression, place: Place, span: Span, executions: Executions): Carried["hoisted"] {
+function hoistedPath(
+  node: ts.Expression,
+  place: BlockSuffix,
+  span: Span,
+  executions: Executions,
+): CarriedValues["hoisted"] {
   const { seen } = executions;
   const { parent } = node;
   const own = executions.eventsIn(node);

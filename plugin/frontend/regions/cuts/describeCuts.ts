@@ -10,9 +10,9 @@ import { isNodeMember } from "../helpers.ts";
 import { encloses, scopeOf } from "../locals.ts";
 import { effectsIn, Observations, readsIn, type RegionContext } from "../observations.ts";
 import { thisBinder } from "../statements.ts";
-import { findCarried, type Carried } from "./carried.ts";
+import { findCarried, type CarriedValues } from "./carried.ts";
 import { Executions } from "./executions.ts";
-import { isWellFormed, placesAround, statementsOf, type Place } from "./places.ts";
+import { isWellFormed, placesAround, statementsOf, type BlockSuffix } from "./places.ts";
 
 /** Lists the cuts by their first send. For each send, those in a caller precede those in its callee. */
 export function describeCuts(trace: Trace, effects: readonly Effect[], context: RegionContext): readonly Cut[] {
@@ -26,7 +26,7 @@ export function describeCuts(trace: Trace, effects: readonly Effect[], context: 
     .map((place) => describeCut(place, executions));
 }
 
-function describeCut(place: Place, executions: Executions): Cut {
+function describeCut(place: BlockSuffix, executions: Executions): Cut {
   const { seen } = executions;
   const { method, block, first, last, outcome } = place;
   const span = seen.span(first, last.end);
@@ -70,7 +70,7 @@ function memberAt(node: ts.Node, seen: Observations): Cut["members"] {
   ];
 }
 
-function findBlocker(place: Place, { missing }: Carried, executions: Executions): CutBlocker | undefined {
+function findBlocker(place: BlockSuffix, { missing }: CarriedValues, executions: Executions): CutBlocker | undefined {
   const { seen } = executions;
   const code = statementsOf(place);
   const isInside = (node: ts.Node): boolean => code.some((piece) => encloses(piece, node));

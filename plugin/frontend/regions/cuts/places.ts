@@ -10,7 +10,7 @@ import { exitsOf, isTail, hasAwait } from "../statements.ts";
 import type { Executions } from "./executions.ts";
 
 /** The statements from `first` to the end of a block of a method. */
-export interface Place {
+export interface BlockSuffix {
   readonly method: ts.MethodDeclaration;
   readonly block: ts.Block;
   readonly first: ts.Statement;
@@ -18,12 +18,12 @@ export interface Place {
   readonly outcome: Cut["outcome"];
 }
 
-export function statementsOf({ block, first, last }: Place): readonly ts.Statement[] {
+export function statementsOf({ block, first, last }: BlockSuffix): readonly ts.Statement[] {
   return block.statements.filter(({ pos }) => first.pos <= pos && pos <= last.pos);
 }
 
 /** @param site A send, or a call that leads to one. */
-export function placesAround(site: ts.Node, executions: Executions): readonly Place[] {
+export function placesAround(site: ts.Node, executions: Executions): readonly BlockSuffix[] {
   const method = ts.findAncestor(site, ts.isMethodDeclaration);
   if (method?.body === undefined || !runsOnNode(method, executions)) return [];
   const outcome = outcomeOf(method, executions);
@@ -48,7 +48,7 @@ function runsOnNode(method: ts.MethodDeclaration, executions: Executions): boole
   );
 }
 
-export function isWellFormed(place: Place): boolean {
+export function isWellFormed(place: BlockSuffix): boolean {
   const { first, last } = place;
   const exits = statementsOf(place).flatMap(exitsOf);
   const endsMethod = isTail(last) || ts.isReturnStatement(last) || ts.isThrowStatement(last);

@@ -3,7 +3,7 @@ import { decoratorOf, optionOf, type RivenDecorator } from "./decoratorOf.ts";
 import type { Literal } from "../literalOf.ts";
 
 /** A class that is decorated with `Role` or `Service` from `riven`. */
-export interface RoleDeclaration {
+export interface DecoratedClass {
   readonly name: string;
   readonly external: boolean;
   readonly isService: boolean;
@@ -16,12 +16,12 @@ export interface RoleDeclaration {
 }
 
 /** Lists the roles of these files in source order, ignoring `Role` decorators from other modules. */
-export function roleDeclarations(sources: readonly SourceFile[]): readonly RoleDeclaration[] {
+export function roleDeclarations(sources: readonly SourceFile[]): readonly DecoratedClass[] {
   return sources.flatMap((source) => source.getClasses()).flatMap((node) => roleDeclaration(node) ?? []);
 }
 
 /** Returns the role that a class declares, if any. */
-export function roleDeclaration(node: ClassDeclaration): RoleDeclaration | undefined {
+export function roleDeclaration(node: ClassDeclaration): DecoratedClass | undefined {
   const decorator = decoratorOf(node, "Role") ?? decoratorOf(node, "Service");
   if (decorator === undefined) return undefined;
   const deadline = optionOf(decorator, "deadline");

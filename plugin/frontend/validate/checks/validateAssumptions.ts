@@ -2,13 +2,13 @@ import { SyntaxKind, type ClassDeclaration, type Node, type MethodDeclaration } 
 import { suggestName } from "../../../diagnostics/nearestName.ts";
 import { readColumns } from "../../read/readColumns.ts";
 import { rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
-import type { Check, Validator } from "../check.ts";
+import type { Check, LanguageCheck } from "../check.ts";
 import { readDependency } from "../../read/readDependency.ts";
 
 const SENDER = "from.id";
 
 /** Checks the target and the columns of `@Determines` (RVN120). */
-export const validateAssumptions: Validator = (check) => {
+export const validateAssumptions: LanguageCheck = (check) => {
   for (const { role, classes, messages } of check.roles) {
     for (const method of classes.flatMap((owner) => owner.getMethods())) {
       for (const decorator of rivenDecorators(method)) checkAssumption(decorator, method, role.node, messages, check);

@@ -13,7 +13,7 @@ import { RIVEN, rivenName } from "../../syntax/riven/rivenName.ts";
 import { holdsPort, isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
-import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
+import { checkEach, handlersOf, type Check, type LanguageCheck } from "../check.ts";
 import { findPureCode } from "../liveCode.ts";
 import { restrictionOn } from "../outsideWorld.ts";
 import { reachesOnlySinks } from "../sinkCalls.ts";
@@ -23,7 +23,7 @@ import { membersOf } from "../../types/typeKinds.ts";
  * Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172),
  * and tests for the class of another role's error (RVN174).
  */
-export const validateAsync: Validator = (check) => {
+export const validateAsync: LanguageCheck = (check) => {
   checkEach(check, "waits for a send", (node, context) => {
     if (Node.isCallExpression(node)) checkAwaitedSend(node, context);
   });

@@ -2,11 +2,11 @@ import { Node, type MethodDeclaration } from "ts-morph";
 import type { Literal } from "../../syntax/literalOf.ts";
 import { optionOf, rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
 import { isRef } from "../../syntax/riven/rivenTypes.ts";
-import type { Check, Validator } from "../check.ts";
+import type { Check, LanguageCheck } from "../check.ts";
 import { isMessage, TRIGGERS, type RoleCode } from "../roleCode.ts";
 
 /** Checks the arguments and combinations of Riven's decorators (RVN120). */
-export const validateDecorators: Validator = (check) => {
+export const validateDecorators: LanguageCheck = (check) => {
   for (const code of check.roles) {
     checkArguments(code.role.decorator, check);
     for (const member of code.classes.flatMap((node) => node.getMembers())) {

@@ -4,11 +4,11 @@ import { symbolOf } from "../../syntax/declarationOf.ts";
 import { removeModifier } from "../../syntax/source/modifierEdits.ts";
 import { isOnlyRef, isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
-import { roleDeclaration, type RoleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
+import { roleDeclaration, type DecoratedClass } from "../../syntax/riven/roleDeclarations.ts";
 import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
 import { evaluatedIn } from "../../syntax/walk.ts";
 import { membersOf } from "../../types/typeKinds.ts";
-import type { Check, Validator } from "../check.ts";
+import type { Check, LanguageCheck } from "../check.ts";
 import { isObjectType, parameterNames } from "../../types/parameterNames.ts";
 import { checkNamedParameters, ONE_PAYLOAD_NOTE } from "../namedParameters.ts";
 import { isMessage } from "../roleCode.ts";
@@ -26,7 +26,7 @@ const INVALID_SENDER = {
 };
 
 /** Checks the signatures of handlers (RVN112). */
-export const validateHandlers: Validator = (check) => {
+export const validateHandlers: LanguageCheck = (check) => {
   for (const { role, messages, entries } of check.roles) {
     const own = role.external ? [] : entries;
     for (const { method, trigger } of own) {
@@ -56,7 +56,7 @@ function checkModifiers(method: MethodDeclaration, decorator: string, { report, 
   }
 }
 
-function checkHandler(method: MethodDeclaration, role: RoleDeclaration, check: Check): void {
+function checkHandler(method: MethodDeclaration, role: DecoratedClass, check: Check): void {
   const { report } = check;
   const name = method.getName();
   checkHandlerName(method, role.name, check);

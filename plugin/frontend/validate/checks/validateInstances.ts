@@ -7,14 +7,14 @@ import { durableObjects } from "../../read/durableObjects.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
-import type { Check, Validator } from "../check.ts";
+import type { Check, LanguageCheck } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 
 /**
  * Checks the instances and closures that a role's state really holds, whatever its types say (RVN120, RVN180 to
  * RVN182, RVN184, RVN187).
  */
-export const validateInstances: Validator = (check) => {
+export const validateInstances: LanguageCheck = (check) => {
   for (const code of check.roles) {
     const analysed = check.analysis.role(code.role.node);
     if (analysed === undefined) continue;

@@ -3,11 +3,11 @@ import type { Lattice } from "../../../model/protocol.ts";
 import { withoutAssertions } from "../../syntax/literalOf.ts";
 import { insertBefore } from "../../syntax/source/modifierEdits.ts";
 import { latticeOf } from "../../syntax/riven/rivenTypes.ts";
-import { assignmentTo, checkEach, type Check, type Validator } from "../check.ts";
+import { assignmentTo, checkEach, type Check, type LanguageCheck } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 
 /** Checks that each lattice is created by the initializer of its own readonly field (RVN144). */
-export const validateLattices: Validator = (check) => {
+export const validateLattices: LanguageCheck = (check) => {
   for (const code of check.roles) {
     if (code.role.external) continue;
     for (const owner of code.classes) {

@@ -3,13 +3,13 @@ import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { addModifier, hide } from "../../syntax/source/modifierEdits.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
-import type { Check, Validator } from "../check.ts";
+import type { Check, LanguageCheck } from "../check.ts";
 import { hasTrigger, type RoleCode } from "../roleCode.ts";
 import { isAssigned } from "../../syntax/references.ts";
-import { declaredFields, type FieldDeclaration } from "../../read/readFields.ts";
+import { declaredFields, type FieldNode } from "../../read/readFields.ts";
 
 /** Reports static state, decorated `#` members and public fields (RVN106, RVN109, RVN111). */
-export const validateMembers: Validator = (check) => {
+export const validateMembers: LanguageCheck = (check) => {
   checkStatics(check);
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     for (const node of code.classes) {
@@ -24,7 +24,7 @@ export const validateMembers: Validator = (check) => {
   }
 };
 
-function isPublicAndMutable(field: FieldDeclaration): boolean {
+function isPublicAndMutable(field: FieldNode): boolean {
   if (field.isReadonly() || field.getScope() !== Scope.Public) return false;
   return Node.isParameterDeclaration(field) || !(isHashNamed(field) || hasTrigger(field));
 }
@@ -57,7 +57,7 @@ function staticField(access: Node): PropertyDeclaration | undefined {
   return Node.isPropertyDeclaration(declaration) && declaration.isStatic() ? declaration : undefined;
 }
 
-function reportPublicField(field: FieldDeclaration, node: ClassDeclaration, code: RoleCode, check: Check): void {
+function reportPublicField(field: FieldNode, node: ClassDeclaration, code: RoleCode, check: Check): void {
   const name = field.getName();
   // A helper's accesses are part of a handler, and need the field to be public.
   const isUse = (one: Node): boolean => Node.isPropertyAccessExpression(one) && one.getName() === name;

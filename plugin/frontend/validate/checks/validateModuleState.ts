@@ -1,10 +1,10 @@
 import { Node, type VariableDeclaration } from "ts-morph";
 import { isEvaluated, symbolOf } from "../../syntax/declarationOf.ts";
-import type { Validator } from "../check.ts";
+import type { LanguageCheck } from "../check.ts";
 import { isAtTop } from "../roleCode.ts";
 
 /** Reports mutable module variables that a role uses (RVN108). */
-export const validateModuleState: Validator = ({ find, analysis, report }) => {
+export const validateModuleState: LanguageCheck = ({ find, analysis, report }) => {
   const reported = new Set<Node>();
   for (const node of find("names a variable of a module", (one) => variableOfModule(one) !== undefined)) {
     const variable = variableOfModule(node);

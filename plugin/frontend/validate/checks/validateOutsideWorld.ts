@@ -13,14 +13,14 @@ import { isEvaluated } from "../../syntax/declarationOf.ts";
 import { isNodeEmitter } from "../../syntax/emitters.ts";
 import { externalName, printExternal } from "../../syntax/externalName.ts";
 import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
-import { checkEach, type Check, type Validator } from "../check.ts";
+import { checkEach, type Check, type LanguageCheck } from "../check.ts";
 import { findPureCode } from "../liveCode.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { restrictionOn } from "../outsideWorld.ts";
 import { moduleDeclaration, isAtTop } from "../roleCode.ts";
 
 /** Reports clocks, randomness, I/O, locale dependence and dynamic code (RVN102 to RVN105, RVN128). */
-export const validateOutsideWorld: Validator = (check) => {
+export const validateOutsideWorld: LanguageCheck = (check) => {
   let isInPure: ((span: Span) => boolean) | undefined;
   const reportedSettings = new Set<Node>();
   // Senders may evaluate a `pure` function, in their own time zones, and the analysis may not see all of its code.

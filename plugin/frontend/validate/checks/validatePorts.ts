@@ -2,10 +2,10 @@ import { Node, type CallExpression, type PropertyAccessExpression } from "ts-mor
 import { findMethodProblem, portDeclarations, portName, type PortDeclaration } from "../../read/readPorts.ts";
 import { rivenCall } from "../../syntax/riven/rivenName.ts";
 import { holdsPort } from "../../syntax/riven/rivenTypes.ts";
-import { checkEach, type Check, type Validator } from "../check.ts";
+import { checkEach, type Check, type LanguageCheck } from "../check.ts";
 
 /** Reports the ports from which no role can be derived, and the uses of members that cannot be requests (RVN194). */
-export const validatePorts: Validator = (check) => {
+export const validatePorts: LanguageCheck = (check) => {
   const calls = check.find("declares a port", (node) => rivenCall(node) === "port").filter(Node.isCallExpression);
   if (calls.length === 0) return;
   const ports = portDeclarations(check.open);

@@ -5,7 +5,7 @@ import { isBinding, rivenCall } from "../../syntax/riven/rivenName.ts";
 import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { spanOf, spanAfter } from "../../syntax/source/spanOf.ts";
-import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
+import { checkEach, handlersOf, type Check, type LanguageCheck } from "../check.ts";
 
 const EQUALITIES: ReadonlySet<SyntaxKind> = new Set([
   SyntaxKind.EqualsEqualsEqualsToken,
@@ -18,7 +18,7 @@ const EQUALITIES: ReadonlySet<SyntaxKind> = new Set([
 const SEARCHES: ReadonlySet<string> = new Set(["includes", "indexOf", "lastIndexOf"]);
 
 /** Reports comparisons of `Ref`s (RVN125). Two `Ref`s to one node need not be the same object. */
-export const validateReferences: Validator = (check) => {
+export const validateReferences: LanguageCheck = (check) => {
   checkEach(check, "compares references", checkNode);
 };
 
@@ -26,7 +26,7 @@ export const validateReferences: Validator = (check) => {
  * Reports peers and senders that are no roles of the protocol (RVN191). Every `Ref` begins as one of those, whatever
  * type it gets later.
  */
-export const validatePeers: Validator = ({ find, roles, report }) => {
+export const validatePeers: LanguageCheck = ({ find, roles, report }) => {
   const known = new Set(roles.map(({ role }) => role.node.compilerNode));
   const check = (target: ClassDeclaration | undefined, place: Node): void => {
     if (target === undefined || known.has(target.compilerNode)) return;
@@ -52,7 +52,7 @@ export const validatePeers: Validator = ({ find, roles, report }) => {
 };
 
 /** Reports the calls of `self()` and its kin that a handler reaches (RVN189). The analysis gives up at each of them. */
-export const validateBindings: Validator = (check) => {
+export const validateBindings: LanguageCheck = (check) => {
   const reached = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque);
   if (reached.length === 0) return;
   for (const call of check.find("calls a binding", isBinding)) {

@@ -1,13 +1,13 @@
 import { Node, SyntaxKind, type ClassDeclaration } from "ts-morph";
 import { addModifier, insertBefore } from "../../syntax/source/modifierEdits.ts";
-import type { Check, Validator } from "../check.ts";
+import type { Check, LanguageCheck } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
 const EXTERNAL_NOTE = "an external role only lists the messages that it receives; the application implements it.";
 
 /** Checks the class declaration of each role (RVN130, RVN131, RVN133, RVN138). */
-export const validateRoles: Validator = (check) => {
+export const validateRoles: LanguageCheck = (check) => {
   const first = new Map<string, ClassDeclaration>();
   for (const code of check.roles) {
     checkName(code, first, check);

@@ -4,10 +4,10 @@ import { modulesLoaded } from "../../project/modulesReached.ts";
 import { findImport } from "../../project/scanModule.ts";
 import { rivenCall } from "../../syntax/riven/rivenName.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
-import type { Check, Validator } from "../check.ts";
+import type { Check, LanguageCheck } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 
-export const validateServices: Validator = (check) => {
+export const validateServices: LanguageCheck = (check) => {
   const services = check.roles.filter(({ role }) => role.isService);
   const [first] = services;
   if (first === undefined) return;

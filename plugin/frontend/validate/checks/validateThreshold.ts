@@ -4,13 +4,13 @@ import { contains } from "../../../model/span.ts";
 import { cellsRead, type Cell, type Term } from "../../../model/term.ts";
 import { termSignature } from "../../../model/printTerm.ts";
 import { quoteText } from "../../syntax/source/quoteNode.ts";
-import { handlersOf, type Check, type Validator } from "../check.ts";
+import { handlersOf, type Check, type LanguageCheck } from "../check.ts";
 
 /**
  * Reports `voters.add(from.id)` followed by `if (voters.size === n) decide()` when nothing records the decision
  * (RVN132). A duplicate of the last message leaves the size unchanged and repeats the decision.
  */
-export const validateThreshold: Validator = (check) => {
+export const validateThreshold: LanguageCheck = (check) => {
   for (const handler of handlersOf(check, check.roles)) {
     for (const effect of handler.effects) if (effect.kind === "send") checkSend(effect, handler, check);
   }

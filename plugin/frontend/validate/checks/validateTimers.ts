@@ -2,13 +2,13 @@ import type { MethodDeclaration, PropertyDeclaration } from "ts-morph";
 import { timerNames } from "../../read/readFields.ts";
 import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
 import { isBinding, rivenCall } from "../../syntax/riven/rivenName.ts";
-import { handlersOf, type Check, type Validator } from "../check.ts";
-import type { Entry, RoleCode } from "../roleCode.ts";
+import { handlersOf, type Check, type LanguageCheck } from "../check.ts";
+import type { EntryMethod, RoleCode } from "../roleCode.ts";
 
 const KEY_NOTE = "a timer passes its handler only the key with which it was set.";
 
 /** Checks one-shot timers and `@Durable()` (RVN140, RVN120). */
-export const validateTimers: Validator = (check) => {
+export const validateTimers: LanguageCheck = (check) => {
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     const fields = code.classes.flatMap((node) => node.getProperties().filter((field) => !field.isStatic()));
     const timers = fields.filter((field) => rivenCall(field.getInitializer()) === "timers");
@@ -24,7 +24,7 @@ export const validateTimers: Validator = (check) => {
 
 function checkNames(
   timers: readonly PropertyDeclaration[],
-  handlers: readonly Entry[],
+  handlers: readonly EntryMethod[],
   { role }: RoleCode,
   { report }: Check,
 ): void {
@@ -49,7 +49,7 @@ function checkNames(
       owners.set(name, field);
     }
   }
-  const handled = new Map<string, Entry>();
+  const handled = new Map<string, EntryMethod>();
   for (const entry of handlers) {
     const [name] = entry.trigger.arguments;
     if (typeof name !== "string") continue; // reported as RVN100 or RVN120

@@ -5,7 +5,7 @@ import { isAsk } from "../../syntax/riven/asks.ts";
 import { refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { typeErrorsIn } from "../../incremental/cachedErrors.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
-import type { Validator } from "../check.ts";
+import type { LanguageCheck } from "../check.ts";
 import { hasTrigger } from "../roleCode.ts";
 import { describeTypeError } from "../../reporter.ts";
 
@@ -13,7 +13,7 @@ import { describeTypeError } from "../../reporter.ts";
 const SHOWN = 5;
 
 /** Reports TypeScript's errors in the protocol's sources (RVN100). */
-export const validateTypes: Validator = ({ open, report }) => {
+export const validateTypes: LanguageCheck = ({ open, report }) => {
   const { program } = open;
   const errors = open.sources.flatMap((source) => {
     const file = source.compilerNode;

@@ -17,7 +17,7 @@ import { externalName } from "../../syntax/externalName.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { parameterNames, parametersOf } from "../../types/parameterNames.ts";
-import { checkEach, type Check, type Validator } from "../check.ts";
+import { checkEach, type Check, type LanguageCheck } from "../check.ts";
 import { findLiveCode } from "../liveCode.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
 import { classesIn, comesFromSink, isBehaviour, notHoldable, notPlain, type NotPlain } from "../../syntax/plainData.ts";
@@ -35,7 +35,7 @@ import { declaredFields } from "../../read/readFields.ts";
  * Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144, RVN175),
  * and the arguments of sinks (RVN193).
  */
-export const validateValues: Validator = (check) => {
+export const validateValues: LanguageCheck = (check) => {
   const tested = testedClasses(check);
   for (const code of check.roles) {
     checkPayloadTypes(code, tested, check);

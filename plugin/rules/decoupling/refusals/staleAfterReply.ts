@@ -2,7 +2,7 @@
  * Explains a stale read: a message that an activation caused reaches the downstream component before its forward does.
  */
 import { accessesBy } from "../../../analysis/footprints/inferFootprints.ts";
-import type { Hop } from "../../../analysis/footprints/inferMessageFlow.ts";
+import type { MessageHop } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { list } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -15,7 +15,7 @@ export function refuseStaleAfterReply(
   step: DecouplingStep,
   split: Split,
   from: OtherComponent,
-  path: readonly Hop[],
+  path: readonly MessageHop[],
 ): Diagnostic {
   const { role, component } = step;
   const [first] = path;
@@ -55,11 +55,11 @@ export function refuseStaleAfterReply(
   );
 }
 
-function senderOf(sender: Hop["from"]): string {
+function senderOf(sender: MessageHop["from"]): string {
   return sender.kind === "external" ? sender.role : sender.handler;
 }
 
-function describeHop({ from, to }: Hop): string {
+function describeHop({ from, to }: MessageHop): string {
   const origin = from.kind === "external" ? `\`${from.role}\`` : `\`${from.role}.${from.handler}\``;
   if (from.kind === "reply") return `${origin} replies to \`${to.role}\``;
   return `${origin} ${from.kind === "external" ? "may send" : "sends"} \`${to.handler}\` to \`${to.role}\``;

@@ -9,11 +9,11 @@ import { findHandler } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { relatedAt, typeSoleParameter, verbOf } from "../../wording.ts";
-import { quoteKey, type Refusal } from "./refusal.ts";
+import { quoteKey, type PartitioningRefusal } from "./refusal.ts";
 
 type ColumnBlocker = Extract<KeyBlocker, { kind: "column" }>;
 
-export function explainColumn(step: PartitioningStep, blocker: ColumnBlocker): Refusal {
+export function explainColumn(step: PartitioningStep, blocker: ColumnBlocker): PartitioningRefusal {
   const { key: route, reason, handler: name } = blocker;
   const handler = findHandler(step.role, name);
   const span = handler?.payload?.span ?? handler?.nameSpan ?? step.role.nameSpan;
@@ -64,7 +64,7 @@ function explainUncomputable(
   { handler, key: route, access }: ColumnBlocker,
   reason: Extract<RoutingProblem, { readonly kind: "unexported" | "throws" | "not-computable" }>,
   message: Span,
-): Refusal {
+): PartitioningRefusal {
   const key = quoteKey(route);
   const common = {
     code: "RVN320",
@@ -104,7 +104,7 @@ function explainUncomputable(
 
 const MAX_LISTED = 20;
 
-function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlocker, span: Span): Refusal {
+function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlocker, span: Span): PartitioningRefusal {
   const { handler: name, key: route, access } = blocker;
   const handler = findHandler(role, name);
   const key = quoteKey(route);
@@ -146,7 +146,7 @@ function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlo
 function explainForwarded(
   { component, fragments, original }: PartitioningStep,
   { handler: fragment, access }: ColumnBlocker,
-): Refusal {
+): PartitioningRefusal {
   const name = fragments.find((one) => one.name === fragment)?.handler ?? fragment;
   const handler = findHandler(original, name);
   return {

@@ -6,16 +6,19 @@ import { findColumn, findHandler, writesTo, type Handler } from "../../../model/
 import { cellsRead, subterms, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { columnsBehind, relatedAt, verbOf } from "../../wording.ts";
-import type { Blocker } from "../chooseKeys.ts";
-import { isQuotable, quoteKey, requestsTuple, type Refusal } from "./refusal.ts";
+import type { RoutingBlocker } from "../chooseKeys.ts";
+import { isQuotable, quoteKey, requestsTuple, type PartitioningRefusal } from "./refusal.ts";
 import { withSharing } from "./sharedValues.ts";
 
-type ComputedKey = Extract<Blocker, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
+type ComputedKey = Extract<RoutingBlocker, { kind: "derived" | "from-state" | "per-element" | "constant" | "unknown" }>;
 
 const READ_KEY_FIRST =
   "an isolated entry may change what it has received, so read the key into a constant at the start of the handler.";
 
-export function explainComputed(step: PartitioningStep, { kind, access, key, route: tried }: ComputedKey): Refusal {
+export function explainComputed(
+  step: PartitioningStep,
+  { kind, access, key, route: tried }: ComputedKey,
+): PartitioningRefusal {
   const { role, by } = step;
   // The search tries the sender if no column can be a key, which would only puzzle an author who has not named it.
   const route = by === undefined && tried?.kind === "sender" ? undefined : tried;

@@ -10,7 +10,7 @@ import { findHandler, findStateField, type Role } from "../../../model/protocol.
 import { contains } from "../../../model/span.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { describeSender } from "./columnRefusals.ts";
-import { isQuotable, quoteKey, type Refusal } from "./refusal.ts";
+import { isQuotable, quoteKey, type PartitioningRefusal } from "./refusal.ts";
 import { AMBIGUITIES, relatedAt } from "../../wording.ts";
 
 type Blocker<Kind> = Extract<KeyBlocker, { readonly kind: Kind }>;
@@ -18,7 +18,7 @@ type Blocker<Kind> = Extract<KeyBlocker, { readonly kind: Kind }>;
 export function explainComposite(
   { role }: PartitioningStep,
   { access, key, route, reason }: Blocker<"composite">,
-): Refusal {
+): PartitioningRefusal {
   const { field } = access.cell;
   const { collision, help } = AMBIGUITIES[reason];
   const nested = `use nested maps with ${quoteKey(route)} as the outer key`;
@@ -49,7 +49,7 @@ export function explainComposite(
   };
 }
 
-export function explainOtherFunction({ access, key, route, other }: Blocker<"other-function">): Refusal {
+export function explainOtherFunction({ access, key, route, other }: Blocker<"other-function">): PartitioningRefusal {
   const { field } = access.cell;
   // This access has the requested key, so the other one is at fault.
   if (other !== undefined && quoteKey(key) === quoteKey(route)) {
@@ -81,7 +81,10 @@ export function explainOtherFunction({ access, key, route, other }: Blocker<"oth
 /**
  * Explains a routing key that is a function of the entry's key alone, and still does not give each entry one partition.
  */
-export function explainFunctionOfKey(role: Role, { access, key, route, other }: Blocker<"other-key">): Refusal {
+export function explainFunctionOfKey(
+  role: Role,
+  { access, key, route, other }: Blocker<"other-key">,
+): PartitioningRefusal {
   const { field } = access.cell;
   const [actual, routed] = [quoteKey(key), quoteKey(route)];
   const mayTellZeros = !isZeroSafe(findHandler(role, access.handler), key, route, key);
@@ -103,7 +106,7 @@ export function explainFunctionOfKey(role: Role, { access, key, route, other }: 
   };
 }
 
-export function explainTwoForms({ access, route, other }: Blocker<"two-forms">): Refusal {
+export function explainTwoForms({ access, route, other }: Blocker<"two-forms">): PartitioningRefusal {
   const { field } = access.cell;
   return {
     code: "RVN304",
@@ -119,7 +122,7 @@ export function explainTwoForms({ access, route, other }: Blocker<"two-forms">):
   };
 }
 
-export function explainUnreliable(step: PartitioningStep, blocker: Blocker<"unreliable">): Refusal {
+export function explainUnreliable(step: PartitioningStep, blocker: Blocker<"unreliable">): PartitioningRefusal {
   const { access, key, route, equation } = blocker;
   if (equation.why.kind === "circular") return explainCircular(step, blocker, equation.why);
   const { by } = equation.why;
@@ -146,7 +149,7 @@ function explainCircular(
   { component, role }: PartitioningStep,
   { access, key, route }: Blocker<"unreliable">,
   { from, to, path }: Extract<UnreliableEquation["why"], { kind: "circular" }>,
-): Refusal {
+): PartitioningRefusal {
   const [first] = path;
   const handlers = list(
     path.map(({ to: target }) => `\`${target.role}.${target.handler}\``),
@@ -173,7 +176,7 @@ function explainCircular(
   };
 }
 
-export function explainUnknownOwner({ access, route }: Blocker<"owner-unknown">): Refusal {
+export function explainUnknownOwner({ access, route }: Blocker<"owner-unknown">): PartitioningRefusal {
   const { field } = access.cell;
   const key = quoteKey(route);
   return {

@@ -26,7 +26,7 @@ import { contains, isSameSpan, type Span } from "../../../model/span.ts";
 import { cellsRead, sameTerm, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, typeSoleParameter, verbOf } from "../../wording.ts";
-import type { Blocker } from "../chooseKeys.ts";
+import type { RoutingBlocker } from "../chooseKeys.ts";
 import { explainColumn } from "./columnRefusals.ts";
 import { explainComputed } from "./computedKeyRefusals.ts";
 import {
@@ -39,10 +39,10 @@ import {
   otherUse,
 } from "./functionRefusals.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
-import { quoteKey, refuse, type Refusal } from "./refusal.ts";
+import { quoteKey, refuse, type PartitioningRefusal } from "./refusal.ts";
 import { withSharing } from "./sharedValues.ts";
 
-export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic {
+export function refuseKey(step: PartitioningStep, blocker: RoutingBlocker): Diagnostic {
   const access = "access" in blocker ? blocker.access : undefined;
   if (access?.isDrawn === true) return refuse(step, explainInitialInput(access));
   const alias = access && aliasBehind(step.role, access);
@@ -53,10 +53,14 @@ export function refuseKey(step: PartitioningStep, blocker: Blocker): Diagnostic 
 }
 
 /** The blockers for which the code that yields the key must change, and not the access. */
-const LOST_KEYS: ReadonlySet<Blocker["kind"]> = new Set(["derived", "from-state", "unknown", "other-function"]);
+const LOST_KEYS: ReadonlySet<RoutingBlocker["kind"]> = new Set(["derived", "from-state", "unknown", "other-function"]);
 
 /** Shows how the key of a refused access has reached it, and marks the place where the key of the message is lost. */
-function withPathOfKey({ role }: PartitioningStep, blocker: Blocker, refusal: Refusal): Refusal {
+function withPathOfKey(
+  { role }: PartitioningStep,
+  blocker: RoutingBlocker,
+  refusal: PartitioningRefusal,
+): PartitioningRefusal {
   if (!("access" in blocker && "key" in blocker) || blocker.kind === "column") return refusal;
   const { access, key } = blocker;
   const body = findHandler(role, access.handler)?.body;
@@ -81,7 +85,7 @@ function aliasBehind(role: Role, access: StateAccess): StateAccess | undefined {
   return writes.every(({ isAliased }) => isAliased === true) ? writes[0] : undefined;
 }
 
-export function explainInitialInput({ handler, span }: StateAccess): Refusal {
+export function explainInitialInput({ handler, span }: StateAccess): PartitioningRefusal {
   return {
     code: "RVN301",
     summary: `\`${handler}\` uses an input of the constructor`,
@@ -100,7 +104,7 @@ export function refuseOpaquePartitioning(
   // Every handler's footprint repeats the opaque constructs of its role, so the handler may not be at fault.
   const isOfRole = step.role.opaque.some((own) => isSameReason(own.why, opaque.why) && isSameSpan(own.span, span));
   const user = isOfRole ? "a handler" : `\`${handler}\``;
-  const refusal: Refusal = {
+  const refusal: PartitioningRefusal = {
     code: "RVN315",
     summary: `\`${isOfRole ? step.role.name : handler}\` contains code that Riven cannot analyse`,
     ...place,
@@ -114,7 +118,7 @@ export function refuseOpaquePartitioning(
 
 /** Refuses a component in which no message has a routing key. */
 export function refuseMissingKey(step: PartitioningStep): Diagnostic {
-  const refusal: Refusal = {
+  const refusal: PartitioningRefusal = {
     code: "RVN305",
     summary: "no message has a column to route by",
     span: step.request ?? step.role.nameSpan,
@@ -127,7 +131,7 @@ export function refuseMissingKey(step: PartitioningStep): Diagnostic {
   return refuse(step, refusal, []);
 }
 
-function explain(step: PartitioningStep, blocker: Blocker): Refusal {
+function explain(step: PartitioningStep, blocker: RoutingBlocker): PartitioningRefusal {
   switch (blocker.kind) {
     case "out-of-scope":
       return explainOutOfScope(blocker);
@@ -173,7 +177,10 @@ function explain(step: PartitioningStep, blocker: Blocker): Refusal {
   }
 }
 
-function explainOutOfScope({ forward, key: route }: Extract<Blocker, { kind: "out-of-scope" }>): Refusal {
+function explainOutOfScope({
+  forward,
+  key: route,
+}: Extract<RoutingBlocker, { kind: "out-of-scope" }>): PartitioningRefusal {
   const key = quoteKey(route);
   return {
     code: "RVN305",
@@ -188,7 +195,7 @@ function explainOutOfScope({ forward, key: route }: Extract<Blocker, { kind: "ou
   };
 }
 
-function explainFragments({ handler, key, send }: Extract<Blocker, { kind: "fragments" }>): Refusal {
+function explainFragments({ handler, key, send }: Extract<RoutingBlocker, { kind: "fragments" }>): PartitioningRefusal {
   return {
     code: "RVN320",
     summary: `senders of \`${handler}\` may see only a part of its key`,
@@ -202,7 +209,7 @@ function explainFragments({ handler, key, send }: Extract<Blocker, { kind: "frag
 }
 
 /** Returns undefined unless the access is to a one-shot timer. */
-function explainUnkeyedTimer({ role }: PartitioningStep, access: StateAccess): Refusal | undefined {
+function explainUnkeyedTimer({ role }: PartitioningStep, access: StateAccess): PartitioningRefusal | undefined {
   const name = findTimer(role, access.cell.field)?.timer;
   if (name === undefined) return undefined;
   const fires = findHandler(role, access.handler)?.trigger.kind === "after";
@@ -221,7 +228,7 @@ function explainUnkeyedTimer({ role }: PartitioningStep, access: StateAccess): R
 /**
  * Returns undefined unless an access has a key of the message, in a field that is no collection with primitive keys.
  */
-function explainShapeless({ role }: PartitioningStep, { cell, span }: StateAccess): Refusal | undefined {
+function explainShapeless({ role }: PartitioningStep, { cell, span }: StateAccess): PartitioningRefusal | undefined {
   const {
     field,
     keys: [key],
@@ -255,7 +262,7 @@ function explainShapeless({ role }: PartitioningStep, { cell, span }: StateAcces
   };
 }
 
-function explainDrawn({ access, reason }: DrawBlocker): Refusal {
+function explainDrawn({ access, reason }: DrawBlocker): PartitioningRefusal {
   const { field } = access.cell;
   const { label, help } = {
     weak: {
@@ -287,13 +294,18 @@ function explainDrawn({ access, reason }: DrawBlocker): Refusal {
   };
 }
 
-function explainKeyless(step: PartitioningStep, access: StateAccess): Refusal {
-  const explainAt = (blamed: StateAccess, reader: string): Refusal => explainSharedField(step, blamed, reader);
+function explainKeyless(step: PartitioningStep, access: StateAccess): PartitioningRefusal {
+  const explainAt = (blamed: StateAccess, reader: string): PartitioningRefusal =>
+    explainSharedField(step, blamed, reader);
   // An access to an entry lacks a key only because its message has no column to route by.
   return access.cell.keys.some(isKeyTerm) ? explainAt(access, access.handler) : withSharing(step, access, explainAt);
 }
 
-export function explainSharedField({ role }: PartitioningStep, access: StateAccess, reader: string): Refusal {
+export function explainSharedField(
+  { role }: PartitioningStep,
+  access: StateAccess,
+  reader: string,
+): PartitioningRefusal {
   const { field } = access.cell;
   const kind = shapeOf(role, field)?.kind;
   const counts = (key: Term): boolean => {
@@ -347,7 +359,7 @@ export function isDueToAlias(role: Role, access: StateAccess): boolean {
 }
 
 /** Explains an access that counts against a whole field, because its object may have a second path. */
-export function explainAlias(role: Role, access: StateAccess): Refusal {
+export function explainAlias(role: Role, access: StateAccess): PartitioningRefusal {
   const { field } = access.cell;
   const construct = aliasAt(role, access) ?? { why: ALIASED, span: access.span };
   const { fix, ...place } = explainOpaque(
@@ -365,7 +377,10 @@ export function explainAlias(role: Role, access: StateAccess): Refusal {
   };
 }
 
-function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blocker, { kind: "whole" }>): Refusal {
+function explainWhole(
+  { role }: PartitioningStep,
+  { access, keyed }: Extract<RoutingBlocker, { kind: "whole" }>,
+): PartitioningRefusal {
   const { field } = access.cell;
   if (isPresenceTest(role, access))
     return {
@@ -439,8 +454,8 @@ function isPresenceTest(role: Role, { cell, handler, span, write }: StateAccess)
 
 function explainTwoKeys(
   { role }: PartitioningStep,
-  { access, key, other }: Extract<Blocker, { kind: "two-keys" }>,
-): Refusal {
+  { access, key, other }: Extract<RoutingBlocker, { kind: "two-keys" }>,
+): PartitioningRefusal {
   // If one helper makes both accesses, then its calls differ.
   const body = isSameSpan(access.span, other.span) ? findHandler(role, access.handler)?.body : undefined;
   const placeOf = ({ cell, span }: StateAccess): Span => (body && statementAccessing(body, cell)) ?? span;
@@ -459,8 +474,8 @@ function explainTwoKeys(
 
 function explainOtherKey(
   { role, handlers }: PartitioningStep,
-  blocker: Extract<Blocker, { kind: "other-key" }>,
-): Refusal {
+  blocker: Extract<RoutingBlocker, { kind: "other-key" }>,
+): PartitioningRefusal {
   const { access, key, route, other } = blocker;
   const { field } = access.cell;
   const [actual, routed] = [quoteKey(key), quoteKey(route)];
@@ -489,7 +504,7 @@ function explainOtherKey(
 }
 
 /** Only a collection that is a field of its own can be swept, counted or listed on all partitions. */
-function explainNested({ role }: PartitioningStep, access: StateAccess): Refusal | undefined {
+function explainNested({ role }: PartitioningStep, access: StateAccess): PartitioningRefusal | undefined {
   const { field, keys } = access.cell;
   const path = keys.flatMap((key) => writtenKey(key) ?? []);
   const kind = shapeOf(role, field)?.kind === "record" ? shapeAt(role, access.cell)?.kind : undefined;
@@ -510,7 +525,10 @@ function explainNested({ role }: PartitioningStep, access: StateAccess): Refusal
 }
 
 /** A sole parameter of an unknown type counts as the payload, although the author may mean it as the key. */
-function explainWholePayload({ role }: PartitioningStep, { cell, handler, span }: StateAccess): Refusal | undefined {
+function explainWholePayload(
+  { role }: PartitioningStep,
+  { cell, handler, span }: StateAccess,
+): PartitioningRefusal | undefined {
   const { payload } = findHandler(role, handler) ?? {};
   const isWhole = (term: Term): boolean => term.kind === "payload" && term.path.length === 0;
   if (payload?.columns.length !== 0 || !cell.keys.flatMap((key) => termsWithin(key)).some(isWhole)) return undefined;
@@ -535,7 +553,7 @@ function explainWholePayload({ role }: PartitioningStep, { cell, handler, span }
   };
 }
 
-function explainMessageless({ access, other }: Extract<Blocker, { kind: "timer" }>): Refusal {
+function explainMessageless({ access, other }: Extract<RoutingBlocker, { kind: "timer" }>): PartitioningRefusal {
   const { field } = access.cell;
   return {
     code: "RVN334",

@@ -16,11 +16,11 @@ import { orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import type { Arrangement } from "../arrangeLoans.ts";
 import { explainAlias, isDueToAlias } from "./keyRefusals.ts";
-import { refuse, type Refusal } from "./refusal.ts";
+import { refuse, type PartitioningRefusal } from "./refusal.ts";
 import { describeSortBlocker } from "./replicationRefusals.ts";
 import { withVolatileWrite } from "./sharedValues.ts";
 
-type Blocker = Pick<Refusal, "span" | "label" | "help" | "path"> & {
+type Blocker = Pick<PartitioningRefusal, "span" | "label" | "help" | "path"> & {
   readonly because: string;
   /** The field whose declaration is marked. */
   readonly volatile?: string;
@@ -59,7 +59,7 @@ export function refuseHiddenClasses(step: PartitioningStep, { borrowers }: Arran
 
 function refuseLoan(step: PartitioningStep, { name }: Handler, blocker: Blocker): Diagnostic {
   const summary = `\`${name}\` cannot borrow the state that it needs`;
-  const refusal: Refusal = { ...blocker, code: "RVN360", summary, scenario: [blocker.because] };
+  const refusal: PartitioningRefusal = { ...blocker, code: "RVN360", summary, scenario: [blocker.because] };
   return refuse(step, blocker.volatile === undefined ? refusal : withVolatileWrite(step, blocker.volatile, refusal));
 }
 

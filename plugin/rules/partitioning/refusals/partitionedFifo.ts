@@ -10,7 +10,7 @@ import { findHandler, isFifo } from "../../../model/protocol.ts";
 import { describeOrdered, orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt } from "../../wording.ts";
-import { quoteKey, refuse, type Refusal } from "./refusal.ts";
+import { quoteKey, refuse, type PartitioningRefusal } from "./refusal.ts";
 
 type Keys = { readonly [name: string]: readonly KeyTerm[] };
 
@@ -56,7 +56,7 @@ function refuseSenders(step: PartitioningStep): readonly Diagnostic[] {
   });
 }
 
-export function explainOrderedSend(handler: string): Omit<Refusal, "span"> {
+export function explainOrderedSend(handler: string): Omit<PartitioningRefusal, "span"> {
   return {
     code: "RVN312",
     summary: `\`${handler}\` sends to a \`@Fifo\` handler`,

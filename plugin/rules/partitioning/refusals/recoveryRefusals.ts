@@ -3,9 +3,9 @@ import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { reasonParts } from "../../../model/reason.ts";
 import type { RecoveryBlocker, RecoveryProblem } from "../../../analysis/replication/recoveryBlockers.ts";
 import { verbOf } from "../../wording.ts";
-import { describeInitialEntries, labelThrow, type Refusal } from "./refusal.ts";
+import { describeInitialEntries, labelThrow, type PartitioningRefusal } from "./refusal.ts";
 
-export function explainRecovery({ handler, span, reason }: RecoveryBlocker, isPeriodic = false): Refusal {
+export function explainRecovery({ handler, span, reason }: RecoveryBlocker, isPeriodic = false): PartitioningRefusal {
   const { label, consequence, help } = describe(reason);
   const opaque = reason.kind === "opaque" ? explainOpaque({ why: reason.why, span }, label) : undefined;
   return {

@@ -12,7 +12,7 @@ import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, headline } from "../../wording.ts";
 
 /** The text of one partitioning diagnostic. */
-export interface Refusal {
+export interface PartitioningRefusal {
   readonly code: Code;
   /**
    * Completes the headline "cannot partition `main`: ". The headline omits it if it does not fit, so the label and
@@ -34,7 +34,7 @@ export interface Refusal {
 /** Creates the diagnostic for a refusal. `request` points at the place in the plan that asks for the partitioning. */
 export function refuse(
   step: PartitioningStep,
-  { code, summary, route, span, label, path = [], related = [], scenario, help, planEdits }: Refusal,
+  { code, summary, route, span, label, path = [], related = [], scenario, help, planEdits }: PartitioningRefusal,
   request: readonly Related[] = requestedAt(step.by?.span ?? step.request, "the partitioning"),
 ): Diagnostic {
   const subject = `cannot partition \`${step.component}\``;

@@ -6,7 +6,7 @@ import { reasonParts, type ReasonKind } from "../../../model/reason.ts";
 import { printTerm } from "../../../model/printTerm.ts";
 import { ALL_INITIAL_TIMERS } from "../../../../decorators/schema.ts";
 import { isWhole } from "../../../analysis/replication/partitionedState.ts";
-import type { Division } from "../../../analysis/replication/divideState.ts";
+import type { StatePlacement } from "../../../analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
 import { type ReplicationBlocker, type ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
 import { names } from "../../../analysis/quote.ts";
@@ -18,13 +18,17 @@ import type { SealBlocker } from "../sealing.ts";
 import { explainAlias, explainInitialInput, isDueToAlias, refuseOpaquePartitioning } from "./keyRefusals.ts";
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
-import { describeInitialEntries, labelThrow, refuse, type Refusal } from "./refusal.ts";
+import { describeInitialEntries, labelThrow, refuse, type PartitioningRefusal } from "./refusal.ts";
 import { withSharing, withVolatileWrite } from "./sharedValues.ts";
 import type { Inexact } from "../../../model/exact.ts";
 import { isSameSpan } from "../../../model/span.ts";
 import { verbOf } from "../../wording.ts";
 
-export function refuseReplication(step: PartitioningStep, division: Division, blocker: ReplicationBlocker): Diagnostic {
+export function refuseReplication(
+  step: PartitioningStep,
+  division: StatePlacement,
+  blocker: ReplicationBlocker,
+): Diagnostic {
   const { reason, span, handler } = blocker;
   if (reason.kind === "opaque") return refuseUnclearReplication(step, division, { why: reason.why, span, handler });
   if (reason.kind === "per-entry") {
@@ -41,7 +45,12 @@ export function refuseReplication(step: PartitioningStep, division: Division, bl
 }
 
 /** Begins the path of a refusal at the write that makes its handler run on every partition, if there is one. */
-function withReplicaWrite({ role }: PartitioningStep, { replicas }: Division, name: string, refusal: Refusal): Refusal {
+function withReplicaWrite(
+  { role }: PartitioningStep,
+  { replicas }: StatePlacement,
+  name: string,
+  refusal: PartitioningRefusal,
+): PartitioningRefusal {
   const write = accessesBy(role, name).find(({ cell, write: by }) => by !== undefined && replicas.has(cell.field));
   if (write === undefined) return refusal;
   const what = `this writes \`${write.cell.field}\`, which has no key, so \`${name}\` must run on every partition`;
@@ -51,9 +60,9 @@ function withReplicaWrite({ role }: PartitioningStep, { replicas }: Division, na
 
 /** No loop, list or count over an array can be divided among partitions, so the help for maps would not apply. */
 function explainArray(
-  { state }: Division,
+  { state }: StatePlacement,
   { handler, span, reason }: ReplicationBlocker,
-): Omit<Refusal, "span"> | undefined {
+): Omit<PartitioningRefusal, "span"> | undefined {
   if (reason.kind !== "other-entry" && reason.kind !== "reply-aggregates") return undefined;
   const field = accessesBy(state.role, handler)
     .filter((access) => isSameSpan(access.span, span))
@@ -85,7 +94,7 @@ function helpForInexact(kind: ReasonKind | undefined, { name, trigger }: Handler
 /**
  * An inexact handler does not prevent partitioning by key, so the refusal leads with the state that needs replication.
  */
-function refuseUnclearReplication(step: PartitioningStep, division: Division, unclear: Inexact): Diagnostic {
+function refuseUnclearReplication(step: PartitioningStep, division: StatePlacement, unclear: Inexact): Diagnostic {
   const { role } = step;
   const handler = findHandler(role, unclear.handler);
   const all = division.replicated
@@ -126,7 +135,7 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
   });
 }
 
-export function refuseDivision(step: PartitioningStep, division: Division, blocker: DivisionBlocker): Diagnostic {
+export function refuseDivision(step: PartitioningStep, division: StatePlacement, blocker: DivisionBlocker): Diagnostic {
   const refusal = { ...explainDivision(step, division, blocker), span: blocker.span };
   if (blocker.kind === "mixed-durability") return refuse(step, withVolatileWrite(step, blocker.volatile, refusal));
   return refuse(step, "handler" in blocker ? withReplicaWrite(step, division, blocker.handler.name, refusal) : refusal);
@@ -158,10 +167,10 @@ const COMBINATIONS = {
 
 function explainReplication(
   step: PartitioningStep,
-  division: Division,
+  division: StatePlacement,
   handler: string,
   reason: Exclude<ReplicationProblem, { readonly kind: "opaque" | "per-entry" }>,
-): Omit<Refusal, "span"> {
+): Omit<PartitioningRefusal, "span"> {
   const everywhere = whyEverywhere(step, division, handler);
   switch (reason.kind) {
     case "keyed": {
@@ -327,7 +336,7 @@ function explainReplication(
 }
 
 /** Returns the note that explains why every partition must run a handler. */
-function whyEverywhere({ role }: PartitioningStep, division: Division, name: string): string {
+function whyEverywhere({ role }: PartitioningStep, division: StatePlacement, name: string): string {
   const accesses = accessesBy(role, name);
   const written = accesses.filter(({ cell, write }) => write !== undefined && division.replicas.has(cell.field));
   const fields = [...new Set(written.map(({ cell }) => cell.field))];
@@ -336,7 +345,11 @@ function whyEverywhere({ role }: PartitioningStep, division: Division, name: str
   return `\`${name}\` must run on all partitions because it ${why}.`;
 }
 
-function explainDivision(step: PartitioningStep, division: Division, blocker: DivisionBlocker): Omit<Refusal, "span"> {
+function explainDivision(
+  step: PartitioningStep,
+  division: StatePlacement,
+  blocker: DivisionBlocker,
+): Omit<PartitioningRefusal, "span"> {
   const replicated = names(division.replicated.map(({ name }) => name));
   switch (blocker.kind) {
     case "mixed-durability": {

@@ -7,7 +7,7 @@ import { findHandler, writesTo, type Role } from "../../../model/protocol.ts";
 import { reasonParts } from "../../../model/reason.ts";
 import { contains, isSameSpan, keyOf } from "../../../model/span.ts";
 import type { PartitioningStep } from "../../rule.ts";
-import type { Refusal } from "./refusal.ts";
+import type { PartitioningRefusal } from "./refusal.ts";
 
 /** More reads would not tell the author more. */
 const MAX_OBSERVERS = 3;
@@ -20,9 +20,9 @@ const MAX_OBSERVERS = 3;
 export function withSharing(
   { role, handlers }: PartitioningStep,
   access: StateAccess,
-  explain: (blamed: StateAccess, reader: string) => Refusal,
+  explain: (blamed: StateAccess, reader: string) => PartitioningRefusal,
   { isCause = false } = {},
-): Refusal {
+): PartitioningRefusal {
   const sharing = findSharing(role, handlers, access, isCause);
   if (sharing === undefined) return explain(access, access.handler);
   const { write, observers } = sharing;
@@ -39,7 +39,11 @@ export function withSharing(
 }
 
 /** Begins the path of a refusal that marks the declaration of a volatile field at a write, which makes it state. */
-export function withVolatileWrite({ role, handlers }: PartitioningStep, field: string, refusal: Refusal): Refusal {
+export function withVolatileWrite(
+  { role, handlers }: PartitioningStep,
+  field: string,
+  refusal: PartitioningRefusal,
+): PartitioningRefusal {
   const accesses = handlers.flatMap((handler) => accessesBy(role, handler));
   const write = accesses.find(({ cell, write: by }) => cell.field === field && by !== undefined);
   if (write === undefined) return refusal;
@@ -48,7 +52,7 @@ export function withVolatileWrite({ role, handlers }: PartitioningStep, field: s
 }
 
 /** Says why the partitions cannot each keep a share of a counter that only a query reads. See summedCounters.ts. */
-function explainSum(role: Role, { write, isOnlyReported }: Sharing): Partial<Refusal> {
+function explainSum(role: Role, { write, isOnlyReported }: Sharing): Partial<PartitioningRefusal> {
   const { field } = write.cell;
   const handler = findHandler(role, write.handler);
   const effect = handler && writesTo(handler, field).find(({ span }) => isSameSpan(span, write.span));

@@ -4,7 +4,7 @@ import { isBound } from "../../../../decorators/binding.ts";
 import { isLattice } from "../../../../decorators/lattice.ts";
 import { ENTRIES, WRAPS_ENTRIES } from "../../../../decorators/ambient.ts";
 
-export type ObjectKind = "record" | "array" | "map" | "set" | "bytes" | "other";
+export type DataKind = "record" | "array" | "map" | "set" | "bytes" | "other";
 
 /** The encoder and the decoder reject deeper nesting, which indicates a cycle or could overflow the stack. */
 export const MAX_NESTING = 216;
@@ -61,7 +61,7 @@ export function uncheckedEntries(collection: Map<unknown, unknown> | Set<unknown
 }
 
 /** Classifies an object. An instance of a class without methods and accessors is a record. */
-export function kindOf(value: object): ObjectKind {
+export function kindOf(value: object): DataKind {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return "record";
   if (value instanceof Uint8Array) return "bytes";

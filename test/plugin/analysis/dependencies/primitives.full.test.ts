@@ -1,8 +1,8 @@
-import { primitiveOfTerm, type Primitive } from "../../../../plugin/analysis/dependencies/primitives.ts";
+import { primitiveOfTerm, type InferredPrimitive } from "../../../../plugin/analysis/dependencies/primitives.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { evaluate, MESSAGES, readExpressions } from "./expressions.ts";
 
-const KNOWN: readonly (readonly [string, Primitive])[] = [
+const KNOWN: readonly (readonly [string, InferredPrimitive])[] = [
   ["m.s", "string"],
   ["m.word", "string"],
   ["m.n", "number"],

@@ -1,6 +1,6 @@
 import type { Exact } from "../../../../plugin/model/exact.ts";
 import { isTestedAt, mayChange, viewComponent } from "../../../../plugin/analysis/monotonicity/component.ts";
-import type { Update } from "../../../../plugin/analysis/monotonicity/joins.ts";
+import type { LatticeUpdate } from "../../../../plugin/analysis/monotonicity/joins.ts";
 import type { Field, Handler, Role, Shape } from "../../../../plugin/model/protocol.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
 import type { Cell, Term } from "../../../../plugin/model/term.ts";
@@ -66,10 +66,10 @@ const [N, VOTES] = [literal("n"), literal("votes")];
 
 const cell = (aspect: Cell["aspect"], name: string, ...keys: readonly Term[]): Cell => ({ field: name, keys, aspect });
 const at = (name: string, ...keys: readonly Term[]): Cell => cell("value", name, ...keys);
-const value = (of: Term): Update => ({ kind: "value", replacesInitial: false, value: of });
-const ELEMENT: Update = { kind: "element" };
+const value = (of: Term): LatticeUpdate => ({ kind: "value", replacesInitial: false, value: of });
+const ELEMENT: LatticeUpdate = { kind: "element" };
 
-it.each<[what: string, update: Update, written: Cell, asked: Cell, expected: boolean]>([
+it.each<[what: string, update: LatticeUpdate, written: Cell, asked: Cell, expected: boolean]>([
   ["a write-back", { kind: "nothing" }, at("votes", ID), cell("has", "votes", ID), false],
   ["a deletion", { kind: "delete" }, at("votes", ID), cell("has", "votes", ID), false],
 

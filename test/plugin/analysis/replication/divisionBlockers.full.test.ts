@@ -1,4 +1,4 @@
-import type { Division } from "../../../../plugin/analysis/replication/divideState.ts";
+import type { StatePlacement } from "../../../../plugin/analysis/replication/divideState.ts";
 import { findStartingEntries, findDivisionBlockers } from "../../../../plugin/analysis/replication/divisionBlockers.ts";
 import type { Partitioning } from "../../../../plugin/model/component.ts";
 import { handlerOf, readSource, roleOf, type SourceModel } from "../../../support/protocolInMemory.ts";
@@ -28,7 +28,11 @@ export class Store {
   @OnRecover() back(): void { ${recovery} }
 }`);
 
-function divisionOf({ protocol }: SourceModel, replicated: readonly string[], others: readonly string[]): Division {
+function divisionOf(
+  { protocol }: SourceModel,
+  replicated: readonly string[],
+  others: readonly string[],
+): StatePlacement {
   const role = roleOf(protocol, "Store");
   return {
     replicas: new Set(["epoch"]),

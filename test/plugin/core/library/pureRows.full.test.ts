@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { execFileSync } from "node:child_process";
-import type { Operand, PureRow } from "../../../../plugin/core/library/row.ts";
+import type { CallOperand, PureRow } from "../../../../plugin/core/library/row.ts";
 import { findRow } from "../../../../plugin/core/library/table.ts";
 import { printGraph } from "../../../support/printGraph.ts";
 import { byTier } from "../../../support/tier.ts";
@@ -85,7 +85,7 @@ function check(name: string, row: PureRow, self: string, texts: readonly string[
   const args = texts.map(evaluate);
   const operands = [operandOf(receiver), args.map(operandOf)] as const;
   if (row.applies?.(...operands) === false || abortsNode(name, args)) return "other";
-  const each: Operand = { types: new Set(args.map(typeOf)) };
+  const each: CallOperand = { types: new Set(args.map(typeOf)) };
   const isTotal = row.total !== undefined && (row.total(...operands) || row.total(operands[0], undefined, each));
   const before = printGraph([receiver, args]);
   let result: unknown;
@@ -148,10 +148,10 @@ describe("the pure rows", () => {
     },
   );
 
-  const of = (...types: string[]): Operand => ({ types: new Set(types) });
-  const list = (...types: string[]): Operand => ({ ...of("array"), contents: new Set(types) });
+  const of = (...types: string[]): CallOperand => ({ types: new Set(types) });
+  const list = (...types: string[]): CallOperand => ({ ...of("array"), contents: new Set(types) });
   const none = of("undefined");
-  it.each<[string, Operand, Operand[], boolean]>([
+  it.each<[string, CallOperand, CallOperand[], boolean]>([
     ["JSON.stringify", none, [list("string", "number")], true],
     ["JSON.stringify", none, [of("array")], false],
     ["Array.prototype.join", list("string", "number"), [of("string")], true],

@@ -1,7 +1,7 @@
 /** Operands for the tests of rows. Each is source text, so that every call gets fresh objects and a failure is legible. */
 import crypto from "node:crypto";
 import { types } from "node:util";
-import type { Operand, Result } from "../../../../plugin/core/library/row.ts";
+import type { CallOperand, CallResult } from "../../../../plugin/core/library/row.ts";
 
 export const NUMBERS = [
   "0",
@@ -100,7 +100,7 @@ export function childrenOf(value: unknown): readonly unknown[] {
 }
 
 /** Returns everything that the analysis could know about a value. */
-export function operandOf(value: unknown): Operand {
+export function operandOf(value: unknown): CallOperand {
   const contents = new Set<string>();
   const visit = (outer: unknown, path: readonly unknown[]): void => {
     for (const inner of childrenOf(outer)) {
@@ -119,7 +119,7 @@ export function operandOf(value: unknown): Operand {
   };
 }
 
-export function isOfKind(value: unknown, kind: Result): boolean {
+export function isOfKind(value: unknown, kind: CallResult): boolean {
   if (typeof kind === "object") {
     const flags = kind.flags === undefined ? undefined : new RegExp("", kind.flags).flags;
     return typeOf(value) === kind.instance && (flags === undefined || (value as RegExp).flags === flags);

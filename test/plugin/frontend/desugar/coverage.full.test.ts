@@ -3,7 +3,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { ts } from "ts-morph";
 import { printReason } from "../../../../plugin/model/reason.ts";
-import { LIBRARY_FILE, type Instruction, type Program } from "../../../../plugin/core/ir/ir.ts";
+import { LIBRARY_FILE, type Instruction, type IrProgram } from "../../../../plugin/core/ir/ir.ts";
 import { verify } from "../../../../plugin/core/ir/verify.ts";
 import { ROWS } from "../../../../plugin/core/library/table.ts";
 import { desugarBodies, instructionsOf, openFiles } from "../../../support/core/programs.ts";
@@ -41,7 +41,7 @@ const OPAQUE: readonly (readonly [string, RegExp, string])[] = [
   ["break;", /without a target/, ""],
 ];
 
-const opaquesOf = (program: Program): readonly Extract<Instruction, { op: "opaque" }>[] =>
+const opaquesOf = (program: IrProgram): readonly Extract<Instruction, { op: "opaque" }>[] =>
   program.modules.flatMap(instructionsOf).filter((step) => step.op === "opaque");
 
 test("a construct without a translation is opaque, and mentions its variables", () => {
@@ -86,7 +86,7 @@ test("every kind of expression and statement is compared with V8 or known to be 
 });
 
 test("every model passes the verifier, and has no opaque instruction", () => {
-  const [{ model }] = desugarBodies([""]) as [Program];
+  const [{ model }] = desugarBodies([""]) as [IrProgram];
   for (const [name, row] of ROWS) {
     if (row.class !== "model") continue;
     const code = model(name);

@@ -1,18 +1,18 @@
 import { ts } from "ts-morph";
-import type { Program } from "../../../../plugin/core/ir/ir.ts";
+import type { IrProgram } from "../../../../plugin/core/ir/ir.ts";
 import { verify } from "../../../../plugin/core/ir/verify.ts";
 import { run } from "../../../support/core/interpreter.ts";
 import { instructionsOf, openFiles } from "../../../support/core/programs.ts";
 
-function desugar(files: Record<string, string>, options?: ts.CompilerOptions): Program {
+function desugar(files: Record<string, string>, options?: ts.CompilerOptions): IrProgram {
   const program = openFiles(files, options).desugar("main.ts");
   expect(program.modules.flatMap(verify)).toEqual([]);
   return program;
 }
 
-const filesOf = (program: Program): string[] => program.modules.map(({ span }) => span.file);
+const filesOf = (program: IrProgram): string[] => program.modules.map(({ span }) => span.file);
 
-const libraryNames = (program: Program): string[] =>
+const libraryNames = (program: IrProgram): string[] =>
   program.modules.flatMap(instructionsOf).flatMap((step) => (step.op === "library" ? step.name : []));
 
 describe("modules", () => {
@@ -41,7 +41,7 @@ describe("modules", () => {
 
   test("in a cycle, a module can call a function of one that has not run, but cannot read its constants", () => {
     const main = `import { early } from "./a.ts"; export function f() { return 1; } export const c = early;`;
-    const using = (value: string): Program =>
+    const using = (value: string): IrProgram =>
       desugar({ "main.ts": main, "a.ts": `import { f, c } from "./main.ts"; export const early = ${value};` });
     expect(run(using("f()")).global("main.ts#c")).toBe(1);
     expect(() => run(using("c"))).toThrow(ReferenceError);

@@ -1,5 +1,5 @@
 /** Some of these programs use `Object.prototype.__proto__`, which a host of another test file would replace. */
-import type { Instruction, Program } from "../../../../plugin/core/ir/ir.ts";
+import type { Instruction, IrProgram } from "../../../../plugin/core/ir/ir.ts";
 import { verify } from "../../../../plugin/core/ir/verify.ts";
 import { Halt, type RunOptions } from "../../../support/core/interpreter.ts";
 import { desugarBodies, traceOfIr, traceOfV8 } from "../../../support/core/programs.ts";
@@ -11,13 +11,13 @@ const GROUPS = [
 ];
 
 describe.each(GROUPS)("the translation of $name behaves as V8 does", ({ bodies, options }) => {
-  let programs: readonly Program[] = [];
+  let programs: readonly IrProgram[] = [];
   beforeAll(() => {
     programs = desugarBodies(bodies, options);
   });
 
   test.each(bodies.map((body, index) => [body, index] as const))("%s", (body, index) => {
-    const program = programs[index] as Program;
+    const program = programs[index] as IrProgram;
     expect(program.modules.flatMap(verify)).toEqual([]);
     expect(traceOfIr(program)).toEqual(traceOfV8(body, options));
   });
@@ -45,7 +45,7 @@ describe("the comparison with V8 detects a seeded fault", () => {
 
   test.each(Object.entries(faults))("%s", (_, [group, intercept]) => {
     const bodies = BODIES[group] ?? [];
-    const differs = (program: Program): boolean =>
+    const differs = (program: IrProgram): boolean =>
       traceOfIr(program, { intercept }).join() !== traceOfIr(program).join();
     expect(desugarBodies(bodies).some(differs)).toBe(true);
   });

@@ -6,7 +6,7 @@ import type { Fragment } from "../../../../runtime/kernel/wire/fragment.ts";
 import { Fragments, type FragmentHeader } from "../../../../runtime/coordination/barriers/fragments.ts";
 import { mergePayloads } from "../../../../runtime/coordination/barriers/mergePayloads.ts";
 import type { Incoming } from "../../../../runtime/kernel/wire/message.ts";
-import type { SealedColumn } from "../../../../runtime/kernel/routing/routingTable.ts";
+import type { MergedColumn } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { PATIENCE_SECONDS } from "../../../../runtime/coordination/barriers/partitionGate.ts";
 import { Cluster } from "./cluster.ts";
 
@@ -107,7 +107,7 @@ describe("merged fragments", () => {
 
 describe("the payloads of fragments", () => {
   const order = ((a: number, b: number) => a - b) as (a: never, b: never) => number;
-  const merge = (columns: readonly SealedColumn[], ...pieces: readonly unknown[]): unknown =>
+  const merge = (columns: readonly MergedColumn[], ...pieces: readonly unknown[]): unknown =>
     decodePayload(
       mergePayloads(
         pieces.map((value) => encodePayload(value)),
@@ -116,7 +116,7 @@ describe("the payloads of fragments", () => {
     );
 
   it("are merged column by column", () => {
-    const columns: readonly SealedColumn[] = [
+    const columns: readonly MergedColumn[] = [
       { path: ["sorted"], order },
       { path: ["list"] },
       { path: ["deep", "map"] },
@@ -152,7 +152,7 @@ describe("the payloads of fragments", () => {
   });
 
   it("may omit an optional column at any depth", () => {
-    const columns: readonly SealedColumn[] = [{ path: ["list"] }, { path: ["deep", "map"] }];
+    const columns: readonly MergedColumn[] = [{ path: ["list"] }, { path: ["deep", "map"] }];
     expect(merge(columns, { id: 1 }, { id: 1 })).toStrictEqual({ id: 1 });
     expect(merge(columns, { id: 1, deep: {} }, { id: 1, deep: {} })).toStrictEqual({ id: 1, deep: {} });
     expect(() => merge(columns, { id: 1 }, { id: 1, deep: {} })).toThrow(/fragments of a message/);

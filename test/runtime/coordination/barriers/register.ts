@@ -1,6 +1,6 @@
 /** A partitioned node with one replicated field, and the routing table that the compiler would generate for it. */
 import { Durable, Every, On, peer, Role, self, type Ref } from "../../../../decorators/index.ts";
-import type { SealedColumn } from "../../../../runtime/kernel/routing/routingTable.ts";
+import type { MergedColumn } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { instances, system, type RewrittenSystem } from "../../../../runtime/kernel/system/system.ts";
 
 export interface Entry {
@@ -84,7 +84,7 @@ export const register = system({
   clients: { driver: Typist },
 });
 
-const sealed: readonly SealedColumn[] = [{ path: ["entries"], order: byKey }];
+const sealed: readonly MergedColumn[] = [{ path: ["entries"], order: byKey }];
 const key = (m: { key: string }): string => m.key;
 
 export interface RegisterOptions {

@@ -4,7 +4,7 @@ import {
   beginAgreement,
   type Agreement,
   type NodeShape,
-  type Report,
+  type SiblingReport,
 } from "../../../../runtime/network/cluster/agreement.ts";
 import { nightlyOnly } from "../../../support/tier.ts";
 import { search, type Invariants, type Model, type Sibling } from "./siblingModel.ts";
@@ -85,7 +85,7 @@ describe("the restart agreement", () => {
 
   it("lets a process that restarts alone run beside one running sibling, but not by itself", () => {
     const waiting = beginAgreement({ ...shape("abc", "", false), restartsAlone: true }, "a", 2, true);
-    const hearing = (phase: Report["phase"]) =>
+    const hearing = (phase: SiblingReport["phase"]) =>
       advance(waiting, { from: "b", report: { view: [], phase, recovers: false } });
     expect([waiting, hearing("waiting"), hearing("running")]).toMatchObject([
       { isRunning: false },

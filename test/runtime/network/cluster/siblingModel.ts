@@ -7,7 +7,7 @@ import {
   type Agreement,
   type AgreementEvent,
   type NodeShape,
-  type Report,
+  type SiblingReport,
 } from "../../../../runtime/network/cluster/agreement.ts";
 
 export interface Model {
@@ -26,7 +26,7 @@ interface Message {
   /** The incarnations of the sender and of the receiver. A message for another incarnation is only a handshake. */
   readonly from: number;
   readonly to: number;
-  readonly report: Report | null;
+  readonly report: SiblingReport | null;
 }
 
 /** The lists are indexed like {@link NodeShape.processes}. */
@@ -108,7 +108,7 @@ function initialWorld({ node, crashes, isAgreed = false, suspects }: Model): Wor
 function runInFirstView(sibling: Sibling): void {
   const { node, self } = sibling.agreement;
   const view = node.volatile.map(() => 1);
-  const report: Report = { view, phase: "running", recovers: false };
+  const report: SiblingReport = { view, phase: "running", recovers: false };
   const reports = node.processes.map((name) => (name === self ? null : report));
   sibling.agreement = { node, self, view, reports, isRunning: true, recovers: false };
   sibling.incarnation = 1;

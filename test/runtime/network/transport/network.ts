@@ -7,7 +7,7 @@ import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import type { Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { listen, type Listener } from "../../../../runtime/network/transport/connection.ts";
-import type { Control } from "../../../../runtime/network/transport/control.ts";
+import type { ControlMessage } from "../../../../runtime/network/transport/control.ts";
 import { greetingOf, readGreeting } from "../../../../runtime/network/transport/handshake.ts";
 import { appendControl } from "../../../../runtime/network/transport/linkCodec.ts";
 import { TcpTransport, type TcpTransportOptions } from "../../../../runtime/network/transport/tcpTransport.ts";
@@ -183,7 +183,7 @@ export function jsonFrame(value: object): Buffer {
   return frame(...Buffer.from(JSON.stringify(value)));
 }
 
-export function controlFrame(control: Control): Buffer {
+export function controlFrame(control: ControlMessage): Buffer {
   const frames = new FrameBuffer(64);
   appendControl(frames, control);
   return frames.contents();

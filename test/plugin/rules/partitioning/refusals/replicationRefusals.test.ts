@@ -1,4 +1,4 @@
-import type { Division } from "../../../../../plugin/analysis/replication/divideState.ts";
+import type { StatePlacement } from "../../../../../plugin/analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../../../plugin/analysis/replication/divisionBlockers.ts";
 import type { ReplicationProblem } from "../../../../../plugin/analysis/replication/replicatedHandler.ts";
 import type { Effect, SendEffect } from "../../../../../plugin/model/effect.ts";
@@ -14,7 +14,7 @@ const raise = handler("raise", { writes: [write("epoch")] });
 const trim = handler("trim", { reads: [read("epoch"), read("rows")] });
 const node = role([mapField("epoch", 0), mapField("rows", 1)], [raise, trim]);
 
-const division = (...replicated: Division["replicated"]): Division => ({
+const division = (...replicated: StatePlacement["replicated"]): StatePlacement => ({
   replicas: new Set(["epoch"]),
   state: { role: node, fields: new Set(["rows"]) },
   replicated,
@@ -62,7 +62,7 @@ it.each<[string, ReplicationProblem, string, string]>([
   expect([refusal.label, ...refusal.scenario].join("\n")).toContain(text);
 });
 
-it.each<[DivisionBlocker, Division, string, string]>([
+it.each<[DivisionBlocker, StatePlacement, string, string]>([
   [{ kind: "initial-entries", field: "rows", isKnown: true, span }, division(trim), "RVN340", "`trim` must run on all"],
   [
     { kind: "initial-entries", field: "rows", isKnown: false, span },

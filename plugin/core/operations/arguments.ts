@@ -1,4 +1,11 @@
-/** The arguments of a call. */
+/**
+ * The arguments of a call, which the interpreter knows either one by one or only as an array of unknown length:
+ *
+ *     @On() report(m: { samples: number[] }) {
+ *       this.total = Math.max(this.total, 0); // a list of two values
+ *       this.total = Math.max(...m.samples); // a spread, which may overflow the stack
+ *     }
+ */
 import type { Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { allocate } from "./objects.ts";

@@ -1,4 +1,14 @@
-/** Stores, defines and deletes properties. */
+/**
+ * Executes the assignment, definition and deletion of a property, and decides which write to the state each one is.
+ *
+ * Exact, as an increment of `jobs[m.id].tries` that observes nothing:
+ *
+ *     @On() retry(m: { id: string }) { const job = this.jobs.get(m.id); if (job) job.tries += 1; }
+ *
+ * Opaque, because the analysis describes no properties of a map:
+ *
+ *     @On() label(m: { text: string }) { (this.jobs as any).label = m.text; }
+ */
 import type { Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
 import { INDEX, type HeapObject, type Name } from "../domain/heap.ts";
@@ -30,20 +40,21 @@ import {
 } from "./properties.ts";
 
 /** Finds the accessors that a store to a key may meet. */
-function accessorsOf(run: Activation, one: Case, key: Data): Value | undefined {
+function accessorsOf(run: Activation, target: Case, key: Data): Value | undefined {
   const mayHaveOwn =
-    one.kind === "local"
-      ? one.object.log.some((entry) =>
+    target.kind === "local"
+      ? target.object.log.some((entry) =>
           valuesOf(entry).some((value) => value.kind !== "choice" && kindOf(value) === "accessor"),
         )
-      : one.objects.some((object) =>
+      : target.objects.some((object) =>
           run.heap.lookup(object, nameOf(key)).objects.some(({ kind }) => kind === "accessor"),
         );
   const mayBeAccessor = (value: Value | undefined): boolean =>
     value !== undefined && leavesOf(run.terms, value).some(isAccessor);
-  const mayInherit = !mayHaveOwn && typeof prototypeOf(one) === "object" && mayBeAccessor(inherited(run, one, key));
+  const mayInherit =
+    !mayHaveOwn && typeof prototypeOf(target) === "object" && mayBeAccessor(inherited(run, target, key));
   // An own property hides an inherited accessor.
-  const found = mayHaveOwn || mayInherit ? find(run, one, key) : undefined;
+  const found = mayHaveOwn || mayInherit ? find(run, target, key) : undefined;
   return mayBeAccessor(found) ? found : undefined;
 }
 
@@ -52,68 +63,73 @@ function isAccessor(leaf: Case): boolean {
 }
 
 export function store(run: Activation, object: Value, key: Value, value: Value, hint?: "update" | "default"): void {
-  access(run, object, key, [value], true, (one, name) => {
-    if (nameOf(name) === "__proto__") return unanalysed(run, "a change of a prototype", [one, value]);
-    checkBrand(run, one, name);
-    if (kindOf(one) === "function" && run.phase === "handler")
+  access(run, object, key, [value], true, (target, name) => {
+    if (nameOf(name) === "__proto__") return unanalysed(run, "a change of a prototype", [target, value]);
+    checkBrand(run, target, name);
+    if (kindOf(target) === "function" && run.phase === "handler")
       run.mayThrowAnyway("a property of a function may be read-only, and then this write throws");
-    const accessors = accessorsOf(run, one, name);
-    if (accessors === undefined) return put(run, one, name, run.refine(value), { hint });
+    const accessors = accessorsOf(run, target, name);
+    if (accessors === undefined) return put(run, target, name, run.refine(value), { hint });
     return dispatch(run, accessors, (member) => {
-      if (!isAccessor(member)) return put(run, one, name, run.refine(value), { hint });
-      if (arrowOf(member) !== undefined) return unanalysed(run, "an assignment to an arrow member", [one, value]);
+      if (!isAccessor(member)) return put(run, target, name, run.refine(value), { hint });
+      if (arrowOf(member) !== undefined) return unanalysed(run, "an assignment to an arrow member", [target, value]);
       const setter = find(run, withoutPlace(member), run.constant("set"));
-      return isPrimitive(setter) ? run.fail("the property has no setter") : run.world.call(run, setter, one, [value]);
+      return isPrimitive(setter) ? run.fail("the property has no setter") : run.world.call(run, setter, target, [value]);
     });
   });
 }
 
 export function define(run: Activation, object: Value, key: Value, value: Value, hidden?: true): void {
-  access(run, object, key, [value], true, (one, name) => put(run, one, name, run.refine(value), { hidden }));
+  access(run, object, key, [value], true, (target, name) => put(run, target, name, run.refine(value), { hidden }));
 }
 
 function put(
   run: Activation,
-  one: Case,
+  target: Case,
   key: Data,
   value: Value,
   { hint, hidden }: { readonly hint?: "update" | "default" | undefined; readonly hidden?: true | undefined },
 ): Value {
-  const [kind, name] = [kindOf(one), nameOf(key)];
+  const [kind, name] = [kindOf(target), nameOf(key)];
   if (kind === undefined) return run.fail("a primitive has no properties to assign");
-  if (kind === "array" && name === "length") return setLength(run, one, value);
-  if (prototypeOf(one) === "URL" && URL_PARTS.has(name ?? "")) {
+  if (kind === "array" && name === "length") return setLength(run, target, value);
+  if (prototypeOf(target) === "URL" && URL_PARTS.has(name ?? "")) {
     run.mayThrow("a URL throws for some values");
-    return changeInstance(run, one, operand(run, value).term);
+    return changeInstance(run, target, operand(run, value).term);
   }
-  const isElement = (kind === "array" || kind === "bytes") && (name === undefined || INDEX.test(name));
-  if (!isElement && kind !== "record" && kind !== "function" && kind !== "accessor") {
-    return unanalysed(run, "an assignment to a property of a value that is not a record", [one, value]);
+  const hasElements = kind === "array" || kind === "bytes";
+  const isElement = hasElements && (name === undefined || INDEX.test(name));
+  const hasProperties = kind === "record" || kind === "function" || kind === "accessor";
+  if (!isElement && !hasProperties) {
+    return unanalysed(run, "an assignment to a property of a value that is not a record", [target, value]);
   }
-  if (one.kind === "local") {
-    checkWritable(run, one.object);
-    const staysHidden = one.object.log.some(
+  if (target.kind === "local") {
+    checkWritable(run, target.object);
+    const staysHidden = target.object.log.some(
       (entry) => entry.kind === "put" && entry.hidden === true && nameOf(entry.key) === name,
     );
     // Private names are identified by their declarations, but each evaluation of a class creates its own.
-    if (
-      hidden === true &&
-      staysHidden &&
-      name?.startsWith("#") === true &&
-      !leavesOf(run.terms, value).some(isAccessor)
-    )
-      return unanalysed(run, "a private name of a class that is evaluated twice", [one, value]);
-    run.mutate(one.object, { kind: "put", key, value, ...((hidden ?? staysHidden) && { hidden: true }) });
+    const redefinesPrivateName = hidden === true && staysHidden && name?.startsWith("#") === true;
+    if (redefinesPrivateName && !leavesOf(run.terms, value).some(isAccessor))
+      return unanalysed(run, "a private name of a class that is evaluated twice", [target, value]);
+    run.mutate(target.object, { kind: "put", key, value, ...((hidden ?? staysHidden) && { hidden: true }) });
     return run.undefined;
   }
-  const path = one.place && pathTo(run, { objects: one.objects, place: one.place }, key.term);
-  const stored = kind === "bytes" ? toElement(run, one, value) : value;
+  putInHeap(run, target, key, value, hint);
+  return run.undefined;
+}
+
+function putInHeap(run: Activation, target: Data, key: Data, value: Value, hint?: "update" | "default"): void {
+  const [kind, name] = [kindOf(target), nameOf(key)];
+  const path = target.place && pathTo(run, { objects: target.objects, place: target.place }, key.term);
+  const stored = kind === "bytes" ? toElement(run, target, value) : value;
   const isLength = key.term.kind === "read" && key.term.cell.aspect === "size";
-  if (kind === "array" && path !== undefined && name === undefined && !isLength)
+  const isListInState = kind === "array" && path !== undefined;
+  if (isListInState && name === undefined && !isLength)
     run.mayThrow("a list in the state throws for a number that is no index", undefined, run.span, [key.term]);
   const term = peek(run, stored);
   const type = publish(run, stored, path);
-  for (const object of writable(run, one)) {
+  for (const object of writable(run, target)) {
     const isHole =
       kind === "array" && (name === undefined || ((object.properties.get(name)?.bits ?? ABSENT) & ABSENT) !== 0);
     run.heap.add(object, name, type);
@@ -123,9 +139,9 @@ function put(
     hint === "update" && path !== undefined && (bitsOf(value) & ~NUMBER) === 0
       ? incrementOf(run, term, path)
       : undefined;
-  const operation = amount === undefined ? (hint === "default" ? "putIfAbsent" : "set") : "increment";
-  update(run, one, { key: key.term, name, operation, term: amount ?? term, value: stored });
-  return run.undefined;
+  const assignment = hint === "default" ? "putIfAbsent" : "set";
+  const operation = amount === undefined ? assignment : "increment";
+  update(run, target, { key: key.term, name, operation, term: amount ?? term, value: stored });
 }
 
 /** A typed array wraps, clamps or rounds a value, so after `counts[i] = 256` no term describes the element. */
@@ -143,13 +159,13 @@ const URL_PARTS: ReadonlySet<string> = new Set(
  * Changes an instance of the library, such as a date. The rules take a date in the state or in a message for a value,
  * so those are excluded.
  */
-export function changeInstance(run: Activation, one: Case, term: Term): Value {
+export function changeInstance(run: Activation, instance: Case, term: Term): Value {
   const isOwn = ({ kind, origin }: HeapObject): boolean => kind === "instance" && origin === run.phase;
-  if (one.kind === "local" || one.place !== undefined || !one.objects.every(isOwn)) {
+  if (instance.kind === "local" || instance.place !== undefined || !instance.objects.every(isOwn)) {
     const what = "a change to a date or a URL that may belong to the state, a message or a module";
-    return unanalysed(run, { what, fix: "change a copy, as in `new Date(date)`" }, [one]);
+    return unanalysed(run, { what, fix: "change a copy, as in `new Date(date)`" }, [instance]);
   }
-  if (one.objects.length > 0) update(run, one, { operation: "set", term });
+  if (instance.objects.length > 0) update(run, instance, { operation: "set", term });
   return run.undefined;
 }
 
@@ -157,7 +173,7 @@ export function changeInstance(run: Activation, one: Case, term: Term): Value {
 function incrementOf(run: Activation, term: Term, path: readonly Term[]): Term | undefined {
   const [old, amount] = term.kind === "pure" && (term.name === "+" || term.name === "-") ? term.args : [];
   if (term.kind !== "pure" || old?.kind !== "read" || amount === undefined || old.gives !== "number") return undefined;
-  const event = run.log.events.findLast((one) => one.kind === "read" && one.term === old);
+  const event = run.log.events.findLast((logged) => logged.kind === "read" && logged.term === old);
   if (
     event?.kind !== "read" ||
     event.access.after !== run.log.effects ||
@@ -180,10 +196,10 @@ function setLength(run: Activation, array: Case, value: Value): Value {
 }
 
 export function remove(run: Activation, object: Value, key: Value): Value {
-  return access(run, object, key, [], true, (one, name) => {
-    const kind = kindOf(one);
+  return access(run, object, key, [], true, (target, name) => {
+    const kind = kindOf(target);
     if (kind === undefined) {
-      if (bitsOf(one) & STRING) run.mayThrow("`delete` throws for the length and the characters of a string");
+      if (bitsOf(target) & STRING) run.mayThrow("`delete` throws for the length and the characters of a string");
       return run.constant(true);
     }
     if (kind === "array" && nameOf(name) === "length") return run.fail("`delete` throws for the length of an array");
@@ -191,24 +207,24 @@ export function remove(run: Activation, object: Value, key: Value): Value {
       return unanalysed(
         run,
         {
-          what: "`delete` on a value that may be a map, a set, a date or bytes, as one of the type `any` may",
+          what: "`delete` on a value that may be a map, a set, a date or bytes, as target of the type `any` may",
           fix: "copy the record with a spread first",
         },
-        [one],
+        [target],
       );
-    if (one.kind === "local") {
-      checkWritable(run, one.object);
-      run.mutate(one.object, { kind: "remove", key: name });
+    if (target.kind === "local") {
+      checkWritable(run, target.object);
+      run.mutate(target.object, { kind: "remove", key: name });
     } else {
       // Recovery defines every durable field, so `"vote" in this` would reveal the restart of a single component.
       const mayBeDurable = run.instance.durable?.some((field) => field === (nameOf(name) ?? field)) === true;
-      if (mayBeDurable && one.objects.some((target) => target === run.instance.root))
-        return unanalysed(run, { what: "`delete` of a durable field", fix: "assign `undefined`" }, [one]);
+      if (mayBeDurable && target.objects.some((candidate) => candidate === run.instance.root))
+        return unanalysed(run, { what: "`delete` of a durable field", fix: "assign `undefined`" }, [target]);
       // The runtime may have turned the properties of an instance into accessors, as it does with the fields of a role.
-      if (typeof prototypeOf(one) === "object")
+      if (typeof prototypeOf(target) === "object")
         run.mayThrow("`delete` may throw for an instance of a class in the state");
-      for (const target of writable(run, one)) markAbsent(run, target, nameOf(name));
-      update(run, one, { key: name.term, name: nameOf(name), operation: "delete" });
+      for (const changed of writable(run, target)) markAbsent(run, changed, nameOf(name));
+      update(run, target, { key: name.term, name: nameOf(name), operation: "delete" });
     }
     return run.constant(true);
   });

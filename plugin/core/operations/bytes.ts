@@ -1,4 +1,16 @@
-/** Hashes, and views of bytes. */
+/**
+ * Executes the methods of hashes and the views of typed arrays, and decides which of them share memory.
+ *
+ * Exact, because the hash is a local object and its result is a function of the message:
+ *
+ *     import { createHash } from "node:crypto";
+ *     @On() sign(m: { text: string }) { this.last = createHash("sha256").update(m.text).digest("hex"); }
+ *
+ * Inexact, because `head` is a second name for the bytes of `buffer`:
+ *
+ *     private buffer = new Uint8Array(8);
+ *     @On() put(m: { byte: number }) { const head = this.buffer.subarray(0, 4); head[0] = m.byte; }
+ */
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import type { Term } from "../../model/term.ts";
 import type { HeapObject } from "../domain/heap.ts";
@@ -28,13 +40,14 @@ export function callDigest(
     dispatch(
       run,
       required(run, hash),
-      (one) => {
-        if (kindOf(one) !== "instance") return unanalysed(run, `\`${name}\` on an object of another kind`, [one]);
+      (instance) => {
+        if (kindOf(instance) !== "instance")
+          return unanalysed(run, `\`${name}\` on an object of another kind`, [instance]);
         const key = run.constant("content");
-        if (one.kind === "data") moveElements(run, one, [term]);
-        else if (step === "finish") run.mutate(one.object, { kind: "remove", key });
-        else run.mutate(one.object, { kind: "put", key, value: run.data(term, primitive(STRING)) });
-        return one;
+        if (instance.kind === "data") moveElements(run, instance, [term]);
+        else if (step === "finish") run.mutate(instance.object, { kind: "remove", key });
+        else run.mutate(instance.object, { kind: "put", key, value: run.data(term, primitive(STRING)) });
+        return instance;
       },
       true,
     );

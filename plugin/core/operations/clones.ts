@@ -1,4 +1,14 @@
-/** Describes the results of `structuredClone`. */
+/**
+ * Describes the result of `structuredClone`, and decides which terms and which aliases of the original it keeps.
+ *
+ * The key is kept, because a primitive property of the clone equals that of the original:
+ *
+ *     @On() put(m: { id: string }) { const copy = structuredClone(m); this.totals.set(copy.id, 1); }
+ *
+ * The key is lost, because a nested object is known only as a part of the whole clone:
+ *
+ *     @On() put(m: { job: { id: string } }) { const copy = structuredClone(m); this.totals.set(copy.job.id, 1); }
+ */
 import type { Term } from "../../model/term.ts";
 import {
   assumeClosed,
@@ -40,7 +50,7 @@ export function clone(run: Activation, original: Value, term: Term, sharing: Sha
   if (names.length === 0 || isOnCycle(whole)) return whole;
   const copy = allocate(run, "record", "clone");
   spread(run, copy, whole, []);
-  for (const name of names.map((one) => run.constant(one))) {
+  for (const name of names.map((text) => run.constant(text))) {
     const value = load(run, original, name);
     if (isPrimitive(value)) define(run, copy, name, value);
   }
@@ -49,8 +59,10 @@ export function clone(run: Activation, original: Value, term: Term, sharing: Sha
 
 /** Lists the properties that are primitives in every one of some ordinary records. */
 function ownPrimitives({ bits, objects }: Type): readonly string[] {
-  const isOrdinary = ({ kind, prototype, flags, escape }: HeapObject): boolean =>
-    kind === "record" && prototype === "Object" && escape === undefined && !flags.has("hidden") && !flags.has("exotic");
+  const isOrdinary = ({ kind, prototype, flags, escape }: HeapObject): boolean => {
+    const isKnownRecord = kind === "record" && prototype === "Object" && escape === undefined;
+    return isKnownRecord && !flags.has("hidden") && !flags.has("exotic");
+  };
   const isPrimitiveIn = (name: string, { properties }: HeapObject): boolean => {
     const type = properties.get(name);
     return type?.objects.length === 0 && (type.bits & ABSENT) === 0;
@@ -76,7 +88,8 @@ const originals = new WeakMap<HeapObject, HeapObject>();
  */
 function mayGrow(object: HeapObject): boolean {
   const { origin } = originals.get(object) ?? object;
-  return origin === "handler" || isWritten(object) || isRepeated(object) || isComputed(object);
+  const isFromHandler = origin === "handler" || isWritten(object);
+  return isFromHandler || isRepeated(object) || isComputed(object);
 }
 
 /** Describes the result of `structuredClone`, which has the shape of its argument but none of its classes. */
@@ -138,8 +151,13 @@ function repeatedIn(type: Type): ReadonlySet<HeapObject> {
   const all = [...reachable(type.objects)];
   const held = [type, ...all.flatMap(({ properties }) => [...properties.values()])].flatMap(({ objects }) => objects);
   const seen = new Set<HeapObject>();
+  const heldTwice: HeapObject[] = [];
+  for (const object of held) {
+    if (seen.has(object)) heldTwice.push(object);
+    seen.add(object);
+  }
   return reachable([
-    ...held.filter((object) => seen.size === seen.add(object).size),
+    ...heldTwice,
     ...coinciding(all),
     ...all.flatMap(({ elements, keys }) => [...elements.objects, ...keys.objects]),
   ]);

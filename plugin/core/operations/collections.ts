@@ -1,4 +1,15 @@
-/** The methods of maps, sets and arrays that the analysis implements itself. */
+/**
+ * Executes the methods of maps, sets and arrays that have no model in the library. On a collection in the state, it
+ * decides which cell each call reads or writes.
+ *
+ * Exact, as a test and a write of the cell `totals[m.id]`:
+ *
+ *     @On() open(m: { id: string }) { if (!this.totals.has(m.id)) this.totals.set(m.id, 0); }
+ *
+ * Inexact, because nothing says how often `sort` calls a comparison that writes:
+ *
+ *     @On() rank(m: { scores: number[] }) { [...m.scores].sort((a, b) => { this.total++; return a - b; }); }
+ */
 import { termsWithin, type Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
 import {
@@ -114,8 +125,8 @@ export function clear(run: Activation, collection: Case): void {
 
 export function push(run: Activation, array: Case, args: Given, { discards }: ResultUse): Value {
   const { terms } = run;
-  const lengthTerm = (one: Data): Term =>
-    query(run, one, { aspect: "size", type: primitive(NUMBER), pure: (term) => sizeTerm(run, term, "length") }).term;
+  const lengthTerm = (list: Data): Term =>
+    query(run, list, { aspect: "size", type: primitive(NUMBER), pure: (term) => sizeTerm(run, term, "length") }).term;
   let length: Term | undefined;
   const add = (value: Value): void => {
     if (array.kind === "local") {
@@ -165,19 +176,18 @@ export function rearrange(run: Activation, row: RearrangeRow, array: Case, args:
   const kind = kindOf(array);
   const { inserts = Infinity, insertsUntil = Infinity } = row;
   const isInserted = (i: number): boolean => i >= inserts && i < insertsUntil;
-  if (
-    (kind !== "array" && kind !== "bytes") ||
-    (array.kind === "data" && array.objects.some(({ flags }) => flags.has("exotic")))
-  ) {
+  const isSequence = kind === "array" || kind === "bytes";
+  const isExotic = array.kind === "data" && array.objects.some(({ flags }) => flags.has("exotic"));
+  if (!isSequence || isExotic) {
     return unanalysed(run, "an array method on a value that is not an array", [array, ...allArguments(args)]);
   }
   const spread = "spread" in args && row.inserts !== undefined ? sourcesOf(run, args.spread).sources : [];
-  const listed =
-    "spread" in args
-      ? []
-      : args.length === 0 && row.repeats === true && inserts === 0
-        ? [run.undefined]
-        : args.filter((_, i) => isInserted(i)).map((value) => run.refine(value));
+  const insertedArguments = (given: readonly Value[]): readonly Value[] => {
+    const fillsWithUndefined = given.length === 0 && row.repeats === true && inserts === 0;
+    if (fillsWithUndefined) return [run.undefined];
+    return given.filter((_, i) => isInserted(i)).map((value) => run.refine(value));
+  };
+  const listed = "spread" in args ? [] : insertedArguments(args);
   const others =
     "spread" in args
       ? [peek(run, args.spread)]
@@ -186,12 +196,8 @@ export function rearrange(run: Activation, row: RearrangeRow, array: Case, args:
           .map((arg) => (row.copies === true ? observe(run, arg) : operand(run, arg).term));
   // `fill` converts its value to a bigint, even a missing one.
   const mayNeedBigint = array.kind === "data" && kind === "bytes" && (elementBits(array) & BIGINT) !== 0;
-  const mayFail =
-    mayNeedBigint ||
-    row.copies === true ||
-    "spread" in args ||
-    args.some((arg, i) => !isInserted(i) && (bitsOf(arg) & BIGINT) !== 0);
-  if (mayFail) run.mayThrow("this method throws for some arguments");
+  const mayGetBigintIndex = "spread" in args || args.some((arg, i) => !isInserted(i) && (bitsOf(arg) & BIGINT) !== 0);
+  if (mayNeedBigint || row.copies === true || mayGetBigintIndex) run.mayThrow("this method throws for some arguments");
   const own = sourcesOf(run, array);
   const inputs = [...others, ...own.inputs];
   const samples = (sources: readonly IterationSource[]): readonly Value[] =>
@@ -236,10 +242,10 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
       const [first, second] = [source.enter(element), source.enter(terms.element(run.loops++, over.term))];
       const { inComparator } = run;
       run.inComparator = true;
-      const result = dispatch(run, compare, (one) =>
-        isPrimitive(one)
+      const result = dispatch(run, compare, (comparator) =>
+        isPrimitive(comparator)
           ? run.data(operand(run, first).term, NOTHING)
-          : operand(run, run.world.call(run, one, run.undefined, [first, second])),
+          : operand(run, run.world.call(run, comparator, run.undefined, [first, second])),
       );
       run.inComparator = inComparator;
       if (!isPrimitive(compare) && bitsOf(result) & BIGINT)
@@ -272,7 +278,7 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
  * Hides a comparator's result if the variable of an enclosing loop could pass for an argument that the result ignores.
  */
 function comparisonOf({ terms }: Activation, result: Term, firstLoop: number): Term {
-  const loops = new Set(termsWithin(result).flatMap((one) => (one.kind === "element" ? [one.loop] : [])));
+  const loops = new Set(termsWithin(result).flatMap((term) => (term.kind === "element" ? [term.loop] : [])));
   const own = [...loops].filter((loop) => loop >= firstLoop).length;
   return own >= 2 || own === loops.size ? result : terms.opaque("a comparison that ignores an argument", [result]);
 }

@@ -1,6 +1,14 @@
 /**
- * Proves that a payload has the type that its receiver declares, as far as the receiver's analysis relies on that type.
- * The runtime validates the messages for which the proof fails.
+ * Decides whether a payload provably has the type that its receiver declares, as far as the receiver's analysis relies
+ * on that type. The runtime validates the messages for which the proof fails. Here, `got` takes `{ text: string }`.
+ *
+ * Proved, because the runtime has validated `m.id`:
+ *
+ *     @On() echo(m: { id: string }, from: Ref<Client>) { from.got({ text: m.id }); }
+ *
+ * Not proved, because the parsed value may be anything, whatever the cast says:
+ *
+ *     @On() echo(m: { id: string }, from: Ref<Client>) { from.got({ text: JSON.parse(m.id) as string }); }
  */
 import type { Definitions, ObjectSchema, Schema } from "../../../decorators/schema.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -8,7 +16,7 @@ import { bitsOfSchema } from "../domain/declaredTypes.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import { ABSENT, loaded, NOTHING, UNDEFINED, type Type } from "../domain/types.ts";
-import { valuesOf, type LocalObject, type Value } from "../domain/values.ts";
+import { valuesOf, type LocalObject, type LoggedWrite, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { liveEntries, lookup, mayHaveHoles, resolve } from "../memory/locals.ts";
 import { knownElements } from "./iteration.ts";
@@ -43,16 +51,8 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
 
   function fitsKind(object: LocalObject | HeapObject, schema: Schema, isVariant: boolean): boolean {
     const entries = "log" in object ? liveEntries(run, object) : [];
-    const keys =
-      "log" in object
-        ? entries.map((entry) =>
-            entry.kind === "put" ? entry.key : unknown(entry.kind === "scramble" ? entry.keys : NOTHING),
-          )
-        : [unknown(object.keys)];
-    const values =
-      "log" in object
-        ? entries.flatMap((entry) => (entry.kind === "spread" ? entry.source.objects.map(contentOf) : valuesOf(entry)))
-        : [contentOf(object)];
+    const keys = "log" in object ? entries.map(keyWrittenBy) : [unknown(object.keys)];
+    const values = "log" in object ? entries.flatMap(valuesWrittenBy) : [contentOf(object)];
     switch (schema.kind) {
       case "date":
         return object.prototype === "Date";
@@ -66,12 +66,7 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
         );
       }
       case "tuple": {
-        const listed =
-          "log" in object
-            ? knownElements(run, { kind: "local", object })
-            : object.elements === NOTHING
-              ? [...object.properties.values()].map(unknown)
-              : undefined;
+        const listed = tupleElements(object);
         const isLength =
           listed !== undefined && listed.length >= schema.required && listed.length <= schema.elements.length;
         return (
@@ -90,15 +85,27 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
         );
       case "object": {
         const { index } = schema;
-        return (
-          object.kind === "record" &&
-          hasProperties(object, schema, isVariant) &&
-          (index === undefined || values.every((value) => fits(value, index.value)))
-        );
+        if (object.kind !== "record" || !hasProperties(object, schema, isVariant)) return false;
+        return index === undefined || values.every((value) => fits(value, index.value));
       }
       default:
         return false;
     }
+  }
+
+  function keyWrittenBy(entry: LoggedWrite): Value {
+    if (entry.kind === "put") return entry.key;
+    return unknown(entry.kind === "scramble" ? entry.keys : NOTHING);
+  }
+
+  function valuesWrittenBy(entry: LoggedWrite): readonly Value[] {
+    return entry.kind === "spread" ? entry.source.objects.map(contentOf) : valuesOf(entry);
+  }
+
+  /** Lists the elements of an array, if their number is known. */
+  function tupleElements(object: LocalObject | HeapObject): readonly Value[] | undefined {
+    if ("log" in object) return knownElements(run, { kind: "local", object });
+    return object.elements === NOTHING ? [...object.properties.values()].map(unknown) : undefined;
   }
 
   function contentOf(object: HeapObject): Value {
@@ -119,19 +126,17 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
       if (!isVariant || optional === true || allowed.length < members.length)
         return fits(value, schema, optional === true ? UNDEFINED : 0);
       // The receiver tells the variants apart by this property, so its value matters, and not only its kind.
-      const constants =
-        "log" in object
-          ? value.kind === "data" && value.term.kind === "literal"
-            ? [constantOf(value.term)]
-            : undefined
-          : object.written.size === 0
-            ? object.tags?.get(name)
-            : undefined;
-      return constants?.every((constant) => allowed.includes(constant)) === true;
+      return constantsOf(object, name, value)?.every((constant) => allowed.includes(constant)) === true;
     });
   }
 
   return fits(payload, declared);
+}
+
+/** Lists the constants that a property may hold, if they are known. `value` is the value of that property. */
+function constantsOf(object: LocalObject | HeapObject, name: string, value: Value): readonly unknown[] | undefined {
+  if (!("log" in object)) return object.written.size === 0 ? object.tags?.get(name) : undefined;
+  return value.kind === "data" && value.term.kind === "literal" ? [constantOf(value.term)] : undefined;
 }
 
 function membersOf(schema: Schema, definitions: Definitions): readonly Schema[] {

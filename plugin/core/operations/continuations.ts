@@ -1,7 +1,20 @@
 /**
- * Promises and timers. A continuation is executed where it is created, so its accesses count as its creator's. That is
- * sound for a summary once nothing depends on the order: state is read anew at each access, and `detach` hands the
- * variables and objects that the continuation shares with its creator to the flow-insensitive heap.
+ * Executes the primitives of promises and timers, and decides what an `await` reads and may yield.
+ *
+ * Inexact, but every access is listed, so the handler can be partitioned by `m.id`:
+ *
+ *     @On() async expire(m: { id: string }) {
+ *       await new Promise((resolve) => setTimeout(resolve, 100));
+ *       this.totals.delete(m.id);
+ *     }
+ *
+ * Opaque, because `await` would call `then`:
+ *
+ *     @On() async expire(m: { id: string }) { await { then: (resolve: () => void) => resolve() }; }
+ *
+ * A continuation is executed where it is created, so its accesses count as its creator's. That is sound because an
+ * inexact handler promises no order: state is read anew at each access, and `detach` moves the variables and objects
+ * that the continuation shares with its creator to the heap, which holds every value that they ever have.
  */
 import { CONTINUATION } from "../../model/effect.ts";
 import type { Term } from "../../model/term.ts";
@@ -40,7 +53,8 @@ const creations = new WeakMap<Term, number>();
 function isFresh({ log }: Activation, { term }: Data): boolean {
   const created = creations.get(term);
   return (
-    created !== undefined && log.events.slice(created).every((one) => one.kind !== "wait" || one.until !== undefined)
+    created !== undefined &&
+    log.events.slice(created).every((event) => event.kind !== "wait" || event.until !== undefined)
   );
 }
 
@@ -54,31 +68,31 @@ export function suspend(run: Activation): void {
 export function awaitValue(run: Activation, value: Value, use: "reply" | "nowhere" | "anywhere" = "anywhere"): Value {
   run.inexact(CONTINUATION, run.span, "await");
   run.awaits += 1;
-  const isObserved = (one: Data): boolean => use === "anywhere" || (use === "reply" && !isFresh(run, one));
+  const isObserved = (awaited: Data): boolean => use === "anywhere" || (use === "reply" && !isFresh(run, awaited));
   // Only the results of the last pass read this flag, so it needs no further pass.
   for (const leaf of leavesOf(run.terms, value))
     if (leaf.kind === "data" && isObserved(leaf))
       for (const { kind, flags } of leaf.objects) if (kind === "promise") flags.add("observed");
-  return dispatch(run, value, (one) =>
-    one.kind === "data" && kindOf(one) === "promise" ? outcomeOf(run, one) : unlessThenable(run, one),
+  return dispatch(run, value, (awaited) =>
+    awaited.kind === "data" && kindOf(awaited) === "promise" ? outcomeOf(run, awaited) : unlessThenable(run, awaited),
   );
 }
 
 /** Looks for the `then` method that resolving a promise with a value would call. */
 export function checkResolution(run: Activation, value: Value): void {
-  if (!isPrimitive(value)) dispatch(run, value, (one) => unlessThenable(run, one));
+  if (!isPrimitive(value)) dispatch(run, value, (resolution) => unlessThenable(run, resolution));
 }
 
-function unlessThenable(run: Activation, one: Case): Value {
-  const kind = kindOf(one);
-  const [first] = one.kind === "data" ? one.objects : [];
+function unlessThenable(run: Activation, resolution: Case): Value {
+  const kind = kindOf(resolution);
+  const [first] = resolution.kind === "data" ? resolution.objects : [];
   // `useEntry` has refused a result that is declared to be a promise.
-  if (first !== undefined && isIsolated(first)) return one;
+  if (first !== undefined && isIsolated(first)) return resolution;
   if (kind === "foreign" && first?.escape !== undefined) return useEscaped(run, first.escape);
-  if (kind !== "record" && kind !== "function") return one;
+  if (kind !== "record" && kind !== "function") return resolution;
   const { steps } = run;
-  const unmarked = one.kind === "data" ? one.objects.filter(({ flags }) => !flags.has("closed")) : [];
-  const mayBeMethod = (bitsOf(load(run, one, run.constant("then"))) & FUNCTION) !== 0;
+  const unmarked = resolution.kind === "data" ? resolution.objects.filter(({ flags }) => !flags.has("closed")) : [];
+  const mayBeMethod = (bitsOf(load(run, resolution, run.constant("then"))) & FUNCTION) !== 0;
   // A `then` that a client adds is no function, so this lookup does not rely on its absence.
   for (const { flags } of unmarked) flags.delete("closed");
   // A getter runs once for each promise that passes the value on, and the analysis does not count those.
@@ -89,20 +103,20 @@ function unlessThenable(run: Activation, one: Case): Value {
           what: "an object that may have a `then` method, which an `await` or the reply of an `@Ask` handler would call",
           fix: "return the object in a record, as in `{ value }`, or, for the result of a `pure` function, declare `then?: undefined` in its type",
         },
-        [one],
+        [resolution],
       )
-    : one;
+    : resolution;
 }
 
-function outcomeOf(run: Activation, one: Data): Value {
+function outcomeOf(run: Activation, awaited: Data): Value {
   run.inexact(CONTINUATION);
-  query(run, one, { aspect: "value", type: one, pure: (term) => term });
-  losePlaces(run, one);
-  const isQueued = one.place !== undefined || one.objects.some((object) => heldByRole(run, object));
-  run.record({ kind: "wait", guard: run.control.guard, isQueued, promise: one.term });
+  query(run, awaited, { aspect: "value", type: awaited, pure: (term) => term });
+  losePlaces(run, awaited);
+  const isQueued = awaited.place !== undefined || awaited.objects.some((object) => heldByRole(run, object));
+  run.record({ kind: "wait", guard: run.control.guard, isQueued, promise: awaited.term });
   run.mayThrow("the promise may be rejected");
-  const values = one.objects.map(({ elements }) => elements).reduce(union);
-  const reasons = one.objects.map(({ keys }) => keys).reduce(union);
+  const values = awaited.objects.map(({ elements }) => elements).reduce(union);
+  const reasons = awaited.objects.map(({ keys }) => keys).reduce(union);
   const fulfil = (): Value => {
     run.control.reachable = !isEmpty(values);
     return held(run, values);
@@ -125,7 +139,7 @@ export function settle(run: Activation, target: HeapObject, value: Value, reject
   else run.heap.add(target, undefined, type);
 }
 
-/** Changes a promise, which is a mutable cell at the place of `through`. */
+/** Records a write to a promise, which counts as a mutable cell at the path of `through`. */
 export function changeCell(run: Activation, through: Data, objects: readonly HeapObject[]): void {
   run.inexact(CONTINUATION);
   // In a constructor, an unknown term would mean that the processes differ.
@@ -146,16 +160,21 @@ export function callContinuation(run: Activation, method: ContinuationPrimitive,
     case "initialTimer":
       return run.phase === "constructor" ? initialTimer(run, args) : run.undefined;
     case "changeTimeout":
-      return dispatch(run, receiver, (one) => {
-        if (one.kind === "data" && kindOf(one) === "timeout") {
-          run.inexact(CONTINUATION, run.span, "timer");
-          update(run, one, { operation: "set", term: run.terms.opaque(CONTINUATION, []) });
-        } else if (kindOf(one) === "foreign") return unanalysed(run, "a value that is used as a timer", [one]);
-        // The `clear` functions ignore any other object, and a borrowed method of a timer rejects it.
-        else if (!isPrimitive(one)) run.mayThrow("the value may not be a timer");
-        return one;
-      });
+      return dispatch(run, receiver, (timer) => changeTimeout(run, timer));
   }
+}
+
+/** Clears or restarts a timer. */
+function changeTimeout(run: Activation, timer: Case): Value {
+  if (timer.kind === "data" && kindOf(timer) === "timeout") {
+    run.inexact(CONTINUATION, run.span, "timer");
+    update(run, timer, { operation: "set", term: run.terms.opaque(CONTINUATION, []) });
+    return timer;
+  }
+  if (kindOf(timer) === "foreign") return unanalysed(run, "a value that is used as a timer", [timer]);
+  // The `clear` functions ignore any other object, and a timer's method that is applied to one rejects it.
+  if (!isPrimitive(timer)) run.mayThrow("the value may not be a timer");
+  return timer;
 }
 
 export function handleOf(run: Activation, timer: HeapObject): Data {

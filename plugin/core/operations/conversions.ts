@@ -1,4 +1,17 @@
-/** The methods of the author's classes that the library calls while it converts, serialises or prints an object. */
+/**
+ * Runs the methods of the author's classes that the library calls while it converts, serialises or prints an object,
+ * and decides whether they are harmless.
+ *
+ * Inexact, because `toJSON` only reads:
+ *
+ *     class Price { cents = 0; toJSON() { return this.cents / 100; } }
+ *     @On() quote(m: {}) { this.last = JSON.stringify(new Price()); }
+ *
+ * Opaque, because `toJSON` writes, and the analysis does not know how often it runs:
+ *
+ *     class Price { shown = 0; toJSON() { return this.shown++; } }
+ *     @On() quote(m: {}) { this.last = JSON.stringify(new Price()); }
+ */
 import type { Reason } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
 import { computesText, hasComputedName, prototypesOf } from "../domain/classes.ts";
@@ -25,7 +38,7 @@ const running = new Set<HeapObject>();
 
 /**
  * Runs each of these methods of each instance within a value, under an unknown condition. The library calls them in any
- * order and any number of times, so they must change nothing. The caller reads the whole value, which covers the places
+ * order and any number of times, so they must change nothing. The caller reads the whole value, which covers the cells
  * of the instances.
  *
  * @param skipsFunctions The library calls no function unless it is one of these methods, and its text reaches only a
@@ -43,14 +56,14 @@ export function runConversions(
   const all = [...contents.locals, ...contents.objects];
   // An unknown value may be a function, which then receives its holder as `this`.
   const hasUnknown = [...contents.objects].some((object) => object.kind === "foreign" && !isIsolated(object));
-  if (hasUnknown && all.some((one) => mayOwnMethod(one, names)))
+  if (hasUnknown && all.some((holder) => mayOwnMethod(holder, names)))
     return { converts: false, code: "an object that may have an unknown method" };
   if (all.some(hasComputedName)) return { converts: false, code: "an instance of a class whose `name` is an object" };
   const code = codeWithin(contents);
   if (code === undefined) return { converts: false };
   const isHarmless = (object: LocalObject | HeapObject): boolean =>
     object.kind === "function"
-      ? skipsFunctions && typeof object.prototype !== "object" && !all.some((one) => mayOwnMethod(one, names))
+      ? skipsFunctions && typeof object.prototype !== "object" && !all.some((holder) => mayOwnMethod(holder, names))
       : object.kind !== "accessor" && object.kind !== "iterator";
   if (run.phase !== "handler" || !all.every(isHarmless)) return { converts: false, code };
   let converts = false;
@@ -83,13 +96,17 @@ export const PRINTED_MEMBERS: readonly string[] = ["href", "protocol", "auth", "
  */
 export function runPrintedGetters(run: Activation, contents: Contents, isAll = false): boolean {
   return [...contents.locals, ...contents.objects].every((object) =>
-    (prototypesOf(object) ?? [])
-      .flatMap(({ properties }) =>
-        [...properties].flatMap(([name, { objects }]) => (isAll || PRINTED_MEMBERS.includes(name) ? objects : [])),
-      )
-      .flatMap(({ kind, properties }) => (kind === "accessor" ? (properties.get("get")?.objects ?? []) : []))
-      .every((getter) => run.phase === "handler" && onlyReads(run, getter, receiverFor(run, object), contents)),
+    printedGettersOf(object, isAll).every(
+      (getter) => run.phase === "handler" && onlyReads(run, getter, receiverFor(run, object), contents),
+    ),
   );
+}
+
+function printedGettersOf(object: LocalObject | HeapObject, isAll: boolean): readonly HeapObject[] {
+  const inherited = (prototypesOf(object) ?? []).flatMap(({ properties }) => [...properties]);
+  const printed = inherited.filter(([name]) => isAll || PRINTED_MEMBERS.includes(name));
+  const accessors = printed.flatMap(([, { objects }]) => objects).filter(({ kind }) => kind === "accessor");
+  return accessors.flatMap(({ properties }) => properties.get("get")?.objects ?? []);
 }
 
 function errorPrototypesOf(object: LocalObject | HeapObject): readonly HeapObject[] | undefined {
@@ -116,9 +133,8 @@ export function mayOwnObject(
   return object.log.some((entry) => {
     if (entry.kind === "spread") return entry.source.objects.some((source) => mayOwnObject(source, names, matches));
     const name = entry.kind === "put" ? nameOf(entry.key) : undefined;
-    return (
-      object.kind !== "array" && (name === undefined || names.includes(name)) && !valuesOf(entry).every(isPrimitive)
-    );
+    const mayHaveName = name === undefined || names.includes(name);
+    return object.kind !== "array" && mayHaveName && !valuesOf(entry).every(isPrimitive);
   });
 }
 
@@ -138,9 +154,10 @@ function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: 
     if (!isReachable(run) || isPrimitive(result)) return run.undefined;
     // The library converts the parts of the result too. Those of the original value are covered.
     const inner = contentsOf(run, result);
-    const locals = new Set([...inner.locals].filter((one) => !outer.locals.has(one)));
-    const objects = new Set([...inner.objects].filter((one) => !outer.objects.has(one)));
-    hidden.push(...[codeWithin({ ...inner, locals, objects })].filter((code) => code !== undefined));
+    const locals = new Set([...inner.locals].filter((part) => !outer.locals.has(part)));
+    const objects = new Set([...inner.objects].filter((part) => !outer.objects.has(part)));
+    const code = codeWithin({ ...inner, locals, objects });
+    if (code !== undefined) hidden.push(code);
     observe(run, result);
     return run.undefined;
   };

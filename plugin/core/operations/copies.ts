@@ -1,4 +1,18 @@
-/** Copies the properties of one object to another, for a spread and for `Object.assign`. */
+/**
+ * Copies the properties of one object to another, for a spread and for `Object.assign`. It decides whether each
+ * property keeps its own term, or whether the copy is a loop over unknown names.
+ *
+ * The key is kept, because the source is a plain record:
+ *
+ *     @On() put(m: { id: string }) { const job = { ...m, tries: 0 }; this.totals.set(job.id, 1); }
+ *
+ * The key is lost, because the omitted name is computed, so the copy is a loop:
+ *
+ *     @On() put(m: { id: string; omit: "a" | "b"; a: number; b: number }) {
+ *       const { [m.omit]: omitted, ...job } = m;
+ *       this.totals.set(job.id, 1);
+ *     }
+ */
 import { leavesOf } from "../domain/choices.ts";
 import { beyond } from "../domain/guard.ts";
 import type { HeapObject } from "../domain/heap.ts";
@@ -30,7 +44,7 @@ export function assignProperty(run: Activation, target: Value, source: Value, ke
     return run.undefined;
   };
   if (names.includes(undefined) || names.length > MAX_NAMES) return put(key, value);
-  for (const name of names.map((one) => run.constant(one))) {
+  for (const name of names.map((text) => run.constant(text))) {
     const copy = (): Value => {
       const own = load(run, source, name);
       // The property is present, although a load must allow for its absence.
@@ -48,13 +62,14 @@ export function assignProperty(run: Activation, target: Value, source: Value, ke
 export function assignAll(run: Activation, given: Value, source: Value): boolean {
   const target = resolve(run, given, true);
   if (target.kind !== "local" || target.object.scope !== run.scope || target.object.sealed === true) return false;
-  const holdsData = (entry: LoggedWrite): boolean =>
-    entry.kind === "spread" ||
-    (entry.kind === "put" &&
-      entry.hidden !== true &&
-      leavesOf(run.terms, entry.value).every((leaf) => kindOf(leaf) !== "accessor"));
-  const isOrdinary = ({ kind, prototype, site, log }: LocalObject): boolean =>
-    kind === "record" && prototype === "Object" && site.escape === undefined && log.every(holdsData);
+  const holdsData = (entry: LoggedWrite): boolean => {
+    if (entry.kind !== "put") return entry.kind === "spread";
+    return entry.hidden !== true && leavesOf(run.terms, entry.value).every((leaf) => kindOf(leaf) !== "accessor");
+  };
+  const isOrdinary = ({ kind, prototype, site, log }: LocalObject): boolean => {
+    const isKnownRecord = kind === "record" && prototype === "Object" && site.escape === undefined;
+    return isKnownRecord && log.every(holdsData);
+  };
   const isOpen = ({ kind, escape, flags }: HeapObject): boolean =>
     kind === "record" && escape === undefined && flags.has("open");
   const leaves = leavesOf(run.terms, resolve(run, source));
@@ -74,16 +89,16 @@ function namesOf(run: Activation, value: Value): readonly (string | undefined)[]
   return leavesOf(run.terms, resolve(run, value)).flatMap((leaf) => {
     if (leaf.kind === "local") {
       if (leaf.object.kind !== "record" || leaf.object.site.escape !== undefined) return undefined;
-      return liveEntries(run, leaf.object).flatMap((entry) =>
-        entry.kind === "put" ? nameOf(entry.key) : entry.kind === "spread" ? namesOf(run, entry.source) : undefined,
-      );
+      return liveEntries(run, leaf.object).flatMap((entry) => {
+        if (entry.kind === "put") return nameOf(entry.key);
+        return entry.kind === "spread" ? namesOf(run, entry.source) : undefined;
+      });
     }
     if (leaf.bits & STRING) return undefined;
-    return leaf.objects.flatMap(({ kind, elements, flags, escape, properties }) =>
-      kind === "record" && elements === NOTHING && escape === undefined && !flags.has("open")
-        ? [...properties.keys()]
-        : undefined,
-    );
+    return leaf.objects.flatMap(({ kind, elements, flags, escape, properties }) => {
+      const mayHaveOtherNames = elements !== NOTHING || escape !== undefined || flags.has("open");
+      return kind === "record" && !mayHaveOtherNames ? [...properties.keys()] : undefined;
+    });
   });
 }
 
@@ -93,11 +108,11 @@ export function spread(run: Activation, target: Value, source: Value, except: re
     .map((key) => (key.kind === "data" ? nameOf(key) : undefined))
     .filter((name) => name !== undefined);
   const isDirect = target.kind === "local" && names.length === except.length;
-  const copy = (one: Case): Value => {
-    if (isPrimitive(one) && (bitsOf(one) & STRING & TRUTHY) === 0) return run.undefined;
-    if (isDirect && kindOf(one) === "record" && !isError(one) && copyDirectly(run, target.object, one, names))
-      return run.undefined;
-    forEach(run, iterator(run, one, "entries", "own"), {}, (entry) => {
+  const copy = (original: Case): Value => {
+    if (isPrimitive(original) && (bitsOf(original) & STRING & TRUTHY) === 0) return run.undefined;
+    const mayCopyDirectly = isDirect && kindOf(original) === "record" && !isError(original);
+    if (mayCopyDirectly && copyDirectly(run, target.object, original, names)) return run.undefined;
+    forEach(run, iterator(run, original, "entries", "own"), {}, (entry) => {
       const [key, value] = [load(run, entry, run.constant(0)), load(run, entry, run.constant(1))];
       if (except.length > 0)
         run.assume(
@@ -114,6 +129,7 @@ export function spread(run: Activation, target: Value, source: Value, except: re
   dispatch(run, source, copy, false, () => true);
 }
 
+/** Copies a record without a loop over its properties. Returns false, and does nothing, if that needs the loop. */
 function copyDirectly(run: Activation, target: LocalObject, source: Case, except: readonly string[]): boolean {
   if (source.kind === "data") {
     const objects = variantsOf(run, source);

@@ -1,7 +1,20 @@
 /**
- * Applies the decorators that are not Riven's. A component is another class with other members, and applies them again,
- * so a decorator is understood only if it would do the same there: it must not use its class, or anything that changes
- * while the modules load. It may return a new function in place of a method.
+ * Applies the decorators that are not Riven's, and decides whether each one is understood. A component is another class
+ * with other members, and applies them again, so a decorator is understood only if it would do the same there: it must
+ * not use its class, or anything that changes while the modules load.
+ *
+ * Understood, because it only returns a new function in place of the method:
+ *
+ *     function twice(method: any, _: unknown) { return function (this: any) { method.call(this); method.call(this); }; }
+ *     @twice private count() { this.total++; }
+ *     @On() hit(m: {}) { this.count(); }
+ *
+ * Opaque, because it uses a variable that each application changes:
+ *
+ *     let applied = 0;
+ *     function numbered(method: any, _: unknown) { applied++; return method; }
+ *     @numbered private count() { this.total++; }
+ *     @On() hit(m: {}) { this.count(); }
  */
 import { consequence, type Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
@@ -30,6 +43,7 @@ import { ancestryOf, objectsOf, unanalysed } from "./operators.ts";
 import { load } from "./properties.ts";
 import { define } from "./assignments.ts";
 
+/** One application of a decorator to a class or a member. `owners` are the class and its prototype. */
 interface Application {
   readonly span: Span;
   readonly owners: readonly LocalObject[];
@@ -54,7 +68,7 @@ export function inertDecorator(run: Activation, name: string, args: Given): Valu
   if (STORES_METADATA.has(name)) storeMetadata(run, [argumentAt(run, args, 1)]);
   if (DTO_DECORATORS.has(name.split("#")[0] ?? "")) registerCallbacks(run, allArguments(args));
   const combines = name.endsWith("#applyDecorators");
-  if (combines && !allArguments(args).every((one) => isNothing(run, one)))
+  if (combines && !allArguments(args).every((combined) => isNothing(run, combined)))
     return unanalysed(run, "`applyDecorators` of a decorator that is not known to be inert", allArguments(args));
   return name === "riven#inert"
     ? inert
@@ -100,45 +114,27 @@ export function decorate(run: Activation, args: Given): Value {
   const [evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver] = [0, 1, 2, 3, 4, 5, 6, 7].map(
     (i) => argumentAt(run, args, i),
   );
-  const is = (value: Value | undefined, constant: string | true): boolean =>
-    value?.kind === "data" && value.term === run.terms.literal(constant);
+  const is = (value: Value | undefined, constant: string | true): boolean => isConstant(run, value, constant);
   const isDescribed = run.phase === "module" && constructs?.kind === "local" && prototype?.kind === "local";
-  if (!isDescribed || !evaluate || !kind || !key) return decorateUnknown(run, evaluate, constructs);
+  const hasOperands = evaluate !== undefined && kind !== undefined && key !== undefined;
+  if (!isDescribed || !hasOperands) return decorateUnknown(run, evaluate, constructs);
   const owner = is(isStatic, true) ? constructs : prototype;
-  const unknown = (what: string): Data => run.foreign({ why: `a use of ${what}`, span, reported: false });
-  const target = unknown("the decorated class");
+  const target = unknownOperand(run, "the decorated class");
   const method = is(kind, "method") ? load(run, owner, key) : undefined;
   const mark = run.mark();
-  const record = (tag: string, properties: Readonly<Record<string, Value>>): Value => {
-    const object = allocate(run, "record", tag);
-    for (const [name, value] of Object.entries(properties)) define(run, object, run.constant(name), value);
-    return object;
-  };
   const name = key.kind === "data" ? nameOf(key) : undefined;
   const previous = applications.get(run)?.at(-1)?.passes;
   const received =
     method && previous?.owner === owner.object && previous.key === name ? previous.descriptor : undefined;
   const attributes = Object.fromEntries(ATTRIBUTES.map(([attribute, value]) => [attribute, run.constant(value)]));
   const descriptor =
-    method && is(isLegacy, true) && (received ?? record("descriptor", { value: method, ...attributes }));
-  const context = (): Value =>
-    record("context", {
-      ...{ kind, name: is(kind, "class") ? target : key },
-      ...(!is(kind, "class") && {
-        static: run.constant(is(isStatic, true)),
-        private: unknown("`private`"),
-        access: unknown("`access`"),
-      }),
-      ...{ addInitializer: unknown("`addInitializer`"), metadata: unknown("`metadata`") },
-    });
+    method && is(isLegacy, true)
+      ? (received ?? recordOf(run, "descriptor", { value: method, ...attributes }))
+      : undefined;
+  const member = { target, kind, key };
   const operands = is(isLegacy, true)
-    ? [
-        target,
-        ...(is(kind, "class")
-          ? []
-          : [key, descriptor || (is(kind, "field") ? run.undefined : unknown("the descriptor"))]),
-      ]
-    : [method ?? (is(kind, "field") ? run.undefined : target), context()];
+    ? legacyOperands(run, member, descriptor)
+    : standardOperands(run, member, method, is(isStatic, true));
 
   const read = new Map<LocalObject | Binding, unknown>();
   run.onRead = (subject) => {
@@ -159,30 +155,35 @@ export function decorate(run: Activation, args: Given): Value {
   if (is(hasReceiver, true) && !ignoresReceiver(run, decorator))
     unanalysed(run, "a use of `this`, on which compilers disagree", [evaluate, decorator, ...operands]);
 
-  const returnsNothing =
-    isNothing(run, result) || (is(kind, "class") && result.kind === "data" && result.term === target.term);
+  const returnsClass = is(kind, "class") && result.kind === "data" && result.term === target.term;
+  const returnsNothing = isNothing(run, result) || returnsClass;
   const described = descriptor && (returnsNothing ? descriptor : result);
-  const final = !completes ? run.never : described ? valueOf(run, described) : returnsNothing ? method : result;
-  const isSame =
-    final === undefined || (final.kind === "local" && method?.kind === "local" && final.object === method.object);
-  const wrapper =
-    !isSame && method !== undefined && final.kind === "local" && final.object.born > mark.born
-      ? final.object
-      : undefined;
+  const resultingMember = (): Value | undefined => {
+    if (!completes) return run.never;
+    if (described) return valueOf(run, described);
+    return returnsNothing ? method : result;
+  };
+  const final = resultingMember();
+  const finalObject = final?.kind === "local" ? final.object : undefined;
+  const isSame = final === undefined || (method?.kind === "local" && finalObject === method.object);
+  const isNew = (object: LocalObject | undefined): boolean => object !== undefined && object.born > mark.born;
+  const wrapper = !isSame && method !== undefined && isNew(finalObject) ? finalObject : undefined;
   const events = run.log.since(mark).filter((event) => event.kind !== "mutate" || event.object !== received?.object);
   const next =
-    described &&
-    described.kind === "local" &&
-    (described.object === received?.object || described.object.born > mark.born)
+    described?.kind === "local" && (described.object === received?.object || isNew(described.object))
       ? described
       : undefined;
   const owners = [constructs.object, prototype.object];
-  const problem =
-    (is(kind, "unnamed") ? "a member whose name is computed, numeric or private" : undefined) ??
-    findProblem(run, events, mark, owners) ??
-    (owners.some((one) => read.has(one)) ? "a use of the decorated class" : undefined) ??
-    (isSame || wrapper?.closure !== undefined ? undefined : "a result that is no new function for a method") ??
-    (!described || (next && keepsAttributes(run, next)) ? undefined : "a change of the attributes of a method");
+  const firstProblem = (): Reason | undefined => {
+    if (is(kind, "unnamed")) return "a member whose name is computed, numeric or private";
+    const inEvents = findProblem(run, events, mark, owners);
+    if (inEvents !== undefined) return inEvents;
+    if (owners.some((object) => read.has(object))) return "a use of the decorated class";
+    if (!isSame && wrapper?.closure === undefined) return "a result that is no new function for a method";
+    if (described && !(next && keepsAttributes(run, next))) return "a change of the attributes of a method";
+    return undefined;
+  };
+  const problem = firstProblem();
   if (problem === undefined && wrapper?.closure !== undefined && final !== undefined) {
     wrapper.closure = { ...wrapper.closure, wraps: span };
     define(run, owner, key, final, true);
@@ -207,6 +208,59 @@ export function decorate(run: Activation, args: Given): Value {
   const { decorated } = constructs.object.site;
   if (decorated !== undefined) exposeRole(run, owners, problem === undefined ? [] : [evaluate], decorated);
   return run.undefined;
+}
+
+/** The class or member that a decorator is applied to. `target` stands for the class, which it must not use. */
+interface DecoratedMember {
+  readonly target: Data;
+  readonly kind: Value;
+  readonly key: Value;
+}
+
+/** Lists the arguments of a decorator under `experimentalDecorators`. */
+function legacyOperands(
+  run: Activation,
+  { target, kind, key }: DecoratedMember,
+  descriptor: Value | undefined,
+): readonly Value[] {
+  if (isConstant(run, kind, "class")) return [target];
+  if (descriptor !== undefined) return [target, key, descriptor];
+  return [target, key, isConstant(run, kind, "field") ? run.undefined : unknownOperand(run, "the descriptor")];
+}
+
+/** Lists the arguments of a standard decorator: the decorated value, and a context. */
+function standardOperands(
+  run: Activation,
+  { target, kind, key }: DecoratedMember,
+  method: Value | undefined,
+  isStatic: boolean,
+): readonly Value[] {
+  const isClass = isConstant(run, kind, "class");
+  const context: Record<string, Value> = { kind, name: isClass ? target : key };
+  if (!isClass) {
+    context["static"] = run.constant(isStatic);
+    context["private"] = unknownOperand(run, "`private`");
+    context["access"] = unknownOperand(run, "`access`");
+  }
+  context["addInitializer"] = unknownOperand(run, "`addInitializer`");
+  context["metadata"] = unknownOperand(run, "`metadata`");
+  const value = method ?? (isConstant(run, kind, "field") ? run.undefined : target);
+  return [value, recordOf(run, "context", context)];
+}
+
+/** Returns a value whose use makes the decorator opaque. */
+function unknownOperand(run: Activation, what: string): Data {
+  return run.foreign({ why: `a use of ${what}`, span: run.span, reported: false });
+}
+
+function recordOf(run: Activation, tag: string, properties: Readonly<Record<string, Value>>): Value {
+  const object = allocate(run, "record", tag);
+  for (const [name, value] of Object.entries(properties)) define(run, object, run.constant(name), value);
+  return object;
+}
+
+function isConstant(run: Activation, value: Value | undefined, constant: string | true): boolean {
+  return value?.kind === "data" && value.term === run.terms.literal(constant);
 }
 
 /** Applies a decorator to a class that has escaped, or that a function defines. */
@@ -271,7 +325,7 @@ function findProblem(
       const { locals, objects } = run.probe(() => contentsOf(run, part));
       return (
         [...objects].some(({ kind }) => kind === "foreign") ||
-        [...locals].some((one) => one.kind === "function" && one.born > born)
+        [...locals].some((local) => local.kind === "function" && local.born > born)
       );
     });
     if (keepsClass) return "a registry that keeps the decorated class or a new function";
@@ -283,12 +337,13 @@ function findProblem(
 function classify(run: Activation): readonly (Application & { readonly why: Reason | undefined })[] {
   const all = applications.get(run) ?? [];
   const registries = new Set<LocalObject | Binding>(all.flatMap(({ changed }) => changed));
-  return all.map((one) => {
-    const isStale = [...one.read].some(
+  return all.map((application) => {
+    const isStale = [...application.read].some(
       ([subject, version]) => registries.has(subject) || versionOf(subject) !== version,
     );
-    const reason = one.problem ?? (isStale ? "a use of something that changes while the modules load" : undefined);
-    return { ...one, why: reason && consequence("a decorator that contains", reason) };
+    const reason =
+      application.problem ?? (isStale ? "a use of something that changes while the modules load" : undefined);
+    return { ...application, why: reason && consequence("a decorator that contains", reason) };
   });
 }
 
@@ -302,7 +357,7 @@ export function escapeDecorated(run: Activation): void {
   for (const { span, owners, why, evaluate } of classify(run)) {
     if (why === undefined) continue;
     const cause = { why, span, reported: false };
-    if (!world.decorators.some((one) => one.span === span)) {
+    if (!world.decorators.some((known) => known.span === span)) {
       world.decorators = [...world.decorators, { span, why }];
       heap.version += 1;
     }
@@ -336,7 +391,7 @@ function isRole({ world }: Activation, [constructs]: readonly LocalObject[]): bo
 }
 
 /**
- * Gives up on an instruction that looks into a role with an opaque decorator, or into an heir. Returns undefined for
+ * Gives up on an instruction that looks into a role with an opaque decorator, or into a subclass of one. Returns undefined for
  * any other.
  */
 export function useDecorated(
@@ -352,14 +407,12 @@ export function useDecorated(
     for (const { decorated } of ancestryOf(run, valueOf(instruction.object)))
       if (decorated !== undefined) escape(run, [valueOf(instruction.value)], [], decorated);
   // A role that inherits the decorator is reported as a whole.
-  if (
-    op === "construct" &&
-    operands.some((one) => one.kind === "data" && one.objects.some((object) => object === run.role?.target))
-  )
-    return undefined;
+  const mayBeRoleClass = (value: Value): boolean =>
+    value.kind === "data" && value.objects.some((object) => object === run.role?.target);
+  if (op === "construct" && operands.some(mayBeRoleClass)) return undefined;
   const cause = inspectedBy(run, instruction, valueOf)
     .flatMap((temp) => ancestryOf(run, valueOf(temp)))
-    .find((one) => one.escape === undefined && one.decorated)?.decorated;
+    .find((ancestor) => ancestor.escape === undefined && ancestor.decorated)?.decorated;
   if (cause === undefined) return undefined;
   return run.phase === "module"
     ? unanalysed(run, cause.why, operands, cause.span)
@@ -372,15 +425,16 @@ const MOVES: ReadonlySet<Instruction["op"]> = new Set(["set", "br", "append", "d
  * Lists the operands of an instruction, except those that it only moves, or passes to the author's functions or to
  * Riven.
  */
-function inspectedBy(run: Activation, one: Instruction, valueOf: (temp: Temp) => Value): readonly Temp[] {
-  if (one.op === "store") return [one.object, one.key];
+function inspectedBy(run: Activation, instruction: Instruction, valueOf: (temp: Temp) => Value): readonly Temp[] {
+  if (instruction.op === "store") return [instruction.object, instruction.key];
   const isFollowed = (leaf: Data | LocalReference): boolean =>
     leaf.kind === "local" ||
     leaf.objects.every(({ callee }) =>
       callee?.kind === "library" ? /^(?:\$decorate$|riven[#/])/.test(callee.name) : callee?.kind === "closure",
     );
-  if (one.op === "call" && leavesOf(run.terms, valueOf(one.callee)).every(isFollowed)) return [one.callee];
-  return MOVES.has(one.op) ? [] : operandsOf(one);
+  if (instruction.op === "call" && leavesOf(run.terms, valueOf(instruction.callee)).every(isFollowed))
+    return [instruction.callee];
+  return MOVES.has(instruction.op) ? [] : operandsOf(instruction);
 }
 
 /** Lists the decorators whose effects are all known. */

@@ -1,6 +1,15 @@
 /**
- * Iterates over collections. A loop over a list that an earlier loop has built is fused with that loop: it ranges over
- * the original collection, under the conditions on which the element was added.
+ * Executes loops over collections, and decides which collection a loop really ranges over. A loop over a list that an
+ * earlier loop has built is fused with that loop: it ranges over the original collection, under the conditions on which
+ * the element was added.
+ *
+ * Exact, as one loop over `m.ids` whose write has the guard `id !== ""`:
+ *
+ *     @On() drop(m: { ids: string[] }) { for (const id of m.ids.filter((id) => id !== "")) this.totals.delete(id); }
+ *
+ * Inexact, because the loop may delete an entry that it has yet to visit:
+ *
+ *     @On() drop(m: {}) { for (const id of this.totals.keys()) this.totals.delete(`${id}.old`); }
  */
 import { consequence } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
@@ -8,7 +17,7 @@ import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { describeBuiltInMethod } from "../domain/classes.ts";
 import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
-import { GENERATOR, isAsReceived, isIsolated, isWritten, type HeapObject } from "../domain/heap.ts";
+import { GENERATOR, isAsReceived, isIsolated, isWritten, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import {
   ABSENT,
   isEmpty,
@@ -102,8 +111,8 @@ export function knownElements(run: Activation, given: Value): readonly Value[] |
       : undefined;
   }
   const [tuple, other] = value.kind === "data" && value.bits === 0 ? value.objects : [];
-  if (tuple?.kind !== "array" || other !== undefined || !isAsReceived(tuple) || tuple.elements !== NOTHING)
-    return undefined;
+  if (tuple?.kind !== "array" || other !== undefined) return undefined;
+  if (!isAsReceived(tuple) || tuple.elements !== NOTHING) return undefined;
   const isFixed = [...tuple.properties.values()].every(({ bits }) => (bits & ABSENT) === 0);
   return isFixed ? [...tuple.properties.keys()].map((_, i) => load(run, value, run.constant(i))) : undefined;
 }
@@ -131,14 +140,9 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
       if (run.control.reachable) body(item);
     });
     const isChanged = checkUnchanged(run, changing, run.log.since(mark), over.term);
-    if (
-      run.inFunction &&
-      isChanged &&
-      cursor?.mode !== "dense" &&
-      cursor?.mode !== "own" &&
-      mayGrow(run, changing, run.log.since(mark))
-    )
-      run.mayNotEnd(span);
+    const visitsNewElements = cursor?.mode !== "dense" && cursor?.mode !== "own";
+    const mayFeedItself = isChanged && visitsNewElements;
+    if (run.inFunction && mayFeedItself && mayGrow(run, changing, run.log.since(mark))) run.mayNotEnd(span);
     if (cursor !== undefined && (isChanged || source.mayHaveHoles)) cursor.skipped = true;
     if (site !== undefined && isChanged) run.heap.flag(site, "outruns");
   });
@@ -149,11 +153,11 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
  * must not hang.
  */
 export function mayGrow(run: Activation, collections: readonly Value[], events: readonly Event[]): boolean {
-  const sites = collections.flatMap((one) => objectsOf(run, one)).filter(({ kind }) => kind !== "bytes");
+  const sites = collections.flatMap((collection) => objectsOf(run, collection)).filter(({ kind }) => kind !== "bytes");
   return events.some((event) =>
     event.kind === "mutate"
       ? sites.includes(event.object.site)
-      : event.kind === "touch" && event.writes && event.objects.some((one) => sites.includes(one)),
+      : event.kind === "touch" && event.writes && event.objects.some((written) => sites.includes(written)),
   );
 }
 
@@ -169,7 +173,7 @@ function collectionsOf(run: Activation, value: Value): readonly Case[] {
 function checkUnchanged(run: Activation, collections: readonly Case[], events: readonly Event[], over: Term): boolean {
   let isChanged = false;
   for (const event of events) {
-    for (const { object } of collections.filter((one) => one.kind === "local")) {
+    for (const { object } of collections.filter((collection) => collection.kind === "local")) {
       // Once the body has stored the collection, its changes no longer appear in the log that the loop has read.
       const isStored = event.kind === "assign" && event.binding === object.stored && isWritten(object.site);
       if (!isStored && !(event.kind === "mutate" && event.object === object)) continue;
@@ -180,13 +184,11 @@ function checkUnchanged(run: Activation, collections: readonly Case[], events: r
     if (event.kind !== "effect" || event.action.kind !== "write" || over.kind !== "read") continue;
     const { cell, operation } = event.action;
     const key = cell.keys[over.cell.keys.length];
-    if (
-      cell.field !== over.cell.field ||
-      cell.keys.length > over.cell.keys.length + 1 ||
-      over.cell.keys.some((step, i) => !mayEqual(step, cell.keys[i])) ||
-      collections.every((one) => one.kind === "local")
-    )
-      continue;
+    const isSameCollection =
+      cell.field === over.cell.field &&
+      cell.keys.length <= over.cell.keys.length + 1 &&
+      over.cell.keys.every((step, i) => mayEqual(step, cell.keys[i]));
+    if (!isSameCollection || collections.every(({ kind }) => kind === "local")) continue;
     isChanged = true;
     const isOwn = key?.kind === "element" && key.of === over;
     if (!isOwn && operation !== "increment")
@@ -220,25 +222,24 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
     only?.kind === "data"
       ? new Set(only.objects.map(({ kind, handle }) => handle ?? kind)).size + Math.sign(only.bits)
       : 1;
+  const useAlternative = (alternative: Case, receive: (source: IterationSource) => void): void => {
+    if (cursorOf(alternative) !== undefined) return withSource(run, alternative, span, receive);
+    const source = sourceOf(run, alternative, cursor, span);
+    if (source !== undefined) receive(source);
+  };
   // A used iterator yields only some of the elements, so the collection's term does not describe the loop.
   if (other === undefined && kinds <= 1 && !isReused) {
-    dispatch(run, collection, (one) => {
-      if (cursorOf(one) !== undefined) withSource(run, one, span, use);
-      else {
-        const source = sourceOf(run, one, cursor, span);
-        if (source !== undefined) use(source);
-      }
+    dispatch(run, collection, (alternative) => {
+      useAlternative(alternative, use);
       return run.undefined;
     });
     return;
   }
   // The body runs once for all alternatives, so that each statement has one set of effects.
   const sources: IterationSource[] = [];
-  const content = dispatch(run, collection, (one) => {
+  const content = dispatch(run, collection, (alternative) => {
     const before = sources.length;
-    if (cursorOf(one) === undefined)
-      sources.push(...[sourceOf(run, one, cursor, span)].filter((source) => source !== undefined));
-    else withSource(run, one, span, (source) => sources.push(source));
+    useAlternative(alternative, (source) => sources.push(source));
     return run.data(
       run.terms.opaque(
         "a collection",
@@ -269,55 +270,62 @@ export function sample(run: Activation, source: IterationSource, inputs: readonl
 }
 
 function pair(run: Activation, yields: Cursor["yields"], key: () => Value, value: () => Value): Value {
-  return yields === "keys" ? key() : yields === "values" ? value() : arrayOf(run, [key(), value()], "entry");
+  if (yields === "keys") return key();
+  return yields === "values" ? value() : arrayOf(run, [key(), value()], "entry");
 }
 
 /** Returns undefined if the collection is certainly empty, or is none. */
-function sourceOf(run: Activation, one: Case, view: View, span: Span): IterationSource | undefined {
-  const kind = kindOf(one);
-  const [first] = one.kind === "data" ? one.objects : [];
-  const isText = one.kind === "data" && (one.bits & STRING) !== 0;
+function sourceOf(run: Activation, collection: Case, view: View, span: Span): IterationSource | undefined {
+  const kind = kindOf(collection);
+  const [first] = collection.kind === "data" ? collection.objects : [];
+  const isText = collection.kind === "data" && (collection.bits & STRING) !== 0;
   const hasElements = isText || kind === "array" || kind === "bytes";
-  if (first !== undefined && isIsolated(first)) return entrySource(run, run.world.useEntry(run, [one]));
+  if (first !== undefined && isIsolated(first)) return entrySource(run, run.world.useEntry(run, [collection]));
   if (first?.escape !== undefined && kind === "foreign") return unknownSource(useEscaped(run, first.escape));
-  if (one.kind === "data" && first?.prototype === GENERATOR && view === undefined) return generatorSource(run, one);
-  if (view?.mode === "own" && isError(one)) return unknownSource(unanalysed(run, "the properties of an error", [one]));
+  if (collection.kind === "data" && first?.prototype === GENERATOR && view === undefined)
+    return generatorSource(run, collection);
+  if (view?.mode === "own" && isError(collection))
+    return unknownSource(unanalysed(run, "the properties of an error", [collection]));
   if (view?.mode === "own" && kind !== "record" && !hasElements) {
-    return kind === undefined || kind === "map" || kind === "set" || first?.prototype === "Date"
-      ? undefined
-      : unknownSource(unanalysed(run, "the properties of a value that is not plain data", [one]));
+    const isMapOrSet = kind === "map" || kind === "set";
+    const hasNoProperties = kind === undefined || isMapOrSet || first?.prototype === "Date";
+    if (hasNoProperties) return undefined;
+    return unknownSource(unanalysed(run, "the properties of a value that is not plain data", [collection]));
   }
   if (first?.handle?.kind === "peers" && view === undefined) return peersSource(run, first);
-  const isIterable = hasElements || (view?.mode !== "dense" && (kind === "map" || kind === "set"));
+  const yieldsEntries = view?.mode !== "dense" && (kind === "map" || kind === "set");
+  const isIterable = hasElements || yieldsEntries;
   if (view?.mode !== "own" && !isIterable) {
-    if (view !== undefined || (kind !== undefined && !lacksIterator(one))) {
-      const [what = NO_COLLECTION] = objectsOf(run, one).map(describeBuiltInMethod);
-      return unknownSource(unanalysed(run, consequence("a loop over", what), [one]));
+    if (view !== undefined || (kind !== undefined && !lacksIterator(collection))) {
+      const [what = NO_COLLECTION] = objectsOf(run, collection).map(describeBuiltInMethod);
+      return unknownSource(unanalysed(run, consequence("a loop over", what), [collection]));
     }
     run.fail("the value may not be iterable, and then this throws");
     return undefined;
   }
-  if (one.kind === "data" && one.objects.some((object) => object === run.instance.root))
-    return unknownSource(unanalysed(run, "the properties of `this`", [one]));
+  if (collection.kind === "data" && collection.objects.some((object) => object === run.instance.root))
+    return unknownSource(unanalysed(run, "the properties of `this`", [collection]));
   const settled = {
     yields: view?.yields ?? (kind === "map" ? "entries" : "values"),
     mode: view?.mode ?? "iterable",
   } as const;
-  return one.kind === "local" ? localSource(run, one.object, settled, span) : heapSource(run, one, settled, span);
+  return collection.kind === "local"
+    ? localSource(run, collection.object, settled, span)
+    : heapSource(run, collection, settled, span);
 }
 
 /** Tests whether a loop over an object certainly throws. */
-export function lacksIterator(one: Case): boolean {
-  const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
-  return (prototype === "Object" || prototype === "Date") && !mayHaveOwnIterator(one);
+export function lacksIterator(value: Case): boolean {
+  const prototype = value.kind === "local" ? value.object.prototype : value.objects[0]?.prototype;
+  return (prototype === "Object" || prototype === "Date") && !mayHaveOwnIterator(value);
 }
 
 /** Tests for the prototype of a class that declares an iterator, which is itself iterable. */
-export function mayHaveOwnIterator(one: Case): boolean {
+export function mayHaveOwnIterator(value: Case): boolean {
   const names =
-    one.kind === "local"
-      ? one.object.log.map((entry) => (entry.kind === "put" ? nameOf(entry.key) : undefined))
-      : one.objects.flatMap(({ properties }) => [...properties.keys()]);
+    value.kind === "local"
+      ? value.object.log.map((entry) => (entry.kind === "put" ? nameOf(entry.key) : undefined))
+      : value.objects.flatMap(({ properties }) => [...properties.keys()]);
   return names.some((name) => name?.startsWith(WELL_KNOWN) === true);
 }
 
@@ -381,12 +389,11 @@ function heapSource(
   const isKeyed = kind === "map" || kind === "set";
   const keys = isKeyed ? all((object) => object.keys) : primitive(mode === "own" ? STRING : NUMBER);
   const holes = kind === "array" && objects.some(({ elements }) => (elements.bits & ABSENT) !== 0);
-  const stored =
-    kind === undefined
-      ? primitive(STRING)
-      : kind === "set"
-        ? keys
-        : present(all((object) => heap.lookup(object, undefined)));
+  const storedValues = (): Type => {
+    if (kind === undefined) return primitive(STRING);
+    return kind === "set" ? keys : present(all((object) => heap.lookup(object, undefined)));
+  };
+  const stored = storedValues();
   // An array of nothing but holes still needs its loop, from which a copy takes its length.
   const values =
     holes && (mode === "iterable" || isEmpty(stored)) ? loaded({ ...stored, bits: stored.bits | ABSENT }) : stored;
@@ -414,11 +421,7 @@ function heapSource(
       return pair(run, yields, key, value);
     }
     const isPair = kind === "map" || kind === "record";
-    const own = isPair
-      ? terms.pure(".0", [element])
-      : kind === "set"
-        ? element
-        : terms.opaque("an index", [element, term]);
+    const own = keyOfElement(run, kind, element, term);
     const key = (): Value => run.data(own, keys);
     return pair(run, yields, key, () =>
       run.data(
@@ -429,6 +432,12 @@ function heapSource(
     );
   };
   return { over, leading: [], inputs: [], mayHaveHoles: holes, enter };
+}
+
+/** Returns the term of the key under which a collection outside the state holds an element. */
+function keyOfElement({ terms }: Activation, kind: ObjectKind | undefined, element: Term, collection: Term): Term {
+  if (kind === "map" || kind === "record") return terms.pure(".0", [element]);
+  return kind === "set" ? element : terms.opaque("an index", [element, collection]);
 }
 
 function localSource(
@@ -460,19 +469,14 @@ function localSource(
   const isPair = object.kind === "map" || object.kind === "record";
   const enter = (element: Term): Value => {
     if (holes && view.mode !== "iterable") run.assume(terms.opaque("a hole", [element]), true, span);
-    const keyTerm = isPair
-      ? terms.pure(".0", [element])
-      : object.kind === "set"
-        ? element
-        : terms.opaque("an index", [element, term]);
+    const keyTerm = keyOfElement(run, object.kind, element, term);
     const key = (): Value => run.data(keyTerm, keysOf(object, entries, view));
     const value = (): Value => {
       if (object.kind === "set") return key();
       const inputs = [element, ...layoutOf(entries)];
       const all = entries.flatMap((entry) => heldBy(run, entry).map((part) => pick(run, loopsOf(entry), part, inputs)));
-      const leaves = [...all, ...(holes && view.mode === "iterable" ? [run.undefined] : [])].flatMap((one) =>
-        leavesOf(terms, one),
-      );
+      if (holes && view.mode === "iterable") all.push(run.undefined);
+      const leaves = all.flatMap((candidate) => leavesOf(terms, candidate));
       // An immutable value is the element itself, whichever entry it comes from.
       const plain = leaves.filter((leaf): leaf is Data => leaf.kind === "data" && leaf.place === undefined);
       const merged = run.data(
@@ -483,12 +487,8 @@ function localSource(
     };
     return pair(run, view.yields, key, value);
   };
-  const isPlainList =
-    object.kind === "array" &&
-    view.yields === "values" &&
-    view.mode !== "own" &&
-    !holes &&
-    entries.every((entry) => valuesOf(entry).every(isPrimitive));
+  const yieldsElements = object.kind === "array" && view.yields === "values" && view.mode !== "own";
+  const isPlainList = yieldsElements && !holes && entries.every((entry) => valuesOf(entry).every(isPrimitive));
   return {
     over: { term, fixed: false, ofArray: isPlainList, isOwnRead: false },
     leading: [],
@@ -500,9 +500,11 @@ function localSource(
 
 function keysOf({ kind }: LocalObject, entries: readonly LoggedWrite[], { mode }: NonNullable<View>): Type {
   if (kind !== "map" && kind !== "set") return primitive(mode === "own" ? STRING : NUMBER);
-  return entries
-    .map((entry) => (entry.kind === "put" ? entry.key : entry.kind === "scramble" ? entry.keys : NOTHING))
-    .reduce(union, NOTHING);
+  const keysIn = (entry: LoggedWrite): Type => {
+    if (entry.kind === "put") return entry.key;
+    return entry.kind === "scramble" ? entry.keys : NOTHING;
+  };
+  return entries.map(keysIn).reduce(union, NOTHING);
 }
 
 function heldBy(run: Activation, entry: LoggedWrite): readonly Value[] {
@@ -521,15 +523,10 @@ function fuse(
 ): IterationSource | undefined {
   const { terms } = run;
   const [entry, sort, other] = entries;
-  const [loop, nested] = entry === undefined ? [] : loopsOf(entry);
-  if (
-    entry === undefined ||
-    loop?.element === undefined ||
-    nested !== undefined ||
-    loop.stopped !== undefined ||
-    other !== undefined
-  )
-    return undefined;
+  if (entry === undefined) return undefined;
+  const [loop, nested] = loopsOf(entry);
+  const isOneCompleteLoop = nested === undefined && loop?.stopped === undefined;
+  if (loop?.element === undefined || !isOneCompleteLoop || other !== undefined) return undefined;
   if (sort !== undefined && (sort.kind !== "sort" || sort.conjuncts.length > 0)) return undefined;
   // The keys of the state are distinct, so a collection under those keys has lost no entry to a duplicate. A record
   // would list its integer keys first, and not in the order of the loop.
@@ -546,7 +543,7 @@ function fuse(
   const inputs = layoutOf(entries);
   return {
     over: { term: loop.element.of, fixed: loop.fixed, ofArray: loop.ofArray, isOwnRead: false },
-    leading: [...sorted, ...entry.conjuncts.slice(0, position).map((one) => ({ ...one, span }))],
+    leading: [...sorted, ...entry.conjuncts.slice(0, position).map((outer) => ({ ...outer, span }))],
     inputs,
     mayHaveHoles: false,
     enter(element) {
@@ -554,7 +551,7 @@ function fuse(
       run.control.guard = assume(
         terms,
         run.control.guard,
-        ...entry.conjuncts.slice(position + 1).map((one) => rename.conjunct(one, span)),
+        ...entry.conjuncts.slice(position + 1).map((inner) => rename.conjunct(inner, span)),
       );
       const key = (): Value =>
         entry.kind === "put"

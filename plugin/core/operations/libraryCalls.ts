@@ -1,4 +1,15 @@
-/** Calls of the library's members, except those that have a model. */
+/**
+ * Executes a call of a built-in by its row in the library table, unless the row is a model in TypeScript. It passes
+ * each class of row to its implementation, and decides whether the receiver is of the kind that the row describes.
+ *
+ * Exact, because the method of `Map` is applied to a map:
+ *
+ *     @On() open(m: { id: string }) { this.totals.set(m.id, 0); }
+ *
+ * Opaque, because it is applied to an array:
+ *
+ *     @On() open(m: { id: string }) { this.totals.set.call([], m.id, 0); }
+ */
 import { leavesOf } from "../domain/choices.ts";
 import { chainOf, hasComputedName } from "../domain/classes.ts";
 import { isWritten, type ObjectKind } from "../domain/heap.ts";
@@ -93,17 +104,17 @@ function callPrimitive(
     kinds: readonly ObjectKind[],
     writes: boolean,
     // oxlint-disable-next-line typescript/no-invalid-void-type -- accepts callbacks without a `return`
-    apply: (one: Case) => Value | void,
+    apply: (object: Case) => Value | void,
     target = receiver,
   ): Value =>
     dispatch(
       run,
       required(run, target),
-      (one) => {
-        const kind = kindOf(one);
-        if (kind === undefined || !kinds.includes(kind) || !isOwnMethod(name, one))
-          return unanalysed(run, `\`${name}\` on an object of another kind`, [one, ...allArguments(args)]);
-        return apply(one) ?? run.undefined;
+      (object) => {
+        const kind = kindOf(object);
+        if (kind === undefined || !kinds.includes(kind) || !isOwnMethod(name, object))
+          return unanalysed(run, `\`${name}\` on an object of another kind`, [object, ...allArguments(args)]);
+        return apply(object) ?? run.undefined;
       },
       writes,
     );
@@ -144,7 +155,7 @@ function callPrimitive(
     case "ownEntries":
       return iterator(run, required(run, arg(0)), "entries", "own");
     case "allKeys": {
-      const inherits = prototypesOf(run, arg(0)).some((one) => typeof one === "object");
+      const inherits = prototypesOf(run, arg(0)).some((prototype) => typeof prototype === "object");
       return inherits
         ? unanalysed(run, "`for...in` over an object that inherits properties", [arg(0)])
         : iterator(run, arg(0), "keys", "own");
@@ -185,7 +196,7 @@ function callPrimitive(
       const isLength = term.kind === "literal" && typeof term.value === "number" && term.value >>> 0 === term.value;
       if (!isLength) run.mayThrow("creating an array throws for some lengths");
       const array = allocate(run, "array");
-      on(["array"], true, (one) => moveElements(run, one, [term], holes(run)), array);
+      on(["array"], true, (created) => moveElements(run, created, [term], holes(run)), array);
       return array;
     }
     case "define":
@@ -202,7 +213,9 @@ function callPrimitive(
     case "setPrototype":
       return setPrototype(run, arg(0), arg(1));
     case "captureStack":
-      return dispatch(run, arg(0), (one) => (isError(one) ? run.undefined : unanalysed(run, "a stack trace", [one])));
+      return dispatch(run, arg(0), (error) =>
+        isError(error) ? run.undefined : unanalysed(run, "a stack trace", [error]),
+      );
     case "freeze":
       return freeze(run, arg(0));
     case "hasOwn":
@@ -212,17 +225,11 @@ function callPrimitive(
     case "isIterable":
     case "isMapOrSet":
       checkKnown(run, arg(0));
-      return dispatch(run, arg(0), (one) =>
-        run.constant(operation === "isIterable" ? isIterable(one) : kindOf(one) === "map" || kindOf(one) === "set"),
+      return dispatch(run, arg(0), (value) =>
+        run.constant(operation === "isIterable" ? isIterable(value) : isMapOrSet(value)),
       );
     case "mayHaveHoles":
-      return run.constant(
-        leavesOf(run.terms, run.refine(arg(0))).some((leaf) =>
-          leaf.kind === "local"
-            ? mayHaveHoles(leaf.object.log) || run.refine(leaf.object.stored.value ?? leaf) !== leaf
-            : leaf.objects.some(({ elements, escape }) => (elements.bits & ABSENT) !== 0 || escape !== undefined),
-        ),
-      );
+      return run.constant(leavesOf(run.terms, run.refine(arg(0))).some((leaf) => mayBeSparse(run, leaf)));
     case "error":
       return createError(run, name, args);
     case "call":
@@ -232,12 +239,23 @@ function callPrimitive(
   }
 }
 
+function isMapOrSet(value: Case): boolean {
+  return kindOf(value) === "map" || kindOf(value) === "set";
+}
+
+/** Tests whether an array may have holes. One that has been stored or has escaped may have gained some since. */
+function mayBeSparse(run: Activation, array: Case): boolean {
+  if (array.kind === "local")
+    return mayHaveHoles(array.object.log) || run.refine(array.object.stored.value ?? array) !== array;
+  return array.objects.some(({ elements, escape }) => (elements.bits & ABSENT) !== 0 || escape !== undefined);
+}
+
 /** @param prototype The prototype of the result, if a subclass calls the class of the error as its base. */
 export function createError(run: Activation, name: string, args: Given, prototype?: Value): Value {
   const arg = (index: number): Value => argumentAt(run, args, index);
   const escaped = objectsOf(run, prototype ?? run.never)
     .flatMap(chainOf)
-    .find((one) => one.escape)?.escape;
+    .find((ancestor) => ancestor.escape)?.escape;
   if (escaped !== undefined) return unanalysed(run, escaped.why, allArguments(args), escaped.span);
   // The own `stack` is not described, and neither is the way in which the library reads the other two.
   if (prototype !== undefined && shadowsErrorProperty(run, prototype))
@@ -279,7 +297,7 @@ function printOperand(run: Activation, value: Value): Value {
   if (
     !runPrintedGetters(run, contents) ||
     [...contents.locals, ...contents.objects].some(
-      (one) => !PRINTABLE.has(one.kind) || mayHaveStack(one) || hasComputedName(one),
+      (part) => !PRINTABLE.has(part.kind) || mayHaveStack(part) || hasComputedName(part),
     )
   ) {
     const why = {
@@ -306,19 +324,19 @@ const PRINTABLE: ReadonlySet<ObjectKind> = new Set([
 ]);
 
 /** Rejects a method that was taken from one class and is applied to another, such as a `Map` method to a lattice. */
-function isOwnMethod(name: string, one: Case): boolean {
-  const prototype = one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
-  if (kindOf(one) === "bytes" && name.startsWith("Uint8Array.")) return true;
+function isOwnMethod(name: string, receiver: Case): boolean {
+  const prototype = receiver.kind === "local" ? receiver.object.prototype : receiver.objects[0]?.prototype;
+  if (kindOf(receiver) === "bytes" && name.startsWith("Uint8Array.")) return true;
   return name.startsWith("$") || (typeof prototype === "string" && name.startsWith(`${prototype}.`));
 }
 
 /** Holds for an instance of a class, which may have an iterator. A loop over it is opaque. */
-function isIterable(one: Case): boolean {
-  if (isPrimitive(one)) return (bitsOf(one) & STRING) !== 0;
-  const objects = one.kind === "local" ? [one.object] : one.objects;
-  if (kindOf(one) === "record")
-    return mayHaveOwnIterator(one) || objects.some(({ prototype }) => typeof prototype === "object");
-  return kindOf(one) !== "function" && !lacksIterator(one);
+function isIterable(value: Case): boolean {
+  if (isPrimitive(value)) return (bitsOf(value) & STRING) !== 0;
+  const objects = value.kind === "local" ? [value.object] : value.objects;
+  if (kindOf(value) === "record")
+    return mayHaveOwnIterator(value) || objects.some(({ prototype }) => typeof prototype === "object");
+  return kindOf(value) !== "function" && !lacksIterator(value);
 }
 
 function freeze(run: Activation, value: Value): Value {
@@ -331,7 +349,8 @@ function freeze(run: Activation, value: Value): Value {
     // Freezing changes what later writes do, and matching with a regular expression may write its `lastIndex`.
     if (leaf.kind === "data" && leaf.objects.some(({ kind, origin }) => kind === "regexp" && origin !== run.phase))
       return unanalysed(run, "`Object.freeze` on a regular expression that other code has created", [value]);
-    const written = leaf.kind === "data" && run.phase === "handler" ? leaf.objects.filter((one) => isWritten(one)) : [];
+    const written =
+      leaf.kind === "data" && run.phase === "handler" ? leaf.objects.filter((object) => isWritten(object)) : [];
     if (written.length > 0) touch(run, written, true);
     if (leaf.kind === "local") run.noteChange(leaf.object);
     else run.record({ kind: "progress", born: 0, objects: leaf.objects });

@@ -1,4 +1,15 @@
-/** Creates objects, and finds the members of the library and of the runtime's handles. */
+/**
+ * Creates objects, and decides what a name from outside the program stands for: a member of the library, or of a handle
+ * such as `peers(…)`, `self()` or a `Ref`.
+ *
+ * Exact, because the library table has a row for `Math.abs`, and `id` is a member of every `Ref`:
+ *
+ *     @On() put(m: { n: number }, from: Ref<Client>) { this.totals.set(from.id, Math.abs(m.n)); }
+ *
+ * Opaque, because the table has no row for `WeakSet`:
+ *
+ *     @On() put(m: { n: number }) { this.total = new WeakSet([m]).has(m) ? 1 : 0; }
+ */
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import type { Term } from "../../model/term.ts";
 import {
@@ -70,6 +81,27 @@ const IMPORTED_JSON = {
 };
 const WRAP_DECORATOR = "wrap the decorator in `inert` if it only records metadata";
 
+/** Says why the analysis does not know a name. `own` is that name as the author writes it. */
+function whyUnknown(run: Activation, name: string, own: string): Reason {
+  if (name.includes(".json#")) return IMPORTED_JSON;
+  if (name.includes("#"))
+    return {
+      kind: "unknown-member",
+      what: `\`${own}\`, whose code is not part of this project`,
+      fix: run.afterDecorator === undefined ? WRAP_FUNCTION : WRAP_DECORATOR,
+    };
+  if (own.startsWith("TypedArray."))
+    return {
+      what: `the member \`${own.slice(own.indexOf(".") + 1)}\` of a value of the type \`any\` or \`unknown\`, which may be a typed array`,
+      fix: "declare the type of the field or the payload that holds the value, or call the member on `[...value]`, and store that copy if it changes",
+    };
+  return {
+    kind: "unknown-member",
+    what: `\`${own}\`, which is not known to be a function of the message and the state`,
+    fix: ALTERNATIVES.get(own),
+  };
+}
+
 /** Returns the value of a name from outside the program. */
 export function libraryValue(run: Activation, given: string): Data {
   const name = canonicalName(given);
@@ -81,25 +113,7 @@ export function libraryValue(run: Activation, given: string): Data {
     .replace(/#(?:default)?$/, "")
     .replace(/^.*#/, "")
     .replace(".prototype.", ".");
-  const why: Reason = name.includes(".json#")
-    ? IMPORTED_JSON
-    : name.includes("#")
-      ? {
-          kind: "unknown-member",
-          what: `\`${own}\`, whose code is not part of this project`,
-          fix: run.afterDecorator === undefined ? WRAP_FUNCTION : WRAP_DECORATOR,
-        }
-      : own.startsWith("TypedArray.")
-        ? {
-            what: `the member \`${own.slice(own.indexOf(".") + 1)}\` of a value of the type \`any\` or \`unknown\`, which may be a typed array`,
-            fix: "declare the type of the field or the payload that holds the value, or call the member on `[...value]`, and store that copy if it changes",
-          }
-        : {
-            kind: "unknown-member",
-            what: `\`${own}\`, which is not known to be a function of the message and the state`,
-            fix: ALTERNATIVES.get(own),
-          };
-  const cause: Escape = { why, span: run.span, reported: false };
+  const cause: Escape = { why: whyUnknown(run, name, own), span: run.span, reported: false };
   if (/^Reflect\.get(?:Own)?Metadata$/.test(name))
     storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });
   // A decorator that code calls by hand changes the class that it receives. Riven's other functions only inspect one.
@@ -139,16 +153,20 @@ export function libraryMember(run: Activation, owner: string, name: string): Dat
   const isOwn = OWN_PROPERTIES.has(`${isError ? "Error" : owner}.${name}`);
   if (findRow(own) !== undefined || isOwn) return libraryValue(run, own);
   if (real !== undefined && !hasMember(real, name)) return undefined;
-  const isInherited =
-    hasMember(Object.prototype, name) &&
-    (real === undefined || (name !== "__proto__" && Reflect.get(real, name) === Reflect.get(Object.prototype, name)));
-  return libraryValue(run, isInherited ? `Object.prototype.${name}` : own);
+  return libraryValue(run, inheritsFromObject(real, name) ? `Object.prototype.${name}` : own);
+}
+
+/** Tests whether a member of a prototype is that of `Object.prototype`. An unknown prototype overrides nothing. */
+function inheritsFromObject(prototype: object | undefined, name: string): boolean {
+  if (!hasMember(Object.prototype, name)) return false;
+  if (prototype === undefined) return true;
+  return name !== "__proto__" && Reflect.get(prototype, name) === Reflect.get(Object.prototype, name);
 }
 
 /** Tests whether a member is an accessor of a class of the library, such as the `buffer` of bytes. */
 export function isLibraryAccessor(owner: string, name: string): boolean {
-  for (let one = prototypeOf(owner) ?? null; one !== null; one = Reflect.getPrototypeOf(one)) {
-    const descriptor = Reflect.getOwnPropertyDescriptor(one, name);
+  for (let holder = prototypeOf(owner) ?? null; holder !== null; holder = Reflect.getPrototypeOf(holder)) {
+    const descriptor = Reflect.getOwnPropertyDescriptor(holder, name);
     if (descriptor !== undefined) return "get" in descriptor;
   }
   return name === "__proto__";
@@ -223,20 +241,16 @@ export function handleMember(
       );
     case "member":
     case "sender":
-    case "only":
-      if (
-        name !== "id" &&
-        !(handle.kind === "sender" ? handle.roles : [handle.role]).every((role) => run.world.hasMember(role, name))
-      )
+    case "only": {
+      if (name === "id") {
+        if (handle.kind === "only") return text(terms.configuration(homeOf(object).field, ".id"));
+        return text(isSender(object) ? terms.named("sender") : idOf(run, term));
+      }
+      const roles = handle.kind === "sender" ? handle.roles : [handle.role];
+      if (!roles.every((role) => run.world.hasMember(role, name)))
         return run.giveUp(`\`${name}\` on a \`Ref\` whose role may lack it`);
-      if (name !== "id") return functionObject(run, `send ${name}`, { kind: "send", message: name });
-      return text(
-        handle.kind === "only"
-          ? terms.configuration(homeOf(object).field, ".id")
-          : isSender(object)
-            ? terms.named("sender")
-            : idOf(run, term),
-      );
+      return functionObject(run, `send ${name}`, { kind: "send", message: name });
+    }
     case "self":
       return name === "id" ? text(terms.named("self")) : libraryMember(run, "Object", name);
     case "journal":

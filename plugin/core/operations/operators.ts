@@ -1,4 +1,15 @@
-/** Tests, conversions and the operators of the language. */
+/**
+ * Executes the operators, tests and conversions of the language. It decides the term of each result, what a test tells
+ * about its operand, and whether the operation may throw.
+ *
+ * Exact and unable to throw, because both operands are numbers:
+ *
+ *     @On() split(m: { sum: number; parts: number }) { this.last = String(m.sum / m.parts); }
+ *
+ * May throw, because a bigint cannot be divided by zero:
+ *
+ *     @On() split(m: { sum: bigint; parts: bigint }) { this.last = String(m.sum / m.parts); }
+ */
 import { consequence, type Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -40,7 +51,7 @@ export function checkKnown(run: Activation, value: Value): void {
 }
 
 /**
- * Gives up on a construct that may do anything with these values. `cause` is another place that the diagnostic blames.
+ * Gives up on a construct that may do anything with these values. `cause` is other code that the diagnostic blames.
  */
 export function unanalysed(run: Activation, why: Reason, values: readonly Value[], cause?: Span): Data {
   escape(run, values, [], { why, span: run.span, reported: run.phase === "handler" });
@@ -183,17 +194,16 @@ export function binary(run: Activation, operator: BinaryOperator, left: Value, r
   }
   const [a, b] = [operand(run, left, operator !== "+"), operand(run, right, operator !== "+")];
   const term = terms.pure(operator, [a.term, b.term]);
-  if (operator === "<" || operator === ">" || operator === "<=" || operator === ">=") {
-    const [x, y] = [a.term, b.term].map((one) =>
-      one.kind === "literal" && typeof one.value === "number" ? one.value : undefined,
-    );
+  if (isOrdering(operator)) {
+    const [x, y] = [numberOf(a.term), numberOf(b.term)];
     if (x === undefined || y === undefined) return boolean(run, term);
     return run.constant({ "<": x < y, ">": x > y, "<=": x <= y, ">=": x >= y }[operator]);
   }
   const isText = operator === "+" && ((a.bits | b.bits) & STRING) !== 0;
   const [x, y] = operator === "+" ? [a.bits & ~STRING, b.bits & ~STRING] : [a.bits, b.bits];
   const areBigints = (x & BIGINT) !== 0 && (y & BIGINT) !== 0;
-  const areMixed = ((x & BIGINT) !== 0 && (y & ~BIGINT) !== 0) || ((y & BIGINT) !== 0 && (x & ~BIGINT) !== 0);
+  const mixes = (first: number, second: number): boolean => (first & BIGINT) !== 0 && (second & ~BIGINT) !== 0;
+  const areMixed = mixes(x, y) || mixes(y, x);
   const constant = b.term.kind === "literal" ? Number(constantOf(b.term)) : NaN;
   const isSafe =
     operator === "/" || operator === "%" ? Boolean(constant) : operator !== ">>>" && constant >= 0 && constant <= 1024;
@@ -203,6 +213,14 @@ export function binary(run: Activation, operator: BinaryOperator, left: Value, r
   const bits =
     (isText ? STRING : 0) | (areBigints ? BIGINT : 0) | ((x & ~BIGINT) !== 0 && (y & ~BIGINT) !== 0 ? NUMBER : 0);
   return bits === 0 ? run.fail(`\`${operator}\` throws for these operands`) : run.data(term, primitive(bits));
+}
+
+function isOrdering(operator: BinaryOperator): operator is "<" | ">" | "<=" | ">=" {
+  return ["<", ">", "<=", ">="].includes(operator);
+}
+
+function numberOf(term: Term): number | undefined {
+  return term.kind === "literal" && typeof term.value === "number" ? term.value : undefined;
 }
 
 function equality(run: Activation, operator: "===" | "==", left: Value, right: Value): Term {
@@ -224,8 +242,8 @@ function equality(run: Activation, operator: "===" | "==", left: Value, right: V
   checkKnown(run, right);
   const areObjects = !isPrimitive(left) && !isPrimitive(right);
   // One column of the message is one object, however often it has been copied before.
-  const isOneColumn =
-    left.kind === "data" && right.kind === "data" && left.term === right.term && left.term.kind === "payload";
+  const isSameTerm = left.kind === "data" && right.kind === "data" && left.term === right.term;
+  const isOneColumn = isSameTerm && left.term.kind === "payload";
   if (areObjects) noteComparison(run, isOneColumn ? [] : [left, right].map((side) => objectsOf(run, side)));
   if (operator === "===" && (bitsOf(left) & bitsOf(right)) === 0) return terms.literal(false);
   if (isConstant(subject) && isConstant(other) && subject.term.kind === "literal") {
@@ -287,7 +305,7 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
     if (mayBeArgument) prototype.flags.add("received");
     for (const object of objectsOf(run, value)) object.witnesses.testedAt ??= run.span;
   }
-  // A class may define `Symbol.hasInstance`, which makes it escape, and its heirs inherit that method.
+  // A class may define `Symbol.hasInstance`, which makes it escape, and its subclasses inherit that method.
   const patched = ancestryOf(run, type).filter((ancestor) => ancestor.escape !== undefined);
   inspect(run, objectsOf(run, type), "prototype");
   inspect(run, patched, undefined);
@@ -325,13 +343,15 @@ function isClass(leaf: Data | LocalReference): boolean {
 
 /** Tests whether a value may be an instance of a role, also while its constructor runs. */
 export function mayBeRole(run: Activation, value: Value): boolean {
-  return prototypesOf(run, value).some((one) => typeof one === "object" && isRolePrototype(run, one));
+  return prototypesOf(run, value).some((prototype) => typeof prototype === "object" && isRolePrototype(run, prototype));
 }
 
 export function isRolePrototype(run: Activation, prototypes: readonly HeapObject[]): boolean {
   const { roles, globals } = run.world;
   const classes = roles.flatMap((slot) => objectsOf(run, globals.get(slot)?.value ?? run.never));
-  return classes.some(({ properties }) => properties.get("prototype")?.objects.some((one) => prototypes.includes(one)));
+  return classes.some(({ properties }) =>
+    properties.get("prototype")?.objects.some((prototype) => prototypes.includes(prototype)),
+  );
 }
 
 /** Lists the prototype of each object that a value may be: objects of the program, a library class, or none. */

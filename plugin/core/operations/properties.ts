@@ -1,4 +1,16 @@
-/** Finds, loads and tests properties. */
+/**
+ * Executes the load of a property and the test for one. It decides which property a key names, and finds it on the
+ * object, on a prototype or in the library.
+ *
+ * Exact, because a computed name on a record is the key of a cell:
+ *
+ *     private limits: Record<string, number> = {};
+ *     @On() raise(m: { name: string }) { this.limits[m.name] = (this.limits[m.name] ?? 0) + 1; }
+ *
+ * Opaque, because a computed name on `this` may be any field:
+ *
+ *     @On() read(m: { name: string }) { this.last = String((this as any)[m.name]); }
+ */
 import { UNKNOWN_LENGTH } from "../../model/comprehension.ts";
 import { consequence } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
@@ -58,13 +70,13 @@ import { helperOf } from "../memory/helpers.ts";
 import { branch } from "../memory/branches.ts";
 import { listedValues } from "../memory/listedValues.ts";
 
-export function kindOf(one: Case): HeapObject["kind"] | undefined {
-  return one.kind === "local" ? one.object.kind : one.objects[0]?.kind;
+export function kindOf(value: Case): HeapObject["kind"] | undefined {
+  return value.kind === "local" ? value.object.kind : value.objects[0]?.kind;
 }
 
 /** The interpreter does not track which properties of an error are its own, or are enumerable. */
-export function isError(one: Case): boolean {
-  return (one.kind === "local" ? [one.object] : one.objects).some(mayHaveStack);
+export function isError(value: Case): boolean {
+  return (value.kind === "local" ? [value.object] : value.objects).some(mayHaveStack);
 }
 
 /** Tests for an error. Its stack names the generated files, so a client could tell them from the original. */
@@ -99,9 +111,10 @@ export function acceptsElement(arrays: Type, bits: number): boolean {
   return suitsNumbers && suitsBigints;
 }
 
-function isIndexed(one: Case): boolean {
-  const kind = kindOf(one);
-  return kind === undefined || kind === "array" || kind === "bytes" || kind === "instance";
+/** Tests for a value whose numeric keys are positions, and not names. */
+function isIndexed(value: Case): boolean {
+  const kind = kindOf(value);
+  return kind === undefined || ["array", "bytes", "instance"].includes(kind);
 }
 
 const NO_RECORD = {
@@ -133,7 +146,8 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
   const isNumber = isPrimitive(given) && (key.bits & ~NUMBER) === 0;
   const name = nameOf(key);
   // A computed index may be negative or fractional, so such a constant may name the same property as any computed one.
-  if (name !== undefined && isIndexed(container) && String(Number(name)) === name && !INDEX.test(name))
+  const isNumberButNoIndex = name !== undefined && String(Number(name)) === name && !INDEX.test(name);
+  if (isNumberButNoIndex && isIndexed(container))
     return run.data(run.terms.opaque("a number that is no index", []), primitive(NUMBER));
   // The declared type of any data may be a record, but the heap also has the other kinds.
   const isUntyped =
@@ -141,8 +155,10 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
     container.objects.every(
       ({ flags, kind }) => flags.has("untyped") && (writes ? kind === "array" : kind !== "record"),
     );
-  const isNamed = writes && kindOf(container) === "array" && name !== "length" && !INDEX.test(name ?? "0");
-  if (isUntyped && (isNamed || (name === undefined && !isNumber))) return anyName(run, container, key, writes);
+  const isOtherName = name !== undefined && name !== "length" && !INDEX.test(name);
+  const addsNameToArray = writes && kindOf(container) === "array" && isOtherName;
+  const isComputedName = name === undefined && !isNumber;
+  if (isUntyped && (addsNameToArray || isComputedName)) return anyName(run, container, key, writes);
   if (name !== undefined) return isNumber ? key : run.constant(name);
   if ((isNumber && isIndexed(container)) || isSink(container)) return key;
   // In `names[order[i]]`, a missing index names a property that is no element, as NaN does. A write is excluded,
@@ -189,8 +205,8 @@ function anyName(run: Activation, container: Data, key: Data, writes: boolean): 
   return run.data(run.terms.opaque(why, [key.term]), primitive(NUMBER | STRING));
 }
 
-function isSink(one: Case): boolean {
-  const callee = one.kind === "data" ? one.objects[0]?.callee : undefined;
+function isSink(value: Case): boolean {
+  const callee = value.kind === "data" ? value.objects[0]?.callee : undefined;
   return callee?.kind === "library" && callee.name === SINK;
 }
 
@@ -206,23 +222,26 @@ function sinkMember(run: Activation, key: Data): Value {
   return key.bits & STRING && mayBeThen(key.term) ? run.choose(isThen, run.undefined, member) : member;
 }
 
-function isRoot(run: Activation, one: Case): boolean {
-  return one.kind === "data" && one.objects.some((object) => object === run.instance.root);
+function isRoot(run: Activation, value: Case): boolean {
+  return value.kind === "data" && value.objects.some((object) => object === run.instance.root);
 }
 
-/** Gives `this` or a helper its place again, after it has passed through the heap. */
-function located(run: Activation, one: Case): Case {
-  const helper = one.kind === "data" ? helperOf(run, one.objects) : undefined;
-  if (one.kind === "data" && helper !== undefined) return { ...one, place: placeAt(run, [run.terms.literal(helper)]) };
-  if (one.kind !== "data" || !isRoot(run, one)) return one;
-  return one.objects.length === 1
-    ? { ...one, place: { path: [], after: run.log.effects, scope: run.scope } }
-    : unanalysed(run, "a value that may be `this` or another object", [one]);
+/** Gives `this` or a helper its path again, after it has passed through the heap. */
+function located(run: Activation, value: Case): Case {
+  const helper = value.kind === "data" ? helperOf(run, value.objects) : undefined;
+  if (value.kind === "data" && helper !== undefined)
+    return { ...value, place: placeAt(run, [run.terms.literal(helper)]) };
+  if (value.kind !== "data" || !isRoot(run, value)) return value;
+  return value.objects.length === 1
+    ? { ...value, place: { path: [], after: run.log.effects, scope: run.scope } }
+    : unanalysed(run, "a value that may be `this` or another object", [value]);
 }
 
 /** A static member may replace the name of a class with any value, or with a getter. */
 function hasPlainName(run: Activation): boolean {
-  return objectsOf(run, run.role?.class ?? run.never).every((one) => isEmpty(present(run.heap.lookup(one, "name"))));
+  return objectsOf(run, run.role?.class ?? run.never).every((roleClass) =>
+    isEmpty(present(run.heap.lookup(roleClass, "name"))),
+  );
 }
 
 /** Runs an access for each case of an object. Whatever it would do to an unknown value is unknown. */
@@ -232,7 +251,7 @@ export function access(
   key: Value,
   operands: readonly Value[],
   writes: boolean,
-  operation: (one: Case, key: Data) => Value,
+  operation: (target: Case, key: Data) => Value,
 ): Value {
   const names = memberNames(run, object, key);
   if (names !== undefined)
@@ -244,23 +263,23 @@ export function access(
     (given) => {
       if (given.kind === "data" && given.objects.some(isIsolated))
         return run.world.useEntry(run, [given, key, ...operands]);
-      const one = located(run, given);
+      const target = located(run, given);
       // A key from outside the program, such as a symbol, is the cause of whatever becomes of the object.
       const outside = writes ? objectsOf(run, key).find(({ kind }) => kind === "foreign")?.escape : undefined;
-      if (outside !== undefined && run.phase === "module" && one.kind === "local")
-        run.heap.markEscaped(one.object.site, outside);
-      const cause = kindOf(one) === "foreign" && one.kind === "data" ? one.objects[0]?.escape : undefined;
-      if (cause !== undefined && objectsOf(run, one).some((object) => object === run.role?.target)) {
+      if (outside !== undefined && run.phase === "module" && target.kind === "local")
+        run.heap.markEscaped(target.object.site, outside);
+      const cause = kindOf(target) === "foreign" && target.kind === "data" ? target.objects[0]?.escape : undefined;
+      if (cause !== undefined && objectsOf(run, target).some((object) => object === run.role?.target)) {
         const readsName = !writes && key.kind === "data" && nameOf(key) === "name";
-        if (readsName && objectsOf(run, one).length === 1 && hasPlainName(run)) return roleName(run);
-        escape(run, [one], [], { ...cause, span: run.span });
+        if (readsName && objectsOf(run, target).length === 1 && hasPlainName(run)) return roleName(run);
+        escape(run, [target], [], { ...cause, span: run.span });
       }
-      const name = cause === undefined ? propertyKey(run, one, key, writes) : undefined;
-      if (name?.objects.length === 0) return operation(one, name);
+      const name = cause === undefined ? propertyKey(run, target, key, writes) : undefined;
+      if (name?.objects.length === 0) return operation(target, name);
       const result = cause === undefined ? name : useEscaped(run, cause);
       if (operands.length > 0 || !isPrimitive(key)) unanalysedQuietly(run, [key, ...operands], result);
       if (cause === undefined || result === undefined) return result ?? run.never;
-      if (writes && run.storesFunctions) for (const owner of objectsOf(run, one)) run.heap.flag(owner, "assigned");
+      if (writes && run.storesFunctions) for (const owner of objectsOf(run, target)) run.heap.flag(owner, "assigned");
       return result;
     },
     writes,
@@ -270,8 +289,8 @@ export function access(
 
 /** Lists the names that a computed key may have, if it selects a member and not an entry of a dictionary. */
 function memberNames(run: Activation, object: Value, key: Value): readonly string[] | undefined {
-  if (run.phase !== "handler" || !isPrimitive(key) || (key.kind === "data" && nameOf(key) !== undefined))
-    return undefined;
+  if (run.phase !== "handler" || !isPrimitive(key)) return undefined;
+  if (key.kind === "data" && nameOf(key) !== undefined) return undefined;
   const hasMembers = (owner: HeapObject): boolean =>
     owner === run.instance.root || owner.helper !== undefined || ["handle", "map", "set"].includes(owner.kind);
   return objectsOf(run, object).some(hasMembers) ? listedValues(run, peek(run, key)) : undefined;
@@ -298,11 +317,11 @@ export function unanalysedQuietly(run: Activation, values: readonly Value[], unk
 export function load(run: Activation, object: Value, key: Value, receiver?: Value): Value {
   const fixed = fixedProperty(run, object, key);
   if (fixed !== undefined) return fixed;
-  return access(run, object, key, [], false, (one, name) => {
-    checkBrand(run, one, name);
-    const found = withStack(run, withInherited(run, find(run, one, name), name), one, name);
+  return access(run, object, key, [], false, (owner, name) => {
+    checkBrand(run, owner, name);
+    const found = withStack(run, withInherited(run, find(run, owner, name), name), owner, name);
     if (!leavesOf(run.terms, found).some(isGetter)) return found;
-    return dispatch(run, found, (member) => (isGetter(member) ? runGetter(run, member, receiver ?? one) : member));
+    return dispatch(run, found, (member) => (isGetter(member) ? runGetter(run, member, receiver ?? owner) : member));
   });
 }
 
@@ -312,18 +331,16 @@ function mayBePrivate({ instance }: Activation, name: string): boolean {
   return name.includes(PRIVATE_MEMBER) || instance.root?.properties.has(name) === true;
 }
 
-/**
- * Notes that an access to a private member throws if the object lacks it, as the receiver of a borrowed method does.
- */
-export function checkBrand(run: Activation, one: Case, key: Data): void {
+/** Notes that an access to a private member throws if the object lacks it, as in `Job.prototype.run.call({})`. */
+export function checkBrand(run: Activation, owner: Case, key: Data): void {
   const name = nameOf(key);
   if (name === undefined || !mayBePrivate(run, name)) return;
   const isOwn =
-    one.kind === "local"
-      ? one.object.log.some((entry) => entry.kind === "put" && nameOf(entry.key) === name)
-      : one.bits === 0 &&
-        one.objects.every(({ properties }) => ((properties.get(name)?.bits ?? ABSENT) & ABSENT) === 0);
-  if (name.endsWith(REPEATED_CLASS) || (!isOwn && inherited(run, one, key) === undefined))
+    owner.kind === "local"
+      ? owner.object.log.some((entry) => entry.kind === "put" && nameOf(entry.key) === name)
+      : owner.bits === 0 &&
+        owner.objects.every(({ properties }) => ((properties.get(name)?.bits ?? ABSENT) & ABSENT) === 0);
+  if (name.endsWith(REPEATED_CLASS) || (!isOwn && inherited(run, owner, key) === undefined))
     run.mayThrowAnyway("the object may lack this private member, and then this throws");
 }
 
@@ -392,24 +409,24 @@ function runGetter(run: Activation, member: Case, receiver: Value): Value {
   return isPrimitive(getter) ? run.undefined : run.world.call(run, getter, receiver, []);
 }
 
-export function withoutPlace(one: Case): Case {
-  return one.kind === "local" ? one : { kind: "data", term: one.term, bits: one.bits, objects: one.objects };
+export function withoutPlace(value: Case): Case {
+  return value.kind === "local" ? value : { kind: "data", term: value.term, bits: value.bits, objects: value.objects };
 }
 
 /** Finds a property on an object or its prototypes, without running getters. */
-export function find(run: Activation, one: Case, key: Data): Value {
+export function find(run: Activation, owner: Case, key: Data): Value {
   const name = nameOf(key);
-  if (one.kind === "local") return findInLocal(run, one.object, key);
-  const [first] = one.objects;
-  if (first === undefined) return findInPrimitive(run, one, key);
-  if (first.kind === "foreign") return first.escape === undefined ? one : useEscaped(run, first.escape);
-  if (first.handle !== undefined) return handleMember(run, one, first, first.handle, name ?? "") ?? run.undefined;
+  if (owner.kind === "local") return findInLocal(run, owner.object, key);
+  const [first] = owner.objects;
+  if (first === undefined) return findInPrimitive(run, owner, key);
+  if (first.kind === "foreign") return first.escape === undefined ? owner : useEscaped(run, first.escape);
+  if (first.handle !== undefined) return handleMember(run, owner, first, first.handle, name ?? "") ?? run.undefined;
   if (first.callee?.kind === "library") {
     const own = first.callee.name;
-    if (isSink(one)) return sinkMember(run, key);
+    if (isSink(owner)) return sinkMember(run, key);
     // A namespace need not be a function: `Reflect.apply` is a member of its own.
     if (name !== undefined && ["call", "apply", "bind"].includes(name) && first.callee.row.class !== "namespace")
-      return inherited(run, one, key) ?? run.undefined;
+      return inherited(run, owner, key) ?? run.undefined;
     const method = describeBuiltInMethod(first);
     if (method === undefined) return libraryValue(run, `${own}${own.endsWith("#") ? "" : "."}${name ?? ""}`);
     return name === undefined || name in Function.prototype
@@ -418,29 +435,36 @@ export function find(run: Activation, one: Case, key: Data): Value {
   }
   if (first.callee?.kind === "send") return run.giveUp("a message that is used as a value");
   // The name of a class is a constant, although a bundler may have changed it.
-  if (
-    name === "name" &&
-    first.callee?.kind === "closure" &&
-    !first.properties.has(name) &&
-    first.origin === "module" &&
-    escapeOf(first, name) === undefined
-  ) {
+  if (name === "name" && hasDeclaredName(first)) {
     first.flags.add("nameRead");
     return run.data(run.terms.pure(`name of ${String(first.id)}`, []), primitive(STRING));
   }
-  const hasElements = first.kind === "array" || first.kind === "bytes";
-  if (hasElements && name === "length") return lengthInHeap(run, one);
-  const hasProperties =
-    hasElements || first.kind === "record" || first.kind === "function" || first.kind === "accessor";
-  const tag = name === undefined ? undefined : tagOfVariant(run, one, name);
+  return findInHeap(run, owner, first.kind, key);
+}
+
+/** Tests for a function or a class of a module whose `name` nothing has replaced. */
+function hasDeclaredName(object: HeapObject): boolean {
+  const isModuleFunction = object.callee?.kind === "closure" && object.origin === "module";
+  return isModuleFunction && !object.properties.has("name") && escapeOf(object, "name") === undefined;
+}
+
+/** The kinds of object whose named properties the analysis describes. */
+const KINDS_WITH_PROPERTIES: ReadonlySet<HeapObject["kind"]> = new Set(["record", "function", "accessor"]);
+
+function findInHeap(run: Activation, owner: Data, kind: HeapObject["kind"], key: Data): Value {
+  const name = nameOf(key);
+  const hasElements = kind === "array" || kind === "bytes";
+  if (hasElements && name === "length") return lengthInHeap(run, owner);
+  const hasProperties = hasElements || KINDS_WITH_PROPERTIES.has(kind);
+  const tag = name === undefined ? undefined : tagOfVariant(run, owner, name);
   if (tag !== undefined) return run.constant(tag);
-  const objects = variantsOf(run, one);
+  const objects = variantsOf(run, owner);
   const type = hasProperties
     ? objects.map((object) => run.heap.lookup(object, name)).reduce(union, NOTHING)
     : primitive(ABSENT);
-  const base = type.bits & ABSENT ? inherited(run, one, key) : undefined;
-  if (isEmpty(present(type)) && (base !== undefined || one.place === undefined)) {
-    const cause = objects.map((object) => escapeOf(object, name)).find((one) => one !== undefined);
+  const base = type.bits & ABSENT ? inherited(run, owner, key) : undefined;
+  if (isEmpty(present(type)) && (base !== undefined || owner.place === undefined)) {
+    const cause = objects.map((object) => escapeOf(object, name)).find((escaped) => escaped !== undefined);
     inspect(run, objects, name);
     if (cause === undefined || run.phase === "handler") return base ?? run.undefined;
     // The object may still inherit the property, and a write through it must reach that value.
@@ -450,10 +474,10 @@ export function find(run: Activation, one: Case, key: Data): Value {
     name === undefined ? run.terms.pure("[]", [term, key.term]) : run.terms.project(term, name);
   const own = query(
     run,
-    { ...one, objects },
+    { ...owner, objects },
     { key: key.term, name, aspect: "value", type: base === undefined ? type : present(type), pure },
   );
-  if (name !== undefined && base === undefined) noteDiscriminant(one, name, own.term);
+  if (name !== undefined && base === undefined) noteDiscriminant(owner, name, own.term);
   return base === undefined ? own : run.anyOf([own, base], [own.term]);
 }
 
@@ -480,13 +504,13 @@ function findInPrimitive(run: Activation, { term, bits }: Data, key: Data): Valu
       primitive(STRING | UNDEFINED | (name === undefined && key.bits & STRING ? NUMBER : 0)),
     );
   }
-  return (
-    libraryMember(
-      run,
-      bits & STRING ? "String" : bits & NUMBER ? "Number" : bits & BIGINT ? "BigInt" : "Boolean",
-      name,
-    ) ?? run.undefined
-  );
+  return libraryMember(run, wrapperClassOf(bits), name) ?? run.undefined;
+}
+
+function wrapperClassOf(bits: number): string {
+  if (bits & STRING) return "String";
+  if (bits & NUMBER) return "Number";
+  return bits & BIGINT ? "BigInt" : "Boolean";
 }
 
 function findInLocal(run: Activation, object: LocalObject, key: Data): Value {
@@ -494,9 +518,7 @@ function findInLocal(run: Activation, object: LocalObject, key: Data): Value {
   const absent = (): Value => inherited(run, { kind: "local", object }, key) ?? run.undefined;
   if (object.kind === "array" && name === "length") return lengthOf(run, object);
   const hasProperties =
-    object.kind === "array"
-      ? name === undefined || INDEX.test(name)
-      : ["record", "function", "accessor"].includes(object.kind);
+    object.kind === "array" ? name === undefined || INDEX.test(name) : KINDS_WITH_PROPERTIES.has(object.kind);
   if (!hasProperties) return absent();
   const { value, isExact } = lookup(run, object, key, absent);
   if (isExact || !isPrimitive(value)) return value;
@@ -524,31 +546,31 @@ export function lengthOf(run: Activation, object: LocalObject): Data {
     : run.data(sizeTerm(run, peek(run, { kind: "local", object }), "length"), primitive(NUMBER));
 }
 
-export function prototypeOf(one: Case): LocalObject["prototype"] | Type {
-  return one.kind === "local" ? one.object.prototype : one.objects[0]?.prototype;
+export function prototypeOf(value: Case): LocalObject["prototype"] | Type {
+  return value.kind === "local" ? value.object.prototype : value.objects[0]?.prototype;
 }
 
 /** Every class has these of its own, so they hide the static members of its base classes. */
 const OWN_OF_CLASSES: ReadonlySet<string | undefined> = new Set(["name", "length"]);
 
 /** Finds a property on a prototype. A computed key is assumed to miss the members of the library's classes. */
-export function inherited(run: Activation, heir: Case, key: Data): Value | undefined {
+export function inherited(run: Activation, instance: Case, key: Data): Value | undefined {
   const name = nameOf(key);
-  const prototype = kindOf(heir) === "function" && OWN_OF_CLASSES.has(name) ? "Function" : prototypeOf(heir);
+  const prototype = kindOf(instance) === "function" && OWN_OF_CLASSES.has(name) ? "Function" : prototypeOf(instance);
   if (prototype === undefined) return undefined;
   if (typeof prototype === "string")
-    return name === undefined || INDEX.test(name) ? undefined : fromLibrary(run, heir, prototype, name);
+    return name === undefined || INDEX.test(name) ? undefined : fromLibrary(run, instance, prototype, name);
   // The objects of one allocation site may have different classes.
   const termOf = ({ objects: [only, other] }: Type): Term =>
     other === undefined
       ? run.terms.pure(`prototype ${String(only?.id)}`, [])
-      : run.terms.opaque("the class of an object", [peek(run, heir)]);
+      : run.terms.opaque("the class of an object", [peek(run, instance)]);
   const value = "kind" in prototype ? prototype : run.data(termOf(prototype), prototype);
   if (name === "constructor" && isRolePrototype(run, objectsOf(run, value))) return classOfRole(run, value);
   if (name === "constructor" || name === undefined) noteClassTest(run, value);
   if (name !== undefined && isRolePrototype(run, objectsOf(run, value)))
     (run.instance.inherited ??= new Set()).add(name);
-  const found = dispatch(run, value, (one) => find(run, one, key));
+  const found = dispatch(run, value, (base) => find(run, base, key));
   return found.kind === "data" && found.term === run.undefined.term ? undefined : found;
 }
 
@@ -558,7 +580,8 @@ function classOfRole(run: Activation, prototype: Value): Value {
   const [own] = objectsOf(run, declared);
   const isOwn = ({ escape: cause, properties }: HeapObject): boolean => {
     const { bits, objects = [] } = properties.get("constructor") ?? {};
-    return cause === undefined && bits === 0 && objects.length === 1 && objects[0] === own;
+    const isOnlyOwnClass = bits === 0 && objects.length === 1 && objects[0] === own;
+    return cause === undefined && isOnlyOwnClass;
   };
   return target?.escape !== undefined && objectsOf(run, prototype).every(isOwn)
     ? run.foreign(target.escape)
@@ -574,19 +597,20 @@ const OF_ANY_TYPED_ARRAY: ReadonlySet<string> = new Set(
 );
 
 /** Finds a member that an object inherits from a class of the library. */
-function fromLibrary(run: Activation, heir: Case, owner: string, name: string): Value | undefined {
-  const mayBeBuffer = heir.kind === "data" && heir.objects.some(({ flags }) => flags.has("mayBeBuffer"));
+function fromLibrary(run: Activation, instance: Case, owner: string, name: string): Value | undefined {
+  const mayBeBuffer = instance.kind === "data" && instance.objects.some(({ flags }) => flags.has("mayBeBuffer"));
   const isUntyped =
-    heir.kind === "data" && heir.objects.some(({ kind, flags }) => kind === "bytes" && flags.has("untyped"));
-  const lacksRow = isUntyped && !OF_ANY_TYPED_ARRAY.has(name) && name in Uint8Array.prototype && !(name in {});
+    instance.kind === "data" && instance.objects.some(({ kind, flags }) => kind === "bytes" && flags.has("untyped"));
+  const isOfTypedArrays = name in Uint8Array.prototype && !(name in {});
+  const lacksRow = isUntyped && isOfTypedArrays && !OF_ANY_TYPED_ARRAY.has(name);
   // The slice of a buffer shares its memory.
   const own = libraryMember(run, lacksRow ? "TypedArray" : owner, mayBeBuffer && name === "slice" ? "subarray" : name);
   const member = own ?? (mayBeBuffer ? libraryMember(run, "Buffer", name) : undefined);
   // An accessor without a row may return another name for its receiver's content.
   const cause = member?.objects[0]?.escape;
   if (cause !== undefined && isLibraryAccessor(own === undefined ? "Buffer" : owner, name))
-    loseTrack(run, [heir], cause);
-  return member === own || member === undefined ? member : run.anyOf([member, run.undefined], [peek(run, heir)]);
+    loseTrack(run, [instance], cause);
+  return member === own || member === undefined ? member : run.anyOf([member, run.undefined], [peek(run, instance)]);
 }
 
 /** Lists the heap objects whose description a write extends. A write to any other throws, or is opaque. */
@@ -633,50 +657,55 @@ export function moveElements(run: Activation, array: Case, inputs: readonly Term
 const BUILT_IN_KINDS: ReadonlySet<HeapObject["kind"]> = new Set(["map", "set", "bytes", "instance", "timeout"]);
 
 /** Tests for a member that the library table lists, as in `"captureStackTrace" in Error`. */
-function isStaticOfLibrary(one: Case, name: string | undefined): boolean {
-  const isListed = ({ callee }: HeapObject): boolean =>
-    callee?.kind === "library" &&
-    name !== undefined &&
-    !name.includes(".") &&
-    findRow(`${callee.name}.${name}`) !== undefined;
-  return one.kind === "data" && one.bits === 0 && one.objects.every(isListed);
+function isStaticOfLibrary(owner: Case, name: string | undefined): boolean {
+  const isListed = ({ callee }: HeapObject): boolean => {
+    if (name === undefined || name.includes(".")) return false;
+    return callee?.kind === "library" && findRow(`${callee.name}.${name}`) !== undefined;
+  };
+  return owner.kind === "data" && owner.bits === 0 && owner.objects.every(isListed);
 }
 
 /** Implements `key in object`, and `Object.hasOwn` if `own` is set. */
 export function has(run: Activation, object: Value, key: Value, own: boolean): Value {
-  return access(run, object, key, [], false, (one, name) => {
-    const kind = kindOf(one);
+  return access(run, object, key, [], false, (owner, name) => {
+    const kind = kindOf(owner);
     if (kind === undefined && !own) return run.fail("`in` throws for a primitive");
-    if (kind !== undefined && BUILT_IN_KINDS.has(kind) && !isError(one)) {
+    if (kind !== undefined && BUILT_IN_KINDS.has(kind) && !isError(owner)) {
       const why = "a test for a member of a built-in object";
       run.inexact(why);
-      return boolean(run, run.terms.opaque(why, [kind === "timeout" ? peek(run, one) : observe(run, one), name.term]));
+      return boolean(
+        run,
+        run.terms.opaque(why, [kind === "timeout" ? peek(run, owner) : observe(run, owner), name.term]),
+      );
     }
-    if (isStaticOfLibrary(one, nameOf(name)))
+    if (isStaticOfLibrary(owner, nameOf(name)))
       return boolean(run, run.terms.opaque("a test for a member of the library", [name.term]));
     if (kind !== "record" && kind !== "array")
-      return unanalysed(run, "a test for a property of a value that is not a record", [one]);
-    const isInstance = !own && typeof prototypeOf(one) === "object";
+      return unanalysed(run, "a test for a property of a value that is not a record", [owner]);
+    const isInstance = !own && typeof prototypeOf(owner) === "object";
+    const mayFindUnlistedMember = (isInstance || isError(owner)) && nameOf(name) === undefined;
     // A component has other properties than its role.
-    if (mayBeRole(run, one) || ((isInstance || isError(one)) && nameOf(name) === undefined))
-      return unanalysed(run, "this test for a property of an instance of a class", [one]);
+    if (mayBeRole(run, owner) || mayFindUnlistedMember)
+      return unanalysed(run, "this test for a property of an instance of a class", [owner]);
     if (nameOf(name)?.endsWith(REPEATED_CLASS) === true) {
       const why = "a test for a private member of a class that may be evaluated twice";
       run.inexact(why);
-      return boolean(run, run.terms.opaque(why, [observe(run, one)]));
+      return boolean(run, run.terms.opaque(why, [observe(run, owner)]));
     }
-    const chain = (one.kind === "local" ? [one.object] : one.objects).flatMap((object) => prototypesOf(object) ?? []);
+    const chain = (owner.kind === "local" ? [owner.object] : owner.objects).flatMap(
+      (object) => prototypesOf(object) ?? [],
+    );
     const mayInherit = isInstance && chain.some(({ properties }) => properties.has(nameOf(name) ?? ""));
-    if (isError(one) || (mayInherit && (bitsOf(inherited(run, one, name) ?? run.undefined) & UNDEFINED) !== 0)) {
+    if (isError(owner) || (mayInherit && (bitsOf(inherited(run, owner, name) ?? run.undefined) & UNDEFINED) !== 0)) {
       run.inexact("a test for a property that an object may inherit");
-      return boolean(run, run.terms.opaque("an inherited property", [observe(run, one)]));
+      return boolean(run, run.terms.opaque("an inherited property", [observe(run, owner)]));
     }
-    if ((kind === "array" && nameOf(name) === "length") || (!own && inherited(run, one, name) !== undefined))
-      return run.constant(true);
-    if (one.kind === "local")
+    if (kind === "array" && nameOf(name) === "length") return run.constant(true);
+    if (!own && inherited(run, owner, name) !== undefined) return run.constant(true);
+    if (owner.kind === "local")
       return lookup(
         run,
-        one.object,
+        owner.object,
         name,
         () =>
           own || nameOf(name) !== undefined || (name.bits & STRING) === 0
@@ -688,7 +717,7 @@ export function has(run: Activation, object: Value, key: Value, own: boolean): V
       run.terms.pure(own ? "Object.hasOwn" : "in", own ? [term, name.term] : [name.term, term]);
     return boolean(
       run,
-      query(run, one, { key: name.term, name: nameOf(name), aspect: "has", type: primitive(BOOLEAN), pure }).term,
+      query(run, owner, { key: name.term, name: nameOf(name), aspect: "has", type: primitive(BOOLEAN), pure }).term,
     );
   });
 }

@@ -1,10 +1,23 @@
-/** The prototypes of the author's classes, and `Object.setPrototypeOf` as the constructors of errors use it. */
+/**
+ * Decides which calls of `Object.setPrototypeOf` are understood: those by which an error class sets its own prototype,
+ * as code for ES5 does.
+ *
+ * Exact, because the error gets the prototype that it has already:
+ *
+ *     class Stale extends Error { constructor() { super("stale"); Object.setPrototypeOf(this, Stale.prototype); } }
+ *     @On() check(m: { round: number }) { if (m.round < this.total) throw new Stale(); }
+ *
+ * Opaque, because it turns a record into an instance:
+ *
+ *     class Job { done = false; }
+ *     @On() check(m: { round: number }) { Object.setPrototypeOf({ ...m }, Job.prototype); }
+ */
 import { leavesOf } from "../domain/choices.ts";
 import { prototypesOf as chainOf } from "../domain/classes.ts";
 import { beyond } from "../domain/guard.ts";
 import { isClassPrototype, reachable, type HeapObject } from "../domain/heap.ts";
 import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type LocalObject, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type LocalObject, type LoggedWrite, type Value } from "../domain/values.ts";
 import type { IrFunction } from "../ir/ir.ts";
 import { isAssignable, returnedPath } from "../ir/uses.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -24,14 +37,16 @@ export function setPrototype(run: Activation, object: Value, prototype: Value): 
   const [next, other] = objectsOf(run, prototype);
   if (next?.origin !== "module" || other !== undefined || bitsOf(prototype) !== OBJECT)
     return unanalysed(run, WHY, [object, prototype]);
-  const isKept = prototypesOf(run, object).every((own) => typeof own === "object" && own.every((one) => one === next));
+  const isKept = prototypesOf(run, object).every(
+    (own) => typeof own === "object" && own.every((current) => current === next),
+  );
   if (isKept && bitsOf(object) === OBJECT) return object;
   if (!isClassPrototype(next) || !isOfError(prototype) || shadowsErrorProperty(run, prototype))
     return unanalysed(run, WHY, [object, prototype]);
   const own = object.kind === "local" && isUnshared(run, object.object) ? object.object.prototype : undefined;
   if (object.kind === "local" && typeof own === "object" && isOfError(own))
     changeLocal(run, object.object, own, prototype);
-  else if (object.kind === "data" && object.bits === 0 && object.objects.every((one) => isTransientError(run, one)))
+  else if (object.kind === "data" && object.bits === 0 && object.objects.every((site) => isTransientError(run, site)))
     changeSites(run, object.objects, next);
   else {
     // The code that holds the object obtains an instance, and not the class. That is the case in a subclass of the
@@ -65,7 +80,8 @@ function changeSites(run: Activation, sites: readonly HeapObject[], prototype: H
 
 /** Tests whether no other description of an object exists, and no earlier iteration of a loop has used it. */
 function isUnshared(run: Activation, { stored, sealed, scope }: LocalObject): boolean {
-  return run.phase === "handler" && sealed !== true && scope === run.scope && stored.value?.kind === "local";
+  if (run.phase !== "handler" || scope !== run.scope) return false;
+  return sealed !== true && stored.value?.kind === "local";
 }
 
 /**
@@ -73,8 +89,8 @@ function isUnshared(run: Activation, { stored, sealed, scope }: LocalObject): bo
  */
 function isTransientError({ phase, instance: { root } }: Activation, site: HeapObject): boolean {
   const { origin, escape, prototype } = site;
-  if (phase !== "handler" || origin !== "handler" || escape !== undefined || typeof prototype !== "object")
-    return false;
+  const isFromHandler = phase === "handler" && origin === "handler";
+  if (!isFromHandler || escape !== undefined || typeof prototype !== "object") return false;
   return isOfError(prototype) && !reachable(root === undefined ? [] : [root]).has(site);
 }
 
@@ -95,26 +111,30 @@ function isOfError(prototype: Value | Type): boolean {
  * errors.
  */
 export function shadowsErrorProperty(run: Activation, prototype: Value): boolean {
-  const names = ["message", "cause", "stack"];
   const leaves = leavesOf(run.terms, prototype);
   const chain = new Set(leaves.flatMap((leaf) => (leaf.kind === "data" ? leaf.objects : [])));
-  for (const { prototype: base } of chain) if (typeof base === "object") for (const one of base.objects) chain.add(one);
-  return (
-    [...chain].some(({ properties, escape }) => escape !== undefined || names.some((name) => properties.has(name))) ||
-    [...chain]
-      .flatMap(({ properties }) => properties.get("name")?.objects ?? [])
-      .some((one) => computesName(run, one)) ||
-    leaves.some((leaf) => {
-      if (leaf.kind !== "local") return false;
-      const { log, prototype: base } = leaf.object;
-      const isOwn = log.some(
-        (entry) =>
-          entry.kind === "put" &&
-          (names.includes(nameOf(entry.key) ?? "") || (nameOf(entry.key) === "name" && !isPrimitive(entry.value))),
-      );
-      return isOwn || (typeof base === "object" && shadowsErrorProperty(run, base));
-    })
-  );
+  // The loop also visits the prototypes that it adds.
+  for (const { prototype: base } of chain) {
+    if (typeof base === "object") for (const ancestor of base.objects) chain.add(ancestor);
+  }
+  const mayDefineProperty = ({ properties, escape }: HeapObject): boolean =>
+    escape !== undefined || ERROR_PROPERTIES.some((name) => properties.has(name));
+  if ([...chain].some(mayDefineProperty)) return true;
+  const names = [...chain].flatMap(({ properties }) => properties.get("name")?.objects ?? []);
+  if (names.some((name) => computesName(run, name))) return true;
+  return leaves.some((leaf) => {
+    if (leaf.kind !== "local") return false;
+    const { log, prototype: base } = leaf.object;
+    return log.some(writesErrorProperty) || (typeof base === "object" && shadowsErrorProperty(run, base));
+  });
+}
+
+const ERROR_PROPERTIES: readonly string[] = ["message", "cause", "stack"];
+
+function writesErrorProperty(entry: LoggedWrite): boolean {
+  if (entry.kind !== "put") return false;
+  const name = nameOf(entry.key) ?? "";
+  return name === "name" ? !isPrimitive(entry.value) : ERROR_PROPERTIES.includes(name);
 }
 
 /**
@@ -137,7 +157,7 @@ function returnsFixedName(run: Activation, code: IrFunction): boolean {
   if (slot === code.self) return is("constructor", "name");
   const value = isAssignable(slot) ? undefined : run.world.globals.get(slot)?.value;
   if (value === undefined) return false;
-  const hasOwnName = (one: HeapObject): boolean =>
-    one.kind === "function" && !one.properties.has("name") && escapeOf(one, "name") === undefined;
+  const hasOwnName = (owner: HeapObject): boolean =>
+    owner.kind === "function" && !owner.properties.has("name") && escapeOf(owner, "name") === undefined;
   return isPrimitive(value) ? is() : is("name") && objectsOf(run, value).every(hasOwnName);
 }

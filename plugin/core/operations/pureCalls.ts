@@ -1,4 +1,16 @@
-/** Calls of the library's pure members. */
+/**
+ * Executes a call of a built-in that only computes a value, reads the clock or draws a random number. From the row in
+ * the library table and the possible arguments, it decides the term of the result and whether the call may throw.
+ *
+ * Exact, with the key `m.id.toLowerCase()`:
+ *
+ *     @On() open(m: { id: string }) { this.totals.set(m.id.toLowerCase(), 0); }
+ *
+ * Opaque, because the global expression remembers its last match from one activation to the next:
+ *
+ *     const DIGITS = /\d+/g;
+ *     @On() open(m: { id: string }) { if (DIGITS.test(m.id)) this.totals.set(m.id, 0); }
+ */
 import { consequence, withDefaultFix } from "../../model/reason.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
@@ -69,9 +81,9 @@ export function callPure(
     row.enumerates === true && objects.length === 1 && !isPrimitive(operands[0] ?? run.undefined)
       ? ["toJSON"]
       : CONVERSIONS;
-  const conversions = row.compares === true ? [] : contents.map((one) => runConversions(run, one, methods));
-  const code = conversions.find((one) => one.code !== undefined)?.code;
-  const patterns = contents.flatMap((one) => [...one.objects].filter(({ regexp }) => regexp !== undefined));
+  const conversions = row.compares === true ? [] : contents.map((part) => runConversions(run, part, methods));
+  const code = conversions.find((conversion) => conversion.code !== undefined)?.code;
+  const patterns = contents.flatMap((part) => [...part.objects].filter(({ regexp }) => regexp !== undefined));
   if (code !== undefined) {
     const fix = listed?.[1]?.types.has("function") === true ? row.withoutCallback : undefined;
     return unanalysed(run, withDefaultFix(consequence(`\`${short}\` applied to`, code), fix), operands);
@@ -79,7 +91,7 @@ export function callPure(
   // An unknown replacer or pattern receives the other arguments. Only the methods of strings also pass on their
   // receiver.
   const passed = name.startsWith("String.") ? operands : operands.slice(isMethod ? 1 : 0);
-  const unknown = passed.flatMap((value) => objectsOf(run, value)).find((one) => one.escape !== undefined)?.escape;
+  const unknown = passed.flatMap((value) => objectsOf(run, value)).find((object) => object.escape !== undefined)?.escape;
   if (unknown !== undefined && row.compares !== true && objects.length > 1)
     unanalysedQuietly(run, passed, run.foreign(unknown));
   const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
@@ -87,11 +99,7 @@ export function callPure(
   if (inspected.some(hasAccessor)) return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);
   if (inspected.some(hasWellKnownMethod))
     return unanalysed(run, `\`${short}\` applied to an object that may be iterable`, operands);
-  for (const prototype of inspected.flatMap((object) => prototypesOf(object) ?? [])) {
-    run.heap.flag(prototype, "tested");
-    // `inspect`, for example, prints the name of the class.
-    prototype.flags.add("nameRead");
-  }
+  for (const prototype of inspected.flatMap((object) => prototypesOf(object) ?? [])) noteInspected(run, prototype);
   const local =
     row.local?.(self, listed, each) === true ? `\`${short}\`, which depends on the time zone or the locale` : undefined;
   if (local !== undefined) run.record({ kind: "zone", why: { kind: "zone", what: local } });
@@ -119,10 +127,10 @@ export function callPure(
   if (comparesObjects)
     noteComparison(
       run,
-      contents.map((one) => [...one.objects, ...[...one.locals].map(({ site }) => site)]),
+      contents.map((part) => [...part.objects, ...[...part.locals].map(({ site }) => site)]),
     );
   if (row.seesCycles === true) {
-    const cyclic = contents.flatMap((one) => (one.mayBeCyclic ? [...one.objects].filter(isOnCycle) : []));
+    const cyclic = contents.flatMap((part) => (part.mayBeCyclic ? [...part.objects].filter(isOnCycle) : []));
     if (cyclic.length > 0) noteComparison(run, [cyclic, cyclic]);
   }
   const observed = operands.map((value, i) => {
@@ -139,23 +147,25 @@ export function callPure(
   const isMistakable = row.getter !== true && pureForm(`.${short}`, observed.length)?.kind === "property";
   const method = isMistakable ? `.${short}()` : `.${short}`;
   // The rules know that `String` is injective, and both spellings must name the same key.
-  const isText = short === "toString" && operands.length === 1 && isMethod && objects.length === 0;
+  const isPrimitiveMethod = isMethod && objects.length === 0;
+  const isText = isPrimitiveMethod && short === "toString" && operands.length === 1;
+  const spelling = isMethod ? method : name.replace("#", ".");
   const term = comparesObjects
     ? terms.opaque("a comparison of objects", observed)
-    : terms.pure(isText ? "String" : (row.term ?? (isMethod ? method : name.replace("#", "."))), observed);
-  const converts = conversions.some((one) => one.converts);
+    : terms.pure(isText ? "String" : (row.term ?? spelling), observed);
+  const converts = conversions.some((conversion) => conversion.converts);
   const results = (converts ? undefined : row.narrow?.(self, listed)) ?? row.result;
   const converted = (row.compares ?? row.isUniversal) ? [] : contents.slice(name.startsWith("Date.prototype.") ? 1 : 0);
   const own = withDateText(
     run,
-    converted.flatMap((one) => [...one.objects]),
+    converted.flatMap((part) => [...part.objects]),
     zoned !== undefined || converts ? terms.opaque(zoned ?? "a conversion", [term]) : term,
   );
   const [original] = name === "structuredClone" && run.phase === "handler" && !("spread" in args) ? objects : [];
   // A write to one part of a clone shows in the parts that were identical to it.
   const hasAliases = original !== undefined && mayHoldAliases(run, [original]);
   if (hasAliases) run.record({ kind: "comparison" });
-  const mayBeCyclic = contents.some((one) => one.mayBeCyclic);
+  const mayBeCyclic = contents.some((part) => part.mayBeCyclic);
   const result =
     original === undefined ? finish(run, results, own) : clone(run, original, own, { hasAliases, mayBeCyclic });
   if (row.changes === true) {
@@ -163,9 +173,15 @@ export function callPure(
     if (run.phase !== "handler" && !isPrimitive(result))
       return unanalysed(run, `\`${short}\` outside a handler`, operands);
     for (const part of objectsOf(run, result)) run.heap.markWritten(part, undefined);
-    dispatch(run, required(run, receiver), (one) => changeInstance(run, one, term), true);
+    dispatch(run, required(run, receiver), (instance) => changeInstance(run, instance, term), true);
   }
   return result;
+}
+
+/** Notes that the library can tell the instances of a class from records. `inspect` even prints its name. */
+function noteInspected(run: Activation, prototype: HeapObject): void {
+  run.heap.flag(prototype, "tested");
+  prototype.flags.add("nameRead");
 }
 
 /** Notes the uses of `lastIndex`. Returns an unknown value if a match may depend on an earlier activation. */
@@ -180,8 +196,8 @@ function usePatterns(
     ({ regexp }) =>
       regexp?.flags.includes("y") === true || (row.stateful === true && regexp?.flags.includes("g") === true),
   );
-  const isStored = contents.some(
-    ({ placed }) => placed.length > 0 && stateful.some((one) => placed.some(({ objects }) => objects.includes(one))),
+  const isStored = contents.some(({ placed }) =>
+    placed.some(({ objects }) => stateful.some((pattern) => objects.includes(pattern))),
   );
   if (isStored || stateful.some(({ origin, regexp }) => origin !== "handler" || regexp?.flags.includes("y") === true)) {
     for (const pattern of stateful) if (pattern.origin === "module") noteModified(run, pattern);
@@ -242,7 +258,8 @@ export function callInput(run: Activation, member: string, row: InputRow, args: 
     run.inexact(`\`${name}\`, whose result depends on its bounds`);
     run.mayThrow(`\`${name}\` throws for some bounds`);
   }
-  const bits = row.bits === "per byte" ? (isConstant ? 8 * Number(length.constant?.value) : 0) : (row.bits ?? 0);
+  const bitsInBytes = isConstant ? 8 * Number(length.constant?.value) : 0;
+  const bits = row.bits === "per byte" ? bitsInBytes : (row.bits ?? 0);
   const gives = row.result === "string" || row.result === "number" ? { gives: row.result } : {};
   const input = { source: row.source, name, bits, ...gives };
   const { term } = run.record({ kind: "input", input, term: run.terms.input(input) });
@@ -369,7 +386,8 @@ function describe(run: Activation, given: Value): CallOperand {
     value.kind === "local" &&
     value.object.kind === "instance" &&
     liveEntries(run, value.object).every(({ kind }) => kind === "put");
-  const isValid = own.size === 1 && objects.every((one) => "flags" in one && one.flags.has("valid") && !isWritten(one));
+  const isValid =
+    own.size === 1 && objects.every((date) => "flags" in date && date.flags.has("valid") && !isWritten(date));
   return {
     types: own,
     contents: mayBeCyclic ? contents.add("cycle") : contents,

@@ -1,4 +1,15 @@
-/** Sends, timers, journals and lattices: the calls that the runtime implements. */
+/**
+ * Executes the calls that the runtime implements: sends, timers, journals and lattices. It decides which effect each
+ * one is, where a message goes, and whether encoding its payload may throw.
+ *
+ * Exact, as one send to all clients:
+ *
+ *     @On() announce(m: { text: string }) { for (const client of this.clients) client.got({ text: m.text }); }
+ *
+ * Opaque, because the codec would run the getter:
+ *
+ *     @On() announce(m: { text: string }, from: Ref<Client>) { from.got({ get text() { return m.text; } }); }
+ */
 import type { Destination } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -35,11 +46,9 @@ import { writesOlder } from "../memory/events.ts";
 /** Sends a message to a node. */
 export function send(run: Activation, message: string, receiver: Value, args: Given): Value {
   const [names, ...others] = objectsOf(run, receiver)
-    .flatMap(({ handle }) =>
-      handle === undefined ? [] : "roles" in handle ? handle.roles : "role" in handle ? [handle.role] : [],
-    )
+    .flatMap(rolesOf)
     .map((role) => run.world.parameterNames(role, message));
-  if (others.some((one) => one?.join() !== names?.join()))
+  if (others.some((listed) => listed?.join() !== names?.join()))
     return unanalysed(run, "a message to one of several roles that list different parameters", allArguments(args));
   const given = names === undefined ? undefined : recordOf(run, names, args);
   const content = (): Value => given ?? argumentAt(run, args, 0);
@@ -62,6 +71,13 @@ export function send(run: Activation, message: string, receiver: Value, args: Gi
     run.loopWatch?.requests.add(result.term);
     return replies.includes(undefined) ? run.anyOf([result, run.undefined], []) : result;
   });
+}
+
+/** Lists the roles of the nodes that an object may refer to. */
+function rolesOf({ handle }: HeapObject): readonly string[] {
+  if (handle === undefined) return [];
+  if ("roles" in handle) return handle.roles;
+  return "role" in handle ? [handle.role] : [];
 }
 
 /** Builds the payload that the runtime sends to a handler that lists its parameters. */
@@ -87,8 +103,8 @@ function targetOf(
   if (handle.kind !== "member") return undefined;
   const { field, others } = homeOf(handle.of);
   const id = idOf(run, term);
-  const isEach =
-    term.kind === "pure" && term.name === EACH_NODE && id.kind === "element" && run.terms.scopeOf(id)?.closed === false;
+  const isLoopVariable = term.kind === "pure" && term.name === EACH_NODE;
+  const isEach = isLoopVariable && id.kind === "element" && run.terms.scopeOf(id)?.closed === false;
   return { destination: isEach ? { kind: "all", field, others } : { kind: "one", field, id }, roles: [handle.role] };
 }
 
@@ -109,7 +125,7 @@ export function encoded(run: Activation, value: Value): Term {
   const accessors = [...contents.locals, ...contents.objects].filter(({ kind }) => kind === "accessor");
   if (accessors.length > 0) {
     // The heap describes a function in a property of an instance as an accessor too.
-    const isGetter = accessors.some((one) => "log" in one || one.callee === undefined);
+    const isGetter = accessors.some((accessor) => "log" in accessor || accessor.callee === undefined);
     const what = isGetter ? "a getter, which the codec would run" : "an instance with a function in a property";
     return unanalysed(run, `a message, a reply or a journal entry that may contain ${what}`, [value]).term;
   }
@@ -122,8 +138,8 @@ export function encoded(run: Activation, value: Value): Term {
   else {
     const partsWith = (selects: (object: HeapObject) => boolean): readonly Span[] =>
       partsHolding(run, value, selects, run.span);
-    for (const span of partsWith((one) => isRepeated(one) && isNested(one))) run.mayThrowAnyway(TOO_DEEP, span);
-    for (const span of partsWith((one) => isComputed(one) && isNested(one))) run.mayThrow(TOO_DEEP, undefined, span);
+    for (const span of partsWith((part) => isRepeated(part) && isNested(part))) run.mayThrowAnyway(TOO_DEEP, span);
+    for (const span of partsWith((part) => isComputed(part) && isNested(part))) run.mayThrow(TOO_DEEP, undefined, span);
     for (const span of partsWith(({ flags }) => flags.has("unchecked"))) run.mayThrow(UNCHECKED, undefined, span);
   }
   return observe(run, value);
@@ -198,15 +214,15 @@ export function callRiven(
     case "append":
     case "setTimer":
     case "clearTimer":
-      return dispatch(run, receiver, (one) => {
-        const [object] = one.kind === "data" ? one.objects : [];
+      return dispatch(run, receiver, (owner) => {
+        const [object] = owner.kind === "data" ? owner.objects : [];
         return (
           (object && callHandle(run, primitiveName, object, args)) ??
-          unanalysed(run, "a method of the runtime on another object", [one])
+          unanalysed(run, "a method of the runtime on another object", [owner])
         );
       });
     default:
-      return dispatch(run, receiver, (one) => callLattice(run, primitiveName, one, args), true);
+      return dispatch(run, receiver, (lattice) => callLattice(run, primitiveName, lattice, args), true);
   }
 }
 
@@ -224,17 +240,19 @@ function bind(
   if (kind === "self" || kind === "journal" || kind === "timers") site.handle = { kind };
   else {
     const named = kind === "component" || kind === "port" ? argument : run.world.call(run, argument, run.undefined, []);
-    const [only] = named.kind === "data" && named.objects.length === 1 ? named.objects : [];
-    const role =
-      only?.callee?.kind === "closure"
-        ? only.callee.closure.code().name
-        : named.kind === "data" && named.term.kind === "literal"
-          ? named.term.value
-          : undefined;
+    const role = roleNamedBy(named);
     if (typeof role !== "string") return run.giveUp(`${kind}() of a role that is not known`);
     site.handle = { kind: kind === "peers" ? "peers" : "only", role };
   }
   return handleValue(run, site);
+}
+
+/** Returns the name of a class, or the value of a literal. */
+function roleNamedBy(named: Value): unknown {
+  if (named.kind !== "data") return undefined;
+  const [only] = named.objects.length === 1 ? named.objects : [];
+  if (only?.callee?.kind === "closure") return only.callee.closure.code().name;
+  return named.term.kind === "literal" ? named.term.value : undefined;
 }
 
 function callHandle(
@@ -321,8 +339,16 @@ function createLattice(run: Activation, name: string, args: Given): Value {
 function capturesOnlyValues({ code, bindings }: Closure): boolean {
   return code().mentions.every((slot) => {
     const { value, settled } = bindings.get(slot) ?? { settled: true };
-    return settled === true || (!slot.mutable && value !== undefined && isPrimitive(value));
+    if (settled === true) return true;
+    return !slot.mutable && value !== undefined && isPrimitive(value);
   });
+}
+
+/** Returns the term of the amount that a counter adds, which is 1 by default. */
+function amountOrOne(run: Activation, amount: Data): Term {
+  const { terms } = run;
+  if (amount.bits === run.undefined.bits) return terms.literal(1);
+  return amount.bits & run.undefined.bits ? terms.pure("??", [amount.term, terms.literal(1)]) : amount.term;
 }
 
 /** The joins and queries of the lattices. None of them observes more than its result tells. */
@@ -365,13 +391,7 @@ function callLattice(run: Activation, method: RivenPrimitive, lattice: Case, arg
       return run.undefined;
     }
     case "counterAdd": {
-      const amount = operand(run, argumentAt(run, args, 1));
-      const term =
-        amount.bits === run.undefined.bits
-          ? terms.literal(1)
-          : amount.bits & run.undefined.bits
-            ? terms.pure("??", [amount.term, terms.literal(1)])
-            : amount.term;
+      const term = amountOrOne(run, operand(run, argumentAt(run, args, 1)));
       update(run, lattice, { key: addKey(key(0)).term, operation: "max", term });
       return run.undefined;
     }

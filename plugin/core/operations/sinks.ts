@@ -1,4 +1,16 @@
-/** The console, and the objects behind `sink`. Nothing that they receive is part of the history. */
+/**
+ * Executes calls of the console and of the objects behind `sink`. Nothing that they receive is part of the history, so
+ * it decides only whether printing the arguments may throw, or may run code that matters.
+ *
+ * Exact, because printing a message runs no code:
+ *
+ *     @On() put(m: { id: string }) { console.log("received", m); }
+ *
+ * Opaque, because the console may call `toString`, which writes:
+ *
+ *     class Job { shown = 0; toString() { return String(this.shown++); } }
+ *     @On() put(m: { id: string }) { console.log("%s", new Job()); }
+ */
 import { consequence, type Reason } from "../../model/reason.ts";
 import { mapLeaves } from "../domain/choices.ts";
 import { assumeClosed, type HeapObject } from "../domain/heap.ts";
@@ -41,9 +53,9 @@ export function callSink(run: Activation, name: string, args: Given): Value {
         )
       : value;
   const hasOptions = name === "console.dir" && ("spread" in args || args.length > 1);
-  for (const value of allArguments(args)
-    .map(inside)
-    .filter((one) => !isPrimitive(one))) {
+  const printed = allArguments(args).map(inside);
+  for (const value of printed) {
+    if (isPrimitive(value)) continue;
     const contents = contentsOf(run, value);
     const lacksText = [...contents.locals, ...contents.objects].some(mayLackText);
     // The wrapper copies data properties, which runs no code unless V8 formats a stack.

@@ -1,4 +1,13 @@
-/** Describes variables at the entry of a statement, where a forward would read them. */
+/**
+ * Describes the variables at the start of a statement. If a plan moves that statement to another component, a forward
+ * must carry them, so the description says what each one holds and whether a message can encode it.
+ *
+ *     @On() put(m: { id: string }, from: Ref<Client>) {
+ *       const text = m.id.trim(); // a primitive, with the term `m.id.trim()`
+ *       const reply = () => from.got({ text }); // a function, which no forward can carry
+ *       reply();
+ *     }
+ */
 import { beyond, holds } from "../domain/guard.ts";
 import { isSender } from "../domain/heap.ts";
 import type { Binding, LocalObject, Value } from "../domain/values.ts";
@@ -20,7 +29,9 @@ const UNINITIALISED = {
 export function mayBeUninitialised(run: Activation, { declared, guard }: Binding): boolean {
   const last = guard.conjuncts.length - 1;
   if (declared === undefined || guard.conjuncts[last] === run.control.guard.conjuncts[last]) return false;
-  return beyond(run.terms, guard, declared).some((one) => holds(run.terms, run.control.guard, one) !== true);
+  return beyond(run.terms, guard, declared).some(
+    (condition) => holds(run.terms, run.control.guard, condition) !== true,
+  );
 }
 
 export function snapshots(

@@ -271,7 +271,7 @@ function causeOf(context: SliceContext, sequence: Sequence, at: number, blocker:
   // In `const old = this.store.get(key); if (ok) from.reply({ old, n: ++this.tries })`, no reordering would help.
   const together = blockerOfRun(context, sequence, first, at + 1, false);
   const isInUse = together?.kind === "unmovable" && sequence[at]?.effects.includes(together.effect.id) === true;
-  if (isInUse) return together;
+  if (isInUse) return { ...together, boundName: blocker.name };
   const cause = blockerOf(context, sequence, first, false);
   return cause === undefined || ["unmovable", "assigns", "exits"].includes(cause.kind) ? blocker : cause;
 }

@@ -31,8 +31,8 @@ export interface Slice extends Pick<Forward, "copied" | "probe" | "yields" | "ha
 
 /** The reason why a statement cannot move. */
 export type SliceBlocker =
-  /** The statement also has an effect that must remain upstream. */
-  | { readonly kind: "unmovable"; readonly effect: Effect; readonly region: Region }
+  /** The statement also has an effect that must remain upstream. It may have to move because it uses `boundName`. */
+  | { readonly kind: "unmovable"; readonly effect: Effect; readonly region: Region; readonly boundName?: string }
   /** The analysis only summarises a part of the statement. */
   | { readonly kind: "inexact"; readonly construct: OpaqueConstruct; readonly region: Region }
   /** The statement returns from or breaks out of the enclosing code. */

@@ -30,10 +30,15 @@ function refusalOf(reply: string) {
 
 it("takes no expression out of the branch that keeps it from throwing", () => {
   const { help, inserted } = refusalOf("if (isNamed) from.reply({ old, n: this.names.get(m.key)!.length });");
-  expect(help).toContain("keep its condition");
+  expect(help).toContain("with any condition that guards it");
   expect(inserted.join()).not.toContain("length");
 });
 
 it("blames a write that must stay, and not the local that is declared directly before it", () => {
   expect(refusalOf("if (isNamed) from.reply({ old, n: ++this.tries });").marked).toBe("++this.tries");
+});
+
+it("says where a write can go that the statement of a moved value encloses", () => {
+  const { help } = refusalOf("if (isNamed) { this.tries++; from.reply({ old, n: 0 }); }");
+  expect(help).toContain("does not depend on `old`, put it before that declaration");
 });

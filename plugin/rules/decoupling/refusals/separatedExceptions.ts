@@ -4,6 +4,10 @@ import { findHandler } from "../../../model/protocol.ts";
 import type { Split } from "../../split.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
 
+/** Without its condition, the `entry.id` of `entry ? entry.id : ""` would throw where the original does not. */
+export const COMPUTE_BEFORE =
+  "compute the value in a local before the moved statement, with any condition that guards it";
+
 /** Refuses a slice that may throw, unless its handler ends with it. An exception must skip the rest of the handler. */
 export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[] {
   return slices
@@ -15,7 +19,7 @@ export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[]
           related: requestedAt(fragment.request, "the move"),
           scenario: [`${why}.`, describeLateThrow(handler, receiver.component)],
           planEdits: [{ kind: "move", component: receiver.component, moves: [handler] }],
-          help: helpForThrow("compute the value in a local before the moved statement", fix),
+          help: helpForThrow(COMPUTE_BEFORE, fix),
         }),
       ),
     );

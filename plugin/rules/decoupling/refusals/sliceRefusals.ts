@@ -7,6 +7,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import {
   isFieldAccess,
   type Access,
+  type Effect,
   type HandlerBody,
   type LocalUse,
   type Operand,
@@ -21,7 +22,7 @@ import { cellsRead } from "../../../model/term.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
 import { refuseInexactSlice } from "./opaqueCode.ts";
-import { describeLateThrow, helpForThrow } from "./separatedExceptions.ts";
+import { COMPUTE_BEFORE, describeLateThrow, helpForThrow } from "./separatedExceptions.ts";
 
 interface Reason {
   readonly code: Code;
@@ -77,6 +78,7 @@ function reasonOf(
   const { handler, component } = move;
   switch (blocker.kind) {
     case "unmovable": {
+      if (blocker.boundName !== undefined) return withinBinding(move, blocker.effect, blocker.boundName);
       const shared = sharedHelperAround(blocker.region, blocker.effect.id);
       if (shared !== undefined)
         return {
@@ -136,7 +138,7 @@ function reasonOf(
       const reason = operandReason(move, blocker.operand, "it is evaluated only conditionally");
       const edit = isFieldAccess(blocker.operand)
         ? "read the field into a local before the moved statement, so that it is forwarded"
-        : "compute the value in a local before the moved statement, and keep its condition, so that the local is `undefined` otherwise";
+        : COMPUTE_BEFORE;
       return withPlace(blocker.region, { ...reason, help: helpForThrow(edit, blocker.operand.throws?.fix) });
     }
     case "guard":
@@ -150,8 +152,8 @@ function reasonOf(
       const entry = findEntryVariable(blocker.region, operand);
       const edit =
         entry === undefined
-          ? `compute the value before the moved code, and pass it to ${place} as a parameter`
-          : `\`${entry}\` refers to an object of the state. Read this property before the moved code, and pass its value to ${place} instead`;
+          ? `compute the value before the moved code, with any condition that guards it, and pass it to ${place} as a parameter`
+          : `\`${entry}\` refers to an object of the state. Read this property before the moved code, with any condition that guards it, and pass its value to ${place} instead`;
       return {
         ...withPlace(blocker.region, operandReason(move, operand, `it is inside ${place}`)),
         code: "RVN208",
@@ -240,6 +242,20 @@ function reasonOf(
   }
 }
 
+/** Explains an effect in the statement that uses a variable of the moved state, such as `old`. */
+function withinBinding({ handler, component }: Move, { kind, span }: Effect, variable: string): Reason {
+  return {
+    code: "RVN209",
+    summary: "its statement has another effect",
+    span,
+    label: `this ${kind} must stay in \`${handler}\``,
+    notes: [
+      `only \`${component}\` knows \`${variable}\`, so all statements from its declaration to its last use move, each as a whole.`,
+    ],
+    help: `if this ${kind} does not depend on \`${variable}\`, put it before that declaration, with any condition that guards it.`,
+  };
+}
+
 /** Finds the variable through which an operand reads the state, such as the parameter `op` in `op.key`. */
 function findEntryVariable(region: Region, operand: Operand): string | undefined {
   const leadsToRead = ({ value }: LocalUse): boolean =>
@@ -304,7 +320,7 @@ function readsState({ handler, component }: Move, span: Span, read: Access | und
         ? `\`${component}\` never receives updates to ${state}, so the code from \`${handler}\` would use a stale value.`
         : `an activation takes its inputs where it begins. \`${component}\` would get another value, and yet another if the forward were repeated.`,
     ],
-    help: "compute the value in a local before the moved statement, so that it is forwarded.",
+    help: `${COMPUTE_BEFORE}.`,
   };
 }
 
@@ -315,10 +331,7 @@ function mayThrow({ handler, component }: Move, span: Span, { why, fix }: ThrowS
     span,
     label: "this may throw",
     notes: [`${why}, and ${describeLateThrow(handler, component)}`],
-    help: helpForThrow(
-      `compute the value in a local before the moved statement, so that \`${handler}\` throws before it forwards`,
-      fix,
-    ),
+    help: helpForThrow(COMPUTE_BEFORE, fix),
   };
 }
 

@@ -111,7 +111,10 @@ function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlo
   const senders = sendersOf(inferMessageFlow(protocol), role.name, name);
   const columns = handler === undefined ? [] : routableKeys(handler).filter(({ kind }) => kind === "payload");
   const state = access === undefined ? "its state" : `\`${access.cell.field}\``;
-  const sentBy = senders.length === 0 ? "" : ` (sent by ${list([...new Set(senders.map(describeSender))])})`;
+  // The types let a client send any message that does not declare its sender, which says little if a server sends it.
+  const servers = senders.filter(({ kind }) => kind !== "external");
+  const named = (servers.length > 0 ? servers : senders).map(describeSender);
+  const sentBy = named.length === 0 ? "" : ` (sent by ${list([...new Set(named)])})`;
   // The two alternatives are the fixes `nameKeys` and `addColumn`, in that order.
   const rename =
     columns.length === 0
@@ -138,7 +141,7 @@ function explainMissing({ protocol, role }: PartitioningStep, blocker: ColumnBlo
     help:
       columns.length === 0 && handler?.payload?.name === printKey(route)
         ? typeSoleParameter(printKey(route))
-        : `${rename}add ${key} to the message${sentBy} and key ${state} by it.`,
+        : `${rename}add ${key} to the message${sentBy}, and make it the outer key of ${state}, so that the present entries stay apart.`,
   };
 }
 

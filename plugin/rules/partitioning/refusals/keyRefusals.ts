@@ -494,12 +494,12 @@ function explainOtherKey(
       ...(isOrdered
         ? [`\`@Fifo\` order holds only within a partition, so ordered messages are routed by ${routed}.`]
         : []),
-      `two messages can agree on ${actual} and differ in ${routed}. They would use the same entry of \`${field}\` on different partitions and miss each other's writes.`,
+      `two messages to \`${access.handler}\` can agree on ${actual} and differ in ${routed}. They would use the same entry of \`${field}\` on different partitions and miss each other's writes.`,
     ],
     help:
       isOptional && !isOrdered
         ? `make ${actual} required, and partition by it. An optional column cannot route a message.`
-        : `key \`${field}\` by ${routed}${isOrdered ? ", or remove `@Fifo` if the order does not matter" : ""}.`,
+        : `make ${routed} the outer key of \`${field}\`, if no two values of ${routed} need the same entry${isOrdered ? ", or remove `@Fifo` if the order does not matter" : ""}.`,
   };
 }
 

@@ -119,3 +119,15 @@ describe("a shared counter", () => {
     expect(pathsOf(members("const added = docs.length; this.n += added;"), isolated, index)).toEqual([]);
   });
 });
+
+describe("a helper with two callers", () => {
+  it("is reached from the handler that passes the wrong key", () => {
+    const members = `${TOTALS} private run(id: string): void { this.totals.set(id, 1); }
+      @On() put(m: { id: string }): void { this.run(m.id); }
+      @On() copy(m: { id: string; to: string }): void { this.run(m.to); }`;
+    const { errors } = checkFixture(serverFixture(members, '{ main: { by: "id", into: 2 } }'));
+    const labels = errors.flatMap(({ related }) => related.map(({ message }) => message));
+    expect(errors[0]?.scenario.join()).toContain("two messages to `copy`");
+    expect(labels).not.toContain("`put` reaches that code from here");
+  });
+});

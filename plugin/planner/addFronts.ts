@@ -45,7 +45,9 @@ export function asFront(
   refusal: Diagnostic,
 ): { readonly plan: RequestedPlan; readonly warning: Diagnostic } | undefined {
   const [request, ...others] = plan.components;
-  if (request?.moves === undefined || request.into === undefined || request.hold || others.length > 0) return undefined;
+  if (request?.moves === undefined || others.length > 0) return undefined;
+  const onlyAsksForPartitions = request.into !== undefined && request.hold === undefined;
+  if (!onlyAsksForPartitions) return undefined;
   const { name, nameSpan, moves } = request;
   const ahead = moves.flatMap(({ text }) => role.predictors?.find(({ message }) => message === text.trim()) ?? []);
   if (ahead.length === 0 || ahead.length < moves.length) return undefined;

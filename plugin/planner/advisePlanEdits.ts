@@ -30,8 +30,8 @@ export function advisePlanEdits(
   before: readonly Diagnostic[],
   { planEdits = [], ...refusal }: Diagnostic,
 ): Diagnostic {
-  const places = [refusal, ...refusal.related].map(({ span }) => span);
-  const plan = plans.find(({ span }) => places.some((place) => contains(span, place)));
+  const marked = [refusal, ...refusal.related].map(({ span }) => span);
+  const plan = plans.find(({ span }) => marked.some((inner) => contains(span, inner)));
   if (plan === undefined) return refusal;
   const isOpen = (error: Diagnostic): boolean =>
     isSameRefusal(error, refusal) || !before.some((earlier) => isSameRefusal(earlier, error));
@@ -71,7 +71,9 @@ export function separationsFor(
 ): readonly Extract<PlanEdit, { readonly kind: "separate" }>[] {
   const { plan, component } = refusedPartitioning(refusal, plans) ?? {};
   const role = plan && findRole(protocol, plan.role);
-  if (plan === undefined || role === undefined || plan.isService === true || component?.moves !== undefined) return [];
+  if (plan === undefined || role === undefined) return [];
+  const isMainOfPlanFile = plan.isService !== true && component?.moves === undefined;
+  if (!isMainOfPlanFile) return [];
   const moved = withSharersOfState(role, blamedHandlers(role, refusal));
   const staying = role.handlers.filter((handler) => !moved.includes(handler));
   // Moving all state would leave nothing to partition.

@@ -118,7 +118,7 @@ function applyPlan(
     drafts = result.drafts;
     // The remaining steps depend on where this component's fields end up.
     if (component.fields.length > 0 && hasError(result.diagnostics) && !force) break;
-    pending = pending.filter((one) => one !== component);
+    pending = pending.filter((other) => other !== component);
   }
 
   const named = nameForwards(
@@ -148,7 +148,10 @@ function applyPlan(
   const codeOf = (component: string): Role => {
     const found = named.find(({ draft }) => draft.name === component);
     if (found === undefined) throw new Error(`${role.name} has no component ${component}.`);
-    const forwarded = found.draft.forwarded.map((one, i) => ({ ...one, name: found.forwards[i]?.name ?? one.handler }));
+    const forwarded = found.draft.forwarded.map((moved, i) => ({
+      ...moved,
+      name: found.forwards[i]?.name ?? moved.handler,
+    }));
     return projectComponent(role, { ...found.draft, forwarded });
   };
   for (const rule of compositionRules) {

@@ -24,7 +24,9 @@ export function decideStep(step: DecouplingStep): DecidedStep {
 
 function decide(step: DecouplingStep, obligation: Obligation): DecidedStep {
   const refused: Refused[] = [];
-  for (const rule of decouplingRules.filter((one) => one.obligation === obligation && one.concerns(step))) {
+  for (const rule of decouplingRules.filter(
+    (candidate) => candidate.obligation === obligation && candidate.concerns(step),
+  )) {
     const verdict = rule.decide(step);
     if (verdict.kind === "proved") return { ...verdict.outcome, proofs: [verdict.proof], diagnostics: [] };
     refused.push(verdict);

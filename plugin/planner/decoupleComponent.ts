@@ -49,7 +49,7 @@ export function decoupleComponent(
   const candidates = all
     // Earlier steps proved their stateful forwards for the planned entry points, so relaying is no longer an option.
     .filter(
-      (step) => !inSequence || taken.every(({ handler }) => step.handlers.some((one) => one.handler === handler)),
+      (step) => !inSequence || taken.every(({ handler }) => step.handlers.some((moved) => moved.handler === handler)),
     );
   const choose = (candidate: DecouplingStep): Choice => decideCandidate(protocol, role, before, request, candidate);
   const divided = candidates
@@ -110,7 +110,7 @@ function crossingSlices(drafts: readonly ComponentDraft[]): readonly Diagnostic[
     forwarded.map(({ handler, slice }) => ({ name, handler, span: slice.region.span, slice })),
   );
   return slices.flatMap(({ name, handler, span, slice }) => {
-    const other = slices.find((one) => one.handler === handler && crosses(slice, one.slice));
+    const other = slices.find((candidate) => candidate.handler === handler && crosses(slice, candidate.slice));
     if (other === undefined) return [];
     return [
       createDiagnostic(
@@ -132,7 +132,8 @@ function crosses({ region: { span }, handOff }: Slice, other: Slice): boolean {
   // A hand-off takes its text as it is, so it could not send the forward that replaces a part of it.
   const parts = [next, ...(other.yields?.kind === "later" ? [other.yields.answer.span] : [])];
   if (handOff !== undefined && other.handOff === undefined) return parts.some((part) => overlap(span, part));
-  return next.file === span.file && span.start < next.start && next.start < span.end && span.end < next.end;
+  const startsInside = next.file === span.file && span.start < next.start && next.start < span.end;
+  return startsInside && span.end < next.end;
 }
 
 interface Choice {

@@ -47,15 +47,15 @@ export function describeFragments(role: Role, components: readonly Component[]):
         component: name,
         forward: undefined,
         effects: all.filter((effect) => !moved.some(({ effects }) => effects.includes(effect))),
-        functions: functions.filter((one) => !moved.some((other) => other.functions.includes(one))),
+        functions: functions.filter((called) => !moved.some((other) => other.functions.includes(called))),
       };
-      return [entry, ...moved].map((one): HandlerFragment => ({
-        component: one.component,
+      return [entry, ...moved].map((fragment): HandlerFragment => ({
+        component: fragment.component,
         handler: handlerName,
-        forward: one.forward,
-        isRepeated: one.forward !== undefined && isInsideLoop(handler.body?.root, one.forward.region),
-        ...summarize(role, handler, one.effects),
-        functions: functions.length === 0 ? undefined : one.functions.length / functions.length,
+        forward: fragment.forward,
+        isRepeated: fragment.forward !== undefined && isInsideLoop(handler.body?.root, fragment.forward.region),
+        ...summarize(role, handler, fragment.effects),
+        functions: functions.length === 0 ? undefined : fragment.functions.length / functions.length,
       }));
     }),
   );
@@ -65,12 +65,15 @@ function summarize(role: Role, { body }: Handler, effects: readonly Effect[]) {
   const sent = (some: readonly Effect[]): readonly string[] =>
     some.flatMap((effect) => (effect.kind === "send" ? effect.roles.map((to) => `${to}.${effect.message}`) : []));
   const occurrences = (message: string, some: readonly Effect[]): number =>
-    sent(some).filter((one) => one === message).length;
+    sent(some).filter((sentMessage) => sentMessage === message).length;
   const written = effects.flatMap((effect) => (effect.kind === "write" ? [effect.cell] : []));
   const writes = [...new Set(written.map(({ field }) => field))];
   return {
     sends: Object.fromEntries(
-      sent(effects).map((one) => [one, occurrences(one, effects) / occurrences(one, body?.effects ?? [])]),
+      sent(effects).map((message) => [
+        message,
+        occurrences(message, effects) / occurrences(message, body?.effects ?? []),
+      ]),
     ),
     writes,
     reads: [...new Set(effects.flatMap((effect) => inferEffectFootprint(effect).reads.map(({ cell }) => cell.field)))],

@@ -10,7 +10,7 @@ import { printKeySegment } from "../model/printKeySegment.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import { memoise } from "../model/term.ts";
 import type { Candidate, Heat } from "./findCandidates.ts";
-import { codeOf, divisionOf, isLegal, keepingOrder, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
+import { codeOf, identifySplit, isLegal, keepingOrder, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
 import { aheadSteps, sendsOf } from "./steps.ts";
 
 /** The facts about the workload that guide the search. */
@@ -70,20 +70,21 @@ export function enumeratePlans(
     reordering ??= ordered.refusals[0];
     return { ...ordered, onlyReorders: !isLegal(ordered) };
   };
-  const isEntry = (one: Component): boolean => (one.ahead ?? one).handlers.some((name) => guide.entries.includes(name));
+  const isEntry = (component: Component): boolean =>
+    (component.ahead ?? component).handlers.some((name) => guide.entries.includes(name));
   // Two plans may differ only in which part is `main`, so this test must precede the removal of duplicates.
   const keepsEntries = ({ components }: Trial): boolean =>
     components.filter(isEntry).every(({ name }) => name === "main");
-  const divisions = new Map<string, Trial>();
+  const splits = new Map<string, Trial>();
   const costOf = memoise((trial: Trial) => guide.cost(trial.components));
   let isTruncated = false;
   let trials = 0;
   let level = [{ chosen: [] as readonly Candidate[], next: 0, trial: attempt([{ name: "main" }]) }];
   while (level.length > 0) {
-    const earlier = [...divisions.values()];
+    const earlier = [...splits.values()];
     level = level.filter(({ trial }) => {
-      const isNew = isLegal(trial) && keepsEntries(trial) && !divisions.has(divisionOf(trial));
-      if (isNew) divisions.set(divisionOf(trial), trial);
+      const isNew = isLegal(trial) && keepsEntries(trial) && !splits.has(identifySplit(trial));
+      if (isNew) splits.set(identifySplit(trial), trial);
       return isNew;
     });
     trials = level.reduce((sum, { next }) => sum + candidates.length - next, trials);
@@ -103,7 +104,7 @@ export function enumeratePlans(
     );
   }
   const keys = new Map<string, Key | undefined>();
-  const all = [...divisions.values()];
+  const all = [...splits.values()];
   // A small budget needs a plan with few components, which the cheapest plans are not.
   const isKept = (trial: Trial): boolean =>
     all
@@ -156,7 +157,7 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
   const { name, handlers, forwards } = component;
   const hot = [...handlers, ...forwards.map(({ handler }) => handler)].filter(guide.heat.handler);
   const messages = hot
-    .flatMap((one) => findHandler(role, one) ?? [])
+    .flatMap((handlerName) => findHandler(role, handlerName) ?? [])
     .filter(({ trigger }) => trigger.kind === "message");
   if (messages.length === 0) return undefined;
   const measured = { borrows: handlers.filter(guide.isMeasured) };
@@ -169,14 +170,15 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
   const unordered = guide.mayGiveUpOrder === true ? partitioned(anyOrder) : plain;
   const [automatic, options] = costOf(unordered) < costOf(plain) ? [unordered, anyOrder] : [plain, {}];
   if (!isUseful(automatic) && !automatic.onlyReorders) return undefined;
-  const routes = automatic.components.find((one) => one.name === name)?.partitioning?.keys ?? {};
+  const routes = automatic.components.find((built) => built.name === name)?.partitioning?.keys ?? {};
   const chosen = Object.values(routes).flatMap((key) => key.map((segment) => printKeySegment(segment)));
+  const mayKeepOrder = (by: string): boolean => automatic.onlyReorders && by === BY_SENDER;
   const columns = [...new Set(messages.flatMap(routableKeys).map(printKey))]
     .map((by) => ({ by, skew: Math.max(...messages.map((handler) => guide.skew(handler.name, by))) }))
     .filter(({ skew }) => skew < 1)
     .map(({ by, skew }) => ({ by, rank: chosen.includes(by) ? skew - HARMLESS_SKEW : skew }))
     .sort((a, b) => a.rank - b.rank)
-    .filter(({ by }, i) => i < COLUMNS_TRIED || chosen.includes(by) || (automatic.onlyReorders && by === BY_SENDER));
+    .filter(({ by }, i) => i < COLUMNS_TRIED || chosen.includes(by) || mayKeepOrder(by));
   let best: { readonly key: Key; readonly cost: number } = { key: { ...options }, cost: costOf(automatic) };
   for (const { by } of columns) {
     const explicit = partitioned({ ...options, by });
@@ -202,11 +204,11 @@ function borrowsForHotKey(role: Role, { components }: Trial, component: string, 
 /** Partitions all keyed components. If the composition rules refuse that, returns the largest legal subsets. */
 function partitionMost(trial: Trial, keyed: readonly (readonly [string, Key])[], attempt: Attempt): readonly Trial[] {
   const subsets = keyed
-    .reduce<(typeof keyed)[]>((sets, one) => sets.flatMap((set) => [[...set, one], set]), [[]])
+    .reduce<(typeof keyed)[]>((sets, entry) => sets.flatMap((set) => [[...set, entry], set]), [[]])
     .sort((a, b) => b.length - a.length);
   const found: { readonly set: typeof keyed; readonly plan: Trial }[] = [];
   for (const set of subsets) {
-    if (found.some((larger) => set.every((one) => larger.set.includes(one)))) continue;
+    if (found.some((larger) => set.every((entry) => larger.set.includes(entry)))) continue;
     const plan = set.length === 0 ? trial : attempt(withKeys(trial, set));
     if (isLegal(plan)) found.push({ set, plan });
   }
@@ -226,7 +228,11 @@ export function named(protocol: Protocol, role: Role, candidates: readonly Candi
   const suffixes = protocol.roles.flatMap(({ name }) =>
     name.startsWith(role.name) ? [name.slice(role.name.length)] : [],
   );
-  const taken = new Set(["main", "coordinator", ...suffixes.map((one) => one.charAt(0).toLowerCase() + one.slice(1))]);
+  const taken = new Set([
+    "main",
+    "coordinator",
+    ...suffixes.map((suffix) => suffix.charAt(0).toLowerCase() + suffix.slice(1)),
+  ]);
   const requests = candidates.map(({ step: { moves, hold }, component }) => {
     const hasCuts = component?.forwards.some(({ handOff }) => handOff !== undefined) === true;
     const name = freshName([...(hasCuts ? ["proxy"] : []), ...namesFor(protocol, role, moves)], taken);

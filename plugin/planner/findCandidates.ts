@@ -7,7 +7,7 @@ import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessage
 import type { SendEffect } from "../model/effect.ts";
 import { distinctBy } from "../model/lists.ts";
 import { effectsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
-import { divisionOf, isLegal } from "./trial.ts";
+import { identifySplit, isLegal } from "./trial.ts";
 import { handlerSets, moveOf, sendsOf, StepTrials, type MoveStep, type Step, type TriedStep } from "./steps.ts";
 
 /** Tells which code is hot: used often enough that moving it could matter. */
@@ -44,7 +44,7 @@ export function findCandidates(protocol: Protocol, role: Role, heat: Heat, onTri
   const legal = candidates
     .filter((candidate) => isLegal(candidate) && candidate.components.length > 1)
     .sort((a, b) => movesEntry(a) - movesEntry(b));
-  return { legal: distinctBy(legal, divisionOf), refused: candidates.filter((candidate) => !isLegal(candidate)) };
+  return { legal: distinctBy(legal, identifySplit), refused: candidates.filter((candidate) => !isLegal(candidate)) };
 }
 
 /** Handlers come before fields, because a plan that names handlers is easier to read. */

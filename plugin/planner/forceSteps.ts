@@ -35,13 +35,13 @@ export function forceStep(step: DecouplingStep): readonly HandlerSlice[] {
     ...step.fragments
       .filter((fragment) => !continuingFragments(step).includes(fragment))
       .flatMap((fragment) =>
-        forceSlices(protocol, role, fragment, step.owned).map((one): HandlerSlice =>
-          stateful.includes(fragment) ? { ...one, channel: "repeatable" } : one,
+        forceSlices(protocol, role, fragment, step.owned).map((sliced): HandlerSlice =>
+          stateful.includes(fragment) ? { ...sliced, channel: "repeatable" } : sliced,
         ),
       ),
     ...step.returned.flatMap((fragment) =>
-      forceSlices(protocol, role, fragment).map((one): HandlerSlice => ({
-        ...one,
+      forceSlices(protocol, role, fragment).map((sliced): HandlerSlice => ({
+        ...sliced,
         to: main?.name ?? "main",
         channel: "repeatable",
       })),
@@ -92,7 +92,7 @@ export function forceSlices(
 }
 
 function declares({ name, region }: { readonly name: string; readonly region: Region }): boolean {
-  return [region, ...region.children].some((one) => one.declares.includes(name));
+  return [region, ...region.children].some((statement) => statement.declares.includes(name));
 }
 
 /** Returns a slice that captures all locals of a statement and hoists nothing. */

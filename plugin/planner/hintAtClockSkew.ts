@@ -21,13 +21,15 @@ function hintsFor({ name, partitioning }: Component, handlers: readonly Handler[
   const { handlers: replicated, borrowing, fields: shared } = partitioning.replication;
   const bodiesOf = (test: (handler: string) => boolean): readonly HandlerBody[] =>
     handlers.flatMap((handler) => (test(handler.name) ? (handler.body ?? []) : []));
-  const stored = bodiesOf((one) => one in partitioning.keys && !(one in replicated)).flatMap(storedReadings);
-  const borrows = (one: string): boolean => one in (borrowing?.handlers ?? {});
-  const merges = (one: string): boolean =>
-    Object.values(replicated[one]?.sends ?? {}).some(({ kind }) => kind === "sealed");
-  const gathering = bodiesOf((one) => borrows(one) || merges(one));
-  const spanning = bodiesOf((one) => borrows(one) || one in replicated);
-  const sourceOf = ({ cell }: Access): Access | undefined => stored.find((one) => one.cell.field === cell.field);
+  const isKeyed = (handler: string): boolean => handler in partitioning.keys && !(handler in replicated);
+  const stored = bodiesOf(isKeyed).flatMap(storedReadings);
+  const borrows = (handler: string): boolean => handler in (borrowing?.handlers ?? {});
+  const merges = (handler: string): boolean =>
+    Object.values(replicated[handler]?.sends ?? {}).some(({ kind }) => kind === "sealed");
+  const gathering = bodiesOf((handler) => borrows(handler) || merges(handler));
+  const spanning = bodiesOf((handler) => borrows(handler) || handler in replicated);
+  const sourceOf = ({ cell }: Access): Access | undefined =>
+    stored.find((reading) => reading.cell.field === cell.field);
   const meeting =
     gathering.flatMap(({ reads }) => reads).find((read) => !COUNTING.has(read.cell.aspect) && sourceOf(read)) ??
     spanning.flatMap(storedReadings).find(({ cell }) => shared.includes(cell.field));

@@ -22,12 +22,12 @@ export function hintAtLoggedState(protocol: Protocol, { roles }: Rewrite): reado
 function hintsFor(role: Role, rewritten: RewrittenRole, { name, body }: Handler): readonly Diagnostic[] {
   const { components } = rewritten;
   const logs = (body?.inert ?? []).filter(({ writes }) => writes.length === 0);
-  const reads = new Set(logs.flatMap((one) => one.reads).filter(({ input }) => input === undefined));
+  const reads = new Set(logs.flatMap((log) => log.reads).filter(({ input }) => input === undefined));
   return [...reads].flatMap((read) => {
     const runsIt = ({ forwards }: Component): boolean =>
       forwards.some(
         ({ handler, region }) =>
-          handler === name && logs.some((one) => one.reads.includes(read) && contains(region, one.span)),
+          handler === name && logs.some((log) => log.reads.includes(read) && contains(region, log.span)),
       );
     const component = components.find(runsIt) ?? components.find(({ handlers }) => handlers.includes(name));
     if (component === undefined || body === undefined) return [];
@@ -52,6 +52,7 @@ function hintsFor(role: Role, rewritten: RewrittenRole, { name, body }: Handler)
 /** Tests whether a read lies within an entry that its handler also uses, and that its partition therefore owns. */
 function isUnderUsedKey({ cell }: Access, { reads, effects }: HandlerBody): boolean {
   const [key] = cell.keys;
-  const used = [...reads, ...effects.filter((one) => one.kind === "write")].flatMap((one) => one.cell.keys.slice(0, 1));
+  const writes = effects.filter((effect) => effect.kind === "write");
+  const used = [...reads, ...writes].flatMap((access) => access.cell.keys.slice(0, 1));
   return key !== undefined && used.some((other) => sameTerm(key, other));
 }

@@ -21,7 +21,7 @@ import { keyScopeOf } from "../analysis/dependencies/keyScope.ts";
 import { isRouteTerm, printKey, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
 import { aheadSteps, handlerSets, moveOf, sendsOf, StepTrials, TRIAL_NAME, usersOf } from "./steps.ts";
 import type { MoveStep, Send, TriedStep } from "./steps.ts";
-import { divisionOf, isLegal } from "./trial.ts";
+import { identifySplit, isLegal } from "./trial.ts";
 import { catalog } from "../diagnostics/catalog.ts";
 
 /** The rewrites that a plan could request for one role. */
@@ -136,7 +136,7 @@ function inferRewritesOf(protocol: Protocol, role: Role): RoleRewrites {
         component?.proofs.map((proof) => ({ name: predictedFunctions(step.ahead).join(", "), proof })) ?? [],
     ),
     handlers: tryEach(sharing).flatMap((tried) => describeHandler(role, tried) ?? []),
-    sets: distinctBy(tryAll(sets).filter(isLegal), divisionOf).flatMap(({ step: { moves }, component }) => {
+    sets: distinctBy(tryAll(sets).filter(isLegal), identifySplit).flatMap(({ step: { moves }, component }) => {
       const proof = component?.proofs[0];
       const isGroup = groups.some(({ handlers }) => handlers.toSorted().join() === moves.toSorted().join());
       return proof === undefined || isGroup ? [] : [{ handlers: moves, proof }];

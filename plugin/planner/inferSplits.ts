@@ -59,7 +59,7 @@ function plainStep(
   const { component, sends, hold } = move;
   const isMoved = (name: string): boolean => handlers.some(({ handler }) => handler === name);
   const left = move.left.filter(({ handler }) => isMoved(handler));
-  const others = move.others.map((one) => ({ ...one, handlers: one.handlers.filter((name) => !isMoved(name)) }));
+  const others = move.others.map((other) => ({ ...other, handlers: other.handlers.filter((name) => !isMoved(name)) }));
   return { protocol, role, component, handlers, left, fragments: sends, returned: [], owned: [], hold, others };
 }
 
@@ -115,7 +115,7 @@ function withReturns(
   const returned: MovedFragment[] = [];
   for (const { handler, request } of step.handlers) {
     const code = moved.find(({ name }) => name === handler);
-    const field = code && usedFields(step.role, [code]).find((one) => shared.includes(one));
+    const field = code && usedFields(step.role, [code]).find((used) => shared.includes(used));
     if (code === undefined || field === undefined) continue;
     const effects = effectsAbout(code, shared);
     if (effects.length === effectsIn(code).length) return undefined;

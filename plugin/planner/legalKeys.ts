@@ -51,7 +51,7 @@ function search(protocol: Protocol, plan: RequestedPlan, component: RequestedCom
   // Without `by`, the rules have tried every key already.
   if (role === undefined || requested === undefined) return { keys: [], withoutKey: false };
   const isAccepted = (by: RequestedComponent["by"]): boolean => {
-    const components = plan.components.map((one) => (one === component ? { ...one, by } : one));
+    const components = plan.components.map((other) => (other === component ? { ...other, by } : other));
     return applyPlans(protocol, [{ ...plan, components }]).diagnostics.every(({ severity }) => severity !== "error");
   };
   if (!isAccepted(undefined)) return { keys: [], withoutKey: false };
@@ -70,7 +70,7 @@ function candidatesIn(role: Role): readonly RouteTerm[] {
 
 /** A term does not record `?.`, so a plan that quoted a column of an optional object would have a type error. */
 function hasPlainPaths(handler: Handler, key: RouteTerm): boolean {
-  return termsWithin(key).every((one) => one.kind !== "payload" || !mayBeMissing(handler, one.path.slice(0, -1)));
+  return termsWithin(key).every((term) => term.kind !== "payload" || !mayBeMissing(handler, term.path.slice(0, -1)));
 }
 
 /** Lists the keys by which a handler accesses state, and which its senders could compute. */

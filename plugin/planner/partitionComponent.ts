@@ -117,10 +117,12 @@ function keysOfVariants(
 ): RequestedComponent["by"] {
   if (by?.kind !== "perHandler") return by;
   const keys = Object.entries(by.keys).flatMap(([name, key]) => {
-    const here = handlersNamed(role, name).filter((one) => handlers.includes(one.name));
-    const fitting = here.filter((one) => key.every((segment) => findRoutingProblem(one, segment)?.kind !== "missing"));
+    const here = handlersNamed(role, name).filter((variant) => handlers.includes(variant.name));
+    const fitting = here.filter((variant) =>
+      key.every((segment) => findRoutingProblem(variant, segment)?.kind !== "missing"),
+    );
     const keyed = [fitting, here].find(({ length }) => length > 0) ?? [{ name }];
-    return keyed.map((one) => [one.name, lookUp(by.keys, one.name) ?? key] as const);
+    return keyed.map((variant) => [variant.name, lookUp(by.keys, variant.name) ?? key] as const);
   });
   return { ...by, keys: Object.fromEntries(keys) };
 }

@@ -52,7 +52,7 @@ export function resolveMoves(
   const gathered = resolved.map(({ request, targets }) => ({ request, ...gather(role, targets) }));
   diagnostics.push(
     ...repetitions(
-      resolved.flatMap(({ request, targets }) => targets.map((one) => ({ component: request.name, ...one }))),
+      resolved.flatMap(({ request, targets }) => targets.map((target) => ({ component: request.name, ...target }))),
     ),
     ...takenTwice(gathered),
   );
@@ -160,17 +160,9 @@ function resolveSend(
   );
   if (found !== undefined) return { targets: [{ kind: "send", handler: from, effect: found.id, move }] };
   const known = sendsIn(handler).map((send) => printSend(handler.name, send));
-  const suggestion = nearestName(move.text.trim(), known);
   // The cause of opaque code is reported in only one of the handlers that reach it.
-  const [unknown] = [handler, ...role.handlers].flatMap((one) => inferFootprint(role, one).opaque);
-  const help =
-    suggestion !== undefined
-      ? `did you mean \`${suggestion}\`?`
-      : unknown !== undefined
-        ? "send the message outside the opaque code, or move the whole handler."
-        : known.length === 0
-          ? `remove this entry, because \`${from}\` sends nothing.`
-          : `name one of its sends: ${names(known, "or")}.`;
+  const [unknown] = [handler, ...role.handlers].flatMap((suspect) => inferFootprint(role, suspect).opaque);
+  const help = helpForUnknownSend(move, from, known, unknown !== undefined);
   return {
     diagnostic: createDiagnostic(
       "RVN450",
@@ -191,17 +183,25 @@ function resolveSend(
   };
 }
 
+function helpForUnknownSend(move: RequestedMove, handler: string, known: readonly string[], isOpaque: boolean): string {
+  const suggestion = nearestName(move.text.trim(), known);
+  if (suggestion !== undefined) return `did you mean \`${suggestion}\`?`;
+  if (isOpaque) return "send the message outside the opaque code, or move the whole handler.";
+  if (known.length === 0) return `remove this entry, because \`${handler}\` sends nothing.`;
+  return `name one of its sends: ${names(known, "or")}.`;
+}
+
+function helpForUnknownName(role: Role, name: string, known: readonly string[]): string {
+  const suggestion = nearestName(name, known);
+  if (suggestion !== undefined) return `did you mean \`${suggestion}\`?`;
+  if (known.length === 0) return `remove this entry; \`${role.name}\` has no handlers or state.`;
+  return `name one of ${names(known, "or")}.`;
+}
+
 function unknownMove(role: Role, move: RequestedMove, name: string): Diagnostic {
   const state = role.fields.filter(({ is }) => is.kind === "state").map((field) => field.name);
   const handlers = role.handlers.map((handler) => handler.name);
-  const known = [...handlers, ...state];
-  const suggestion = nearestName(name, known);
-  const help =
-    suggestion !== undefined
-      ? `did you mean \`${suggestion}\`?`
-      : known.length === 0
-        ? `remove this entry; \`${role.name}\` has no handlers or state.`
-        : `name one of ${names(known, "or")}.`;
+  const help = helpForUnknownName(role, name, [...handlers, ...state]);
   const message = headline(`\`${role.name}\` has no handler or field \`${name}\``, "unknown handler or field");
   const whole = handlers.find((handler) => name.startsWith(`${handler}:`));
   return createDiagnostic("RVN450", message, move.span, {
@@ -221,11 +221,11 @@ function gather(role: Role, targets: readonly Target[]): Omit<ResolvedComponent,
   const taken: MovedHandler[] = [];
   const sends: MovedFragment[] = [];
   for (const handler of role.handlers) {
-    const own = targets.filter((one) => one.handler === handler.name);
+    const own = targets.filter((target) => target.handler === handler.name);
     const whole = own.find(({ kind }) => kind === "handler");
-    const field = own.find((one) => one.kind === "field");
-    const single = own.flatMap((one) => (one.kind === "send" ? [one] : []));
-    const fieldEffects = own.flatMap((one) => (one.kind === "field" ? one.effects : []));
+    const field = own.find((target) => target.kind === "field");
+    const single = own.filter((target) => target.kind === "send");
+    const fieldEffects = own.flatMap((target) => (target.kind === "field" ? target.effects : []));
     const effects = new Set([...fieldEffects, ...single.map(({ effect }) => effect)]);
     const [first] = single;
     if (whole !== undefined) handlers.push({ handler: handler.name, request: whole.move.span });
@@ -240,7 +240,9 @@ function gather(role: Role, targets: readonly Target[]): Omit<ResolvedComponent,
       });
     }
   }
-  const fields = new Map(targets.flatMap((one) => (one.kind === "field" ? [[one.field, one.move.span] as const] : [])));
+  const fields = new Map(
+    targets.flatMap((target) => (target.kind === "field" ? [[target.field, target.move.span] as const] : [])),
+  );
   return { handlers, taken, sends, fields: [...fields].map(([name, request]) => ({ name, request })) };
 }
 
@@ -249,7 +251,7 @@ function gather(role: Role, targets: readonly Target[]): Omit<ResolvedComponent,
  */
 function repetitions(all: readonly (Target & { readonly component: string })[]): readonly Diagnostic[] {
   return all.flatMap((later, i) => {
-    const earlier = all.slice(0, i).find((one) => overlaps(one, later));
+    const earlier = all.slice(0, i).find((target) => overlaps(target, later));
     if (earlier === undefined) return [];
     const name = later.kind === "send" ? later.move.text.trim() : later.handler;
     const where =
@@ -267,7 +269,8 @@ function takenTwice(components: readonly ResolvedComponent[]): readonly Diagnost
   return components.flatMap(({ request, taken }) =>
     taken.flatMap((whole) => {
       const other = components.find(
-        (one) => one.request !== request && one.handlers.some(({ handler }) => handler === whole.handler),
+        (component) =>
+          component.request !== request && component.handlers.some(({ handler }) => handler === whole.handler),
       );
       const named = other?.handlers.find(({ handler }) => handler === whole.handler);
       if (other === undefined || named?.request === undefined || whole.request === undefined) return [];

@@ -29,8 +29,10 @@ export function reviewPlans(
     causeOf(protocol, diagnostic),
   );
   const reviewed = causes
-    .map((one) => withLegalKeys(protocol, plans, { ...one, related: [...callSiteOf(protocol, one), ...one.related] }))
-    .map((one) => advisePlanEdits(protocol, plans, causes, one));
+    .map((cause) =>
+      withLegalKeys(protocol, plans, { ...cause, related: [...callSiteOf(protocol, cause), ...cause.related] }),
+    )
+    .map((cause) => advisePlanEdits(protocol, plans, causes, cause));
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   return isRefused
     ? withFurtherBlockers(protocol, plans, withLoans(protocol, plans, reviewed))
@@ -112,24 +114,25 @@ function withFurtherBlockers(
     const refused = refusedPartitioning(diagnostic, plans);
     const role = refused && findRole(protocol, refused.plan.role);
     if (refused === undefined || role === undefined || refused.plan.components.length > 1) return diagnostic;
-    const concerns = (one: Diagnostic): boolean => refusedPartitioning(one, plans)?.component === refused.component;
+    const concerns = (error: Diagnostic): boolean => refusedPartitioning(error, plans)?.component === refused.component;
     // Opaque code distorts the analysis of the other handlers.
     if (
       all.findLast(concerns) !== diagnostic ||
-      role.handlers.some((one) => inferFootprint(role, one).opaque.length > 0)
+      role.handlers.some((handler) => inferFootprint(role, handler).opaque.length > 0)
     )
       return diagnostic;
     const blamedBy = (errors: readonly Diagnostic[]): readonly (readonly [string, Code])[] =>
-      errors.filter(concerns).flatMap((one) => {
-        const name = (role.handlers.find(({ span }) => contains(span, one.span)) ?? siteOf(role.handlers, one))?.name;
-        return name === undefined ? [] : [[name, one.code] as const];
+      errors.filter(concerns).flatMap((error) => {
+        const name = (role.handlers.find(({ span }) => contains(span, error.span)) ?? siteOf(role.handlers, error))
+          ?.name;
+        return name === undefined ? [] : [[name, error.code] as const];
       });
     const blamed = new Map(blamedBy(all));
     const reported = blamed.size;
     for (let known = 0, round = 0; known < blamed.size && round < MAX_ROUNDS; round++) {
       known = blamed.size;
       const ignored = [...blamed.keys()];
-      const roles = protocol.roles.map((one) => (one === role ? withoutWritesOf(role, ignored) : one));
+      const roles = protocol.roles.map((other) => (other === role ? withoutWritesOf(role, ignored) : other));
       const { diagnostics } = applyPlans({ ...protocol, roles }, [refused.plan], { ignored, explains: true });
       for (const [name, code] of blamedBy(diagnostics)) if (!blamed.has(name)) blamed.set(name, code);
     }
@@ -171,7 +174,7 @@ function callSiteOf({ roles }: Protocol, diagnostic: Diagnostic): readonly Relat
   if (
     found === undefined ||
     found.site.line !== found.site.endLine ||
-    diagnostic.related.some((one) => contains(found.site, one.span))
+    diagnostic.related.some((note) => contains(found.site, note.span))
   )
     return [];
   return [{ message: `\`${found.name}\` reaches that code from here`, span: found.site }];
@@ -204,7 +207,7 @@ function siteOf(
   return (
     namedIn(label) ??
     namedIn(text) ??
-    namedIn(related.map((one) => one.message).join()) ??
+    namedIn(related.map((note) => note.message).join()) ??
     (isNamed ? undefined : sites[0])
   );
 }

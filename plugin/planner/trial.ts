@@ -109,6 +109,6 @@ export function codeOf({ name, handlers, forwards }: Component, all: readonly Co
 }
 
 /** Identifies the way in which a trial divides the role's code. */
-export function divisionOf({ components }: Decision): string {
+export function identifySplit({ components }: Decision): string {
   return JSON.stringify(components.map((component) => codeOf(component, components)).sort());
 }

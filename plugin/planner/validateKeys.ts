@@ -44,7 +44,7 @@ export function validateKeys(
         return validateColumns(
           name,
           key,
-          routed.filter((one) => one.name === original),
+          routed.filter((receiver) => receiver.name === original),
           by.span,
         );
       });
@@ -75,12 +75,12 @@ function validateColumns(
 ): readonly Diagnostic[] {
   const all = handlers.flatMap(({ payload }) => payload?.columns ?? []);
   const columns = [...new Set(all.map(({ path }) => path.join(".")))];
-  const keyable = [...new Set(all.filter((one) => one.keyable).map(({ path }) => path.join(".")))];
+  const keyable = [...new Set(all.filter((column) => column.keyable).map(({ path }) => path.join(".")))];
   return distinct(key.flatMap(leavesOf), sameTerm).flatMap((segment) => {
     if (segment.kind !== "payload" || handlers.some((handler) => findColumn(handler, segment.path) !== undefined))
       return [];
     // A function may test which member of a union a column holds. The rules say why senders cannot evaluate it.
-    if (!key.some((one) => sameTerm(one, segment)) && columns.includes(segment.path[0] ?? "")) return [];
+    if (!key.some((keyPart) => sameTerm(keyPart, segment)) && columns.includes(segment.path[0] ?? "")) return [];
     const column = segment.path.join(".");
     const message = headline(
       `no message of \`${component}\` has a column \`${column}\``,

@@ -1,4 +1,15 @@
-/** Finds the collections whose entries a handler on every partition must find together. */
+/**
+ * Finds two partitioned fields that a handler combines. If that handler runs on every partition, each must find the
+ * matching entries of both fields, so the two must be partitioned in the same way.
+ *
+ * Combines `rows` and `seen`, because the keys of one select the entries of the other:
+ *
+ *     @On() prune() { for (const id of this.rows.keys()) this.seen.delete(id); }
+ *
+ * Combines nothing, because it handles one field after the other:
+ *
+ *     @On() reset() { this.rows.clear(); this.seen.clear(); }
+ */
 import type { Handler, Role } from "../../model/protocol.ts";
 import { cellsRead, dependsOnAnything, type Cell } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, type StateAccess } from "./inferFootprints.ts";
@@ -34,10 +45,12 @@ export function findCombinedAccess(
   ];
   for (const group of groups) {
     const [first, ...rest] = group.filter(({ field }) => isPartitioned(field));
-    const cell = first && rest.find(({ field }) => !areTogether(field, first.field));
+    if (first === undefined) continue;
+    const apart = rest.find(({ field }) => !areTogether(field, first.field));
+    if (apart === undefined) continue;
     const access =
-      cell && (accesses.find((one) => one.cell === cell) ?? accesses.find((one) => one.cell.field === cell.field));
-    if (first !== undefined && access !== undefined) return { access, other: first.field };
+      accesses.find(({ cell }) => cell === apart) ?? accesses.find(({ cell }) => cell.field === apart.field);
+    if (access !== undefined) return { access, other: first.field };
   }
   return undefined;
 }

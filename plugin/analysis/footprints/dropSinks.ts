@@ -1,5 +1,13 @@
 /**
- * Removes logs and metrics from the handlers, because they are not part of the history.
+ * Removes logs and metrics from the handlers. No other node can observe them, so they must not prevent a plan.
+ *
+ * Can be partitioned by `id`, because the count is only logged:
+ *
+ *     @On() put(m: { id: string }) { this.seen.add(m.id); console.log(++this.hits); }
+ *
+ * Cannot, because the count is stored, so `hits` remains state that all keys share:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, ++this.hits); }
  *
  * A counter is a volatile field of numbers and flags that only inert statements access. A statement is inert if it
  * writes nothing but counters; see `InertStatement`. The largest sets that satisfy both conditions are correct:
@@ -14,7 +22,10 @@ import type { RequestedPlan } from "../../model/requestedPlan.ts";
 export function dropSinks(protocol: Protocol, plans: readonly RequestedPlan[]): Protocol {
   const roles = protocol.roles.map((role) => {
     const moves = plans.filter((plan) => plan.role === role.name).flatMap(({ components }) => components);
-    return withoutSinks(role, new Set(moves.flatMap((one) => one.moves ?? []).map(({ text }) => text.trim())));
+    return withoutSinks(
+      role,
+      new Set(moves.flatMap((component) => component.moves ?? []).map(({ text }) => text.trim())),
+    );
   });
   return { ...protocol, roles };
 }
@@ -28,7 +39,7 @@ function withoutSinks(role: Role, moved: ReadonlySet<string>): Role {
   );
   const inertIn = ({ inert = [], effects }: HandlerBody): readonly InertStatement[] => {
     const counts = new Set(
-      effects.flatMap((one) => (one.kind === "write" && counters.has(one.cell.field) ? one.id : [])),
+      effects.flatMap((effect) => (effect.kind === "write" && counters.has(effect.cell.field) ? effect.id : [])),
     );
     return inert
       .filter(({ writes }) => !isOpaque && writes.every((id) => counts.has(id)))
@@ -64,8 +75,19 @@ function mayBeTrimmed(role: Role, { cell: { field, keys } }: Access): boolean {
 
 type Accesses = Pick<HandlerBody, "effects" | "reads">;
 
+/** Returns the reads that inert statements make, and the ids of their writes. */
+function accessesOf(inert: readonly InertStatement[]): {
+  readonly logged: ReadonlySet<Access>;
+  readonly counted: ReadonlySet<number>;
+} {
+  return {
+    logged: new Set(inert.flatMap(({ reads }) => reads)),
+    counted: new Set(inert.flatMap(({ writes }) => writes)),
+  };
+}
+
 function remainder({ effects, reads }: Accesses, inert: readonly InertStatement[]): Accesses {
-  const [logged, counted] = [new Set(inert.flatMap((one) => one.reads)), new Set(inert.flatMap((one) => one.writes))];
+  const { logged, counted } = accessesOf(inert);
   return { effects: effects.filter(({ id }) => !counted.has(id)), reads: reads.filter((read) => !logged.has(read)) };
 }
 
@@ -74,7 +96,7 @@ function fieldsOf({ effects, reads }: Accesses): readonly string[] {
 }
 
 function without(body: HandlerBody, inert: readonly InertStatement[]): HandlerBody {
-  const [logged, counted] = [new Set(inert.flatMap((one) => one.reads)), new Set(inert.flatMap((one) => one.writes))];
+  const { logged, counted } = accessesOf(inert);
   const reads = (all: readonly Access[]): readonly Access[] => all.filter((read) => !logged.has(read));
   const effects = (ids: readonly number[]): readonly number[] => ids.filter((id) => !counted.has(id));
   const operands = (all: readonly Operand[]): readonly Operand[] =>
@@ -83,12 +105,12 @@ function without(body: HandlerBody, inert: readonly InertStatement[]): HandlerBo
       if (effects(ids).length > 0) return [{ ...operand, effects: effects(ids) }];
       return operand.reads.length + operand.throwSites.length > 0 ? [operand] : [];
     });
-  const region = (one: Region): Region => ({
-    ...one,
-    effects: effects(one.effects),
-    reads: reads(one.reads),
-    operands: operands(one.operands),
-    children: one.children.map(region),
+  const region = (original: Region): Region => ({
+    ...original,
+    effects: effects(original.effects),
+    reads: reads(original.reads),
+    operands: operands(original.operands),
+    children: original.children.map(region),
   });
   const root = region(body.root);
   const dropped = {

@@ -1,3 +1,15 @@
+/**
+ * Selects the handlers of a role whose guards and terms are exact, and tells which fields the other handlers may
+ * access. An analysis of one field can then ignore inexact code that never touches it.
+ *
+ * The exact part has `add`, and therefore every access to `seen`:
+ *
+ *     @On() add(m: { id: string }) { this.seen.add(m.id); }
+ *
+ * It lacks `expire`, which a callback makes inexact, so `rows` is unclear:
+ *
+ *     @On() expire(m: { id: string }) { setTimeout(() => this.rows.delete(m.id), 100); }
+ */
 import { exactlyUntilThrow, type Exact } from "../../model/exact.ts";
 import type { Role } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
@@ -19,6 +31,7 @@ export const exactPartOf = memoise((role: Role): ExactPart => {
   const footprints = others.map((handler) => inferFootprint(role, handler));
   return {
     exact: { ...role, handlers: role.handlers.filter((handler) => !others.includes(handler)) } as Exact<Role>,
-    unclear: (field) => footprints.some((one) => one.opaque.length > 0 || stateFields(one).includes(field)),
+    unclear: (field) =>
+      footprints.some((footprint) => footprint.opaque.length > 0 || stateFields(footprint).includes(field)),
   };
 });

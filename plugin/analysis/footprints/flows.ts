@@ -1,6 +1,14 @@
 /**
  * Traces a value from a read of the state, through variables, results and arguments, to the code that depends on it. The
  * regions record the term of each variable at each statement, so only a refusal pays for this search.
+ *
+ * Here the steps from the read of `epoch` to the send are the declarations of `next` and `text`:
+ *
+ *     @On() ask(_: { id: string }, from: Ref<Client>) {
+ *       const next = this.epoch + 1;
+ *       const text = String(next);
+ *       from.got({ text });
+ *     }
  */
 import type { Access, Condition, Effect, HandlerBody, LocalUse, Region } from "../../model/effect.ts";
 import type { Provenance } from "../../model/provenance.ts";
@@ -73,11 +81,11 @@ export function stepsBefore({ root }: HandlerBody, read: Access, target: Span): 
 /** A region, after all those around it. It begins with the body of the handler. */
 type Nesting = readonly [Region, ...Region[]];
 
-function stepsTo(read: Access, nesting: Nesting, place: Span, visited: Set<Region>): Provenance {
+function stepsTo(read: Access, nesting: Nesting, target: Span, visited: Set<Region>): Provenance {
   const statement = innermost(nesting);
-  if (contains(place, read.span) || visited.has(statement)) return [];
+  if (contains(target, read.span) || visited.has(statement)) return [];
   visited.add(statement);
-  const variable = statement.uses.find((use) => holds(use, read) && use.occurrences.some((at) => contains(place, at)));
+  const variable = statement.uses.find((use) => holds(use, read) && use.occurrences.some((at) => contains(target, at)));
   const source = resultIn(nesting, read) ?? (variable && sourceOf(variable.name, nesting, read));
   if (source === undefined) return [];
   const { kind, span } = innermost(source.nesting);

@@ -1,3 +1,9 @@
+/**
+ * Recognises the terms for values that an upstream component computes and sends in a forward. If a plan moves `rows`
+ * out of this handler, the downstream component knows `n` only as such a value:
+ *
+ *     @On() put(m: { id: string }) { const n = ++this.epoch; this.rows.set(m.id, n); }
+ */
 import type { Term } from "../../model/term.ts";
 
 export const FORWARDED = " that was forwarded";

@@ -1,4 +1,15 @@
-/** Infers which mutable state each handler reads and writes. */
+/**
+ * Infers the footprint of each handler: the cells of mutable state that it reads and writes, also through helpers.
+ *
+ * This handler reads `totals[m.from]` and writes `totals[m.to]`. If no handler changes `rate`, that field is
+ * configuration, and its read is no access:
+ *
+ *     @On() convert(m: { from: string; to: string }) {
+ *       this.totals.set(m.to, (this.totals.get(m.from) ?? 0) * this.rate);
+ *     }
+ *
+ * The list is incomplete for a handler with opaque code, such as a call of `eval`, which may touch all state.
+ */
 import { hasKind } from "../../model/reason.ts";
 import {
   usesDrawn,
@@ -216,12 +227,12 @@ export function termsOf(effect: Effect): readonly Term[] {
 function distinct(accesses: readonly Access[]): readonly Access[] {
   const seen = new Map<string, Cell[]>();
   return [...new Set(accesses)].filter(({ cell, span }) => {
-    const place = JSON.stringify([span.file, span.start, span.end, cell.field, cell.aspect, cell.keys.length]);
-    const cells = seen.get(place) ?? [];
+    const site = JSON.stringify([span.file, span.start, span.end, cell.field, cell.aspect, cell.keys.length]);
+    const cells = seen.get(site) ?? [];
     const isSame = ({ keys }: Cell): boolean =>
       keys.every((key, i) => key === cell.keys[i] || sameTerm(key, cell.keys[i] as Term));
     if (cells.some(isSame)) return false;
-    seen.set(place, cells);
+    seen.set(site, cells);
     cells.push(cell);
     return true;
   });

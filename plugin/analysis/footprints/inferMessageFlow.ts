@@ -1,6 +1,13 @@
 /**
- * Infers the message-flow graph. External roles count as one node that can turn any received message into any sent
- * message.
+ * Infers the message-flow graph, which says which handler can start which other. External roles count as one node that
+ * can turn any received message into any sent message.
+ *
+ * This handler of `Leader` has an edge from each external role, because it declares no sender, and an edge to
+ * `Participant.vote`:
+ *
+ *     @On() propose(m: { id: string }) { this.participants.at(m.id).vote({ id: m.id }); }
+ *
+ * A handler with opaque code has an edge to every message handler, because its sends are unknown.
  */
 import type { SendEffect } from "../../model/effect.ts";
 import {
@@ -102,9 +109,8 @@ export function fifoTargets(protocol: Protocol, send: SendEffect): readonly Hand
 /** Tests whether a handler may rely on order. An opaque decorator of its role could apply `@Fifo` to it. */
 export function mayBeFifo(protocol: Protocol, handler: Handler): boolean {
   const role = findRole(protocol, handler.role);
-  return (
-    isFifo(handler) || (handler.trigger.kind === "message" && role !== undefined && opaqueDecorators(role).length > 0)
-  );
+  if (isFifo(handler)) return true;
+  return handler.trigger.kind === "message" && role !== undefined && opaqueDecorators(role).length > 0;
 }
 
 function repliesTo(protocol: Protocol, { from, to }: FlowEdge): readonly MessageHop[] {

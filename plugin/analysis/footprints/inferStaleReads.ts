@@ -2,6 +2,16 @@
  * Finds the message paths that make stale reads possible. A node that learns of an activation from its output may then
  * send a message whose handler must observe that activation's effects. External roles count as one node, and any input
  * of a node can lead to any of its outputs.
+ *
+ * There is a path from `put` to `get`, because a client that receives `got` may then send `get`. It could arrive before
+ * a forward of the write:
+ *
+ *     @On() put(m: { id: string }, from: Ref<Client>) { this.seen.add(m.id); from.got({ text: "stored" }); }
+ *     @Ask() get(m: { id: string }): boolean { return this.seen.has(m.id); }
+ *
+ * There is none from this `put`, because no node learns that it has run:
+ *
+ *     @On() put(m: { id: string }) { this.seen.add(m.id); }
  */
 import type { Role } from "../../model/protocol.ts";
 import type { MessageHop, MessageFlow } from "./inferMessageFlow.ts";
@@ -23,13 +33,12 @@ export function findPath(
   causes: readonly Causes[],
   inputs: readonly string[],
 ): readonly MessageHop[] | undefined {
-  const isCause = ({ from }: MessageHop): boolean =>
-    from.kind !== "external" &&
-    from.role === role.name &&
-    causes.some(
-      ({ handler, effects }) =>
-        handler === from.handler && (from.kind !== "send" || effects === undefined || effects.includes(from.effect)),
-    );
+  const isCause = ({ from }: MessageHop): boolean => {
+    if (from.kind === "external" || from.role !== role.name) return false;
+    return causes
+      .filter(({ handler }) => handler === from.handler)
+      .some(({ effects }) => from.kind !== "send" || effects === undefined || effects.includes(from.effect));
+  };
   const isInput = ({ to }: MessageHop): boolean => to.role === role.name && inputs.includes(to.handler);
   const reached = new Set<string>();
   let paths = flow.hops.filter(isCause).map((edge): readonly MessageHop[] => [edge]);

@@ -1,4 +1,15 @@
-/** Finds one-shot timers that durable state relies on, and that no recovery handler sets again. */
+/**
+ * Finds one-shot timers that durable state relies on, and that no recovery handler sets again.
+ *
+ * With a durable `seen`, this timer is lost: after a crash, the entry remains and never expires.
+ *
+ *     @On() add(m: { id: string }) { this.seen.add(m.id); this.timers.due.set(1000, m.id); }
+ *     @After("due") expire(id: string) { this.seen.delete(id); }
+ *
+ * It is not lost if the role also has this handler:
+ *
+ *     @OnRecover() resume() { for (const id of this.seen) this.timers.due.set(1000, id); }
+ */
 import { isInitialTimer } from "../../../decorators/schema.ts";
 import { findStateField, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
@@ -40,8 +51,8 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
       writes.filter((write) => contains(at, write.span)).map((write) => ({ timer: undefined, span, write })),
     );
     return callbacks
-      .filter(({ span }) => !repeated.some((one) => contains(one, span) && contains(span, one)))
+      .filter(({ span }) => !repeated.some((start) => contains(start, span) && contains(span, start)))
       .slice(0, 1);
   });
-  return [...new Map(lost.map((one) => [JSON.stringify(one.span), one])).values()];
+  return [...new Map(lost.map((timer) => [JSON.stringify(timer.span), timer])).values()];
 }

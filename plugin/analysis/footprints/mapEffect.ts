@@ -1,3 +1,7 @@
+/**
+ * Rewrites the terms of an effect. For `this.rows.set(m.id, m.n + 1)`, those are the key `m.id` and the value
+ * `m.n + 1`.
+ */
 import type { Effect } from "../../model/effect.ts";
 import type { Cell, Term } from "../../model/term.ts";
 

@@ -1,14 +1,29 @@
 /**
  * Decides whether two effects of one activation are mutually exclusive, because they lie on different paths through the
  * handler.
+ *
+ * The write and the deletion exclude each other, because one test chooses between them:
+ *
+ *     @On() put(m: { id: string; n: number }) { if (m.n > 0) this.rows.set(m.id, m.n); else this.rows.delete(m.id); }
+ *
+ * Here both may happen, because the second test reads the state again:
+ *
+ *     @On() touch(m: { id: string }) {
+ *       if (!this.seen.has(m.id)) this.seen.add(m.id);
+ *       if (this.seen.has(m.id)) this.rows.delete(m.id);
+ *     }
  */
 import type { Condition } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import { argumentsOf, sameTerm, type Term } from "../../model/term.ts";
 
 /** Tests whether two guards exclude each other. Both effects must be outside loops. */
-export function areMutuallyExclusive(one: readonly Condition[], other: readonly Condition[]): boolean {
-  return one.some((a) => other.some((b) => areBranches(a, b) || areCases(a, b) || isDefault(a, b) || isDefault(b, a)));
+export function areMutuallyExclusive(guard: readonly Condition[], other: readonly Condition[]): boolean {
+  return guard.some((a) => other.some((b) => areBranches(a, b) || areClausesOfSwitch(a, b)));
+}
+
+function areClausesOfSwitch(a: Condition, b: Condition): boolean {
+  return areCases(a, b) || isDefault(a, b) || isDefault(b, a);
 }
 
 /** Tests for the two branches of one `if`, whose condition is evaluated once. */
@@ -40,8 +55,9 @@ export function isSameValue(a: Term, b: Term): boolean {
  * reached by fall-through has several constants and does not qualify.
  */
 function areCases(a: Condition, b: Condition): boolean {
-  const [one, other] = [caseOf(a), caseOf(b)];
-  return one !== undefined && other !== undefined && sameTerm(one.of, other.of) && one.is !== other.is;
+  const [first, other] = [caseOf(a), caseOf(b)];
+  if (first === undefined || other === undefined) return false;
+  return sameTerm(first.of, other.of) && first.is !== other.is;
 }
 
 function caseOf({ term, negated }: Condition): { readonly of: Term; readonly is: string | number } | undefined {
@@ -55,5 +71,5 @@ function caseOf({ term, negated }: Condition): { readonly of: Term; readonly is:
 function isDefault({ term, negated }: Condition, clause: Condition): boolean {
   if (negated || clause.negated) return false;
   const [cases] = argumentsOf(term, "!");
-  return cases?.kind === "pure" && cases.name === "||" && cases.args.some((one) => sameTerm(one, clause.term));
+  return cases?.kind === "pure" && cases.name === "||" && cases.args.some((test) => sameTerm(test, clause.term));
 }

@@ -1,5 +1,14 @@
 /**
  * Finds the statement that an author must change, when a refusal is about a value or an access that shows up elsewhere.
+ *
+ * If this send is refused for its maximum, the origin is the declaration of `most`:
+ *
+ *     @On() report(_: {}, from: Ref<Client>) {
+ *       const most = Math.max(...this.rows.values());
+ *       from.counted({ n: most });
+ *     }
+ *
+ * `from.counted({ n: Math.max(...this.rows.values()) })` has no other origin than the send itself.
  */
 import { sortOf } from "../../model/comprehension.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
@@ -13,12 +22,8 @@ import { sameTerm, termsWithin, type Cell, type Term } from "../../model/term.ts
 export function originOf({ root }: HandlerBody, id: number, offends: (value: Term) => boolean): Span | undefined {
   const path = pathTo(root, ({ effects }) => effects.includes(id));
   // A function has names of its own, so the search stays in the innermost helper.
-  const around = path.slice(
-    Math.max(
-      0,
-      path.findLastIndex(({ kind }) => kind === "call"),
-    ),
-  );
+  const innermostCall = path.findLastIndex(({ kind }) => kind === "call");
+  const around = path.slice(Math.max(0, innermostCall));
   const use = around
     .at(-1)
     ?.uses.find(({ binding, term }) => binding === "variable" && term !== undefined && offends(term));
@@ -26,17 +31,19 @@ export function originOf({ root }: HandlerBody, id: number, offends: (value: Ter
   const gives = ({ kind, declares, assigns, changes }: Region): boolean =>
     [...(kind === "statement" ? declares : []), ...assigns, ...changes].includes(use.name);
   const earlier = around.flatMap(({ children }, i) =>
-    children.slice(0, children.findIndex((one) => one === around[i + 1]) + 1).slice(0, -1),
+    children.slice(0, children.findIndex((child) => child === around[i + 1]) + 1).slice(0, -1),
   );
   const findsItOffending = ({ uses }: Region): boolean =>
     uses.some(({ name, term }) => name === use.name && term !== undefined && offends(term));
-  const statement = earlier.findLast((one) => gives(one) && !findsItOffending(one));
-  return statement && pathTo(statement, (one) => contains(statement.span, one.span) && gives(one)).at(-1)?.span;
+  const statement = earlier.findLast((region) => gives(region) && !findsItOffending(region));
+  return (
+    statement && pathTo(statement, (region) => contains(statement.span, region.span) && gives(region)).at(-1)?.span
+  );
 }
 
 /** Finds the template or the comparator that a term stands for. */
 export function expressionOf({ expressions = [] }: HandlerBody, term: Term): Span | undefined {
-  return expressions.find((one) => one.term === term || sameTerm(one.term, term))?.span;
+  return expressions.find((expression) => expression.term === term || sameTerm(expression.term, term))?.span;
 }
 
 /** Finds the comparator of the outermost sort in a collection. */

@@ -1,4 +1,14 @@
-/** Attributes reads of state to a statement, including reads in the functions that it calls. */
+/**
+ * Attributes reads of state to a statement, including reads in the functions that it calls. When a statement moves to
+ * another component, the reads that only it performs leave the handler with it.
+ *
+ * The read of `epoch` belongs only to the send, and the read of `seen` does not belong to it:
+ *
+ *     @On() ask(m: { id: string }, from: Ref<Client>) {
+ *       if (this.seen.has(m.id)) return;
+ *       from.counted({ n: this.epoch });
+ *     }
+ */
 import type { Forward } from "../../model/component.ts";
 import type { Access, HandlerBody, Operand, Region } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
@@ -28,7 +38,7 @@ export function findReads(
     readonly encodingReads?: readonly Access[];
   },
 ): RegionReads {
-  const places = spansOf(region);
+  const ownCode = spansOf(region);
   const within = new Set([...region.reads, ...encodingReads]);
   const known = new Set(body.root.reads);
   const hoistedReads = new Set([
@@ -38,13 +48,14 @@ export function findReads(
   const isHoisted = (read: Access): boolean =>
     hoistedReads.has(read) || hoisted.some(({ operand }) => contains(operand.span, read.span));
   const elsewhere = spansOutside(body.root, region);
-  const isIn = (spans: readonly Span[], { span }: Access): boolean => spans.some((place) => contains(place, span));
+  const isIn = (spans: readonly Span[], { span }: Access): boolean => spans.some((code) => contains(code, span));
   const all = new Set<Access>();
   const only = new Set<Access>();
   for (const read of body.reads) {
     if (isHoisted(read)) continue;
-    const isPossible = !known.has(read) && isIn(places, read);
-    const isSure = within.has(read) || contains(region.span, read.span) || (isPossible && !isIn(elsewhere, read));
+    const isPossible = !known.has(read) && isIn(ownCode, read);
+    const isInRegion = within.has(read) || contains(region.span, read.span);
+    const isSure = isInRegion || (isPossible && !isIn(elsewhere, read));
     if (isSure) only.add(read);
     if (isSure || isPossible) all.add(read);
   }

@@ -1,4 +1,16 @@
-/** Finds the state that ties some handlers to the others. Only diagnostics and the optimizer use these facts. */
+/**
+ * Finds the *ties* between two groups of handlers: the fields that both use and at least one writes. Only diagnostics
+ * and the optimizer use these facts, to say why a handler cannot move alone.
+ *
+ * `epoch` ties `put` to `raise`:
+ *
+ *     @On() raise() { this.epoch++; }
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, this.epoch); }
+ *
+ * Nothing ties this handler to either of them:
+ *
+ *     @On() add(m: { id: string }) { this.seen.add(m.id); }
+ */
 import type { Condition } from "../../model/effect.ts";
 import { effectsIn, type Handler } from "../../model/protocol.ts";
 import { argumentsOf, cellsRead, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
@@ -66,15 +78,16 @@ export interface Quorum {
 /** Recognises `this.acks.add(from.id); if (this.acks.size >= quorum) ...`, however the handler spells it. */
 export function findQuorum(handler: Handler): Quorum | undefined {
   const effects = effectsIn(handler);
-  const writes = effects.flatMap((effect) => (effect.kind === "write" ? [effect] : []));
+  const writes = effects.filter((effect) => effect.kind === "write");
   const votes = writes.filter(
     ({ cell, operation, iterations = [] }) =>
       iterations.length === 0 && (cell.keys.length > 0 || operation === "append"),
   );
-  const isThreshold = (term: Term): boolean =>
-    (term.kind !== "literal" || (typeof term.value === "number" && term.value > 0)) &&
-    !usesMessage(term) &&
-    cellsRead(term).every(({ field }) => writes.every(({ cell }) => cell.field !== field));
+  const isUnwritten = ({ field }: Cell): boolean => writes.every(({ cell }) => cell.field !== field);
+  const isThreshold = (term: Term): boolean => {
+    if (term.kind === "literal") return typeof term.value === "number" && term.value > 0;
+    return !usesMessage(term) && cellsRead(term).every(isUnwritten);
+  };
   for (const condition of new Set(effects.flatMap(({ guard }) => guard))) {
     const counted = termsWithin(condition.term).flatMap((comparison) => {
       const sides = argumentsOf(comparison, ">=", ">", "<", "<=", "===", "!==");

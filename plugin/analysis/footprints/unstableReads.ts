@@ -1,4 +1,16 @@
-/** Finds the reads whose result may depend on a log record that is not stable yet. */
+/**
+ * Finds the reads whose result may depend on a record of the write-ahead log that is not synced yet, and that a crash
+ * could therefore undo.
+ *
+ * With a durable `rows`, `count` makes such a read. `hits` is volatile, but it shows that `put` has run:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, 1); this.hits++; }
+ *     @Ask() count(): number { return this.hits; }
+ *
+ * It makes none if only a handler without durable state writes `hits`:
+ *
+ *     @On() ping() { this.hits++; }
+ */
 import type { Effect, WriteOperation } from "../../model/effect.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
 import { inferFootprint, type StateAccess } from "./inferFootprints.ts";
@@ -23,14 +35,15 @@ export function findUnstableReads(
   counts: (writer: Handler) => boolean,
 ): readonly StateAccess[] {
   const fields = new Set<string>();
-  const unstableIn = (one: Handler): readonly StateAccess[] =>
-    inferFootprint(code, one).accesses.filter((access) => fields.has(access.cell.field) && observes(one, access));
+  const unstableIn = (reader: Handler): readonly StateAccess[] =>
+    inferFootprint(code, reader).accesses.filter((access) => fields.has(access.cell.field) && observes(reader, access));
   for (let known = -1; known < fields.size;) {
     known = fields.size;
-    for (const one of code.handlers) {
-      const stores = counts(one) && one.body?.effects.some((effect) => isDurable(code, effect)) === true;
-      if (!stores && unstableIn(one).length === 0) continue;
-      for (const { cell, write } of inferFootprint(code, one).accesses) if (write !== undefined) fields.add(cell.field);
+    for (const writer of code.handlers) {
+      const stores = counts(writer) && writer.body?.effects.some((effect) => isDurable(code, effect)) === true;
+      if (!stores && unstableIn(writer).length === 0) continue;
+      for (const { cell, write } of inferFootprint(code, writer).accesses)
+        if (write !== undefined) fields.add(cell.field);
     }
   }
   return unstableIn(handler);

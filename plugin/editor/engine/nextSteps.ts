@@ -15,7 +15,7 @@ import {
   type Step,
   type TriedStep,
 } from "../../planner/steps.ts";
-import { decidePlan, divisionOf, toRequestedPlan } from "../../planner/trial.ts";
+import { decidePlan, identifySplit, toRequestedPlan } from "../../planner/trial.ts";
 
 /** Returns the plan of a role. An empty one has the declaration about order too, which holds for the whole file. */
 export function planOf(plans: readonly RequestedPlan[], role: Role): RequestedPlan {
@@ -38,7 +38,7 @@ export function* tryNextSteps(
   if (role.isService === true) return;
   const before = decidePlan(protocol, plan);
   if (before.refusals.some(isError)) return;
-  const divisions = new Set([divisionOf(before)]);
+  const divisions = new Set([identifySplit(before)]);
   const trials = new StepTrials(protocol, role, {
     plan,
     isWanted,
@@ -48,8 +48,8 @@ export function* tryNextSteps(
   });
   for (const step of stepsOf(role, plan, before.components)) {
     for (const tried of trials.of([step])) {
-      const isRepeated = "moves" in step && divisions.has(divisionOf(tried));
-      if (tried.component !== undefined) divisions.add(divisionOf(tried));
+      const isRepeated = "moves" in step && divisions.has(identifySplit(tried));
+      if (tried.component !== undefined) divisions.add(identifySplit(tried));
       yield isRepeated ? { ...tried, component: undefined } : tried;
     }
   }

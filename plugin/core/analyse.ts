@@ -257,7 +257,7 @@ function createWorld(
     },
     readVariables: new Set(),
     executed: new Set(),
-    borrowed: new Set(),
+    readFromOtherObjects: new Set(),
     prototypeOf: (name) => {
       const slot = declarations.classNamed(name);
       const binding = slot && world.globals.get(slot);
@@ -272,8 +272,8 @@ function createWorld(
     trustedResult: (site) => {
       const type = typeOf(heap, declarations, declarations.trustedResult(site), "result", site);
       for (const object of reachable(type.objects)) {
-        heap.flag(object, "borrowed");
-        if (object.flags.has("open")) heap.flag(object, "unchecked");
+        heap.flag(object, "pureResult");
+        if (object.flags.has("open")) heap.flag(object, "openPureResult");
       }
       if (!declarations.hasUncheckedResult(site)) return type;
       // The sender of the text chooses the shape of `JSON.parse(unseal(ticket)) as Voucher`.

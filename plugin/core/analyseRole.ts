@@ -11,7 +11,7 @@ import { escape, share } from "./memory/publish.ts";
 import { isEmptyCollection, isOfModule, isWritten, reachable, type HeapObject } from "./domain/heap.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Binding, Data, Value } from "./domain/values.ts";
-import { converge, hasOpaqueHandler, strayContinuation, type Hypotheses, type Round } from "./fixpoint.ts";
+import { converge, hasOpaqueHandler, findNonHandlerContinuation, type Hypotheses, type Round } from "./fixpoint.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
@@ -137,7 +137,9 @@ export function prepare(
     fix: "give the initial entries fixed values, or read or draw this value in an `@OnStart()` method",
   };
   const untracked =
-    input && construction.log.events.some(({ kind }) => kind === "touch") ? [{ why, span: input.span }] : [];
+    input && construction.log.events.some(({ kind }) => kind === "accessWithoutPath")
+      ? [{ why, span: input.span }]
+      : [];
   instance.peers = new Set([...heap.all()].flatMap(({ handle }) => (handle && "role" in handle ? handle.role : [])));
   instance.precision = role.precision;
   if (role.isolated !== undefined) instance.isolation = { ...role.isolated, joined: new Map(), sends: new Map() };
@@ -282,7 +284,7 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
   const fields = round.fields();
   const isOpaque = hasOpaqueHandler(round);
   const helpers = [...(instance.helpers ?? [])];
-  const started = strayContinuation(instance, round);
+  const started = findNonHandlerContinuation(instance, round);
   const used = [...instance.moduleObjects].flatMap(([object, span]) =>
     object.escape === undefined || object.kind === "foreign" || escapedBefore.has(object)
       ? []
@@ -305,8 +307,8 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     handlers,
     // Bytes are never frozen.
     changedPayloads: payloadsWith(instance, (part) => isWritten(part) && part.kind !== "bytes"),
-    listedPayloads: payloadsWith(instance, ({ flags }) => flags.has("listed")),
-    closedPayloads: payloadsWith(instance, ({ flags }) => flags.has("closed")),
+    listedPayloads: payloadsWith(instance, ({ flags }) => flags.has("literalsAssumed")),
+    closedPayloads: payloadsWith(instance, ({ flags }) => flags.has("assumedClosed")),
     timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
     ...(role.omitted && { omitted: role.omitted }),
     decorators: world.decorators,
@@ -377,7 +379,7 @@ function describeField(
   // An injected store usually starts empty, whereas a record of options usually carries entries.
   const holders = instance.helpers?.get(name.slice(0, name.lastIndexOf("."))) ?? [];
   const isInStore = parts.length > 0 && holders.some(({ prototype }) => typeof prototype === "object");
-  const isGiven = isInStore && type.objects.some(({ flags }) => flags.has("given"));
+  const isGiven = isInStore && type.objects.some(({ flags }) => flags.has("injected"));
   const mayStartEmpty = isGiven || (value.kind === "opaque" && createsEmpty(type));
   return {
     is,
@@ -586,8 +588,8 @@ function identitiesIn(
   const creators = (test: (object: HeapObject) => boolean): readonly Span[] =>
     sharedObjects(world).flatMap((object) => (test(object) ? (object.createdAt ?? []) : []));
   return {
-    compared: creators(({ witnesses, flags }) => witnesses.comparedAt !== undefined || flags.has("tested")),
-    received: creators(({ flags }) => flags.has("received")),
+    compared: creators(({ witnesses, flags }) => witnesses.comparedAt !== undefined || flags.has("classTested")),
+    received: creators(({ flags }) => flags.has("injectedPrototype")),
     named: creators(({ flags }) => flags.has("nameRead")),
     primitives: [...(root?.properties ?? [])].flatMap(([name, { objects }]) => (objects.length === 0 ? [name] : [])),
     failing: events.flatMap(({ kind, stack, span }) => (kind === "throw" || kind === "opaque" ? [...stack, span] : [])),

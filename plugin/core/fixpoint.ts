@@ -79,8 +79,10 @@ function locateRestored({ instance, role, initialFields }: Hypotheses): boolean 
     .filter(([name]) => !instance.state.has(name) && instance.helpers?.has(name) !== true)
     .filter(([name]) => role.fields.some((field) => field.isDurable && field.name === memberOfField(name)))
     .flatMap(([name, { objects }]) => [...reachable(objects)].map((object) => ({ name, object })))
-    .filter(({ name, object }) => object.origin === "restored" && isWritten(object) && !object.homes.includes(name));
-  for (const { name, object } of homeless) object.homes.push(name);
+    .filter(
+      ({ name, object }) => object.origin === "restored" && isWritten(object) && !object.holdingFields.includes(name),
+    );
+  for (const { name, object } of homeless) object.holdingFields.push(name);
   return homeless.length > 0;
 }
 
@@ -119,7 +121,7 @@ function mergeInitialTimers(hypotheses: Hypotheses, round: Round): boolean {
   const { instance, role, isPeriodic } = hypotheses;
   // A generated component keeps the choice of its role.
   if (!isPeriodic || round.timers.length === 0 || role.runs !== undefined) return false;
-  hypotheses.isPeriodic = strayContinuation(instance, round) === undefined && arePeriodic(instance);
+  hypotheses.isPeriodic = findNonHandlerContinuation(instance, round) === undefined && arePeriodic(instance);
   return !hypotheses.isPeriodic;
 }
 
@@ -128,7 +130,7 @@ export function hasOpaqueHandler({ handlers }: Pick<Round, "handlers">): boolean
 }
 
 /** Finds a continuation of the constructor that is no handler. Every component and partition would run it. */
-export function strayContinuation(instance: Instance, round: Round): OpaqueConstruct | undefined {
+export function findNonHandlerContinuation(instance: Instance, round: Round): OpaqueConstruct | undefined {
   // An opaque handler keeps all state in one component anyway, and has turned the helpers into ordinary objects.
   return instance.starts ?? (hasOpaqueHandler(round) ? undefined : findHiddenState(instance, instance.durable ?? []));
 }

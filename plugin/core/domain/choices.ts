@@ -8,7 +8,7 @@ import {
   isPrimitive,
   type Choice,
   type Data,
-  type StatePath,
+  type StateLocation,
   type LocalReference,
   type Value,
   bitsOfKind,
@@ -20,7 +20,7 @@ export function samePath(a: readonly Term[], b: readonly Term[]): boolean {
   return a.length === b.length && a.every((key, i) => key === b[i]);
 }
 
-function samePlace(a: StatePath | undefined, b: StatePath | undefined): boolean {
+function sameLocation(a: StateLocation | undefined, b: StateLocation | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && a.after === b.after && samePath(a.path, b.path));
 }
 
@@ -47,14 +47,18 @@ export function choose(terms: Terms, test: Term, ifTrue: Value, ifFalse: Value):
   if (bitsOf(yes) === 0) return no;
   if (yes.kind === "local" && no.kind === "local" && yes.object === no.object) return yes;
   if (yes.kind === "data" && no.kind === "data" && isOneValue(yes, no)) {
-    const place = isPrimitive(yes) ? no.place : isPrimitive(no) || samePlace(yes.place, no.place) ? yes.place : null;
+    const location = isPrimitive(yes)
+      ? no.location
+      : isPrimitive(no) || sameLocation(yes.location, no.location)
+        ? yes.location
+        : null;
     const isPresent = yes.isPresent === true && no.isPresent === true;
-    if (place !== null)
+    if (location !== null)
       return {
         kind: "data",
         term: yes.term,
         ...union(yes, no),
-        ...(place && { place }),
+        ...(location && { location }),
         ...(isPresent && { isPresent }),
       };
   }

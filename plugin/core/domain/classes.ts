@@ -67,7 +67,8 @@ export function mayBeDataInstance({ prototype }: HeapObject): boolean {
 /** Tests whether some code can tell an instance from a record with the same properties by its class. */
 export function isClassObserved(object: LocalObject | HeapObject): boolean {
   return (
-    typeof object.prototype === "object" && prototypesOf(object)?.some(({ flags }) => flags.has("tested")) !== false
+    typeof object.prototype === "object" &&
+    prototypesOf(object)?.some(({ flags }) => flags.has("classTested")) !== false
   );
 }
 

@@ -95,7 +95,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
           // The codec rejects an invalid date from a client or in a reply, and the type of a volatile field adds no
           // values to those that the program stores.
           const isChecked = origin === "message" && declaration.mayHoldInvalidDates !== true;
-          if (isChecked || declaration.isVolatile === true) object.flags.add("valid");
+          if (isChecked || declaration.isVolatile === true) object.flags.add("validDate");
         }),
       );
     case "opaque":
@@ -123,9 +123,9 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
           else if (schema.kind === "typedArray" && (origin !== "restored" || declaration.isUnvalidated === true))
             object.flags.add("mayBeBuffer");
           // A structural type also admits instances, methods and null prototypes, which no validation has excluded.
-          if (declaration.isUnvalidated === true) object.flags.add("exotic");
-          if (origin === "constructor") object.flags.add("given");
-          if (declaration.isSingle === true) object.flags.add("single");
+          if (declaration.isUnvalidated === true) object.flags.add("alteredByCodec");
+          if (origin === "constructor") object.flags.add("injected");
+          if (declaration.isSingle === true) object.flags.add("singleton");
           if (declaration.isVolatile === true && schema.kind === "map") object.keyProperties = "all";
           if (
             declaration.open &&

@@ -12,24 +12,24 @@ export type Flag =
   // It is an initial object that was passed on without a key. Unmarked, each partition would count in its own copy.
   //   this.users.set(m.id, this.injected.guest);
   //   this.users.get(m.id).visits++;
-  | "unkeyed"
+  | "passedWithoutKey"
   // Its precise description has been duplicated. Unmarked, a write would miss one copy, and hide a live branch.
   //   const job = { done: false }; setTimeout(() => job.done && from.finished({}), 10);
   //   job.done = true;
-  | "copied"
+  | "describedTwice"
   // It stands for at most one object per node. Only then can it be a helper, or all stores would count as one field.
   //   store = new Store();
-  | "single"
+  | "singleton"
   // The analysis relies on the literals in the type of this part of a message, so a sender's cast must not add another.
   //   this[m.op](m.id);
-  | "listed"
+  | "literalsAssumed"
   // It is a helper only until it is shared. Unmarked, a write through `last` would not count for `tables.users`.
   //   tables = { users: new Map() };
   //   this.last = this.tables;
-  | "exclusive"
+  | "helperUnlessShared"
   // It is a container in a constructor's argument. Unmarked, it would seem to hold only what handlers store.
   //   constructor(private users: Map<string, User>) {}
-  | "given"
+  | "injected"
   // A write may throw. Unmarked, code that fails here could move away from the code that the failure skips.
   //   this.jobs.set(m.id, Object.freeze({ done: false }));
   //   this.jobs.get(m.id).done = true;
@@ -43,31 +43,31 @@ export type Flag =
   // It is a client's record, and must have no such property. Unmarked, a client could replace this key.
   //   const entry = { owner: from.id, ...m };
   //   this.entries.set(entry.owner, entry);
-  | "closed"
+  | "assumedClosed"
   // It is one of the kinds that any plain data may have. Unmarked, this would pass for a write to a record.
   //   const value = JSON.parse(m.text);
   //   value[m.name] = 0; // truncates an array if the name is "length"
   | "untyped"
   // It is an untyped array that such a write has reached. Unmarked, `value.total` would miss the written value.
-  | "named"
+  | "hasNamedProperties"
   // The codec would not reproduce it. Unmarked, this list could be forwarded, and would arrive without its total.
   //   const page = Object.assign([m.id], { total: 1 });
-  | "exotic"
+  | "alteredByCodec"
   // It is a prototype or a class. Unmarked, this copy would seem to have the methods, which are not enumerable.
   //   const copy = { ...Job.prototype };
-  | "hidden"
+  | "nonEnumerable"
   // It is a date that began with a time other than NaN. Unmarked, this would seem to throw, and block safe plans.
   //   @On() put(m: { at: Date }) { this.last = m.at.toISOString(); }
-  | "valid"
+  | "validDate"
   // It is a `Uint8Array` from outside. Unmarked, this would seem to copy, but a `Buffer` shares its bytes.
   //   const head = m.bytes.slice(0, 4);
   | "mayBeBuffer"
   // It is a set that a `GrowMap` creates with members. Unmarked, `at` would seem to add an empty set.
   //   votes = new GrowMap(() => new GrowSet(["self"]));
-  | "filled"
+  | "startsFilled"
   // It is an iterator whose array may shrink. Unmarked, `job` would never seem undefined, nor `job.done` to throw.
   //   jobs.find((job) => { jobs.pop(); return job.done; });
-  | "outruns"
+  | "mayPassEnd"
 
   // Encoding throws for a cycle or a very deep value. Four flags decide whether a send of `value` may fail.
   // It is a clone, which has no cycle unless its original has. Unmarked, safe sends would seem to throw.
@@ -79,7 +79,7 @@ export type Flag =
   | "cyclic"
   // It is a clone of an object whose depth has no limit.
   //   const value = (this.last = structuredClone({ previous: this.last }));
-  | "deep"
+  | "unboundedDepth"
   // Only a text limits its depth.
   //   const value = JSON.parse(m.text);
   | "parsed"
@@ -87,24 +87,24 @@ export type Flag =
   // It may be a constant, an argument, or another part of the result. Unmarked, this write would seem to be local.
   //   const options = parse(m.text);
   //   options.count++;
-  | "borrowed"
+  | "pureResult"
   // It is borrowed by a module. Unmarked, it would not count as an object that all nodes of a process share.
   //   const DEFAULTS = parse("{}");
-  | "loaded"
+  | "pureResultInModule"
   // It is a borrowed open record, or an undeclared value in one. Unmarked, this send would seem unable to fail.
   //   from.parsed(parse(m.text)); // an undeclared property may hold a function
-  | "unchecked"
+  | "openPureResult"
   // It is the cell of a stored function whose result some caller uses. Unmarked, the result would count as undefined.
   //   this.checks.set(m.id, () => true);
   //   if (this.checks.get(m.id)()) this.passed++;
-  | "used"
+  | "resultUsed"
   // It is a promise whose value reaches more than one immediate reply. Unmarked, `n` could be a forward's placeholder.
   //   const n = await new Promise((resolve) => this.waiting.set(m.id, resolve));
-  | "observed"
+  | "valueObserved"
   // It comes from unanalysed code, and a handler changes it. Unmarked, this write could bypass the log unreported.
   //   const job = lodash.first(this.durableJobs);
   //   this.finish = () => { job.done = true; };
-  | "assigned"
+  | "changedByHandler"
 
   // It is an isolated entry, or any value that one has returned. Unmarked, each use would be opaque.
   //   const index = new MiniSearch(OPTIONS); // with `isolated: ["indexes"]`
@@ -112,17 +112,17 @@ export type Flag =
   | "isolated"
   // An isolated entry has received it. Unmarked, a durable field could hold it, and the log would miss the changes.
   //   index.add(m.doc);
-  | "kept"
+  | "passedToEntry"
   // It is an export of a package. Unmarked, this call could not be told from that of any other unknown function.
   //   applyUpdate(this.docs.get(m.id), m.update);
   | "imported"
 
   // It is a prototype that some code tests for. Unmarked, a copy of the class or of the instance would fail the test.
   //   if (job instanceof Retry) this.retries++;
-  | "tested"
+  | "classTested"
   // It is a prototype that an argument may have. Unmarked, a component could copy the class that `run.ts` instantiates.
   //   constructor(private policy: Policy) {}
-  | "received"
+  | "injectedPrototype"
   // It is a class, its prototype or a function, and code reads the name. Unmarked, a component could rename it.
   //   from.failed({ kind: Timeout.name });
   | "nameRead";

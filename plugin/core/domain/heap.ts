@@ -95,7 +95,7 @@ export class Heap {
       written: new Set(),
       flags: new Set(),
       witnesses: {},
-      homes: [],
+      holdingFields: [],
       createdAt: origin === "library" ? undefined : this.loading,
     };
     this.#objects.set(key, object);
@@ -184,7 +184,7 @@ export class Heap {
    * writes.
    */
   leaveToHeap(object: HeapObject): void {
-    this.flag(object, "copied");
+    this.flag(object, "describedTwice");
     this.markWritten(object, undefined);
   }
 
@@ -205,7 +205,7 @@ export class Heap {
     // The type of a list does not describe its named properties, such as the `groups` of a match.
     const isUndescribed =
       object.kind === "array" &&
-      object.flags.has("borrowed") &&
+      object.flags.has("pureResult") &&
       name !== undefined &&
       !INDEX.test(name) &&
       !hasMember(Array.prototype, name);
@@ -213,11 +213,11 @@ export class Heap {
     if (!object.flags.has("open") && !isUndescribed) return NOTHING;
     const rest = object.properties.get(REST);
     if (rest !== undefined) return present(rest);
-    const isUnchecked = object.flags.has("unchecked");
+    const isUnchecked = object.flags.has("openPureResult");
     const type = this.anyData(isUnchecked ? "unchecked" : "undeclared", "message");
     for (const { flags } of type.objects) {
       flags.add("undeclared");
-      if (isUnchecked) flags.add("unchecked");
+      if (isUnchecked) flags.add("openPureResult");
     }
     return type;
   }
@@ -228,7 +228,10 @@ export class Heap {
     if (name === undefined)
       return [...object.properties.values(), object.elements, extra].reduce(union, primitive(ABSENT));
     const isIndex =
-      object.kind === "record" || object.kind === "function" || object.flags.has("named") || INDEX.test(name);
+      object.kind === "record" ||
+      object.kind === "function" ||
+      object.flags.has("hasNamedProperties") ||
+      INDEX.test(name);
     const declared = object.properties.get(name) ?? union(primitive(ABSENT), extra);
     // The index signature of a message does not cover its named properties, unless code writes under a computed key.
     const isAsValidated = object.origin === "message" && object.kind === "record" && !object.written.has(EVERY_KEY);
@@ -248,14 +251,14 @@ export function isWritten({ written }: HeapObject, name?: string): boolean {
 
 /** Tests whether a module may hold the object, so that every node in the process shares it. */
 export function isOfModule({ origin, flags }: HeapObject): boolean {
-  return origin === "module" || flags.has("loaded");
+  return origin === "module" || flags.has("pureResultInModule");
 }
 
 /**
  * Tests whether an object may be a constant of a module. A `pure` function may return one under another description.
  */
 export function mayBeConstant({ origin, flags }: HeapObject): boolean {
-  return origin === "module" || flags.has("borrowed") || flags.has("undeclared");
+  return origin === "module" || flags.has("pureResult") || flags.has("undeclared");
 }
 
 /**
@@ -278,7 +281,8 @@ export function isAsReceived(object: HeapObject): boolean {
 
 /** Notes that a result would be wrong if a client added a property to the object. */
 export function assumeClosed({ origin, kind, flags }: HeapObject): void {
-  if (origin === "message" && kind === "record" && !flags.has("open") && !flags.has("untyped")) flags.add("closed");
+  if (origin === "message" && kind === "record" && !flags.has("open") && !flags.has("untyped"))
+    flags.add("assumedClosed");
 }
 
 /** Tests whether two descriptions may stand for one object. */
@@ -319,7 +323,7 @@ export function reachable(
  * not frozen.
  */
 export function isClassPrototype({ flags, properties }: HeapObject): boolean {
-  return flags.has("hidden") && properties.has("constructor");
+  return flags.has("nonEnumerable") && properties.has("constructor");
 }
 
 /** Tests whether a property holds nothing but functions and prototypes. */
@@ -354,14 +358,14 @@ export function isEmptyCollection({ kind, keys, elements, properties, escape }: 
  * Tests whether a loop, a recursion or a chain of clones may have built an object, so that no term describes its depth.
  */
 export function isRepeated({ origin, flags }: HeapObject): boolean {
-  return (origin === "handler" && flags.has("copied")) || flags.has("deep");
+  return (origin === "handler" && flags.has("describedTwice")) || flags.has("unboundedDepth");
 }
 
 /**
  * Tests whether `JSON.parse` or a `pure` function has returned an object, so that only the arguments limit its depth.
  */
 export function isComputed({ flags }: HeapObject): boolean {
-  return flags.has("parsed") || flags.has("borrowed");
+  return flags.has("parsed") || flags.has("pureResult");
 }
 
 /** Tests whether the objects of one description may be nested in each other. */

@@ -24,14 +24,14 @@ export interface Data extends Type {
   /** The value. For a mutable object, the term says only whether it is present. */
   readonly term: Term;
   /** The path by which the object was reached from `this`. Absent for other objects, and if the path was lost. */
-  readonly place?: StatePath;
+  readonly location?: StateLocation;
   /** The activation has tested for this entry or has stored it, so using it does not throw. */
   readonly isPresent?: true;
   /** The operand, if this value is the result of `typeof`. */
   readonly typeOf?: Value;
 }
 
-export interface StatePath {
+export interface StateLocation {
   /** The name of a field, followed by keys. `this` has the empty path. */
   readonly path: readonly Term[];
   /** The number of effects that preceded the load. A later write may have detached the object from the path. */
@@ -66,13 +66,13 @@ export interface Binding {
   value: Value | undefined;
   /** The guard of the initialisation. Assignments are predicated on the conjuncts beyond it. */
   guard: Guard;
-  readonly born: number;
+  readonly creationTime: number;
   /** The time of the last read, by which a loop notices that it depends on its own assignments. */
   read: number;
   /** The top-level code of a module that has created the binding. */
   createdAt?: Span | undefined;
   /** The binding belongs to the initial heap. */
-  settled?: true;
+  isInInitialHeap?: true;
   /** The value is a setting, or holds one; see memory/settings.ts. */
   hasSetting?: true;
   /** A continuation can reach the variable. */
@@ -81,7 +81,7 @@ export interface Binding {
   /** The guard of the declaration, if a handler has initialised the variable later. */
   declared?: Guard;
   /** The binding is no variable, but says where a local object has been stored. */
-  isPlace?: true;
+  isLocation?: true;
   escape?: Escape;
 }
 
@@ -103,14 +103,14 @@ export interface LocalObject {
   readonly log: LoggedWrite[];
   readonly guard: Guard;
   readonly scope: Iteration | undefined;
-  readonly born: number;
+  readonly creationTime: number;
   /** The call sites in user code, outermost first, followed by the expression that has created the object. */
   readonly creation: readonly Span[];
   read: number;
   /** The object itself, or its place in the state on the paths that have stored it. */
   readonly stored: Binding;
   /** Another description of the same object exists, so this one must not change. */
-  sealed?: true;
+  mustNotChange?: true;
   /** The exact content, as long as the log has this length. */
   whole?: { readonly term: Term; readonly length: number };
   closure?: Closure;
@@ -143,7 +143,7 @@ export type LoggedWrite = { readonly conjuncts: readonly Conjunct[] } & (
   /** Copies the properties that a heap object had when its term was read. */
   | { readonly kind: "spread"; readonly source: Data; readonly except: readonly string[] }
   /** Any entry may have moved or gone, and `values` may have been added under `keys`, in a way that `by` determines. */
-  | ({ readonly kind: "scramble"; readonly keys: Type; readonly by: Term } & Additions)
+  | ({ readonly kind: "havoc"; readonly keys: Type; readonly by: Term } & Additions)
   | { readonly kind: "sort"; readonly by: Term | undefined }
 );
 
@@ -190,7 +190,7 @@ export interface HeapObject {
   /** The top-level code of a module that has created the object. */
   readonly createdAt: Span | undefined;
   /** The fields from which the object is reachable when the constructor returns. */
-  readonly homes: string[];
+  readonly holdingFields: string[];
   /** The properties that are settings. The processes of a node may differ in those that no role uses. */
   settings?: Map<string, "used" | "unused">;
   /** The values that each discriminant of a message's variant may have. */
@@ -205,7 +205,7 @@ export interface HeapObject {
   /** The properties whose initial value comes from the clock or from a draw. */
   drawn?: Set<string | typeof EVERY_KEY>;
   /** For a borrowed object, the unanalysed `pure` functions that return it, and the constants among their arguments. */
-  lenders?: Type;
+  pureSources?: Type;
   /** The clones that may have kept an alias of the object, each with the place that creates it. */
   clones?: Map<HeapObject, Span>;
   /** Set for an arrow member of the instances that handlers create. This variable of `callee` is the instance. */
@@ -340,7 +340,7 @@ export function valuesOf(entry: LoggedWrite): readonly Value[] {
     case "put":
     case "append":
       return [entry.value];
-    case "scramble":
+    case "havoc":
       return entry.values;
     case "spread":
     case "remove":
@@ -352,5 +352,5 @@ export function valuesOf(entry: LoggedWrite): readonly Value[] {
 /** Lists the finished loops that have repeated an entry. */
 export function loopsOf(entry: LoggedWrite): readonly Iteration[] {
   const loops = entry.conjuncts.flatMap(({ iteration }) => (iteration?.closed === true ? [iteration] : []));
-  return entry.kind === "scramble" && entry.loop !== undefined ? [...loops, entry.loop] : loops;
+  return entry.kind === "havoc" && entry.loop !== undefined ? [...loops, entry.loop] : loops;
 }

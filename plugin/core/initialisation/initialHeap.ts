@@ -102,7 +102,7 @@ export function initializeModules(world: ProgramContext, topLevel: TopLevel, spa
 
 function settleSetting(run: Activation, binding: Binding, { name, global = name }: Slot, type: Type): void {
   const gives = (type.bits & NULLISH) === 0 ? primitiveOf(type) : undefined;
-  binding.settled = true;
+  binding.isInInitialHeap = true;
   binding.hasSetting = true;
   binding.value = run.data(run.terms.typed(run.terms.setting(global, name), gives), type);
 }
@@ -125,7 +125,7 @@ function settleHoldersOfSettings(run: Activation, topLevel: TopLevel): void {
 
 /** Replaces the value of a variable that outlives initialisation by a constant of this name. */
 function settle(run: Activation, binding: Binding, name: string): void {
-  binding.settled = true;
+  binding.isInInitialHeap = true;
   if (binding.value === undefined) return;
   const value = run.refine(binding.value);
   const type = publish(run, value, undefined);
@@ -146,16 +146,17 @@ function finish(run: Activation): void {
     if (object.origin !== run.phase || (run.phase === "constructor" && finished.has(object))) continue;
     own.push(object);
     for (const binding of capturedBy(object))
-      if (binding.settled !== true) settle(run, binding, `captured ${String(run.heap.idOf(binding))}`);
+      if (binding.isInInitialHeap !== true) settle(run, binding, `captured ${String(run.heap.idOf(binding))}`);
   }
   // Settling a variable can publish a closure that the loop above has already passed.
-  if (own.some((object) => capturedBy(object).some(({ settled }) => settled !== true))) return finish(run);
+  if (own.some((object) => capturedBy(object).some(({ isInInitialHeap }) => isInInitialHeap !== true)))
+    return finish(run);
   spreadEscapes(run);
   for (const object of own) {
     finished.add(object);
     if (object.written.size > 0) delete object.tags;
     if (object.escape === undefined) object.written.clear();
-    object.flags.delete("copied");
+    object.flags.delete("describedTwice");
   }
 }
 
@@ -188,7 +189,7 @@ export function constructRole(
   const { span } = role;
   const prototypeOf: ProgramContext["prototypeOf"] = (name) => {
     const prototype = world.prototypeOf(name);
-    for (const object of prototype?.objects ?? []) object.flags.add("received");
+    for (const object of prototype?.objects ?? []) object.flags.add("injectedPrototype");
     return prototype;
   };
   // A later pass does not see the calls on an object that an earlier one has let escape.
@@ -226,8 +227,8 @@ export function constructRole(
     const constructed = supervise(own, undefined, () => construct(own, inline, constructs, args, target));
     spreadEscapes(own);
     for (const one of own.log.events)
-      if (one.kind === "continues" && (one.timer ?? one.stored) === undefined) calls.add(one.span);
-    const other = own.log.events.find((event) => event.kind === "continues" && event.timer === undefined);
+      if (one.kind === "continuation" && (one.timer ?? one.stored) === undefined) calls.add(one.span);
+    const other = own.log.events.find((event) => event.kind === "continuation" && event.timer === undefined);
     instance.starts ??= other && { why: startedBy("constructor"), span: other.span };
     return { run: own, result: constructed };
   });
@@ -254,9 +255,10 @@ export function constructRole(
     (one) => one.origin === "constructor" && one.escape !== undefined && !finished.has(one),
   );
   instance.started = { timers, calls: [...calls], escaped };
-  for (const { site, scope, sealed } of run.created) {
+  for (const { site, scope, mustNotChange } of run.created) {
     const isOnly = site.kind === "record" && run.created.filter((one) => one.site === site).length === 1;
-    if (isOnly && scope === undefined && sealed !== true && !site.flags.has("copied")) site.flags.add("single");
+    if (isOnly && scope === undefined && mustNotChange !== true && !site.flags.has("describedTwice"))
+      site.flags.add("singleton");
   }
   finish(run);
   if (root?.kind === "record" && root.origin === "constructor" && other === undefined) {
@@ -264,7 +266,7 @@ export function constructRole(
     const held = callbacks.flatMap((one) => (one.kind === "data" ? one.objects : []));
     root.callbacks = [...timers.map(({ object }) => object), ...held];
     findHelpers(instance, root, role.state ?? []);
-    findHomes(run, root);
+    findHoldingFields(run, root);
   } else {
     const declared = world.globals.get(role.slot)?.value;
     // Unanalysed code in a base class makes the instance unknown.
@@ -322,17 +324,17 @@ function initialTerm(run: Activation, given: Value | undefined, enclosing: reado
 }
 
 /** Finds the fields from which each initial object is reachable. An object with several paths is shared. */
-function findHomes(run: Activation, root: HeapObject): void {
+function findHoldingFields(run: Activation, root: HeapObject): void {
   const { heap, instance } = run;
   const seen = new Set<HeapObject>();
   const visit = (object: HeapObject, field: string, isShared: boolean): void => {
     if (object === root || object.origin !== "constructor") return;
-    const isKnown = object.homes.includes(field);
+    const isKnown = object.holdingFields.includes(field);
     const shares = isShared || seen.has(object) || object.flags.has("shared");
     if (isKnown && object.flags.has("shared")) return;
     seen.add(object);
     if (shares) heap.flag(object, "shared");
-    if (!isKnown) object.homes.push(field);
+    if (!isKnown) object.holdingFields.push(field);
     // The properties of a helper are fields of their own, but the methods of its class may have captured further
     // objects.
     const parts = object.helper === undefined ? [object.elements, object.keys, ...object.properties.values()] : [];
@@ -354,9 +356,10 @@ function findHomes(run: Activation, root: HeapObject): void {
   instance.initial = seen;
   // Terms name a handle by its first home, which must be a field that holds this handle and nothing else.
   const fields = new Map([...root.properties, ...helperFields(instance)]);
-  for (const { kind, homes, id } of seen) {
-    const own = homes.find((home) => fields.get(home)?.objects.every((object) => object.id === id));
-    if (kind === "handle" && (own === undefined || own !== homes[0])) homes.unshift(own ?? `#${String(id)}`);
+  for (const { kind, holdingFields, id } of seen) {
+    const own = holdingFields.find((home) => fields.get(home)?.objects.every((object) => object.id === id));
+    if (kind === "handle" && (own === undefined || own !== holdingFields[0]))
+      holdingFields.unshift(own ?? `#${String(id)}`);
   }
   demoteShared(run, seen);
 }

@@ -111,7 +111,7 @@ export function noteResolution(run: Activation, callee: Value, args: Given): voi
 }
 
 function resolveWith(run: Activation, target: HeapObject, compute: () => Value): void {
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   const { awaits } = run;
   attempt(
     run,
@@ -123,7 +123,7 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
     (caught) => settle(run, target, caught, true),
   );
   run.awaits = awaits; // The caller goes on without waiting.
-  for (const event of run.log.since(mark)) if (event.kind === "wait") event.until ??= run.log.effects;
+  for (const event of run.log.since(checkpoint)) if (event.kind === "wait") event.until ??= run.log.effects;
 }
 
 /**
@@ -132,11 +132,11 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
  */
 export function reply(run: Activation, result: Value): void {
   const { span } = run;
-  const start = run.mark();
+  const start = run.checkpoint();
   run.inexact(REPLY, span, "reply");
   const settled = run.control.reachable ? awaitValue(run, result, "reply") : run.never;
   const value = run.control.reachable ? encoded(run, settled) : run.undefined.term;
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   const errors = run.control.exits.splice(0);
   for (const { guard, value: thrown } of errors) {
     const error = withoutForeignErrors(run, thrown);
@@ -158,7 +158,7 @@ export function reply(run: Activation, result: Value): void {
   const isInLoop = events.some((one) => one.kind === "throw" && one.guard.conjuncts.some(({ iteration }) => iteration));
   const last = isInLoop ? Infinity : events.findLastIndex(({ kind }) => kind === "throw");
   const rejectionReads = events.flatMap((one, i) =>
-    one.kind === "read" && (i < last || i >= mark.events) ? [one.access] : [],
+    one.kind === "read" && (i < last || i >= checkpoint.events) ? [one.access] : [],
   );
   const encodingReads = run.log.since(start).flatMap((one) => (one.kind === "read" ? [one.access] : []));
   run.reply = { value, span, rejectionReads, encodingReads };

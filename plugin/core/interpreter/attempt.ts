@@ -20,9 +20,9 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
   const position = run.log.events.length;
   run.inexact(why);
   const { terms, scope } = run;
-  const start = run.mark();
+  const start = run.checkpoint();
   const boundary: Boundary = {
-    born: start.born,
+    creationTime: start.creationTime,
     keeps: (object) => object.scope === scope,
     varies: () => false,
     after: start.effects,
@@ -118,7 +118,7 @@ function mayInterrupt(event: Event): boolean {
  */
 function forgetUnfinished(
   run: Activation,
-  { born }: Checkpoint,
+  { creationTime }: Checkpoint,
   events: readonly Event[],
   thrown: readonly Value[],
 ): void {
@@ -126,18 +126,18 @@ function forgetUnfinished(
     events.flatMap((event) => (event.kind === "mutate" && (event.existed || event.isOuter) ? [event.object] : [])),
   );
   const exposed = events.flatMap((event): readonly Value[] => {
-    if (event.kind === "assign") return event.binding.born < born ? [event.value] : [];
-    return event.kind === "mutate" && event.object.born < born ? partsOf(run, event.entry) : [];
+    if (event.kind === "assign") return event.binding.creationTime < creationTime ? [event.value] : [];
+    return event.kind === "mutate" && event.object.creationTime < creationTime ? partsOf(run, event.entry) : [];
   });
   visitLocals(
     run,
     [...thrown, ...exposed],
     (object) => {
-      if (object.born > born && changed.has(object)) run.heap.leaveToHeap(object.site);
-      return object.born > born;
+      if (object.creationTime > creationTime && changed.has(object)) run.heap.leaveToHeap(object.site);
+      return object.creationTime > creationTime;
     },
     (slot, binding) => {
-      if (binding.born < born || binding.isReassigned !== true) return;
+      if (binding.creationTime < creationTime || binding.isReassigned !== true) return;
       if (run.phase === "handler") shareVariable(run, slot);
       else binding.escape ??= { why: "a variable that changes inside `try`", span: run.span, reported: false };
     },

@@ -136,7 +136,7 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
 
 /** Runs a function to which `pure` does not apply. The usual help for its opaque code would ask for `pure` again. */
 function withoutTrust(run: Activation, execute: () => Value): Value {
-  const { events } = run.mark();
+  const { events } = run.checkpoint();
   const result = execute();
   for (const event of run.log.events.slice(events)) {
     if (event.kind !== "opaque") continue;

@@ -30,16 +30,19 @@ export type Inline = (
 ) => Value;
 
 /** Tests whether some code has neither observed nor changed anything outside itself. */
-export function isQuiet(events: readonly Event[], { born }: Pick<Checkpoint, "born">): boolean {
+export function isQuiet(events: readonly Event[], { creationTime }: Pick<Checkpoint, "creationTime">): boolean {
   return events.every((event) => {
-    if (event.kind === "assign") return event.binding.born > born;
-    if (event.kind === "mutate" || event.kind === "change") return event.object.born > born;
+    if (event.kind === "assign") return event.binding.creationTime > creationTime;
+    if (event.kind === "mutate" || event.kind === "mutateWithoutWrite") return event.object.creationTime > creationTime;
     // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by
     // creating it.
-    if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
+    if (event.kind === "accessWithoutPath")
+      return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
     if (event.kind === "inexact") return event.hidesAccesses !== true && !hasKind(event.construct.why, "isolated");
     // A term gives the content of an argument, and not its identity.
-    return !["effect", "read", "opaque", "input", "continues", "comparison", "zone"].includes(event.kind);
+    return !["effect", "read", "opaque", "input", "continuation", "comparison", "environmentDependence"].includes(
+      event.kind,
+    );
   });
 }
 
@@ -64,7 +67,7 @@ interface Generic {
   /** The last event of the execution. If a loop has taken it back, the execution no longer counts. */
   witness: Event | undefined;
   /** The time at which the execution began. */
-  born: number;
+  creationTime: number;
   /** The top-level code that has started it. Each declaration of a module must create objects of its own. */
   readonly loading: Span | undefined;
 }
@@ -146,7 +149,7 @@ export function enter(
 
 /** A closure holds all variables in its scope, but uses only those that it mentions. */
 function capturesOnlyConstants({ code, bindings }: Closure): boolean {
-  return code().mentions.every((slot) => !bindings.has(slot) || bindings.get(slot)?.settled === true);
+  return code().mentions.every((slot) => !bindings.has(slot) || bindings.get(slot)?.isInInitialHeap === true);
 }
 
 function callGeneric(
@@ -176,14 +179,14 @@ function callGeneric(
         mayNotEnd: false,
         takesInput: false,
         witness: undefined,
-        born: 0,
+        creationTime: 0,
         loading: run.heap.loading,
       };
   generics.set(closure, generic);
   const inputs = operands.map((operand) => peek(run, operand));
   const why = { kind: "generic", what: `${closure.code().name}, which calls itself or is called very often` } as const;
   const unknown = (): Term => terms.opaque(why, inputs);
-  const boundary = { born: 0, varies: () => true, after: 0, scope: undefined };
+  const boundary = { creationTime: 0, varies: () => true, after: 0, scope: undefined };
   const count = Math.max(operands.length, generic.operands.length);
   for (let i = 0; i < count; i += 1) {
     const operand = operands[i] ?? run.undefined;
@@ -262,7 +265,7 @@ function isSame(a: Value, b: Value): boolean {
     b.kind === "data" &&
     a.term === b.term &&
     hasSameType(a, b) &&
-    samePath(a.place?.path ?? [], b.place?.path ?? [])
+    samePath(a.location?.path ?? [], b.location?.path ?? [])
   );
 }
 
@@ -275,7 +278,7 @@ function execute(
   closure: Closure,
   unknown: () => Term,
 ): void {
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   generic.isRunning = true;
   const { traces, endless } = run;
   run.traces = false;
@@ -289,25 +292,25 @@ function execute(
     );
     const result = inline(run, closure, receiver, args, ANY_USE);
     const boundary = {
-      born: 0,
+      creationTime: 0,
       varies: (key: Term) => key.kind !== "literal" && key.kind !== "payload",
       after: 0,
       scope: undefined,
     };
     if (generic.result.add(run, result, boundary)) generic.hasGrown ||= generic.recurs;
     for (const { value, span, guard } of run.control.exits
-      .splice(mark.exits)
+      .splice(checkpoint.exits)
       .filter((exit) => bitsOf(exit.value) !== 0)) {
       run.control.guard = guard;
       run.control.reachable = true;
       generic.throwsAt ??= span;
       if (generic.thrown.add(run, value, boundary)) generic.hasGrown ||= generic.recurs;
     }
-    if (!generic.throwsForeign && throwsForeign(run.log.since(mark))) {
+    if (!generic.throwsForeign && throwsForeign(run.log.since(checkpoint))) {
       generic.throwsForeign = true;
       generic.hasGrown ||= generic.recurs;
     }
-    if (generic.isQuiet && !isQuiet(run.log.since(mark), mark)) {
+    if (generic.isQuiet && !isQuiet(run.log.since(checkpoint), checkpoint)) {
       generic.isQuiet = false;
       generic.hasGrown ||= generic.recurs;
     }
@@ -315,20 +318,21 @@ function execute(
     if (generic.hasGrown)
       for (const [key, other] of generics) if (!other.isRunning && other.isProvisional) generics.delete(key);
   }
-  const events = run.log.since(mark);
+  const events = run.log.since(checkpoint);
   for (const event of events) {
-    if (event.kind === "assign" && event.binding.born < mark.born && event.isOuter)
+    if (event.kind === "assign" && event.binding.creationTime < checkpoint.creationTime && event.isOuter)
       run.giveUp("a recursive function that assigns a variable outside itself", event.span);
-    if (event.kind === "mutate" && event.object.born <= mark.born) run.heap.leaveToHeap(event.object.site);
+    if (event.kind === "mutate" && event.object.creationTime <= checkpoint.creationTime)
+      run.heap.leaveToHeap(event.object.site);
   }
-  run.control.guard = mark.guard;
+  run.control.guard = checkpoint.guard;
   run.control.reachable = true;
   run.traces = traces;
   generic.isRunning = false;
-  generic.isQuiet &&= isQuiet(events, mark);
-  generic.born = mark.born;
+  generic.isQuiet &&= isQuiet(events, checkpoint);
+  generic.creationTime = checkpoint.creationTime;
   generic.takesInput ||= events.some(({ kind }) => kind === "input" || kind === "opaque");
   generic.mayThrow ||= events.some(({ kind }) => kind === "throw");
   generic.mayNotEnd ||= run.endless > endless;
-  generic.witness = run.record({ kind: "use", place: { path: [], after: 0, scope: undefined } });
+  generic.witness = run.record({ kind: "reusedInLoop", location: { path: [], after: 0, scope: undefined } });
 }

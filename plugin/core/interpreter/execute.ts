@@ -129,20 +129,20 @@ const runBody: Inline = (run, closure, receiver, args, { discards, awaits }, tar
         callSite: span,
         viaLibrary: caller.isModel,
         constructs: run.instance.constructing?.has(code.span) === true,
-        isOnNode: isNode(run, receiver) && !run.world.borrowed.has(code.span),
+        isOnNode: isNode(run, receiver) && !run.world.readFromOtherObjects.has(code.span),
       },
       closure.bindings.size === 0 ? [] : code.mentions,
       own,
     );
   // The sites of a library model always depend on the call, or all lists that `map` returns would be one object.
   const sharesSites = run.isSummary && !isModel;
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   run.context = {
     stack: isModel ? caller.stack : [...caller.stack, span],
     callString: sharesSites
       ? `${run.instance.key} (any call)`
       : `${caller.callString} ${String(run.heap.idOf(instruction))}`,
-    born: ++run.world.clock,
+    creationTime: ++run.world.clock,
     isModel,
     guardedBy: run.context.guardedBy,
   };
@@ -165,7 +165,7 @@ const runBody: Inline = (run, closure, receiver, args, { discards, awaits }, tar
           )
         : result;
   }
-  if (run.traces && onlyCallsSink(code.region, own.temps)) noteIfInert(run, mark, code.span);
+  if (run.traces && onlyCallsSink(code.region, own.temps)) noteIfInert(run, checkpoint, code.span);
   run.context = caller;
   run.terms.span = span;
   run.instruction = instruction;
@@ -208,7 +208,7 @@ function contentOfOperands(run: Activation, frame: CallFrame, instruction: Instr
   const describe = (): readonly Term[] =>
     operandsOf(instruction)
       .map((temp) => use(run, frame, temp))
-      .flatMap((value) => (value.kind === "data" && value.place !== undefined ? [] : [peek(run, value)]));
+      .flatMap((value) => (value.kind === "data" && value.location !== undefined ? [] : [peek(run, value)]));
   return () => {
     if (known !== undefined) return known;
     // A description may create opaque terms itself.
@@ -353,7 +353,7 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
         ...(run.traces && { created }),
       };
       // The heap takes over any other object whose description goes stale, but it cannot hold a closure.
-      const isStale = site.flags.has("copied") && isWritten(site);
+      const isStale = site.flags.has("describedTwice") && isWritten(site);
       if (!isStale) return reference;
       const why = site.decorated?.why ?? STALE_FUNCTION;
       escape(run, [reference], [], { why, span: site.decorated?.span ?? run.span, reported: run.phase === "handler" });
@@ -398,7 +398,7 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
       )
         return run.anyOf([nativeAlias(run, path), found], []);
       if (bitsOf(found) & FUNCTION && !isNode(run, receiver ?? object))
-        for (const { code } of closuresOf(run, found)) run.world.borrowed.add(code().span);
+        for (const { code } of closuresOf(run, found)) run.world.readFromOtherObjects.add(code().span);
       return found;
     }
     case "store":
@@ -494,20 +494,20 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
       // Senders may evaluate a module's function to route a message, and must not hang.
       if (!instruction.terminates && run.inFunction && !run.context.isModel) run.mayThrow("this loop may never end");
       if (!instruction.terminates) {
-        run.record({ kind: "progress", born: 0, objects: [] });
+        run.record({ kind: "otherSideEffect", creationTime: 0, objects: [] });
         if (!run.context.isModel) run.endless += 1;
       }
       const { span } = run;
       return repeatWithCounters(run, { target: targetOf(frame, instruction.label), span }, frame.bindings, () => {
-        const mark = run.mark();
+        const checkpoint = run.checkpoint();
         region(run, frame, instruction.region);
         if (
           instruction.terminates &&
           run.inFunction &&
           !run.context.isModel &&
-          growsMeasuredList(run, frame, instruction.region, mark)
+          growsMeasuredList(run, frame, instruction.region, checkpoint)
         )
-          withGuard(run, mark.guard, () => run.mayNotEnd(span));
+          withGuard(run, checkpoint.guard, () => run.mayNotEnd(span));
       });
     }
     case "each":
@@ -532,7 +532,7 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
       return run.exit(undefined, value(instruction.value), run.span);
     }
     case "statement": {
-      const mark = run.mark();
+      const checkpoint = run.checkpoint();
       run.control.entry = run.control.guard;
       enterTrace(
         run,
@@ -543,7 +543,7 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
         usesAfterExits(frame.code).get(instruction),
       );
       for (const inner of instruction.body) if (isReachable(run)) step(run, frame, inner);
-      if (run.traces && instruction.yields !== true) noteIfInert(run, mark, instruction.span);
+      if (run.traces && instruction.yields !== true) noteIfInert(run, checkpoint, instruction.span);
       if (run.traces) run.record({ kind: "leave" });
     }
   }
@@ -562,7 +562,7 @@ function passesPromiseOn({ phase, inFunction, speculates }: Activation, { code }
  * Tests whether a loop changes a list whose length its condition reads. Types hide that if the list has a second name,
  * or is none.
  */
-function growsMeasuredList(run: Activation, frame: CallFrame, loop: Block, mark: Checkpoint): boolean {
+function growsMeasuredList(run: Activation, frame: CallFrame, loop: Block, checkpoint: Checkpoint): boolean {
   const all = instructionsOf(loop);
   const header = all.slice(
     0,
@@ -573,7 +573,7 @@ function growsMeasuredList(run: Activation, frame: CallFrame, loop: Block, mark:
     one.op === "load" && termOf(one.key) === run.terms.literal("length") ? (frame.temps[one.object] ?? []) : [],
   );
   const mayBeRecord = lists.some((list) => objectsOf(run, list).some(({ kind }) => kind === "record"));
-  return mayBeRecord || mayGrow(run, lists, run.log.since(mark));
+  return mayBeRecord || mayGrow(run, lists, run.log.since(checkpoint));
 }
 
 function template(run: Activation, texts: readonly string[], holes: readonly Term[]): Value {

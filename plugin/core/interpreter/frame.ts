@@ -68,8 +68,8 @@ export function read(run: Activation, frame: CallFrame, slot: Slot): Value {
   if (shared !== undefined) return useSharedVariable(run, shared, binding?.value);
   if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);
   checkInitialised(run, binding);
-  if (binding.hasSetting === true) run.record({ kind: "zone" });
-  if (binding.settled === true) run.world.readVariables.add(binding);
+  if (binding.hasSetting === true) run.record({ kind: "environmentDependence" });
+  if (binding.isInInitialHeap === true) run.world.readVariables.add(binding);
   return run.refine(binding.value);
 }
 
@@ -86,7 +86,7 @@ function checkInitialised(run: Activation, binding: Binding): void {
 }
 
 function sharedCell(run: Activation, slot: Slot, binding: Binding | undefined): HeapObject | undefined {
-  return run.phase === "handler" && binding?.settled !== true ? run.world.sharedVariables.get(slot) : undefined;
+  return run.phase === "handler" && binding?.isInInitialHeap !== true ? run.world.sharedVariables.get(slot) : undefined;
 }
 
 export function write(run: Activation, frame: CallFrame, slot: Slot, value: Value, initializes: boolean): void {
@@ -97,7 +97,7 @@ export function write(run: Activation, frame: CallFrame, slot: Slot, value: Valu
   if (shared !== undefined) useSharedVariable(run, shared, value);
   else if (binding === undefined || (binding.value === undefined && !initializes)) {
     unanalysed(run, `the variable ${slot.name}, before it has a value`, [value]);
-  } else if (binding.settled === true) {
+  } else if (binding.isInInitialHeap === true) {
     const fix = slot.global === undefined ? undefined : MODULE_VARIABLE_HELP;
     const why = { what: `an assignment to ${slot.name}, which outlives the activation and is no field`, fix };
     if (slot.global !== undefined || run.instance.root === undefined) noteModified(run, binding);

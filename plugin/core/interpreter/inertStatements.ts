@@ -10,11 +10,11 @@ import type { Activation, Checkpoint } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 
 /** Records the statement that began at a mark, if it is an `InertStatement`. */
-export function noteIfInert(run: Activation, mark: Checkpoint, span: Span): void {
-  if (!run.control.reachable || run.control.exits.length > mark.exits) return;
-  const events = run.log.since(mark);
+export function noteIfInert(run: Activation, checkpoint: Checkpoint, span: Span): void {
+  if (!run.control.reachable || run.control.exits.length > checkpoint.exits) return;
+  const events = run.log.since(checkpoint);
   if (!events.some(({ kind }) => kind === "sink" || kind === "effect")) return;
-  if (!events.every((event) => isContained(event, mark))) return;
+  if (!events.every((event) => isContained(event, checkpoint))) return;
   // The access that proves an entry present may move to another component, so such a read must see the real state.
   run.record(
     { kind: "inert", events: events.filter((event) => event.kind !== "read" || event.assumed !== true) },
@@ -29,7 +29,7 @@ export function noteZones(run: Activation): void {
       one.kind === "inert" && one.events.every(({ kind }) => kind !== "effect") ? one.events : [],
     ),
   );
-  for (const event of run.log.events.filter((one) => one.kind === "zone"))
+  for (const event of run.log.events.filter((one) => one.kind === "environmentDependence"))
     if (event.why !== undefined && !logged.has(event)) run.inexact(event.why, event.span);
 }
 
@@ -46,13 +46,13 @@ export function onlyCallsSink({ body, result }: Block, temps: readonly Value[]):
 
 /** The events that change nothing, apart from the bookkeeping of a write. */
 const PASSIVE: ReadonlySet<Event["kind"]> = new Set([
-  ...(["read", "sink", "zone", "comparison", "use", "replace"] as const),
+  ...(["read", "sink", "environmentDependence", "comparison", "reusedInLoop", "replace"] as const),
   ...(["enter", "leave", "value", "inert"] as const),
 ]);
 
 const STATELESS: ReadonlySet<Term["kind"]> = new Set(["literal", "payload", "configuration", "pure"]);
 
-function isContained(event: Event, { born, guard }: Checkpoint): boolean {
+function isContained(event: Event, { creationTime, guard }: Checkpoint): boolean {
   // In `log[this.level](this.hits)`, the method may be missing, but no logged value decides that.
   if (event.kind === "throw") {
     const { unless } = event.site;
@@ -62,8 +62,8 @@ function isContained(event: Event, { born, guard }: Checkpoint): boolean {
   if (event.kind === "effect") return event.action.kind === "write";
   // A draw that depended on a logged value would shift the later draws of a replay.
   if (event.kind === "input") return event.input.source === "clock";
-  if (event.kind === "assign") return event.binding.born > born;
-  if (event.kind === "mutate" || event.kind === "change") return event.object.born > born;
-  if (event.kind === "progress") return event.born > born;
+  if (event.kind === "assign") return event.binding.creationTime > creationTime;
+  if (event.kind === "mutate" || event.kind === "mutateWithoutWrite") return event.object.creationTime > creationTime;
+  if (event.kind === "otherSideEffect") return event.creationTime > creationTime;
   return PASSIVE.has(event.kind);
 }

@@ -19,7 +19,7 @@ import type { Activation, Instance } from "../memory/activation.ts";
 import type { Event, InitialTimer } from "../memory/events.ts";
 import { branch } from "../memory/branches.ts";
 import { heldWithoutPath } from "../memory/helpers.ts";
-import { touch } from "../memory/state.ts";
+import { accessWithoutPath } from "../memory/state.ts";
 import { unanalysedCodeUses } from "../memory/unanalysed/unanalysedCode.ts";
 import { handleOf, suspend } from "../operations/continuations.ts";
 import { attempt } from "./attempt.ts";
@@ -41,7 +41,7 @@ export interface TimerHandler {
  */
 export function collectTimers(run: Activation, keep: (value: Value, name: string) => Value): readonly InitialTimer[] {
   return run.log.events
-    .flatMap((event) => (event.kind === "continues" ? (event.timer ?? []) : []))
+    .flatMap((event) => (event.kind === "continuation" ? (event.timer ?? []) : []))
     .map((timer, i) => ({
       ...timer,
       operands: timer.operands.map((value, j) => keep(value, `timer ${String(i)} ${String(j)}`)),
@@ -115,7 +115,7 @@ export function fireTimers(
   }
   if (name === ALL_INITIAL_TIMERS) suspend(run);
   const cleared = timers.map(({ object }) => object).filter((object) => isWritten(object));
-  if (cleared.length > 0) touch(run, cleared, false);
+  if (cleared.length > 0) accessWithoutPath(run, cleared, false);
   for (const timer of timers) {
     const fireAlone = (): Value => {
       attempt(

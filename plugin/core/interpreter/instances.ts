@@ -193,7 +193,7 @@ export function closuresWithDurableState(instance: Instance, durable: readonly s
   const held = durable.flatMap((field) => heldBy(instance, field));
   // Unanalysed code may return any object that it has received or returned before.
   const returned = held.some(({ escape }) => escape !== undefined)
-    ? [...(instance.captured?.keys() ?? [])].filter(({ flags }) => flags.has("assigned"))
+    ? [...(instance.captured?.keys() ?? [])].filter(({ flags }) => flags.has("changedByHandler"))
     : [];
   const changing = [...held.filter((object) => isWritten(object)), ...returned];
   const ofHandlers = changing.flatMap((object) => instance.captured?.get(object) ?? []);

@@ -170,7 +170,7 @@ function misuse(run: Activation, why: Reason, span = run.span): void {
 /** Gives a value to an entry, which may keep it, change it and call it at any later time. */
 function pass(run: Activation, value: Value, part: HeapObject): void {
   if (isPrimitive(value)) return;
-  const { locals, objects: held, placed } = contentsOf(run, value);
+  const { locals, objects: held, located } = contentsOf(run, value);
   const data = [...locals].filter(({ kind }) => DATA_KINDS.has(kind));
   // After `index.add(list); list.push(row)`, only the heap shows the row.
   const objects = reachable([...held, ...data.map(({ site }) => site)]);
@@ -188,9 +188,9 @@ function pass(run: Activation, value: Value, part: HeapObject): void {
   const kept = owned.filter((object) => !isIsolated(object));
   for (const object of withCode) keepWithCode(run, object, part);
   for (const object of kept) if (!withCode.some(({ site }) => site === object)) keep(run, object, part);
-  for (const leaf of placed) if (leaf.objects.some((object) => owned.includes(object))) changeUnseen(run, leaf);
+  for (const leaf of located) if (leaf.objects.some((object) => owned.includes(object))) changeUnseen(run, leaf);
   detach(run, [value], ({ kind }) => kind !== "function");
-  const isPlacedEntry = placed.length > 0 && value.kind === "data" && kept.length === 0;
+  const isPlacedEntry = located.length > 0 && value.kind === "data" && kept.length === 0;
   if (owned.length > 0 && !isPlacedEntry) changeUnseen(run, run.data(run.undefined.term, { bits: 0, objects: owned }));
 
   for (const object of locals) if (object.kind === "function") listen(run, { kind: "local", object }, object, part);
@@ -236,7 +236,7 @@ function findRefusal(
   const isOfAllKeys = (object: HeapObject): boolean =>
     object.origin === "constructor" || object.origin === "library" || unkeyed.has(object);
   if (candidates.some(isOfAllKeys)) return MISUSES.field;
-  return candidates.some(({ flags }) => flags.has("borrowed") || flags.has("undeclared"))
+  return candidates.some(({ flags }) => flags.has("pureResult") || flags.has("undeclared"))
     ? MISUSES.borrowed
     : undefined;
 }
@@ -268,7 +268,7 @@ function useModuleObjects(run: Activation, objects: readonly HeapObject[]): void
 
 /** Lets an object hold any part of an entry, under any name. */
 function keep({ heap }: Activation, object: HeapObject, part: HeapObject): void {
-  heap.flag(object, "kept");
+  heap.flag(object, "passedToEntry");
   heap.markWritten(object, undefined);
   if (object.kind === "record" || object.kind === "array" || object.kind === "map")
     heap.add(object, undefined, pointerTo(part));
@@ -284,9 +284,9 @@ function holdsFunction(run: Activation, object: LocalObject): boolean {
  * role changes or stores it too, the heap gets a stored function, which the next pass refuses.
  */
 function keepWithCode(run: Activation, object: LocalObject, part: HeapObject): void {
-  if (object.sealed === true && object.log.at(-1)?.kind === "scramble") return;
+  if (object.mustNotChange === true && object.log.at(-1)?.kind === "havoc") return;
   const added = valueOf(run, part);
-  run.mutate(object, { kind: "scramble", keys: added, by: added.term, ...single(added) }, []);
+  run.mutate(object, { kind: "havoc", keys: added, by: added.term, ...single(added) }, []);
 }
 
 /** Executes a function that an entry has received. The entry may call it in any activation that uses its key. */
@@ -298,7 +298,7 @@ function listen(run: Activation, callback: Value, identity: LocalObject | HeapOb
   run.inexact("a function that an isolated entry may call in a later activation");
   if (capturesDurableObject(run, callback)) misuse(run, MISUSES.captured, spanOf(identity) ?? run.span);
   detach(run, [callback]);
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   const call = (): void => {
     const result = run.world.call(run, callback, valueOf(run, part), { spread: valueOf(run, part) });
     if (isReachable(run)) pass(run, run.refine(result), part);
@@ -308,7 +308,7 @@ function listen(run: Activation, callback: Value, identity: LocalObject | HeapOb
     return run.undefined;
   };
   branch(run, run.terms.unknown("a call by an isolated entry"), perhaps, () => run.undefined);
-  const events = run.log.since(mark);
+  const events = run.log.since(checkpoint);
   // The accesses of a call that has been summarised are listed with an earlier call.
   const hasHiddenAccesses = events.some((event) => event.kind === "inexact" && event.hidesAccesses === true);
   for (const event of hasHiddenAccesses ? run.log.events : events) examineListener(run, event);
@@ -350,7 +350,7 @@ function examineListener(run: Activation, event: Event): void {
   if (event.kind === "read") listened.push({ field: event.access.cell.field, span: event.span });
   else if (action?.kind === "write") listened.push({ field: action.cell.field, span: event.span });
   else if (action?.kind === "send") noteSend(run, action);
-  else if (action !== undefined || isDraw || event.kind === "continues") misuse(run, MISUSES.listener, event.span);
+  else if (action !== undefined || isDraw || event.kind === "continuation") misuse(run, MISUSES.listener, event.span);
 }
 
 type Send = Extract<Action, { kind: "send" }>;
@@ -394,7 +394,7 @@ export function durableFieldsInEntries(instance: Instance): readonly string[] {
   const isolated = (instance.isolation?.fields ?? []).flatMap((field) => instance.root?.properties.get(field) ?? []);
   const inEntries = reachable(isolated.flatMap(({ objects }) => objects));
   const isShared = (object: HeapObject): boolean =>
-    isIsolated(object) || object.flags.has("kept") || (inEntries.has(object) && isWritten(object));
+    isIsolated(object) || object.flags.has("passedToEntry") || (inEntries.has(object) && isWritten(object));
   return isolated.length === 0
     ? []
     : (instance.durable ?? []).filter((field) => heldBy(instance, field).some(isShared));

@@ -39,11 +39,11 @@ import type { Event } from "../memory/events.ts";
 /** Tests whether the term of a value describes all of it, now and later. */
 export function isImmutable(run: Activation, value: Value): boolean {
   if (isPrimitive(value)) return true;
-  const { placed, objects, locals } = run.probe(() => contentsOf(run, value));
+  const { located, objects, locals } = run.probe(() => contentsOf(run, value));
   const isData = ({ kind }: { readonly kind: HeapObject["kind"] }): boolean =>
     kind !== "function" && kind !== "handle" && kind !== "iterator" && kind !== "foreign";
   return (
-    placed.every(({ place }) => !isState(run, place)) &&
+    located.every(({ location }) => !isState(run, location)) &&
     [...objects].every((object) => isData(object) && !isWritten(object) && object !== run.instance.root) &&
     [...locals].every((local) => isData(local) && typeof local.prototype !== "object")
   );
@@ -55,14 +55,16 @@ export function isImmutable(run: Activation, value: Value): boolean {
  */
 function asFunction(
   run: Activation,
-  mark: Checkpoint,
+  checkpoint: Checkpoint,
   result: Value,
   name: string,
   args: readonly Term[],
   { mayGive = 0, ...known }: Definition,
 ): Value {
-  const inner = run.log.events.splice(mark.events);
-  run.log.events.push(...inner.filter(({ kind }) => kind !== "inexact" && kind !== "touch" && kind !== "lose"));
+  const inner = run.log.events.splice(checkpoint.events);
+  run.log.events.push(
+    ...inner.filter(({ kind }) => kind !== "inexact" && kind !== "accessWithoutPath" && kind !== "pathLost"),
+  );
   const summary = isPrimitive(result) ? { bits: bitsOf(result), objects: [] } : summarise(run, result);
   const type = finished(run, summary);
   return run.data(callTerm(run, name, args, { ...known, ...resultKind(type, mayGive) }), type);
@@ -91,21 +93,21 @@ type Definition = Pick<Details, "means" | "failsAt" | "partialAt"> & {
 };
 
 /** Finds the first place where a call throws outside `pure`, or does more than a function of its arguments. */
-function failureIn(run: Activation, mark: Checkpoint): Span | undefined {
+function failureIn(run: Activation, checkpoint: Checkpoint): Span | undefined {
   const fails = (event: Event): boolean => event.kind === "throw" && event.site.isPureCall !== true;
-  return run.log.since(mark).find((event) => fails(event) || !isQuiet([event], mark))?.span;
+  return run.log.since(checkpoint).find((event) => fails(event) || !isQuiet([event], checkpoint))?.span;
 }
 
 /** Describes a call that began at a mark, and that has assumed nothing. */
-function definitionOf(run: Activation, mark: Checkpoint, result: Value, args: readonly Term[]): Definition {
-  const isExact = run.log.since(mark).every(({ kind }) => kind !== "inexact");
+function definitionOf(run: Activation, checkpoint: Checkpoint, result: Value, args: readonly Term[]): Definition {
+  const isExact = run.log.since(checkpoint).every(({ kind }) => kind !== "inexact");
   const means = isExact
     ? meaning(
         run.probe(() => peek(run, result)),
         args,
       )
     : undefined;
-  const failsAt = failureIn(run, mark);
+  const failsAt = failureIn(run, checkpoint);
   return { ...(means && { means }), ...(failsAt && { failsAt }), mayGive: bitsOf(result) };
 }
 
@@ -131,19 +133,19 @@ function unguardedBits({ columns, terms }: Activation, term: Term): number {
 function withoutGuard<T>(
   run: Activation,
   args: readonly Value[],
-  call: (args: readonly Value[], mark: Checkpoint) => T,
+  call: (args: readonly Value[], checkpoint: Checkpoint) => T,
 ): T {
   const widened = args.map((arg) => {
     const term = isPrimitive(arg) ? run.probe(() => peek(run, arg)) : undefined;
     if (term === undefined || term.kind === "literal") return arg;
     return run.data(term, primitive(wholeKinds(bitsOf(arg) | unguardedBits(run, term))));
   });
-  const [mark, { isUnguarded, speculates, traces, inFunction, steps, endless }] = [run.mark(), run];
+  const [checkpoint, { isUnguarded, speculates, traces, inFunction, steps, endless }] = [run.checkpoint(), run];
   run.control.guard = ALWAYS;
   Object.assign(run, { isUnguarded: true, speculates: true, traces: false, inFunction: true });
-  const found = call(widened, mark);
+  const found = call(widened, checkpoint);
   Object.assign(run, { isUnguarded, speculates, traces, inFunction, steps, endless });
-  run.rewind(mark);
+  run.rewind(checkpoint);
   return found;
 }
 
@@ -152,17 +154,17 @@ function withoutGuard<T>(
  * exception but no endless loop. If nothing can have stopped the handler, it makes every call that the senders of its
  * own messages make.
  */
-function partialCall(run: Activation, mark: Checkpoint, terms: readonly Term[]): Definition {
+function partialCall(run: Activation, checkpoint: Checkpoint, terms: readonly Term[]): Definition {
   const isProtected =
-    !mark.guard.facts.isEmpty ||
-    run.log.events.slice(0, mark.events).some(({ kind }) => kind === "throw") ||
+    !checkpoint.guard.facts.isEmpty ||
+    run.log.events.slice(0, checkpoint.events).some(({ kind }) => kind === "throw") ||
     terms.some((term) => (unguardedBits(run, term) & NULLISH) !== 0);
   return isProtected ? { failsAt: run.span } : { partialAt: run.span };
 }
 
 /** Tests whether some code, begun at a mark and at a count of endless loops, may not end. */
-function mayHang(run: Activation, mark: Checkpoint, endless: number): boolean {
-  return run.endless > endless || run.log.since(mark).some(({ kind }) => kind === "opaque");
+function mayHang(run: Activation, checkpoint: Checkpoint, endless: number): boolean {
+  return run.endless > endless || run.log.since(checkpoint).some(({ kind }) => kind === "opaque");
 }
 
 /**
@@ -178,13 +180,14 @@ function sendersCall(
   // Inside a repetition, the arguments have all their values already.
   const isGeneral =
     run.isUnguarded || (run.control.guard.facts.isEmpty && !allArguments(args).some((arg) => isNarrow(run, arg)));
-  return withoutGuard(run, "spread" in args ? [] : args, (any, mark) => {
+  return withoutGuard(run, "spread" in args ? [] : args, (any, checkpoint) => {
     const [given, { endless }] = ["spread" in args ? args : any, run];
     const isDeclared = areDeclared(run, declaredAt, given);
     if (isDeclared && isGeneral) return { isPartial: false, mayGive: 0 };
     const result = call(given);
-    const isAnalysed = run.log.since(mark).every(({ kind }) => kind !== "opaque");
-    const isPartial = !isDeclared && (mayHang(run, mark, endless) || !isQuiet(run.log.since(mark), mark));
+    const isAnalysed = run.log.since(checkpoint).every(({ kind }) => kind !== "opaque");
+    const isPartial =
+      !isDeclared && (mayHang(run, checkpoint, endless) || !isQuiet(run.log.since(checkpoint), checkpoint));
     return { isPartial, mayGive: isAnalysed ? bitsOf(result) : 0 };
   });
 }
@@ -230,13 +233,13 @@ export function callNamed(
   args: Given,
   usage: ResultUse,
 ): Value {
-  const [mark, before, { endless }] = [run.mark(), run.inFunction, run];
+  const [checkpoint, before, { endless }] = [run.checkpoint(), run.inFunction, run];
   const isFunction = !("spread" in args) && args.every((arg) => isImmutable(run, arg));
   run.inFunction = true;
   const result = enter(run, inline, closure, run.undefined, args, usage);
   run.inFunction = before;
-  const events = run.log.since(mark);
-  if (!isFunction || !run.control.reachable || run.phase === "module" || !isQuiet(events, mark)) return result;
+  const events = run.log.since(checkpoint);
+  if (!isFunction || !run.control.reachable || run.phase === "module" || !isQuiet(events, checkpoint)) return result;
   const isExact = events.every(({ kind }) => kind !== "inexact");
   const isNew =
     !isPrimitive(result) &&
@@ -255,13 +258,13 @@ export function callNamed(
     );
   const compares = run.inComparator && args.length > 1;
   if (isExact && (isDecided || compares || isTransparent(peek(run, result), args, terms))) return result;
-  const failsAt = failureIn(run, mark);
+  const failsAt = failureIn(run, checkpoint);
   const describe = (start: Checkpoint, value: Value, count: number): Definition => ({
-    ...(run.endless > count && partialCall(run, mark, terms)),
+    ...(run.endless > count && partialCall(run, checkpoint, terms)),
     ...definitionOf(run, start, value, terms),
   });
-  const isGuarded = !mark.guard.facts.isEmpty;
-  const own = isGuarded ? undefined : describe(mark, result, endless);
+  const isGuarded = !checkpoint.guard.facts.isEmpty;
+  const own = isGuarded ? undefined : describe(checkpoint, result, endless);
   const general: Definition =
     run.isUnguarded || !(isGuarded || args.some((arg) => isNarrow(run, arg)))
       ? {}
@@ -273,7 +276,7 @@ export function callNamed(
   // them.
   const { failsAt: failure, partialAt = failure, mayGive = 0 } = general;
   const known = own === undefined ? general : { ...own, ...(partialAt && { partialAt }), mayGive };
-  return asFunction(run, mark, result, name, terms, { ...known, ...(failsAt && { failsAt }) });
+  return asFunction(run, checkpoint, result, name, terms, { ...known, ...(failsAt && { failsAt }) });
 }
 
 /**
@@ -309,7 +312,7 @@ export function callTrusted(
   args: Given,
   usage: ResultUse,
 ): Value {
-  const [mark, { speculates, traces, endless }] = [run.mark(), run];
+  const [checkpoint, { speculates, traces, endless }] = [run.checkpoint(), run];
   const termsOf = (): readonly Term[] =>
     allArguments(args).map((arg) =>
       "spread" in args ? run.terms.pure("...", [operandTerm(run, arg, true)]) : operandTerm(run, arg, true),
@@ -317,7 +320,7 @@ export function callTrusted(
   [run.speculates, run.traces] = [true, false];
   const result = callInner(args, usage);
   [run.speculates, run.traces] = [speculates, traces];
-  const events = run.log.since(mark);
+  const events = run.log.since(checkpoint);
   const isFollowed = events.every(({ kind }) => kind !== "opaque");
   // The author's word holds for the original, but the function may read the name of the class, which differs in a
   // component.
@@ -332,12 +335,13 @@ export function callTrusted(
   const isAnalysed = isFollowed && run.control.reachable;
   const hasState = allArguments(args).some((arg) => !isImmutable(run, arg));
   // Reads of the arguments are listed below if the function is not analysed. Any other access contradicts the author.
-  const excused: readonly Event["kind"][] = !isAnalysed && hasState ? ["opaque", "read", "touch"] : ["opaque"];
+  const excused: readonly Event["kind"][] =
+    !isAnalysed && hasState ? ["opaque", "read", "accessWithoutPath"] : ["opaque"];
   const seen = events.filter(({ kind }) => !excused.includes(kind));
-  if (!isQuiet(seen, mark) || (isAnalysed && hasState)) return result;
+  if (!isQuiet(seen, checkpoint) || (isAnalysed && hasState)) return result;
   // The author's word does not cover code that runs after the call, and the summary of the result cannot describe it.
   const thrown = isFollowed
-    ? run.control.exits.slice(mark.exits).flatMap((exit) => (exit.target === undefined ? exit.value : []))
+    ? run.control.exits.slice(checkpoint.exits).flatMap((exit) => (exit.target === undefined ? exit.value : []))
     : [];
   const outcomes = isFollowed && run.phase === "handler" ? [result, ...thrown].filter((one) => !isPrimitive(one)) : [];
   const code = outcomes.map((one) => codeOf(run, one)).find((one) => one !== undefined);
@@ -348,8 +352,8 @@ export function callTrusted(
     : isPrimitive(result)
       ? { bits: bitsOf(result), objects: [] }
       : summarise(run, result);
-  const hasLoop = mayHang(run, mark, endless);
-  run.rewind(mark);
+  const hasLoop = mayHang(run, checkpoint, endless);
+  run.rewind(checkpoint);
   // The term of an enclosing function hides this one, so that function learns of the loop from the count.
   run.endless = endless + (hasLoop && !areDeclared(run, declaredAt, args) ? 1 : 0);
   const hasFunction = (arg: Value): boolean => !isPrimitive(arg) && codeWithin(contentsOf(run, arg)) !== undefined;
@@ -373,13 +377,14 @@ export function callTrusted(
     );
   }
   const { isPartial, mayGive } = sendersCall(run, declaredAt, args, callInner);
-  const limits = isPartial ? partialCall(run, mark, terms) : {};
+  const limits = isPartial ? partialCall(run, checkpoint, terms) : {};
   // Code that was not analysed may test the class and the identity of any part of its arguments.
   const inspected = isAnalysed ? [] : allArguments(args).filter((arg) => !isPrimitive(arg));
   const parts = inspected.map((arg) => contentsOf(run, arg)).flatMap(({ locals, objects }) => [...locals, ...objects]);
   if (parts.some(mayHaveStack))
     return unanalysed(run, "an error that is passed to a `pure` function, which may read its `stack`", inspected);
-  for (const prototype of parts.flatMap((object) => prototypesOf(object) ?? [])) run.heap.flag(prototype, "tested");
+  for (const prototype of parts.flatMap((object) => prototypesOf(object) ?? []))
+    run.heap.flag(prototype, "classTested");
   for (const part of parts) ("site" in part ? part.site : part).witnesses.passedAt ??= run.span;
   const compares = mayHoldAliases(run, inspected);
   if (compares) run.record({ kind: "comparison" });
@@ -406,7 +411,7 @@ function isTypedArray({ kind }: HeapObject): boolean {
 
 /** An unanalysed function may return parts of its arguments, as one that finds an element does. */
 function withAliases(run: Activation, result: Type, lender: Type, args: readonly Value[]): Type {
-  const own = [...reachable(result.objects)].filter(({ flags }) => flags.has("borrowed"));
+  const own = [...reachable(result.objects)].filter(({ flags }) => flags.has("pureResult"));
   const given = own.length === 0 ? [] : args.filter((arg) => !isPrimitive(arg)).map((arg) => summarise(run, arg));
   const parts = [...reachable(given.flatMap(({ objects }) => objects))];
   const aliasesOf = ({ objects }: Type): Type => ({
@@ -417,15 +422,15 @@ function withAliases(run: Activation, result: Type, lender: Type, args: readonly
   // yet.
   const changing = { bits: 0, objects: parts.filter((part) => run.phase !== "handler" || isWritten(part)) };
   for (const object of own) {
-    object.lenders = [lender, { bits: 0, objects: parts.filter(mayBeConstant) }].reduce(
+    object.pureSources = [lender, { bits: 0, objects: parts.filter(mayBeConstant) }].reduce(
       union,
-      object.lenders ?? NOTHING,
+      object.pureSources ?? NOTHING,
     );
     if (object.flags.has("open") && changing.objects.length > 0) {
       run.heap.add(object, REST, changing);
       share(run, changing);
     }
-    if (run.phase === "module") run.heap.flag(object, "loaded");
+    if (run.phase === "module") run.heap.flag(object, "pureResultInModule");
     for (const [name, type] of [...object.properties, [undefined, object.elements] as const])
       if (aliasesOf(type).objects.length > 0) run.heap.add(object, name, aliasesOf(type));
     run.heap.addKeys(object, aliasesOf(object.keys));

@@ -71,10 +71,10 @@ export function examineRecovery(
  */
 const EXACT_FLAGS: ReadonlySet<Flag> = new Set([
   // These describe the references to an object, or its content.
-  ...(["shared", "unkeyed", "copied", "single", "exclusive"] as const),
-  ...(["open", "untyped", "parsed", "cloned", "cyclic", "deep", "unchecked", "filled"] as const),
+  ...(["shared", "passedWithoutKey", "describedTwice", "singleton", "helperUnlessShared"] as const),
+  ...(["open", "untyped", "parsed", "cloned", "cyclic", "unboundedDepth", "openPureResult", "startsFilled"] as const),
   // The runtime gives a constructor writable copies of its arguments.
-  "given",
+  "injected",
 ]);
 
 /** The log numbers the mutable containers of a node, and so restores their aliases and cycles too. */
@@ -109,7 +109,7 @@ function partsOfClone(clone: HeapObject): readonly HeapObject[] {
 
 export function lostContent(object: HeapObject, field: string, role: Span): OpaqueConstruct | undefined {
   const { testedAt, refusedAt, viewedAt, namedAt } = object.witnesses;
-  if (testedAt !== undefined && object.flags.has("borrowed") && object.kind === "record")
+  if (testedAt !== undefined && object.flags.has("pureResult") && object.kind === "record")
     return {
       why: `a test of the class of a \`pure\` function's result in ${field}, which a restart may turn into a record`,
       span: testedAt,
@@ -148,7 +148,7 @@ function keepsProperties(object: HeapObject): boolean {
     case "record":
       // `LoggedClasses` examines the classes.
       return (
-        !flags.has("hidden") &&
+        !flags.has("nonEnumerable") &&
         names.every((name) => !name.startsWith(WELL_KNOWN)) &&
         (typeof prototype !== "object" || prototype.objects.every(isClassPrototype))
       );
@@ -157,7 +157,7 @@ function keepsProperties(object: HeapObject): boolean {
     case "map":
     case "set":
     case "instance":
-      return latticeOf(object) !== undefined || (!flags.has("named") && names.every(isNumber));
+      return latticeOf(object) !== undefined || (!flags.has("hasNamedProperties") && names.every(isNumber));
     // The log takes a namespace, such as `Math`, for an empty record.
     case "function":
       return origin !== "library";

@@ -82,7 +82,7 @@ export function resultsOf(run: Activation): Analysed {
     } else if (event.kind === "comparison") traced.set(event, [{ kind: "comparison", span: event.span, ...at }]);
     else if (
       (event.kind === "assign" && event.isOuter) ||
-      ((event.kind === "mutate" || event.kind === "change") && (event.isOuter || event.existed))
+      ((event.kind === "mutate" || event.kind === "mutateWithoutWrite") && (event.isOuter || event.existed))
     )
       traced.set(event, [{ kind: "mutation", isOuter: event.isOuter, ...at }]);
     else if (event.kind === "inexact" && event.hidesAccesses !== true)
@@ -94,7 +94,7 @@ export function resultsOf(run: Activation): Analysed {
     event.kind === "input" ? [{ ...event.input, span: event.span, term: event.term }] : [],
   );
   const untracked = untrackedWrites(run);
-  const continues = events.find(({ kind }) => kind === "continues")?.span;
+  const continues = events.find(({ kind }) => kind === "continuation")?.span;
   const inert = events.flatMap((event) => (event.kind === "inert" ? [describeInert(event, traced)] : []));
   const sequence = sequenceOf(run, accesses);
   const { first, misuses, listened, listenerSends } = run.entryUses;
@@ -104,7 +104,7 @@ export function resultsOf(run: Activation): Analysed {
     ...(firstUse && { entryUses: { first: firstUse, misuses, hasListener, listened } }),
     ...(sequence && { sequence }),
     ...(continues && { continues, timedWrites: timedWrites(run) }),
-    ...(continues && events.every((one) => one.kind !== "continues" || one.stored) && { onlyStoresFunctions: true }),
+    ...(continues && events.every((one) => one.kind !== "continuation" || one.stored) && { onlyStoresFunctions: true }),
     ...(run.entryLoops && run.budget.left >= 0 && { entryLoops: run.entryLoops }),
     ...(defers(events) && { defers: true }),
     ...(splitWrite && { splitWrite }),
@@ -134,14 +134,14 @@ function defers(events: readonly Event[]): boolean {
 }
 
 function otherKindOf(event: Event): "hidden" | "other" {
-  if (event.kind === "continues" && event.stored !== undefined) return "hidden";
+  if (event.kind === "continuation" && event.stored !== undefined) return "hidden";
   return event.kind === "inexact" && event.hidesAccesses === true ? "hidden" : "other";
 }
 
 /** The reply is encoded after the resolving handler has ended, so it would show later changes to its objects. */
 function isAnswer({ promises, objects }: Extract<Event, { kind: "resolve" }>): boolean {
   const isFinal = [...reachable(objects)].every((object) => object.kind !== "promise" && !isWritten(object));
-  return isFinal && promises.every(({ flags }) => !flags.has("observed"));
+  return isFinal && promises.every(({ flags }) => !flags.has("valueObserved"));
 }
 
 /** Tests whether an effect may have happened at a point that has this guard, and comes after `after` effects. */
@@ -178,15 +178,15 @@ function sequenceOf(
  * The bookkeeping of the analysis, and what concerns only logs or the objects and variables of the running function.
  */
 const UNOBSERVABLE: ReadonlySet<Event["kind"]> = new Set([
-  ...(["enter", "leave", "value", "inert", "use", "replace", "lose", "read"] as const),
-  ...(["sink", "assign", "mutate", "change"] as const),
+  ...(["enter", "leave", "value", "inert", "reusedInLoop", "replace", "pathLost", "read"] as const),
+  ...(["sink", "assign", "mutate", "mutateWithoutWrite"] as const),
 ]);
 
 /**
  * An iterator that is used more than once makes its handler inexact, so no exact code can observe the progress of one.
  */
 function isUnobservable(event: Event): boolean {
-  return UNOBSERVABLE.has(event.kind) || (event.kind === "progress" && event.born > 0);
+  return UNOBSERVABLE.has(event.kind) || (event.kind === "otherSideEffect" && event.creationTime > 0);
 }
 
 /**
@@ -195,14 +195,14 @@ function isUnobservable(event: Event): boolean {
  * to one key.
  */
 function untrackedWrites({ log: { events }, instance: { root } }: Activation): readonly UntrackedWrite[] {
-  const touches = events.flatMap((event) => (event.kind === "touch" && event.writes ? [event] : []));
+  const touches = events.flatMap((event) => (event.kind === "accessWithoutPath" && event.writes ? [event] : []));
   if (root === undefined || touches.length === 0) return [];
   return [...root.properties].flatMap(([member, type]) => {
     const held = reachable(type.objects, (object) => object !== root);
-    const touch = touches.find(({ objects }) =>
+    const accessWithoutPath = touches.find(({ objects }) =>
       objects.some((object) => object.kind !== "timeout" && held.has(object)),
     );
-    return touch === undefined ? [] : [{ member, span: touch.span }];
+    return accessWithoutPath === undefined ? [] : [{ member, span: accessWithoutPath.span }];
   });
 }
 
@@ -291,7 +291,7 @@ function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly T
     else if (event.kind === "value") current.values.set(event.span, event.facts);
     else if (event.kind !== "leave") {
       current.events.push(...(traced.get(event) ?? []));
-      if (event.kind === "mutate" || event.kind === "change") current.mutated.add(event.object);
+      if (event.kind === "mutate" || event.kind === "mutateWithoutWrite") current.mutated.add(event.object);
     } else {
       const { enter, children, values, mutated } = current;
       const variables = new Map(
@@ -331,8 +331,9 @@ function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly T
 function timedWrites({ log: { events } }: Activation): NonNullable<HandlerBody["timedWrites"]> {
   const timers: Span[] = [];
   return events.flatMap((event) => {
-    if (event.kind === "continues" && event.stored === undefined) timers.push(event.span);
-    const writes = event.kind === "touch" ? event.writes : event.kind === "effect" && event.action.kind === "write";
+    if (event.kind === "continuation" && event.stored === undefined) timers.push(event.span);
+    const writes =
+      event.kind === "accessWithoutPath" ? event.writes : event.kind === "effect" && event.action.kind === "write";
     const timer = writes && timers.find((one) => [...event.stack, event.span].some((span) => contains(one, span)));
     return timer ? [{ timer, write: event.span }] : [];
   });

@@ -44,7 +44,7 @@ export function callStored(run: Activation, cell: HeapObject, args: Given, { dis
   if ("spread" in args || args.length > MAX_ARGUMENTS)
     return unanalysed(run, "a stored function with so many arguments", allArguments(args));
   run.inexact({ kind: "stored-call", what: "a call of a stored function" });
-  if (!discards) run.heap.flag(cell, "used");
+  if (!discards) run.heap.flag(cell, "resultUsed");
   for (const [i, name] of POSITIONS.entries()) {
     const arg = args[i];
     if (arg !== undefined) run.heap.add(cell, OFFERED, { bits: 0, objects: objectsOf(run, arg) });
@@ -68,7 +68,7 @@ export function runStoredFunctions(run: Activation, fields: readonly Field[]): v
   const { callString } = run.context;
   const done = new Map<LocalObject, { readonly span: Span; readonly cell: HeapObject }>();
   for (const event of run.log.events) {
-    if (event.kind !== "continues" || event.stored === undefined || done.has(event.stored.object)) continue;
+    if (event.kind !== "continuation" || event.stored === undefined || done.has(event.stored.object)) continue;
     const { object, cell } = event.stored;
     run.terms.span = event.span;
     // Such a function would create others without end.
@@ -106,7 +106,7 @@ const MAX_COPIES = 16;
 
 function execute(run: Activation, { object, cell, stored }: StoredFunction): void {
   if (isWritten(stored)) run.giveUp("a stored function whose properties change");
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   // The function may have been stored on several paths, and all of them follow its creation.
   run.control.guard = object.guard;
   run.control.reachable = true;
@@ -116,11 +116,11 @@ function execute(run: Activation, { object, cell, stored }: StoredFunction): voi
     () => {
       const result = run.world.call(run, { kind: "local", object }, run.undefined, args);
       if (isReachable(run))
-        run.heap.add(cell, undefined, cell.flags.has("used") ? passed(run, result) : primitive(UNDEFINED));
+        run.heap.add(cell, undefined, cell.flags.has("resultUsed") ? passed(run, result) : primitive(UNDEFINED));
     },
     (caught) => run.heap.addKeys(cell, passed(run, caught)),
   );
-  for (const event of run.log.since(mark)) {
+  for (const event of run.log.since(checkpoint)) {
     // The runtime repeats a draw until it fits the key of the running handler, which is the caller.
     if (event.kind === "input" && event.input.source === "random")
       run.giveUp(

@@ -48,7 +48,7 @@ export function superviseInstruction(
   const { steps } = run;
   const unknownsIn = (events: readonly Event[]): readonly Term[] => {
     // An operation that writes without running further instructions may have examined its operands to any depth.
-    const writes = events.some((one) => one.kind === "mutate" || (one.kind === "touch" && one.writes));
+    const writes = events.some((one) => one.kind === "mutate" || (one.kind === "accessWithoutPath" && one.writes));
     const isDeep = writes && run.steps === steps && instruction.op !== "spread";
     return [
       ...operands.flatMap((value) => [...unknownsOf(run, value), ...(isDeep ? unknownsInside(run, value) : [])]),
@@ -68,21 +68,21 @@ export function supervise<T extends Value | undefined>(
   execute: () => T,
 ): T | Value {
   const all = cached(met, run, () => ({ unknowns: [], exits: [] }));
-  const [mark, first, firstExit] = [run.mark(), all.unknowns.length, all.exits.length];
+  const [checkpoint, first, firstExit] = [run.checkpoint(), all.unknowns.length, all.exits.length];
   const result = execute();
   all.unknowns.push(
-    ...(unknownsIn?.(run.log.since(mark)) ?? []),
+    ...(unknownsIn?.(run.log.since(checkpoint)) ?? []),
     ...(result === undefined ? [] : unknownsOf(run, result)),
   );
   // The code between an uncertain exit and its target runs in some processes only.
-  const pending = run.control.exits.slice(mark.exits);
+  const pending = run.control.exits.slice(checkpoint.exits);
   const hasJoined = all.exits.slice(firstExit).some((exit) => !pending.includes(exit));
   if (all.unknowns.length === first || (unknownsIn === undefined && !hasJoined)) return result;
   const unknowns = [...new Set(all.unknowns.splice(first))];
   // Nested loops over unknown values can produce more terms than a call takes arguments.
   for (const unknown of unknowns) all.unknowns.push(unknown);
   all.exits.splice(firstExit, Infinity, ...pending);
-  distrustChanges(run, mark, unknowns);
+  distrustChanges(run, checkpoint, unknowns);
   return result === undefined || !run.control.reachable ? result : distrusted(run, result, unknowns);
 }
 
@@ -184,12 +184,12 @@ function distrusted(run: Activation, value: Value, unknowns: readonly Term[]): V
   return run.choose(term, value, run.foreign(causeOf(run, unknowns)));
 }
 
-function distrustChanges(run: Activation, mark: Checkpoint, unknowns: readonly Term[]): void {
+function distrustChanges(run: Activation, checkpoint: Checkpoint, unknowns: readonly Term[]): void {
   const done = new Set<object>();
-  for (const event of run.log.since(mark)) {
-    const timer = event.kind === "continues" ? event.timer : undefined;
-    if (timer !== undefined && beyond(run.terms, timer.guard, mark.guard).length > 0) timer.isByChance = true;
-    if ("object" in event && event.object.born > mark.born) continue;
+  for (const event of run.log.since(checkpoint)) {
+    const timer = event.kind === "continuation" ? event.timer : undefined;
+    if (timer !== undefined && beyond(run.terms, timer.guard, checkpoint.guard).length > 0) timer.isByChance = true;
+    if ("object" in event && event.object.creationTime > checkpoint.creationTime) continue;
     if (event.kind === "mutate" && event.entry.kind === "put" && hasAlways(event.object, nameOf(event.entry.key))) {
       const { key } = event.entry;
       const { value } = lookup(run, event.object, key, () => run.never);
@@ -199,7 +199,7 @@ function distrustChanges(run: Activation, mark: Checkpoint, unknowns: readonly T
     for (const subject of subjectsOf(event).filter((one) => !done.has(one))) {
       done.add(subject);
       if ("id" in subject) run.heap.abandon(subject, causeOf(run, unknowns));
-      else if (subject.born < mark.born && subject.value !== undefined)
+      else if (subject.creationTime < checkpoint.creationTime && subject.value !== undefined)
         run.assign(subject, distrusted(run, subject.value, unknowns));
     }
   }

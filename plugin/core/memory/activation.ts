@@ -16,7 +16,15 @@ import type { Escape, Heap, HeapObject, ObjectKind } from "../domain/heap.ts";
 import { defaultPrototype } from "../domain/heap.ts";
 import type { DependenceBudget, Iteration, Terms } from "../domain/terms.ts";
 import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../domain/types.ts";
-import type { Binding, Data, LoggedWrite, LocalObject, StatePath, LocalReference, Value } from "../domain/values.ts";
+import type {
+  Binding,
+  Data,
+  LoggedWrite,
+  LocalObject,
+  StateLocation,
+  LocalReference,
+  Value,
+} from "../domain/values.ts";
 import type { IrFunction, Constant, Instruction, IrProgram, Block, Slot } from "../ir/ir.ts";
 import type { Variant } from "../../model/protocol.ts";
 import type { CallContext, ControlState } from "./control.ts";
@@ -40,7 +48,7 @@ export interface ProgramContext {
   /** All code that has run, in any phase. */
   readonly executed: Set<Span>;
   /** The functions that code has read from an object other than a node, such as the prototype of its class. */
-  readonly borrowed: Set<Span>;
+  readonly readFromOtherObjects: Set<Span>;
   readonly program: IrProgram;
   readonly heap: Heap;
   readonly terms: Terms;
@@ -187,7 +195,7 @@ export interface CoveredCall {
 
 export interface Checkpoint extends EventLogPosition {
   readonly exits: number;
-  readonly born: number;
+  readonly creationTime: number;
   readonly guard: Guard;
 }
 
@@ -298,7 +306,7 @@ export class Activation {
     // Initialisation needs the dependences to tell which values differ between processes.
     this.terms.budget = this.budget = { left: phase === "handler" ? DEPENDENCE_BUDGET : Infinity };
     if (this.isSummary) this.summarise();
-    this.context = { stack: [], callString: `${instance.key} ${name}`, born: 0, isModel: false, guardedBy: [] };
+    this.context = { stack: [], callString: `${instance.key} ${name}`, creationTime: 0, isModel: false, guardedBy: [] };
     this.undefined = this.constant(undefined);
     this.never = this.data(this.undefined.term, NOTHING);
   }
@@ -333,7 +341,7 @@ export class Activation {
     return this.terms.scope;
   }
 
-  data(term: Term, { bits, objects }: Type, place?: StatePath): Data {
+  data(term: Term, { bits, objects }: Type, location?: StateLocation): Data {
     if (
       this.variant !== undefined &&
       bits !== 0 &&
@@ -342,9 +350,9 @@ export class Activation {
     )
       return this.constant(this.variant.value);
     if (term.kind === "payload") this.columns.set(term, (this.columns.get(term) ?? 0) | bits);
-    return place === undefined || objects.length === 0
+    return location === undefined || objects.length === 0
       ? { kind: "data", term, bits, objects }
-      : { kind: "data", term, bits, objects, place };
+      : { kind: "data", term, bits, objects, location };
   }
 
   constant(value: Constant): Data {
@@ -493,7 +501,7 @@ export class Activation {
     site: HeapObject,
     prototype: LocalObject["prototype"] = defaultPrototype(kind),
   ): LocalReference {
-    const stored: Binding = { ...this.binding(), isPlace: true };
+    const stored: Binding = { ...this.binding(), isLocation: true };
     const object: LocalObject = {
       kind,
       site,
@@ -501,7 +509,7 @@ export class Activation {
       log: [],
       guard: this.control.guard,
       scope: this.scope,
-      born: stored.born,
+      creationTime: stored.creationTime,
       creation: [...this.context.stack, this.span],
       read: 0,
       stored,
@@ -513,7 +521,13 @@ export class Activation {
   }
 
   binding(value?: Value): Binding {
-    return { value, guard: this.control.guard, born: ++this.world.clock, read: 0, createdAt: this.heap.loading };
+    return {
+      value,
+      guard: this.control.guard,
+      creationTime: ++this.world.clock,
+      read: 0,
+      createdAt: this.heap.loading,
+    };
   }
 
   /** Assigns a variable on the paths on which the current guard holds. */
@@ -525,7 +539,7 @@ export class Activation {
       before,
       value,
       guard: this.control.guard,
-      isOuter: isVariable && binding.born < this.context.born,
+      isOuter: isVariable && binding.creationTime < this.context.creationTime,
     });
     binding.value =
       before === undefined
@@ -539,21 +553,21 @@ export class Activation {
       ...write,
       conjuncts: conjuncts ?? beyond(this.terms, this.control.guard, object.guard),
     };
-    if (object.sealed === true) this.heap.markWritten(object.site, undefined);
+    if (object.mustNotChange === true) this.heap.markWritten(object.site, undefined);
     object.log.push(entry);
     this.record({ kind: "mutate", entry, ...this.#ageOf(object) });
   }
 
   /** Notes an operation that a frozen copy of a local object would not reproduce, and that adds nothing to its log. */
   noteChange(object: LocalObject): void {
-    this.record({ kind: "change", ...this.#ageOf(object) });
+    this.record({ kind: "mutateWithoutWrite", ...this.#ageOf(object) });
   }
 
   #ageOf(object: LocalObject): { readonly object: LocalObject; readonly isOuter: boolean; readonly existed: boolean } {
     return {
       object,
-      isOuter: object.born < this.context.born,
-      existed: !this.context.isModel && object.born <= this.began,
+      isOuter: object.creationTime < this.context.creationTime,
+      existed: !this.context.isModel && object.creationTime <= this.began,
     };
   }
 
@@ -583,21 +597,21 @@ export class Activation {
     return result;
   }
 
-  mark(): Checkpoint {
+  checkpoint(): Checkpoint {
     return {
       events: this.log.events.length,
       effects: this.log.effects,
       exits: this.control.exits.length,
-      born: ++this.world.clock,
+      creationTime: ++this.world.clock,
       guard: this.control.guard,
     };
   }
 
   /** Takes back everything that has happened since a mark, except what the heap has learned. */
-  rewind(mark: Checkpoint): void {
-    this.log.rewind(mark);
-    this.control.exits.length = mark.exits;
-    this.control.guard = mark.guard;
+  rewind(checkpoint: Checkpoint): void {
+    this.log.rewind(checkpoint);
+    this.control.exits.length = checkpoint.exits;
+    this.control.guard = checkpoint.guard;
     this.control.reachable = true;
   }
 }

@@ -22,7 +22,9 @@ export function mayHoldAliases(run: Activation, values: readonly Value[]): boole
     if ([...reachable(objects)].every(isAsReceived) && loops.every(isOverPayload)) return false;
     const parts = objects.flatMap((one) => [one.elements, one.keys, ...one.properties.values()]);
     const inner = loops.length > 0 ? objects : parts.flatMap((type) => type.objects);
-    return [...reachable(inner)].some(({ flags }) => flags.has("shared") || flags.has("copied") || flags.has("exotic"));
+    return [...reachable(inner)].some(
+      ({ flags }) => flags.has("shared") || flags.has("describedTwice") || flags.has("alteredByCodec"),
+    );
   };
   const inLocal = (object: LocalObject, loops: readonly Iteration[]): boolean =>
     recurs(object) ||

@@ -20,17 +20,17 @@ export function branch(
   const taken = run.decide(test);
   if (taken !== undefined) return taken ? yes() : no();
   const { span = run.span, ofLoop } = options;
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   const paths = [yes, no].flatMap((body): readonly Path[] => {
     run.control.reachable = true;
-    run.control.guard = assume(run.terms, mark.guard, {
+    run.control.guard = assume(run.terms, checkpoint.guard, {
       ...conjunct(run.terms, test, body === no, span),
       ...(ofLoop && { ofLoop }),
     });
     const value = run.refine(body());
     return isReachable(run) ? [{ guard: run.control.guard, value, span }] : [];
   });
-  join(run, mark, paths);
+  join(run, checkpoint, paths);
   const [first, second] = paths;
   return first === undefined
     ? run.never
@@ -41,44 +41,44 @@ export function branch(
 
 /** Runs a region that `br` instructions to `target` leave. */
 export function block(run: Activation, target: object, body: () => Value): Value {
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   const value = body();
-  const pending = run.control.exits.splice(mark.exits);
+  const pending = run.control.exits.splice(checkpoint.exits);
   run.control.exits.push(...pending.filter((exit) => exit.target !== target));
   const paths = [
     ...pending.filter((exit) => exit.target === target),
     ...(run.control.reachable ? [{ guard: run.control.guard, value, span: run.span }] : []),
   ];
-  join(run, mark, paths);
+  join(run, checkpoint, paths);
   // The paths exclude each other, and the last one needs no condition.
   return paths.reduceRight<Value>(
     (rest, path, i) =>
       i === paths.length - 1
         ? path.value
-        : under(run.terms, beyond(run.terms, path.guard, mark.guard), path.value, rest),
+        : under(run.terms, beyond(run.terms, path.guard, checkpoint.guard), path.value, rest),
     run.never,
   );
 }
 
 /** Continues after a construct, on any of the paths that have reached its end. */
-export function join(run: Activation, mark: Checkpoint, paths: readonly Path[]): void {
+export function join(run: Activation, checkpoint: Checkpoint, paths: readonly Path[]): void {
   const { terms } = run;
   const [first, second] = paths;
-  const left = run.control.exits.slice(mark.exits);
+  const left = run.control.exits.slice(checkpoint.exits);
   run.control.reachable = first !== undefined;
   if (first === undefined || second === undefined) {
     // A path that ends without an exit has no values, so no execution takes it and its condition says nothing.
     run.control.guard =
       first === undefined
-        ? mark.guard
+        ? checkpoint.guard
         : left.length > 0
           ? first.guard
-          : { ...first.guard, conjuncts: mark.guard.conjuncts };
+          : { ...first.guard, conjuncts: checkpoint.guard.conjuncts };
     return;
   }
-  run.control.guard = mark.guard;
+  run.control.guard = checkpoint.guard;
   if (paths.length < left.length) {
-    const cases = paths.map(({ guard }) => conjunction(run, beyond(terms, guard, mark.guard)));
+    const cases = paths.map(({ guard }) => conjunction(run, beyond(terms, guard, checkpoint.guard)));
     run.assume(
       cases.reduce((a, b) => terms.pure("||", [a, b])),
       false,

@@ -28,7 +28,7 @@ export interface CallContext {
   /** Distinguishes the allocation sites of this call from those of other calls of its function. */
   readonly callString: string;
   /** The time at which the innermost call began. */
-  readonly born: number;
+  readonly creationTime: number;
   /** The innermost call runs a library model. */
   readonly isModel: boolean;
   /** The running callbacks that know more than the code that created them; see `Access.guardedBy`. */

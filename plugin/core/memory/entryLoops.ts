@@ -32,7 +32,7 @@ export function noteUse(run: Activation, used: Value | Binding): void {
 /** Lists the objects of a value that are neither local nor at a known place in the state. */
 function heapObjectsOf(run: Activation, used: Value | Binding): readonly HeapObject[] {
   const leaves = "kind" in used ? leavesOf(run.terms, used) : [];
-  return leaves.flatMap((leaf) => (leaf.kind === "data" && leaf.place === undefined ? leaf.objects : []));
+  return leaves.flatMap((leaf) => (leaf.kind === "data" && leaf.location === undefined ? leaf.objects : []));
 }
 
 /**
@@ -74,7 +74,7 @@ export function noteLoop(run: Activation, watch: LoopWatch, { iteration, start, 
     for (const term of terms) if (!entering.has(term)) entering.set(term, at);
   };
   for (const { used, span: at } of uses) {
-    const terms = "kind" in used ? termsOf(run, used, start) : used.born > start.born ? [] : undefined;
+    const terms = "kind" in used ? termsOf(run, used, start) : used.creationTime > start.creationTime ? [] : undefined;
     if (terms === undefined || sharesChangingObject(run, watch, used)) couplings.push({ kind: "shares", span: at });
     else enter(terms, at);
   }
@@ -114,11 +114,11 @@ function termsOf(run: Activation, value: Value, start: Checkpoint): readonly Ter
     choices.add(one.yes).add(one.no);
   }
   for (const leaf of leavesOf(run.terms, value)) {
-    if (leaf.kind === "data") terms.push(...(leaf.place?.path ?? [leaf.term]));
-    else if (leaf.object.born > start.born) continue;
+    if (leaf.kind === "data") terms.push(...(leaf.location?.path ?? [leaf.term]));
+    else if (leaf.object.creationTime > start.creationTime) continue;
     else if (!isLocal(leaf.object) || leaf.object.cursor !== undefined) return undefined;
     // `promises.push(…)` does not read its list, and a function reveals its variables only by running.
-    else if (leaf.object.read >= start.born && leaf.object.closure === undefined)
+    else if (leaf.object.read >= start.creationTime && leaf.object.closure === undefined)
       terms.push(run.probe(() => peek(run, leaf)));
   }
   return terms;
@@ -174,7 +174,7 @@ function storesAtOnce(run: Activation, { requests }: LoopWatch): boolean {
     replied.some((guard) => guard.conjuncts.every((test) => conjuncts.includes(test)));
   return run.log.events.some((event) => {
     if (event.kind === "wait" && requests.has(event.promise)) replied.push(event.guard);
-    if (event.kind === "touch")
+    if (event.kind === "accessWithoutPath")
       return event.writes && event.objects.some(({ kind }) => kind !== "promise") && !isLater(event.guard);
     if (event.kind !== "effect" || event.action.kind !== "write") return false;
     return isDurable(run, event.action.cell.field) && !isLater(event.guard);
@@ -183,7 +183,9 @@ function storesAtOnce(run: Activation, { requests }: LoopWatch): boolean {
 
 function acts(event: Event): boolean {
   if (event.kind === "inexact") return event.hidesAccesses === true || hasKind(event.construct.why, "stored-call");
-  return event.kind === "effect" || event.kind === "continues" || (event.kind === "touch" && event.writes);
+  return (
+    event.kind === "effect" || event.kind === "continuation" || (event.kind === "accessWithoutPath" && event.writes)
+  );
 }
 
 function mayDivert({ kind }: Event): boolean {

@@ -30,12 +30,12 @@ export class EventLog {
   }
 
   /** Removes the events since a mark, and undoes their changes to variables and local objects. */
-  rewind(mark: EventLogPosition): void {
-    for (const event of this.events.splice(mark.events).reverse()) {
+  rewind(checkpoint: EventLogPosition): void {
+    for (const event of this.events.splice(checkpoint.events).reverse()) {
       if (event.kind === "assign") event.binding.value = event.before;
       else if (event.kind === "mutate") event.object.log.pop();
       else if (event.kind === "replace") this.replacements.pop();
     }
-    this.effects = mark.effects;
+    this.effects = checkpoint.effects;
   }
 }

@@ -14,7 +14,7 @@ import type { Input, Term } from "../../model/term.ts";
 import type { Guard } from "../domain/guard.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import type { Iteration } from "../domain/terms.ts";
-import type { Binding, LoggedWrite, LocalObject, StatePath, Value } from "../domain/values.ts";
+import type { Binding, LoggedWrite, LocalObject, StateLocation, Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import type { Trace, TracedVariable } from "../trace.ts";
 
@@ -75,17 +75,17 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
    * A result depends on the time zone, the locale or a setting of the node. With a `why`, the handler is inexact
    * unless it only logs that result.
    */
-  | { readonly kind: "zone"; readonly why?: Reason }
+  | { readonly kind: "environmentDependence"; readonly why?: Reason }
   /**
    * A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began
    * after `born`.
    */
-  | { readonly kind: "progress"; readonly born: number; readonly objects: readonly HeapObject[] }
+  | { readonly kind: "otherSideEffect"; readonly creationTime: number; readonly objects: readonly HeapObject[] }
   /** The statement that has just ended has had no effect but these; see `InertStatement`. */
   | { readonly kind: "inert"; readonly events: readonly Event[] }
   | { readonly kind: "input"; readonly input: Input; readonly term: Term }
   /** A timer has been started, a request sent, or a function stored. */
-  | { readonly kind: "continues"; readonly stored?: StoredFunction; readonly timer?: InitialTimer }
+  | { readonly kind: "continuation"; readonly stored?: StoredFunction; readonly timer?: InitialTimer }
   /**
    * An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it.
    * `isQueued` is set if the state may hold the promise, as it holds that of a lock.
@@ -118,7 +118,12 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
       readonly existed: boolean;
     }
   /** An operation has frozen a local object, or would throw if it were frozen, although it has written nothing. */
-  | { readonly kind: "change"; readonly object: LocalObject; readonly isOuter: boolean; readonly existed: boolean }
+  | {
+      readonly kind: "mutateWithoutWrite";
+      readonly object: LocalObject;
+      readonly isOuter: boolean;
+      readonly existed: boolean;
+    }
   /** A write has put `value` at `path`, or has removed what was there. */
   | {
       readonly kind: "replace";
@@ -129,9 +134,9 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
       readonly scope: Iteration | undefined;
     }
   /** An object was used inside a loop by a path that was loaded before the loop. */
-  | { readonly kind: "use"; readonly place: StatePath }
+  | { readonly kind: "reusedInLoop"; readonly location: StateLocation }
   /** The objects at this path are now also known without their path. */
-  | { readonly kind: "lose"; readonly place: StatePath; readonly objects: readonly HeapObject[] }
+  | { readonly kind: "pathLost"; readonly location: StateLocation; readonly objects: readonly HeapObject[] }
   /** The beginning and the end of a statement or a call, and the results of expressions, for the trace. */
   | {
       readonly kind: "enter";
@@ -142,12 +147,12 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
   | { readonly kind: "value"; readonly facts: ValueFacts }
   /** An access to a mutable object whose path is unknown. */
   | {
-      readonly kind: "touch";
+      readonly kind: "accessWithoutPath";
       readonly objects: readonly HeapObject[];
       readonly writes: boolean;
       readonly guard: Guard;
       /** One path is known after all, and the access is listed under it. */
-      readonly via?: StatePath | undefined;
+      readonly via?: StateLocation | undefined;
     }
 );
 
@@ -184,29 +189,29 @@ export interface Snapshot extends Omit<TracedVariable, "changed" | "creations"> 
 export function subjectsOf(event: Event): readonly (HeapObject | Binding)[] {
   switch (event.kind) {
     case "mutate":
-    case "change":
+    case "mutateWithoutWrite":
       return [event.object.site];
-    case "touch":
+    case "accessWithoutPath":
       return event.writes ? event.objects : [];
-    case "progress":
+    case "otherSideEffect":
       return event.objects;
     case "assign":
-      return event.binding.isPlace === true || event.before === undefined ? [] : [event.binding];
+      return event.binding.isLocation === true || event.before === undefined ? [] : [event.binding];
     // The objects that unanalysed code can change are already marked as escaped.
     case "opaque":
-    case "continues":
+    case "continuation":
     // Only a handler has state.
     case "effect":
     case "replace":
     case "read":
-    case "use":
-    case "lose":
+    case "reusedInLoop":
+    case "pathLost":
     // These only observe.
     case "throw":
     case "comparison":
     case "sink":
     case "resolve":
-    case "zone":
+    case "environmentDependence":
     case "input":
     case "wait":
     case "inexact":
@@ -219,8 +224,10 @@ export function subjectsOf(event: Event): readonly (HeapObject | Binding)[] {
 }
 
 /** Tests whether an event writes to a variable or a local object that existed before a time. */
-export function writesOlder(event: Event, born: number): boolean {
-  return event.kind === "assign" ? event.binding.born < born : event.kind === "mutate" && event.object.born < born;
+export function writesOlder(event: Event, creationTime: number): boolean {
+  return event.kind === "assign"
+    ? event.binding.creationTime < creationTime
+    : event.kind === "mutate" && event.object.creationTime < creationTime;
 }
 
 export function operandsOf(action: Action): readonly Term[] {

@@ -13,7 +13,7 @@
 import { writtenKey, type Term } from "../../model/term.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULLISH, union, type Type } from "../domain/types.ts";
-import type { Binding, StatePath } from "../domain/values.ts";
+import type { Binding, StateLocation } from "../domain/values.ts";
 import type { Activation, Instance } from "./activation.ts";
 
 type Context = Pick<Activation, "heap" | "instance">;
@@ -57,7 +57,7 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
     if (!isHelperOrMissing(bits) || objects.length === 0 || !objects.every(qualifies) || whole.includes(name)) return;
     for (const object of objects) {
       object.helper = name;
-      if (objects.length > 1 || queue === inRecords) object.flags.add("exclusive");
+      if (objects.length > 1 || queue === inRecords) object.flags.add("helperUnlessShared");
     }
     helpers.set(name, objects);
     queue.push(...candidatesIn(root, name, objects, elsewhere));
@@ -69,7 +69,7 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
 /** Tests for an instance or a group whose properties could be fields of the role. */
 function mayBeHelper(object: HeapObject): boolean {
   const { flags, origin, escape, elements, properties, prototype } = object;
-  const isOnePerNode = flags.has("single") && origin === "constructor";
+  const isOnePerNode = flags.has("singleton") && origin === "constructor";
   const hasKnownParts =
     escape === undefined && elements === NOTHING && [...properties.keys()].every((part) => PART_NAME.test(part));
   if (!isOnePerNode || !hasKnownParts) return false;
@@ -89,7 +89,8 @@ function isGroup(object: HeapObject): boolean {
 
 /** Demotes those of some objects that are helpers only as long as one reference leads to them. */
 export function demoteShared(run: Context, objects: Iterable<HeapObject>): void {
-  for (const { helper, flags } of objects) if (flags.has("exclusive") && flags.has("shared")) demote(run, helper);
+  for (const { helper, flags } of objects)
+    if (flags.has("helperUnlessShared") && flags.has("shared")) demote(run, helper);
 }
 
 /**
@@ -186,12 +187,16 @@ export function demote({ heap, instance }: Context, name: string | undefined): v
         delete object.witnesses.sharedAt;
       }
       if (object !== helper && object.origin === "constructor" && object.kind !== "handle")
-        object.homes.push(...helper.homes);
+        object.holdingFields.push(...helper.holdingFields);
     }
   }
-  for (const { homes, kind } of instance.initial ?? []) {
-    if (kind !== "handle" && homes.some(isInside))
-      homes.splice(0, homes.length, ...new Set(homes.map((home) => (isInside(home) ? name : home))));
+  for (const { holdingFields, kind } of instance.initial ?? []) {
+    if (kind !== "handle" && holdingFields.some(isInside))
+      holdingFields.splice(
+        0,
+        holdingFields.length,
+        ...new Set(holdingFields.map((home) => (isInside(home) ? name : home))),
+      );
   }
   heap.version += 1;
 }
@@ -210,17 +215,17 @@ export function helperOf(run: Context, objects: readonly HeapObject[]): string |
  */
 export function pathTo(
   run: Activation,
-  { objects, place }: { readonly objects: readonly HeapObject[]; readonly place: StatePath },
+  { objects, location }: { readonly objects: readonly HeapObject[]; readonly location: StateLocation },
   key: Term | undefined,
 ): readonly Term[] {
   const helper = helperOf(run, objects);
-  const [first, second] = place.path;
+  const [first, second] = location.path;
   const name = key && writtenKey(key);
   const isPart =
     first !== undefined && second === undefined && writtenKey(first) === helper && PART_NAME.test(name ?? "");
   if (helper !== undefined && isPart) return [run.terms.literal(`${helper}.${name ?? ""}`)];
   demote(run, helper);
-  return key === undefined ? place.path : [...place.path, key];
+  return key === undefined ? location.path : [...location.path, key];
 }
 
 /** Lists the properties of all helpers, under their names as fields. */

@@ -78,12 +78,12 @@ export function renaming(
   }
 
   function data(one: Data): Data {
-    const place = one.place && {
-      ...one.place,
-      path: one.place.path.map(term),
-      scope: isWithin(one.place.scope, loop) ? loop.parent : one.place.scope,
+    const location = one.location && {
+      ...one.location,
+      path: one.location.path.map(term),
+      scope: isWithin(one.location.scope, loop) ? loop.parent : one.location.scope,
     };
-    return run.data(term(one.term), one, place);
+    return run.data(term(one.term), one, location);
   }
 
   function local(reference: LocalReference): Value {
@@ -100,12 +100,12 @@ export function renaming(
       creation: object.creation,
       prototype,
       scope: scope(object.scope),
-      sealed: true,
+      mustNotChange: true,
     };
     const result: LocalReference = { kind: "local", object: copy };
     objects.set(object, result);
-    object.sealed = true;
-    run.heap.flag(object.site, "copied");
+    object.mustNotChange = true;
+    run.heap.flag(object.site, "describedTwice");
     copy.log.push(...object.log.map(entry));
     copy.stored.value = value(object.stored.value ?? reference);
     if (object.whole !== undefined) copy.whole = { ...object.whole, term: term(object.whole.term) };
@@ -123,7 +123,7 @@ export function renaming(
         return { ...one, conjuncts, key: data(one.key) };
       case "spread":
         return { ...one, conjuncts, source: data(one.source) };
-      case "scramble":
+      case "havoc":
         return { ...one, conjuncts, values: one.values.map(value), loop: scope(one.loop), by: term(one.by) };
       case "sort":
         return { ...one, conjuncts, by: one.by && term(one.by) };

@@ -19,7 +19,7 @@ import { NULLISH, type Type } from "../domain/types.ts";
 import {
   isPrimitive,
   type Data,
-  type StatePath,
+  type StateLocation,
   type LocalReference,
   type Value,
   type AssumedKeys,
@@ -112,7 +112,7 @@ export function assumeKeyProperties(fields: ReadonlyMap<string, Type>, addRestor
   const maps = [...fields].flatMap(([field, { objects }]) =>
     objects
       .filter(({ kind, origin, flags }) => kind === "map" && origin === "constructor" && !flags.has("shared"))
-      .filter((map) => (map.flags.has("given") ? map.keyProperties === undefined : keyPropertiesOf(map) === "all"))
+      .filter((map) => (map.flags.has("injected") ? map.keyProperties === undefined : keyPropertiesOf(map) === "all"))
       .map((map) => ({ field, map })),
   );
   addRestored();
@@ -160,12 +160,12 @@ export function keyPropertiesAfter(
   key: Data,
   value: Value,
   type: Type,
-  place: StatePath | undefined,
+  location: StateLocation | undefined,
 ): readonly string[] {
   // A map that only this field holds keeps an assumed property of its own entries, whichever alternative of the field
   // it is.
-  const isOnlyThere = place?.path.length === 1 && map.origin === "constructor" && !map.flags.has("shared");
-  const target = { map, field: isOnlyThere ? fieldOf(place) : undefined };
+  const isOnlyThere = location?.path.length === 1 && map.origin === "constructor" && !map.flags.has("shared");
+  const target = { map, field: isOnlyThere ? fieldOf(location) : undefined };
   const before = keyPropertiesOf(map);
   const candidates = before === "all" ? [...(type.objects[0]?.properties.keys() ?? [])] : before;
   // The heap forgets the writes of the initialisation, which may have changed the property.
@@ -217,9 +217,9 @@ function hasKey(
 ): boolean {
   switch (value.kind) {
     case "data":
-      return value.place === undefined
+      return value.location === undefined
         ? value.term.kind === "payload" && run.terms.project(value.term, name) === key
-        : keyAt(run, [...value.place.path, run.terms.literal(name)], trust) === key;
+        : keyAt(run, [...value.location.path, run.terms.literal(name)], trust) === key;
     case "local": {
       const own = propertyOf(run, value, name);
       return own !== undefined && canonicalKey(run, own, trust).term === key;

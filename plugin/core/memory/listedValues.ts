@@ -34,7 +34,7 @@ function declaredValues(run: Activation, term: Term): readonly string[] | undefi
   const records = owner && receivedObjects(run, owner);
   const values = records?.flatMap(({ tags }) => tags?.get(name));
   if (records === undefined || !values?.every((value) => typeof value === "string")) return undefined;
-  for (const { flags } of records) flags.add("listed");
+  for (const { flags } of records) flags.add("literalsAssumed");
   return values;
 }
 

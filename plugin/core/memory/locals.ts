@@ -8,7 +8,7 @@ import { ABSENT, isEmpty, NOTHING, present, union, type Type } from "../domain/t
 import { isPrimitive, loopsOf, type Data, type LoggedWrite, type LocalObject, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { pick } from "./instantiate.ts";
-import { cellAt, isAt, placeAt } from "./state.ts";
+import { cellAt, isAt, locationAt } from "./state.ts";
 
 /** Returns the property name that a constant key denotes. */
 export function nameOf({ term }: Pick<Data, "term">): Name {
@@ -45,13 +45,13 @@ function merge(run: Activation, value: Value, follow: (leaf: Value) => Value): V
       const result = merge(run, run.refine(one), follow);
       return {
         value: result,
-        isCurrent: result.kind === "data" && result.bits === 0 && isAt(run, result, result.place?.path),
+        isCurrent: result.kind === "data" && result.bits === 0 && isAt(run, result, result.location?.path),
       };
     });
   const [yes, no] = [side(value.yes, false), side(value.no, true)];
   const [a, b] = [yes.value, no.value];
-  if (a.kind === "data" && b.kind === "data" && a.place !== undefined && yes.isCurrent && no.isCurrent) {
-    const { path } = a.place;
+  if (a.kind === "data" && b.kind === "data" && a.location !== undefined && yes.isCurrent && no.isCurrent) {
+    const { path } = a.location;
     if (run.supposing(value.on, true, () => isAt(run, b, path))) return storedAt(run, path, union(a, b));
   }
   if (a === value.yes && b === value.no) return value;
@@ -63,7 +63,7 @@ function merge(run: Activation, value: Value, follow: (leaf: Value) => Value): V
 
 /** Describes an object that is at a path after a number of effects. */
 export function storedAt(run: Activation, path: readonly Term[], type: Type, after = run.log.effects): Data {
-  return run.data(run.terms.read(cellAt(path, "value"), undefined, true), type, { ...placeAt(run, path), after });
+  return run.data(run.terms.read(cellAt(path, "value"), undefined, true), type, { ...locationAt(run, path), after });
 }
 
 /** Lists the entries of a log that may have happened on the current path, without the conjuncts that certainly hold. */
@@ -89,7 +89,7 @@ export function layoutOf(entries: readonly LoggedWrite[]): readonly Term[] {
     ),
     ...(entry.kind === "put" || entry.kind === "remove" ? [entry.key.term] : []),
     ...(entry.kind === "spread" ? [entry.source.term] : []),
-    ...((entry.kind === "scramble" || entry.kind === "sort") && entry.by !== undefined ? [entry.by] : []),
+    ...((entry.kind === "havoc" || entry.kind === "sort") && entry.by !== undefined ? [entry.by] : []),
   ]);
 }
 
@@ -178,7 +178,7 @@ export function lookup(
         add(copied(run, entry.source, key, present(type)), name === undefined ? undefined : true, isThere);
         break;
       }
-      case "scramble":
+      case "havoc":
         isMoved = true;
         for (const value of entry.values)
           add(value.kind === "data" ? { ...value, ...present(value) } : value, undefined);
@@ -223,10 +223,10 @@ function fold(
 }
 
 /** Describes a property that a spread has copied. An object in it keeps its place below the source. */
-export function copied(run: Activation, { term, place }: Data, key: Data, type: Type): Data {
+export function copied(run: Activation, { term, location }: Data, key: Data, type: Type): Data {
   const name = nameOf(key);
   const part = name === undefined ? run.terms.pure("[]", [term, key.term]) : run.terms.project(term, name);
-  return run.data(part, type, place && { ...place, path: [...place.path, key.term] });
+  return run.data(part, type, location && { ...location, path: [...location.path, key.term] });
 }
 
 function isSameKey({ kind }: LocalObject, a: Data, b: Data): boolean | undefined {
@@ -248,7 +248,7 @@ export function positionsOf(
   for (const entry of entries) {
     const { least, isExact } = positions.at(-1) ?? { least: 0, isExact: false };
     const index = entry.kind === "put" ? nameOf(entry.key) : undefined;
-    if (entry.kind === "scramble") positions.push({ least: 0, isExact: false });
+    if (entry.kind === "havoc") positions.push({ least: 0, isExact: false });
     else if (entry.kind === "append" && entry.conjuncts.length === 0) positions.push({ least: least + 1, isExact });
     else if (entry.kind === "sort" || entry.kind === "remove") positions.push({ least, isExact });
     else
@@ -261,7 +261,7 @@ export function positionsOf(
 export function mayHaveHoles(entries: readonly LoggedWrite[]): boolean {
   const positions = positionsOf(entries);
   return entries.some((entry, i) => {
-    if (entry.kind === "scramble")
+    if (entry.kind === "havoc")
       return entry.values.some((value) => value.kind === "data" && (value.bits & ABSENT) !== 0);
     const index = entry.kind === "put" ? nameOf(entry.key) : undefined;
     return (

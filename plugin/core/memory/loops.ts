@@ -17,7 +17,7 @@ import { conjunction, withGuard } from "./branches.ts";
 import { copyRead, renaming } from "./instantiate.ts";
 import { layoutOf } from "./locals.ts";
 import { peek } from "./observe.ts";
-import { checkCarriedPlaces } from "./state.ts";
+import { checkCarriedLocations } from "./state.ts";
 import { LoopCarried, type Boundary } from "./widening.ts";
 import { noteLoop } from "./entryLoops.ts";
 import { describeTotals } from "./totals.ts";
@@ -61,7 +61,7 @@ export function repeatWithCounters(
   const counters = (run.world.counters.get(key) ?? []).flatMap((slot) => {
     const binding = variables.get(slot);
     const isNumber = bitsIn(binding) !== 0 && (bitsIn(binding) & ~NUMBER) === 0;
-    return binding !== undefined && binding.settled !== true && isNumber ? [binding] : [];
+    return binding !== undefined && binding.isInInitialHeap !== true && isNumber ? [binding] : [];
   });
   const widened = repeat(run, { ...loop, counters }, body);
   run.world.counters.set(
@@ -77,7 +77,7 @@ export function repeat(
   body: (element: Term | undefined) => void,
 ): ReadonlySet<Binding | LocalObject> {
   const { terms } = run;
-  const [start, outer] = [run.mark(), run.scope];
+  const [start, outer] = [run.checkpoint(), run.scope];
   const carried = new LoopCarried();
   const widened = new Set<Binding | LocalObject>(loop.counters);
   for (const binding of loop.counters ?? []) carried.addCounter(binding);
@@ -86,25 +86,25 @@ export function repeat(
     const { iteration, unknown } = pass;
     carried.widenVariables(run, unknown, outer);
     carried.widenObjects(run, unknown, outer, (object) => widened.has(object));
-    const head = run.mark();
+    const head = run.checkpoint();
     body(iteration.element);
     run.control.exits.push(...run.control.exits.splice(start.exits).filter(({ target }) => target !== loop.target));
     const events = run.log.since(head);
     const readTimes = new Map(events.flatMap((event) => changedBy(event).map((one) => [one, one.read] as const)));
     const boundary: Boundary = {
-      born: start.born,
+      creationTime: start.creationTime,
       varies: (term) => terms.variesIn(term, iteration),
       after: start.effects,
       scope: outer,
     };
-    const isRead = (one: Binding | LocalObject): boolean => (readTimes.get(one) ?? 0) >= head.born;
+    const isRead = (one: Binding | LocalObject): boolean => (readTimes.get(one) ?? 0) >= head.creationTime;
     // The log of an object that the loop only writes describes all iterations as it is.
     const relevant = events.filter(
       (event) => event.kind !== "mutate" || isRead(event.object) || widened.has(event.object),
     );
     const grown = withGuard(run, head.guard, () => carried.absorb(run, relevant, boundary));
     const stale = [...readTimes.keys()].filter(
-      (one) => one.born < start.born && isRead(one) && (grown.includes(one) || !widened.has(one)),
+      (one) => one.creationTime < start.creationTime && isRead(one) && (grown.includes(one) || !widened.has(one)),
     );
     if (stale.length > 0 && passes === MAX_PASSES) run.giveUp("a loop whose values do not converge");
     // The counters alone would have caused a second pass, in which the variables that the loop only writes are widened
@@ -180,7 +180,7 @@ function finish(
   const exits = run.control.exits.splice(start.exits);
   const inside = ({ conjuncts }: Exit["guard"]): readonly Conjunct[] => conjuncts.slice(conjuncts.indexOf(marker) + 1);
   const isChange = (event: Event): boolean =>
-    event.kind === "effect" || changedBy(event).some(({ born }) => born < start.born);
+    event.kind === "effect" || changedBy(event).some(({ creationTime }) => creationTime < start.creationTime);
   const changes = events.filter(isChange);
   const decisions = [
     ...(loop.leading ?? []).map(({ term }) => term),
@@ -216,14 +216,15 @@ function finish(
   if (exits.some((exit) => exit.target !== undefined && !isHeader(exit)))
     iteration.stopped = terms.opaque(CARRIED, deciding);
   for (const term of pending) terms.resolve(term, inputs);
-  checkCarriedPlaces(run, events, iteration);
+  checkCarriedLocations(run, events, iteration);
   iteration.closed = true;
   terms.scope = iteration.parent;
   run.control.guard = start.guard;
 
   const assignments = run.log.since(start).filter((event) => event.kind === "assign");
   const outcomes = new Map(assignments.map(({ binding }) => [binding, binding.value]));
-  for (const { binding, before } of assignments.toReversed()) if (binding.born < start.born) binding.value = before;
+  for (const { binding, before } of assignments.toReversed())
+    if (binding.creationTime < start.creationTime) binding.value = before;
   const isComplete =
     loop.over !== undefined &&
     exits.length === 0 &&
@@ -313,7 +314,7 @@ function exitValue(run: Activation, iteration: Iteration, value: Value, inputs: 
   const isInner = leavesOf(terms, value).some((leaf) =>
     leaf.kind === "local"
       ? isWithin(leaf.object.scope, iteration)
-      : [leaf.term, ...(leaf.place?.path ?? [])].some((term) => terms.variesIn(term, iteration)),
+      : [leaf.term, ...(leaf.location?.path ?? [])].some((term) => terms.variesIn(term, iteration)),
   );
   if (!isInner && value.kind !== "choice") return value;
   const result = renaming(run, iteration, undefined, inputs).value(value);

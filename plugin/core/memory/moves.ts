@@ -11,7 +11,7 @@ import { fieldOf } from "./state.ts";
 
 /** Notes a store that may be a move, and returns whether it is one. {@link refutedMoves} decides later. */
 export function noteMove(run: Activation, value: Data, path: readonly Term[] | undefined): boolean {
-  const from = value.place?.path.length === 1 ? fieldOf(value.place) : undefined;
+  const from = value.location?.path.length === 1 ? fieldOf(value.location) : undefined;
   const to = path?.length === 1 ? fieldOf({ path }) : undefined;
   const isCollection = value.objects.every(
     ({ kind, prototype, helper }) =>
@@ -36,7 +36,9 @@ export function refutedMoves(run: Activation): readonly FieldTransfer[] {
   }
   if (instance.moved === undefined) return [];
   // A continuation may keep a collection across its move, and an untracked access is listed under its first field.
-  const losesTrack = log.events.some(({ kind }) => ["continues", "wait", "touch", "opaque"].includes(kind));
+  const losesTrack = log.events.some(({ kind }) =>
+    ["continuation", "wait", "accessWithoutPath", "opaque"].includes(kind),
+  );
   return losesTrack ? [...instance.moved.values()] : [];
 }
 
@@ -56,7 +58,7 @@ function areClean({ terms, moves, log }: Activation): boolean {
   const [first] = assignments;
   if (first === undefined) return false;
   const isReplacedAfterLoad = ({ from, value }: FieldTransfer): boolean =>
-    assignments.some((one) => cellOf(one)?.field === from && one.id >= (value.place?.after ?? Infinity));
+    assignments.some((one) => cellOf(one)?.field === from && one.id >= (value.location?.after ?? Infinity));
   return (
     events.every((event) => event.kind !== "inexact" || event.sequential === "async") &&
     events.slice(events.indexOf(first)).every(({ kind }) => kind !== "throw") &&

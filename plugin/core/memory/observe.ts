@@ -180,7 +180,7 @@ function copiedArray([only, other]: readonly LoggedWrite[]): Term | undefined {
   const isCopy = only?.kind === "append" && other === undefined && only.conjuncts.length === 1 && further === undefined;
   if (!isCopy || loop?.ofArray !== true || loop.stopped !== undefined || !loop.closed) return undefined;
   const { value } = only;
-  return value.kind === "data" && value.term === loop.element && value.place === undefined && !mayChange(value)
+  return value.kind === "data" && value.term === loop.element && value.location === undefined && !mayChange(value)
     ? loop.element.of
     : undefined;
 }
@@ -265,7 +265,7 @@ export function nested(run: Activation, source: Data): readonly Data[] {
           run.data(
             run.terms.pure("[]", [source.term, key]),
             { ...type, bits: type.bits & ~ABSENT },
-            source.place && { ...source.place, path: [...source.place.path, key] },
+            source.location && { ...source.location, path: [...source.location.path, key] },
           ),
         ];
   const elements = source.objects.map((object) => object.elements).reduce(union, NOTHING);
@@ -296,7 +296,7 @@ export interface Contents {
   /** The heap values that the value is, or that its local objects hold. */
   readonly data: readonly Data[];
   /** Those of them that have a place. */
-  readonly placed: readonly Data[];
+  readonly located: readonly Data[];
   readonly mayBeCyclic: boolean;
   readonly hasHoles: boolean;
 }
@@ -323,7 +323,7 @@ export function contentsOf(run: Activation, value: Value): Contents {
     for (const entry of object.log) {
       const keys = entry.kind === "put" && object.kind !== "record" && object.kind !== "array" ? [entry.key] : [];
       for (const part of [...valuesOf(entry), ...keys]) visit(part, true);
-      if (entry.kind === "scramble") visit(run.data(entry.by, entry.keys), true);
+      if (entry.kind === "havoc") visit(run.data(entry.by, entry.keys), true);
       if (entry.kind !== "spread") continue;
       for (const part of nested(run, entry.source)) visit(part, true);
       for (const source of entry.source.objects) bits |= run.heap.lookup(source, undefined).bits & ~ABSENT;
@@ -345,7 +345,7 @@ export function contentsOf(run: Activation, value: Value): Contents {
     const isDecoded = origin === "message" || origin === "restored" || flags.has("parsed");
     const beginsAcyclic = isDecoded || (flags.has("cloned") && !flags.has("cyclic"));
     const aliasMayClose = flags.has("shared") && (written.size > 0 || !beginsAcyclic);
-    const copyMayClose = flags.has("copied") && (written.size > 0 || flags.has("cyclic"));
+    const copyMayClose = flags.has("describedTwice") && (written.size > 0 || flags.has("cyclic"));
     mayBeCyclic ||= (aliasMayClose || copyMayClose) && reachable(parts.flatMap((type) => type.objects)).has(object);
   }
   return {
@@ -354,7 +354,7 @@ export function contentsOf(run: Activation, value: Value): Contents {
     objects,
     inner: [...inner],
     data,
-    placed: data.filter(({ place }) => place !== undefined),
+    located: data.filter(({ location }) => location !== undefined),
     mayBeCyclic,
     hasHoles,
   };
@@ -394,7 +394,7 @@ export function codeWithin({ locals, objects }: Contents): Reason | undefined {
   const runsCode = (object: LocalObject | HeapObject): boolean =>
     object.kind === "function" || object.kind === "accessor" || object.kind === "iterator" || hasConversion(object);
   const found = [...locals, ...objects].find(runsCode);
-  if (found !== undefined && "flags" in found && found.flags.has("untyped") && found.flags.has("borrowed"))
+  if (found !== undefined && "flags" in found && found.flags.has("untyped") && found.flags.has("pureResult"))
     return {
       what: "a value that may be a function, because the result type of a `pure` function is generic, `any` or `unknown`",
       fix: "declare that result with concrete types",
@@ -443,8 +443,8 @@ export function factsOf(run: Activation, value: Value): ValueFacts {
   if (isPrimitive(value)) return PRIMITIVE_FACTS;
   if (value.kind !== "data" || run.refine(value) !== value) return findFacts(run, value);
   // The facts of a heap object take a walk through all that it reaches, and every use of `this` asks for them.
-  const { bits, objects, place } = value;
-  const key = `${String(run.heap.version)} ${String(bits)} ${objects.map(({ id }) => id).join()} ${place === undefined ? "" : `.${fieldOf(place) ?? ""}`}`;
+  const { bits, objects, location } = value;
+  const key = `${String(run.heap.version)} ${String(bits)} ${objects.map(({ id }) => id).join()} ${location === undefined ? "" : `.${fieldOf(location) ?? ""}`}`;
   const known = cached(knownFacts, run.instance, () => new Map<string, ValueFacts>());
   return cached(known, key, () => findFacts(run, value));
 }
@@ -453,7 +453,7 @@ const knownFacts = new WeakMap<Activation["instance"], Map<string, ValueFacts>>(
 
 function findFacts(run: Activation, value: Value): ValueFacts {
   const contents = contentsOf(run, value);
-  const { locals, objects, placed, inner } = contents;
+  const { locals, objects, located, inner } = contents;
   const handles = [...objects].map(({ handle }) => handle);
   const isOnlyNode =
     locals.size === 0 &&
@@ -469,21 +469,23 @@ function findFacts(run: Activation, value: Value): ValueFacts {
     [...locals].some(
       ({ kind, prototype, site, log }) =>
         (kind === "record" && prototype === undefined) ||
-        site.flags.has("exotic") ||
+        site.flags.has("alteredByCodec") ||
         log.some((entry) => entry.kind === "put" && entry.hidden === true),
     ) ||
     [...objects].some(
       ({ kind, prototype, flags }) =>
-        (kind === "record" && prototype === undefined) || flags.has("exotic") || flags.has("hidden"),
+        (kind === "record" && prototype === undefined) || flags.has("alteredByCodec") || flags.has("nonEnumerable"),
     );
   const unserializable = encodingFailure(contents) ?? (isAltered ? "an object that the codec would alter" : undefined);
-  const helpers = placed.some(({ place }) => place?.path.length === 0)
+  const helpers = located.some(({ location }) => location?.path.length === 0)
     ? []
     : [...objects].flatMap(({ helper }) => helper ?? []);
   const isBehindThis = helpers.length > 0 && [...objects].some((object) => object === run.instance.root);
   const state = [
     ...new Set([
-      ...placed.flatMap(({ place }) => (place !== undefined && isState(run, place) ? (fieldOf(place) ?? []) : [])),
+      ...located.flatMap(({ location }) =>
+        location !== undefined && isState(run, location) ? (fieldOf(location) ?? []) : [],
+      ),
       ...[...run.instance.state].filter(
         (name) => isBehindThis || helpers.some((helper) => name.startsWith(`${helper}.`)),
       ),
@@ -493,7 +495,7 @@ function findFacts(run: Activation, value: Value): ValueFacts {
     primitive: false,
     received:
       locals.size === 0 &&
-      placed.length === 0 &&
+      located.length === 0 &&
       [...objects].every((one) => one.origin === "message" && isValueLike(one)),
     flat: inner.length === 0,
     ...hazardsOf(contents),
@@ -510,7 +512,7 @@ function hazardsOf({ locals, objects }: Contents): Pick<ValueFacts, "isChangeabl
   const siteOf = (one: LocalObject | HeapObject): HeapObject => ("site" in one ? one.site : one);
   const all = [...locals, ...objects];
   const mayBeDeep = [...objects].some(
-    (one) => one.flags.has("unchecked") || ((isRepeated(one) || isComputed(one)) && isNested(one)),
+    (one) => one.flags.has("openPureResult") || ((isRepeated(one) || isComputed(one)) && isNested(one)),
   );
   return {
     ...(!all.map(siteOf).every(isValueLike) && { isChangeable: true }),
@@ -520,7 +522,7 @@ function hazardsOf({ locals, objects }: Contents): Pick<ValueFacts, "isChangeabl
 
 /** Finds the field that holds exactly this set of peers. */
 function peersField({ instance: { root } }: Activation, peers: HeapObject): string | undefined {
-  return peers.homes.find((field) => root?.properties.get(field)?.objects.every((object) => object === peers));
+  return peers.holdingFields.find((field) => root?.properties.get(field)?.objects.every((object) => object === peers));
 }
 
 const PRIMITIVE_FACTS: ValueFacts = { primitive: true, received: true, flat: true };

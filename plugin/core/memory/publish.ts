@@ -24,7 +24,7 @@ import {
   type Data,
   type LoggedWrite,
   type LocalObject,
-  type StatePath,
+  type StateLocation,
   type Value,
   EVERY_KEY,
 } from "../domain/values.ts";
@@ -32,7 +32,16 @@ import { LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { noteMove } from "./moves.ts";
-import { entryPartsIn, fieldOf, isAt, isDurable, losePlaces, noteUnkeyed, placeAt, UNSTABLE } from "./state.ts";
+import {
+  entryPartsIn,
+  fieldOf,
+  isAt,
+  isDurable,
+  loseLocations,
+  notePassedWithoutKey,
+  locationAt,
+  UNSTABLE,
+} from "./state.ts";
 import { markReachable } from "./unanalysed/escape.ts";
 import { keptByModule } from "./unanalysed/nativeAliases.ts";
 import { demoteShared } from "./helpers.ts";
@@ -99,7 +108,7 @@ export function loseTrack(run: Activation, values: readonly Value[], cause: Esca
     run.data(leaf.term, {
       bits: 0,
       objects: [...reachable(leaf.objects)].filter(
-        (one) => isOfModule(one) || one.flags.has("borrowed") || one.flags.has("unchecked"),
+        (one) => isOfModule(one) || one.flags.has("pureResult") || one.flags.has("openPureResult"),
       ),
     });
   const leaves = [...new Set(values)].flatMap((value) => leavesOf(run.terms, value));
@@ -130,7 +139,7 @@ function storeAt(
   { run, site, isInside = false }: Walk,
   path: readonly Term[] | undefined,
   source: Store["source"],
-  from?: StatePath,
+  from?: StateLocation,
 ): Store {
   return {
     span: site ?? run.span,
@@ -144,8 +153,8 @@ function storeAt(
   };
 }
 
-function sourceOf({ place, objects, term }: Data): Store["source"] {
-  if (place !== undefined) return "state";
+function sourceOf({ location, objects, term }: Data): Store["source"] {
+  if (location !== undefined) return "state";
   if (term.kind === "payload") return "message";
   return objects.every(({ flags }) => flags.has("cloned")) ? "clone" : "unknown";
 }
@@ -215,16 +224,16 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   const isKept = mode === "store" || walk.loops !== undefined;
   const type = { bits: value.bits, objects: isKept ? value.objects.map((one) => keptInHeap(run, one)) : value.objects };
   if (value.objects.length === 0 || isAt(run, value, path)) return type;
-  if (path === undefined) losePlaces(run, value);
+  if (path === undefined) loseLocations(run, value);
   if (mode !== "store") return type;
-  noteUnkeyed(run, value);
+  notePassedWithoutKey(run, value);
   const isLogged = path !== undefined && isDurable(run, fieldOf({ path }) ?? "");
   if (isLogged && entryPartsIn(run, value.objects).length > 0)
     run.entryUses.misuses.push({ why: DURABLE_RESULT, span: run.span });
   // After `this.jobs.set(m.id, m)`, the assignment `m.done = true` changes that entry.
-  const isReceived = value.place === undefined && value.objects.some(({ origin }) => origin === "message");
+  const isReceived = value.location === undefined && value.objects.some(({ origin }) => origin === "message");
   if (path !== undefined && isReceived && [...reachable(value.objects)].some((part) => isWritten(part)))
-    run.record({ kind: "lose", place: placeAt(run, path), objects: value.objects });
+    run.record({ kind: "pathLost", location: locationAt(run, path), objects: value.objects });
   const isRefused = (object: HeapObject): boolean => object.kind === "handle" && (isLogged || !isFixedHandle(object));
   if (run.phase === "handler" && path !== undefined && value.objects.some(isRefused)) {
     return run.giveUp({
@@ -237,7 +246,7 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
     loops.length > 0 || run.scope !== undefined || value.objects.some((object) => run.published.has(object));
   // Only the log of a local object proves that no other entry holds the value.
   if (run.phase === "handler" || isRepeated || draw === undefined)
-    share(run, type, storeAt(walk, path, sourceOf(value), value.place));
+    share(run, type, storeAt(walk, path, sourceOf(value), value.location));
   for (const object of value.objects) run.published.add(object);
   return type;
 }
@@ -270,14 +279,15 @@ function visitLocal(walk: Walk, object: LocalObject, path: readonly Term[] | und
     return type;
   }
   const places = leavesOf(run.terms, run.refine(stored.value ?? run.never)).filter((leaf) => leaf.kind === "data");
-  const isElsewhere = seen.has(object) || object.sealed === true || places.some((leaf) => !isAt(run, leaf, path));
-  if (path === undefined) for (const leaf of places) losePlaces(run, leaf);
+  const isElsewhere =
+    seen.has(object) || object.mustNotChange === true || places.some((leaf) => !isAt(run, leaf, path));
+  if (path === undefined) for (const leaf of places) loseLocations(run, leaf);
   if (mode === "copy") {
-    object.sealed = true;
-    run.heap.flag(site, "copied");
+    object.mustNotChange = true;
+    run.heap.flag(site, "describedTwice");
     if (seen.has(object)) run.heap.flag(site, "cyclic");
   } else {
-    if (isElsewhere) share(run, type, storeAt(walk, path, "state", places[0]?.place));
+    if (isElsewhere) share(run, type, storeAt(walk, path, "state", places[0]?.location));
     else if (mode === "store" && run.phase !== "module") noteStore(site, storeAt(walk, path, "new"));
     run.assign(
       stored,
@@ -290,7 +300,7 @@ function visitLocal(walk: Walk, object: LocalObject, path: readonly Term[] | und
   if (isDescribed(walk, object)) return type;
   seen.set(object, [...(seen.get(object) ?? []), run.control.guard]);
   // A closure that only an earlier pass of initialisation has created may still lead to that pass's copy of a function.
-  if (run.phase !== "handler" && object.born <= run.startedAt && object.closure !== undefined)
+  if (run.phase !== "handler" && object.creationTime <= run.startedAt && object.closure !== undefined)
     site.callee ??= { kind: "closure", closure: object.closure };
   else if (object.closure !== undefined) {
     // One heap object cannot stand for closures with different bindings.
@@ -319,7 +329,7 @@ function visitLocal(walk: Walk, object: LocalObject, path: readonly Term[] | und
   mergeLog(walk, object, path);
   const isRepeated = walk.loops?.some((loop) => !isWithin(object.scope, loop)) === true;
   if (mode === "store" && (isElsewhere || isRepeated))
-    share(run, type, storeAt(walk, path, isElsewhere ? "state" : "loop", places[0]?.place));
+    share(run, type, storeAt(walk, path, isElsewhere ? "state" : "loop", places[0]?.location));
   return type;
 }
 
@@ -354,10 +364,10 @@ function storeFunction(run: Activation, object: LocalObject): Type {
     "handler",
     (one) => (one.callee = { kind: "stored", cell }),
   );
-  object.sealed = true;
-  run.heap.flag(object.site, "copied");
+  object.mustNotChange = true;
+  run.heap.flag(object.site, "describedTwice");
   run.inexact("a function that is stored, and may run in a later activation");
-  run.record({ kind: "continues", stored: { object, cell, stored } });
+  run.record({ kind: "continuation", stored: { object, cell, stored } });
   return pointerTo(stored);
 }
 
@@ -386,7 +396,7 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
   const entries = liveEntries(run, object);
   const positions = positionsOf(entries);
   const isKeyed = kind === "map" || kind === "set";
-  const isPositional = entries.every((entry) => entry.kind !== "scramble" && entry.kind !== "sort");
+  const isPositional = entries.every((entry) => entry.kind !== "havoc" && entry.kind !== "sort");
   const properties = new Map<string, Type>();
   // The latest conditional writes of each property. If they cover all cases, they replace whatever it held before.
   const cases = new Map<string, readonly { readonly when: readonly Conjunct[]; readonly type: Type }[]>();
@@ -436,8 +446,8 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
     switch (entry.kind) {
       case "put": {
         if (isKeyed) heap.addKeys(site, visit(walk, entry.key, undefined));
-        if (kind === "array" && name !== undefined && !INDEX.test(name)) heap.flag(site, "exotic");
-        if (entry.hidden === true) heap.flag(site, "hidden");
+        if (kind === "array" && name !== undefined && !INDEX.test(name)) heap.flag(site, "alteredByCodec");
+        if (entry.hidden === true) heap.flag(site, "nonEnumerable");
         // An element may have moved before its index is written again.
         const fixed = isPositional || kind !== "array" ? name : undefined;
         if (kind !== "set" && (fixed === undefined || !isOverwritten(entries, i, fixed)))
@@ -472,7 +482,7 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
           );
         }
         for (const source of entry.source.objects) {
-          for (const flag of ["open", "unchecked"] as const) if (source.flags.has(flag)) heap.flag(site, flag);
+          for (const flag of ["open", "openPureResult"] as const) if (source.flags.has(flag)) heap.flag(site, flag);
           if (source.elements !== NOTHING)
             put(
               undefined,
@@ -485,7 +495,7 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
             );
         }
         break;
-      case "scramble":
+      case "havoc":
         forget(undefined);
         heap.addKeys(site, entry.keys);
         for (const value of entry.values) put(undefined, undefined, inside(entry, value, undefined));
@@ -532,7 +542,7 @@ function arrowMember(run: Activation, owner: LocalObject, value: Value): HeapObj
     const binding = closure.bindings.get(slot);
     return binding === undefined ? [] : [[slot, binding] as const];
   });
-  const [own, other] = captured.filter(([, { settled }]) => settled !== true);
+  const [own, other] = captured.filter(([, { isInInitialHeap }]) => isInInitialHeap !== true);
   const isOwner =
     own === undefined || (!own[0].mutable && own[1].value?.kind === "local" && own[1].value.object === owner);
   if (other !== undefined || !isOwner || value.object.log.length > 0) return undefined;

@@ -36,7 +36,7 @@ export function visitLocals(
       if (typeof prototype === "object") pending.push(prototype);
       for (const slot of closure?.code().mentions ?? []) {
         const binding = closure?.bindings.get(slot);
-        if (binding === undefined || binding.settled === true) continue;
+        if (binding === undefined || binding.isInInitialHeap === true) continue;
         onVariable(slot, binding);
         if (binding.value !== undefined) pending.push(binding.value);
       }
@@ -59,8 +59,8 @@ export function detach(run: Activation, values: readonly Value[], selects?: (obj
     if (isData) publish(run, reference, undefined);
     else {
       // The heap cannot hold a closure, so the object stays local as long as nothing changes it.
-      object.sealed = true;
-      run.heap.flag(object.site, "copied");
+      object.mustNotChange = true;
+      run.heap.flag(object.site, "describedTwice");
     }
     return !isData;
   };

@@ -26,7 +26,7 @@ import {
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
-import { bitsOf, type Binding, type Data, type StatePath, type Value, EVERY_KEY } from "../domain/values.ts";
+import { bitsOf, type Binding, type Data, type StateLocation, type Value, EVERY_KEY } from "../domain/values.ts";
 import { iterationsOf, type Activation } from "./activation.ts";
 import type { Event, Sequential } from "./events.ts";
 import { withGuard } from "./branches.ts";
@@ -43,12 +43,12 @@ const DETACHED: ReasonParts = {
 const ENTRY_USE: Reason = { kind: "isolated", what: "a use of an isolated entry" };
 
 /** Returns the field that a place lies in, or undefined for `this`. */
-export function fieldOf({ path: [first] }: Pick<StatePath, "path">): string | undefined {
+export function fieldOf({ path: [first] }: Pick<StateLocation, "path">): string | undefined {
   return first === undefined ? undefined : writtenKey(first);
 }
 
-export function isState(run: Activation, place: Pick<StatePath, "path"> | undefined): boolean {
-  const field = place === undefined ? undefined : fieldOf(place);
+export function isState(run: Activation, location: Pick<StateLocation, "path"> | undefined): boolean {
+  const field = location === undefined ? undefined : fieldOf(location);
   return field !== undefined && run.instance.state.has(field);
 }
 
@@ -56,7 +56,7 @@ export function cellAt(path: readonly Term[], aspect: Aspect): Cell {
   return { field: fieldOf({ path }) ?? "", keys: path.slice(1), aspect };
 }
 
-export function placeAt(run: Activation, path: readonly Term[]): StatePath {
+export function locationAt(run: Activation, path: readonly Term[]): StateLocation {
   return { path, after: run.log.effects, scope: run.scope };
 }
 
@@ -138,44 +138,44 @@ export function query(
   const objects = deep === true ? [...reachable(container.objects)] : container.objects;
   if (deep === true && objects.some((object) => object === run.instance.root))
     return run.giveUp("an object that refers to `this`, as a value", span);
-  if (deep === true || container.place === undefined) for (const { helper } of objects) demote(run, helper);
+  if (deep === true || container.location === undefined) for (const { helper } of objects) demote(run, helper);
   const mutable = inspect(run, objects, name, span);
   // A role's handler is opaque by now. Other code continues, and may keep the result, which differs between processes.
   const isInRole = run.phase === "handler";
   const escaped = isInRole ? undefined : objects.find((object) => escapeOf(object, name) !== undefined);
   if (escaped !== undefined) return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
-  const { place } = container;
+  const { location } = container;
   const result = loaded(type);
   // Encoding or converting an entry runs its getters.
   const readsEntry = deep === true && objects.some(isIsolated) && !isUntouchedPayload(run, container);
   if (readsEntry) changeUnseen(run, { ...container, objects: objects.filter(isIsolated) });
   const [only, other] = mutable.length === 0 && aspect === "value" && run.phase !== "module" ? objects : [];
   const constant = other === undefined && name !== undefined ? only?.constants?.get(name) : undefined;
-  if (place === undefined) {
+  if (location === undefined) {
     // No read precedes this one if the path to the object is fixed, and only its other properties change.
-    const fixed = objects.filter((one) => one.flags.has("single") && isWritten(one) && one !== run.instance.root);
+    const fixed = objects.filter((one) => one.flags.has("singleton") && isWritten(one) && one !== run.instance.root);
     if (mutable.length === 0 || isUntouchedPayload(run, container)) {
       if (fixed.length > 0)
-        run.record({ kind: "touch", objects: fixed, writes: false, guard: run.control.guard }, span);
+        run.record({ kind: "accessWithoutPath", objects: fixed, writes: false, guard: run.control.guard }, span);
       // A payload holds no part of an isolated entry before the entry has received it.
-      const isReceived = mutable.some(({ flags }) => flags.has("kept"));
+      const isReceived = mutable.some(({ flags }) => flags.has("passedToEntry"));
       const own = isReceived ? { ...result, objects: result.objects.filter((object) => !isIsolated(object)) } : result;
       return run.data(constant ?? pure(container.term), own);
     }
-    touch(run, mutable, false, span, explainLostPlace(run, mutable, false, span));
+    accessWithoutPath(run, mutable, false, span, explainLostPlace(run, mutable, false, span));
     return run.data(run.terms.opaque(UNTRACKED, [container.term, ...(key === undefined ? [] : [key])]), result);
   }
-  const path = pathTo(run, { objects: container.objects, place }, key);
+  const path = pathTo(run, { objects: container.objects, location }, key);
   const field = fieldOf({ path }) ?? "";
   const isField = key !== undefined && path.length === 1;
   if (isField && !(isHelperOrMissing(type.bits) && type.objects.every(({ helper }) => helper === field)))
     demote(run, field);
   const aliased = mutable.filter((object) => isAliased(run, object));
   // The rules reason about the keys of a collection by its writes, which an alias would hide.
-  const isInEntry = place.path.length > 1 || !container.objects.some((object) => aliased.includes(object));
+  const isInEntry = location.path.length > 1 || !container.objects.some((object) => aliased.includes(object));
   if (aliased.length > 0) {
     const why = explainSecondPath(aliased, { span: span ?? run.span, writes: false, field });
-    touch(run, aliased, false, span, why, isInEntry ? "alias" : undefined, place);
+    accessWithoutPath(run, aliased, false, span, why, isInEntry ? "alias" : undefined, location);
   }
   if (!isState(run, { path })) {
     // The log also holds the class of an instance, whereas a record of collections is nothing but its parts.
@@ -184,10 +184,10 @@ export function query(
       run.storedConstants.push({ field, span: span ?? run.span, stack: run.context.stack });
     const term = isField ? run.terms.configuration(field) : pure(container.term);
     const gives = (result.bits & NULLISH) === 0 ? primitiveOf(result) : undefined;
-    return run.data(run.terms.typed(term, gives, aspect === "size"), result, placeAt(run, path));
+    return run.data(run.terms.typed(term, gives, aspect === "size"), result, locationAt(run, path));
   }
-  const detached = detachedAt(run, place, false);
-  const inner = detached === undefined ? placeAt(run, path) : { ...place, path, after: detached };
+  const detached = detachedAt(run, location, false);
+  const inner = detached === undefined ? locationAt(run, path) : { ...location, path, after: detached };
   const cell = cellAt(path, aspect);
   // Reaching a container that is never replaced observes nothing.
   const isFixed =
@@ -221,7 +221,8 @@ function isUntouchedPayload(run: Activation, { term, objects }: Data): boolean {
   if (!isPayload || run.scope !== undefined || run.isSummary) return false;
   // An `async` function runs at once, up to its first `await`.
   return run.log.events.every((event) => {
-    if (event.kind === "touch") return !event.writes || !event.objects.some((object) => objects.includes(object));
+    if (event.kind === "accessWithoutPath")
+      return !event.writes || !event.objects.some((object) => objects.includes(object));
     if (event.kind !== "inexact") return event.kind !== "opaque";
     // An isolated entry changes only what it has received, which its `touch` lists.
     return event.sequential === "async" || hasKind(event.construct.why, "isolated");
@@ -230,18 +231,18 @@ function isUntouchedPayload(run: Activation, { term, objects }: Data): boolean {
 
 /** Records that the code of an isolated entry has read and changed a value, in a way that no term describes. */
 export function changeUnseen(run: Activation, value: Data): void {
-  const { place } = value;
+  const { location } = value;
   run.entryUses.first ??= run.span;
-  if (place === undefined) return touch(run, value.objects, true, run.span, ENTRY_USE);
+  if (location === undefined) return accessWithoutPath(run, value.objects, true, run.span, ENTRY_USE);
   run.inexact(ENTRY_USE);
-  detachedAt(run, place, true);
-  readCell(run, cellAt(place.path, "value"), value);
-  writeCell(run, place.path, "set", run.terms.unknown(ENTRY_USE));
+  detachedAt(run, location, true);
+  readCell(run, cellAt(location.path, "value"), value);
+  writeCell(run, location.path, "set", run.terms.unknown(ENTRY_USE));
 }
 
 /** Lists the isolated entries and their results that some objects are or hold, apart from what an entry has received. */
 export function entryPartsIn({ instance }: Activation, objects: readonly HeapObject[]): readonly HeapObject[] {
-  const enters = (object: HeapObject): boolean => object !== instance.root && !object.flags.has("kept");
+  const enters = (object: HeapObject): boolean => object !== instance.root && !object.flags.has("passedToEntry");
   return instance.isolation === undefined ? [] : [...reachable(objects, enters)].filter(isIsolated);
 }
 
@@ -256,11 +257,13 @@ function isAliased({ instance }: Activation, object: HeapObject): boolean {
 }
 
 /** Finds the read of an entry that is an object, if it is the latest access to the state. */
-export function currentRead(run: Activation, { place }: Data, key: Term): Term | undefined {
+export function currentRead(run: Activation, { location }: Data, key: Term): Term | undefined {
   // In an inexact activation, other messages may have run since the read.
-  if (place === undefined || run.log.isKnownInexact || isDetached(run, place)) return undefined;
-  const { field, keys } = cellAt([...place.path, key], "value");
-  const last = run.log.events.findLast(({ kind }) => kind === "read" || kind === "effect" || kind === "touch");
+  if (location === undefined || run.log.isKnownInexact || isDetached(run, location)) return undefined;
+  const { field, keys } = cellAt([...location.path, key], "value");
+  const last = run.log.events.findLast(
+    ({ kind }) => kind === "read" || kind === "effect" || kind === "accessWithoutPath",
+  );
   if (
     last?.kind !== "read" ||
     last.scope !== run.scope ||
@@ -285,7 +288,7 @@ export function inspect(
     const { drawn } = object;
     const mayBeDrawn =
       name === undefined ? drawn !== undefined : drawn?.has(name) === true || drawn?.has(EVERY_KEY) === true;
-    if (run.phase === "handler" && mayBeDrawn) touch(run, [drawnFields(run)], true, span, DRAWN);
+    if (run.phase === "handler" && mayBeDrawn) accessWithoutPath(run, [drawnFields(run)], true, span, DRAWN);
     // A test of the type or the identity of an entry does not look into it. `query` records all other reads.
     const escape = isIsolated(object) && !run.speculates ? undefined : escapeOf(object, name);
     if (escape !== undefined) useEscaped(run, escape, isOfModule(object) && object.kind !== "foreign", span);
@@ -301,7 +304,7 @@ function useSettings(run: Activation, object: HeapObject, name: Name): void {
   // The heap has no terms, so a module that took a setting out of it would compute a constant that nothing compares.
   if (run.phase === "module") return run.heap.abandon(object, { why: UNSTABLE, span: run.span, reported: false });
   for (const used of name === undefined ? settings.keys() : [name]) settings.set(used, "used");
-  run.record({ kind: "zone" });
+  run.record({ kind: "environmentDependence" });
 }
 
 /** Returns the reason why unanalysed code may change a property. */
@@ -321,12 +324,12 @@ function drawnFields({ heap, instance }: Activation): HeapObject {
   const object = heap.object(`${instance.key} inputs`, "record", "constructor", ({ flags }) => flags.add("shared"));
   const fields = [...(instance.root === undefined ? [] : [instance.root]), ...(instance.initial ?? [])].flatMap(
     (one) => {
-      if (one !== instance.root && one.helper === undefined) return one.drawn === undefined ? [] : one.homes;
+      if (one !== instance.root && one.helper === undefined) return one.drawn === undefined ? [] : one.holdingFields;
       const names = [...(one.drawn ?? [])].flatMap((name) => (name === EVERY_KEY ? [...one.properties.keys()] : name));
       return names.map((name) => (one.helper === undefined ? name : `${one.helper}.${name}`));
     },
   );
-  object.homes.splice(0, object.homes.length, ...fields);
+  object.holdingFields.splice(0, object.holdingFields.length, ...fields);
   return object;
 }
 
@@ -347,17 +350,17 @@ export function useEscaped(run: Activation, escape: Escape, isModuleObject = fal
   return run.foreign(escape);
 }
 
-export function touch(
+export function accessWithoutPath(
   run: Activation,
   objects: readonly HeapObject[],
   writes: boolean,
   span = run.span,
   why: Reason = UNTRACKED,
   sequential?: Sequential,
-  via?: StatePath,
+  via?: StateLocation,
 ): void {
   run.inexact(why, span, sequential);
-  run.record({ kind: "touch", objects, writes, guard: run.control.guard, via }, span);
+  run.record({ kind: "accessWithoutPath", objects, writes, guard: run.control.guard, via }, span);
 }
 
 /** Shows where the activation has lost the place of objects, as `[...this.bids.values()].sort(…)` does. */
@@ -365,10 +368,10 @@ function explainLostPlace(run: Activation, objects: readonly HeapObject[], write
   // No refusal rests on a summary, which may have thousands of events.
   if (run.isSummary) return UNTRACKED;
   const loss = run.log.events.findLast(
-    (event) => event.kind === "lose" && event.objects.some((object) => objects.includes(object)),
+    (event) => event.kind === "pathLost" && event.objects.some((object) => objects.includes(object)),
   );
-  if (loss?.kind !== "lose") return UNTRACKED;
-  const field = fieldOf(loss.place) ?? "this";
+  if (loss?.kind !== "pathLost") return UNTRACKED;
+  const field = fieldOf(loss.location) ?? "this";
   const path = [
     { what: `from here on, Riven cannot tell where in \`${field}\` the object lies`, span: loss.span },
     { what: `this ${writes ? "changes" : "reads"} the object`, span },
@@ -389,17 +392,17 @@ export interface StateUpdate {
 /** Writes to a heap object. The caller adds the written values to the heap. */
 export function update(run: Activation, container: Data, { key, name, operation, term, value }: StateUpdate): void {
   const { heap, phase } = run;
-  const { place, objects } = container;
+  const { location, objects } = container;
   inspect(run, objects, name);
   throwIfFrozen(run, objects);
   // The heap does not know what else holds such a value.
-  if (objects.some(isUndeclared)) run.giveUp(place === undefined ? UNDECLARED_PART : UNDECLARED_STATE);
+  if (objects.some(isUndeclared)) run.giveUp(location === undefined ? UNDECLARED_PART : UNDECLARED_STATE);
   // The undeclared parts of a `pure` function's result have the description of those of a message.
-  const mayBeUndeclared = place === undefined && !run.speculates && objects.some(isUndeclared);
+  const mayBeUndeclared = location === undefined && !run.speculates && objects.some(isUndeclared);
   for (const object of mayBeUndeclared ? heap.all() : [])
-    if (object.flags.has("loaded") && object.flags.has("open"))
+    if (object.flags.has("pureResultInModule") && object.flags.has("open"))
       heap.markEscaped(object, { why: "a write to an undeclared property", span: run.span, reported: false });
-  if (objects.some(({ flags }) => flags.has("borrowed")))
+  if (objects.some(({ flags }) => flags.has("pureResult")))
     run.giveUp({ what: "a change to the result of a `pure` function, which may be shared", fix: "change a copy" });
   for (const object of objects) {
     const isModuleState = object.origin === "library" || (object.origin === "module" && phase !== "module");
@@ -412,11 +415,11 @@ export function update(run: Activation, container: Data, { key, name, operation,
     } else if (!isUndeclared(object)) heap.markWritten(object, name);
     if (phase === "handler") object.witnesses.changedAt ??= run.span;
   }
-  if (place === undefined) {
+  if (location === undefined) {
     for (const { helper } of objects) demote(run, helper);
-    return touch(run, objects, true, run.span, explainLostPlace(run, objects, true));
+    return accessWithoutPath(run, objects, true, run.span, explainLostPlace(run, objects, true));
   }
-  const path = pathTo(run, { objects, place }, key);
+  const path = pathTo(run, { objects, location }, key);
   const aliased = objects.filter((object) => isAliased(run, object) && isWritten(object));
   if (aliased.some(({ kind }) => kind === "bytes"))
     run.inexact({
@@ -424,10 +427,10 @@ export function update(run: Activation, container: Data, { key, name, operation,
       fix: "replace the array, or store a `number[]`",
     });
   if (aliased.length > 0) {
-    const why = explainSecondPath(aliased, { span: run.span, writes: true, field: fieldOf(place) });
-    touch(run, aliased, true, run.span, why, undefined, place);
+    const why = explainSecondPath(aliased, { span: run.span, writes: true, field: fieldOf(location) });
+    accessWithoutPath(run, aliased, true, run.span, why, undefined, location);
   }
-  detachedAt(run, place, true);
+  detachedAt(run, location, true);
   writeCell(run, path, operation, term);
   if (operation === "clear") replace(run, [...path, run.terms.opaque("any key", [])], undefined);
   else if (operation === "delete") replace(run, path, undefined);
@@ -465,7 +468,9 @@ export function isDurable({ instance }: Activation, field: string): boolean {
 }
 
 function holdsDrawn({ instance: { initial = new Set() } }: Activation, field: string): boolean {
-  return [...initial].some(({ drawn, homes }) => drawn && homes.map(memberOfField).includes(memberOfField(field)));
+  return [...initial].some(
+    ({ drawn, holdingFields }) => drawn && holdingFields.map(memberOfField).includes(memberOfField(field)),
+  );
 }
 
 function writeCell(run: Activation, path: readonly Term[], operation: WriteOperation, value: Term | undefined): void {
@@ -476,7 +481,8 @@ function writeCell(run: Activation, path: readonly Term[], operation: WriteOpera
     run.heap.version += 1;
   }
   // The log stores the member as a whole, with any input of the constructor in it.
-  if (isDurable(run, cell.field) && holdsDrawn(run, cell.field)) touch(run, [drawnFields(run)], true, run.span, DRAWN);
+  if (isDurable(run, cell.field) && holdsDrawn(run, cell.field))
+    accessWithoutPath(run, [drawnFields(run)], true, run.span, DRAWN);
   run.perform({ kind: "write", operation, cell, value });
   const failure = run.instance.failing?.get(memberOfField(cell.field));
   if (failure !== undefined) run.mayThrowAnyway(failure);
@@ -506,9 +512,12 @@ function replace(run: Activation, path: readonly Term[], value: Value | undefine
 }
 
 /** Tests whether a heap object is certainly the one that a path leads to now. */
-export function isAt(run: Activation, { place }: Data, path: readonly Term[] | undefined): boolean {
+export function isAt(run: Activation, { location }: Data, path: readonly Term[] | undefined): boolean {
   return (
-    place !== undefined && path !== undefined && samePath(place.path, path) && replacementOf(run, place) === undefined
+    location !== undefined &&
+    path !== undefined &&
+    samePath(location.path, path) &&
+    replacementOf(run, location) === undefined
   );
 }
 
@@ -528,25 +537,25 @@ function isExcluded(run: Activation, { conjuncts }: Guard): boolean {
 }
 
 /** Finds the first write since a load that may have put another object at its place. */
-function replacementOf(run: Activation, { path, after }: StatePath): Replacement | undefined {
+function replacementOf(run: Activation, { path, after }: StateLocation): Replacement | undefined {
   const since = run.log.replacements.slice(run.log.replacements.findLastIndex(({ id }) => id < after) + 1);
   return since.find((event) => mayLeadTo(event.path, path) && !isExcluded(run, event.guard));
 }
 
-export function isDetached(run: Activation, place: StatePath): boolean {
-  return replacementOf(run, place) !== undefined;
+export function isDetached(run: Activation, location: StateLocation): boolean {
+  return replacementOf(run, location) !== undefined;
 }
 
 /**
  * Returns the version of the memory in which an object last was at its place, if it may have left. A read from such an
  * object is exact at that version, provided that nothing has written to it since.
  */
-function detachedAt(run: Activation, place: StatePath, writes: boolean): number | undefined {
-  if (place.scope !== run.scope && place.path.length > 1) run.record({ kind: "use", place });
-  const replaced = replacementOf(run, place);
+function detachedAt(run: Activation, location: StateLocation, writes: boolean): number | undefined {
+  if (location.scope !== run.scope && location.path.length > 1) run.record({ kind: "reusedInLoop", location });
+  const replaced = replacementOf(run, location);
   if (replaced === undefined) return undefined;
   const isInside = ({ field, keys }: Cell): boolean =>
-    field === fieldOf(place) && keys.length >= place.path.length && keys.length > 0;
+    field === fieldOf(location) && keys.length >= location.path.length && keys.length > 0;
   const isLaterWrite = (event: Event): boolean => {
     if (event.kind !== "effect" || event.id < replaced.id) return false;
     return event.action.kind === "write" && isInside(event.action.cell) && !isExcluded(run, event.guard);
@@ -565,19 +574,19 @@ function detachedBy(replacement: Replacement, use: Span): Reason {
 }
 
 /** Checks the objects that a loop has used by paths from outside it, which a later part of its body may replace. */
-export function checkCarriedPlaces(
+export function checkCarriedLocations(
   run: Activation,
   events: readonly Event[],
-  iteration: NonNullable<StatePath["scope"]>,
+  iteration: NonNullable<StateLocation["scope"]>,
 ): void {
   const { element } = iteration;
   const replacements = events.filter((event) => event.kind === "replace");
   for (const event of events) {
-    if (event.kind !== "use" || isWithin(event.place.scope, iteration)) continue;
+    if (event.kind !== "reusedInLoop" || isWithin(event.location.scope, iteration)) continue;
     // Each iteration over the state has a key of its own.
-    const own = element?.of.kind === "read" ? event.place.path.indexOf(element) : -1;
+    const own = element?.of.kind === "read" ? event.location.path.indexOf(element) : -1;
     const replaced = replacements.find(
-      ({ path }) => mayLeadTo(path, event.place.path) && (own < 0 || path[own] !== element),
+      ({ path }) => mayLeadTo(path, event.location.path) && (own < 0 || path[own] !== element),
     );
     if (replaced !== undefined) run.inexact(detachedBy(replaced, event.span), event.span);
   }
@@ -630,11 +639,11 @@ function effectsBefore({ log: { events } }: Activation, index: number): number {
 }
 
 /** Notes that the heap objects of a value are about to be known without their places. */
-export function losePlaces(run: Activation, value: Value): void {
+export function loseLocations(run: Activation, value: Value): void {
   for (const leaf of leavesOf(run.terms, value)) {
-    if (leaf.kind !== "data" || leaf.place === undefined) continue;
-    run.record({ kind: "lose", place: leaf.place, objects: leaf.objects });
-    noteUnkeyed(run, leaf);
+    if (leaf.kind !== "data" || leaf.location === undefined) continue;
+    run.record({ kind: "pathLost", location: leaf.location, objects: leaf.objects });
+    notePassedWithoutKey(run, leaf);
   }
 }
 
@@ -642,18 +651,18 @@ export function losePlaces(run: Activation, value: Value): void {
  * Notes that a handler passes a value on. Its initial objects stay with one key only if the handler has found them
  * under a computed key, because a path of constants may be followed without a read.
  */
-export function noteUnkeyed(run: Activation, { place, objects }: Data): void {
+export function notePassedWithoutKey(run: Activation, { location, objects }: Data): void {
   if (run.phase !== "handler") return;
-  if (place?.path.some(({ kind }) => kind !== "literal") === true) return;
+  if (location?.path.some(({ kind }) => kind !== "literal") === true) return;
   const initial = ownedBy(run.instance, objects).filter(
-    ({ homes, flags }) => homes.length > 0 && !flags.has("unkeyed"),
+    ({ holdingFields, flags }) => holdingFields.length > 0 && !flags.has("passedWithoutKey"),
   );
   if (initial.length === 0) return;
   // An object that has lost its place in this activation was noted then.
   const lost =
-    place === undefined ? run.log.events.flatMap((event) => (event.kind === "lose" ? event.objects : [])) : [];
+    location === undefined ? run.log.events.flatMap((event) => (event.kind === "pathLost" ? event.objects : [])) : [];
   const noted = reachable(lost);
-  for (const object of initial) if (!noted.has(object)) run.heap.flag(object, "unkeyed");
+  for (const object of initial) if (!noted.has(object)) run.heap.flag(object, "passedWithoutKey");
 }
 
 /**
@@ -665,9 +674,9 @@ export function accountForUntracked(run: Activation): void {
   const { events } = run.log;
   const nameOf = (path: readonly Term[]): string => path.map((key) => terms.idOf(key)).join();
   const places = new Map<string, { readonly path: readonly Term[]; readonly held: Set<HeapObject> }>();
-  for (const { place, objects } of events.filter((event) => event.kind === "lose")) {
-    const known = places.get(nameOf(place.path)) ?? { path: place.path, held: new Set() };
-    places.set(nameOf(place.path), known);
+  for (const { location, objects } of events.filter((event) => event.kind === "pathLost")) {
+    const known = places.get(nameOf(location.path)) ?? { path: location.path, held: new Set() };
+    places.set(nameOf(location.path), known);
     for (const object of objects) known.held.add(object);
   }
   const lost = [...places.values()].map(({ path, held }) => ({
@@ -675,12 +684,12 @@ export function accountForUntracked(run: Activation): void {
     objects: new Set(ownedBy(run.instance, [...held])),
   }));
   // The heap does not know which objects opaque code changes, so reading them has recorded nothing.
-  for (const event of run.instance.isOpaque === true ? events.filter((one) => one.kind === "lose") : [])
-    if (event.objects.length > 0 && isState(run, event.place))
-      readCell(run, cellAt(event.place.path, "order"), primitive(0), event.span);
+  for (const event of run.instance.isOpaque === true ? events.filter((one) => one.kind === "pathLost") : [])
+    if (event.objects.length > 0 && isState(run, event.location))
+      readCell(run, cellAt(event.location.path, "order"), primitive(0), event.span);
   const listed = new Set<string>();
   const accounted = new Map<string, Set<HeapObject>>();
-  for (const event of events.filter((one) => one.kind === "touch")) {
+  for (const event of events.filter((one) => one.kind === "accessWithoutPath")) {
     const entryOf = event.via !== undefined && event.via.path.length > 1 ? fieldOf(event.via) : undefined;
     const access = `${String(event.writes)} ${entryOf ?? ""}`;
     const seen = accounted.get(access) ?? new Set();
@@ -695,19 +704,21 @@ export function accountForUntracked(run: Activation): void {
       object.witnesses.sharedAt !== undefined &&
       (home === entryOf ||
         lost.some(({ path, objects }) => path.length > 1 && fieldOf({ path }) === home && objects.has(object)));
-    const homes = event.objects.flatMap((object) =>
-      object.flags.has("shared") || !isLost(object) ? object.homes.filter((home) => !isListed(object, home)) : [],
+    const holdingFields = event.objects.flatMap((object) =>
+      object.flags.has("shared") || !isLost(object)
+        ? object.holdingFields.filter((home) => !isListed(object, home))
+        : [],
     );
     const paths = [
       ...lost.filter(({ objects }) => event.objects.some((object) => objects.has(object))).map(({ path }) => path),
-      ...homes.map((field) => [terms.literal(field)]),
+      ...holdingFields.map((field) => [terms.literal(field)]),
     ];
     terms.span = event.span;
     run.context = { ...run.context, stack: event.stack };
     // No cell would list the access to an initial object whose fields are unknown.
     // Only the one handler that runs the callbacks of timers can reach such a timer.
-    const isHomeless = ({ origin, homes, kind }: HeapObject): boolean =>
-      origin === "constructor" && homes.length === 0 && !(kind === "timeout" && run.isInitialTimer);
+    const isHomeless = ({ origin, holdingFields, kind }: HeapObject): boolean =>
+      origin === "constructor" && holdingFields.length === 0 && !(kind === "timeout" && run.isInitialTimer);
     if (event.objects.some((one) => isHomeless(one) && !isLost(one)))
       run.giveUp("a mutable object that the constructor has created, and that no declared field holds");
     for (const path of paths) {
@@ -724,5 +735,5 @@ export function accountForUntracked(run: Activation): void {
 }
 
 function isOfInjectedEntry({ flags }: HeapObject): boolean {
-  return flags.has("given") && !flags.has("single") && !flags.has("unkeyed");
+  return flags.has("injected") && !flags.has("singleton") && !flags.has("passedWithoutKey");
 }

@@ -57,7 +57,9 @@ export function describeTotals(run: Activation, pass: Pass): readonly (readonly 
 
 function accumulatorOf(run: Activation, pass: Pass, binding: Binding): Accumulator | undefined {
   const initial =
-    binding.born < pass.start.born ? numberOf(run, binding.value && run.refine(binding.value)) : undefined;
+    binding.creationTime < pass.start.creationTime
+      ? numberOf(run, binding.value && run.refine(binding.value))
+      : undefined;
   const [widening, ...assignments] = pass.assignments.filter((event) => event.binding === binding);
   if (initial === undefined || widening?.value.kind !== "data" || pass.events.includes(widening)) return undefined;
   return { binding, initial, before: widening.value.term, assignments };

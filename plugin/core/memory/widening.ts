@@ -25,7 +25,7 @@ const MAX_PATH = 7;
 /** Decides what may be kept as it is. */
 export interface Boundary {
   /** Local objects that were created later are summarised. */
-  readonly born: number;
+  readonly creationTime: number;
   /** Selects later objects that are kept nevertheless. */
   readonly keeps?: (object: LocalObject) => boolean;
   readonly varies: (term: Term) => boolean;
@@ -38,7 +38,7 @@ export interface Boundary {
 export class Widened {
   #untracked: Type;
   readonly #locals = new Map<LocalObject, LocalReference>();
-  readonly #placed = new Map<string, { readonly path: readonly (Term | undefined)[]; type: Type; after: number }>();
+  readonly #located = new Map<string, { readonly path: readonly (Term | undefined)[]; type: Type; after: number }>();
 
   constructor(initial = NOTHING) {
     this.#untracked = initial;
@@ -49,7 +49,10 @@ export class Widened {
     const [untracked, size] = [this.#untracked, this.#locals.size];
     let hasGrown = false;
     for (const leaf of leavesOf(run.terms, value)) {
-      if (leaf.kind === "local" && (leaf.object.born < boundary.born || boundary.keeps?.(leaf.object) === true))
+      if (
+        leaf.kind === "local" &&
+        (leaf.object.creationTime < boundary.creationTime || boundary.keeps?.(leaf.object) === true)
+      )
         this.#locals.set(leaf.object, leaf);
       else if (leaf.kind === "data") hasGrown = this.#addData(run, leaf, boundary) || hasGrown;
       else {
@@ -63,31 +66,31 @@ export class Widened {
   }
 
   #addData(run: Activation, leaf: Data, { varies, after }: Boundary): boolean {
-    const { place, bits, objects } = leaf;
-    const isKept = place !== undefined && objects.length > 0 && place.path.length <= MAX_PATH;
+    const { location, bits, objects } = leaf;
+    const isKept = location !== undefined && objects.length > 0 && location.path.length <= MAX_PATH;
     this.#untracked = union(
       this.#untracked,
       isKept || (run.phase === "handler" && objects.length === 0) ? primitive(bits) : summarise(run, leaf),
     );
     if (!isKept) return false;
-    const name = place.path.map((key) => (key.kind === "literal" ? run.terms.idOf(key) : "?")).join();
-    const known = this.#placed.get(name);
-    const path = place.path.map((key, i) =>
+    const name = location.path.map((key) => (key.kind === "literal" ? run.terms.idOf(key) : "?")).join();
+    const known = this.#located.get(name);
+    const path = location.path.map((key, i) =>
       varies(key) || (known !== undefined && known.path[i] !== key) ? undefined : key,
     );
     const type = union(known?.type ?? NOTHING, { bits: 0, objects });
-    this.#placed.set(name, { path, type, after: Math.min(place.after, after, known?.after ?? after) });
+    this.#located.set(name, { path, type, after: Math.min(location.after, after, known?.after ?? after) });
     return type !== known?.type || path.some((key, i) => key !== known.path[i]);
   }
 
   /** Returns any of the values. `unknown` gives a new opaque term each time. */
   value(run: Activation, unknown: () => Term, scope: Iteration | undefined): Value {
     // Primitives need no alternative of their own beside an object with a place.
-    const bits = this.#untracked.objects.length === 0 && this.#placed.size > 0 ? this.#untracked.bits : 0;
+    const bits = this.#untracked.objects.length === 0 && this.#located.size > 0 ? this.#untracked.bits : 0;
     const alternatives: Value[] = [
       ...(isEmpty(this.#untracked) || bits !== 0 ? [] : [run.data(unknown(), this.#untracked)]),
       ...this.#locals.values(),
-      ...[...this.#placed.values()].map(({ path, type, after }) =>
+      ...[...this.#located.values()].map(({ path, type, after }) =>
         run.data(unknown(), { ...type, bits }, { path: path.map((key) => key ?? unknown()), after, scope }),
       ),
     ];
@@ -118,14 +121,14 @@ export class LoopCarried {
   absorb(run: Activation, events: readonly Event[], boundary: Boundary): readonly (Binding | LocalObject)[] {
     const grown: (Binding | LocalObject)[] = [];
     for (const event of events) {
-      if (event.kind === "assign" && event.binding.born < boundary.born) {
+      if (event.kind === "assign" && event.binding.creationTime < boundary.creationTime) {
         const { binding, before, value } = event;
         const known = this.variables.get(binding);
         const values = known ?? new Widened();
         this.variables.set(binding, values);
         if (known === undefined && before !== undefined) values.add(run, before, boundary);
         if (values.add(run, value, boundary) || known === undefined) grown.push(binding);
-      } else if (event.kind === "mutate" && event.object.born < boundary.born) {
+      } else if (event.kind === "mutate" && event.object.creationTime < boundary.creationTime) {
         if (this.#absorbEntry(run, event.object, event.entry, boundary)) grown.push(event.object);
       }
     }
@@ -145,7 +148,7 @@ export class LoopCarried {
     const before = changes.others && { ...changes.others };
     const others = (changes.others ??= { keys: NOTHING, values: new Widened(), hasHoles: false });
     const isKeyed = object.kind === "map" || object.kind === "set";
-    if (entry.kind === "scramble") others.keys = union(others.keys, entry.keys);
+    if (entry.kind === "havoc") others.keys = union(others.keys, entry.keys);
     else if (entry.kind === "put" && isKeyed)
       others.keys = union(others.keys, isPrimitive(entry.key) ? primitive(entry.key.bits) : summarise(run, entry.key));
     else if (!isKeyed) others.keys = union(others.keys, primitive(object.kind === "array" ? NUMBER : STRING));
@@ -186,7 +189,7 @@ export class LoopCarried {
       const by = unknown();
       const some = (): Term => run.terms.opaque("some element", [by]);
       const added = many(run, () => [others.values.value(run, some, scope), ...holes]);
-      run.mutate(object, { kind: "scramble", keys: others.keys, by, ...added });
+      run.mutate(object, { kind: "havoc", keys: others.keys, by, ...added });
     }
   }
 }

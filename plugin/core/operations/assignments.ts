@@ -74,7 +74,9 @@ export function store(run: Activation, object: Value, key: Value, value: Value, 
       if (!isAccessor(member)) return put(run, target, name, run.refine(value), { hint });
       if (arrowOf(member) !== undefined) return unanalysed(run, "an assignment to an arrow member", [target, value]);
       const setter = find(run, withoutPlace(member), run.constant("set"));
-      return isPrimitive(setter) ? run.fail("the property has no setter") : run.world.call(run, setter, target, [value]);
+      return isPrimitive(setter)
+        ? run.fail("the property has no setter")
+        : run.world.call(run, setter, target, [value]);
     });
   });
 }
@@ -121,7 +123,7 @@ function put(
 
 function putInHeap(run: Activation, target: Data, key: Data, value: Value, hint?: "update" | "default"): void {
   const [kind, name] = [kindOf(target), nameOf(key)];
-  const path = target.place && pathTo(run, { objects: target.objects, place: target.place }, key.term);
+  const path = target.location && pathTo(run, { objects: target.objects, location: target.location }, key.term);
   const stored = kind === "bytes" ? toElement(run, target, value) : value;
   const isLength = key.term.kind === "read" && key.term.cell.aspect === "size";
   const isListInState = kind === "array" && path !== undefined;
@@ -161,7 +163,7 @@ const URL_PARTS: ReadonlySet<string> = new Set(
  */
 export function changeInstance(run: Activation, instance: Case, term: Term): Value {
   const isOwn = ({ kind, origin }: HeapObject): boolean => kind === "instance" && origin === run.phase;
-  if (instance.kind === "local" || instance.place !== undefined || !instance.objects.every(isOwn)) {
+  if (instance.kind === "local" || instance.location !== undefined || !instance.objects.every(isOwn)) {
     const what = "a change to a date or a URL that may belong to the state, a message or a module";
     return unanalysed(run, { what, fix: "change a copy, as in `new Date(date)`" }, [instance]);
   }

@@ -61,7 +61,7 @@ export function clone(run: Activation, original: Value, term: Term, sharing: Sha
 function ownPrimitives({ bits, objects }: Type): readonly string[] {
   const isOrdinary = ({ kind, prototype, flags, escape }: HeapObject): boolean => {
     const isKnownRecord = kind === "record" && prototype === "Object" && escape === undefined;
-    return isKnownRecord && !flags.has("hidden") && !flags.has("exotic");
+    return isKnownRecord && !flags.has("nonEnumerable") && !flags.has("alteredByCodec");
   };
   const isPrimitiveIn = (name: string, { properties }: HeapObject): boolean => {
     const type = properties.get(name);
@@ -117,7 +117,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
     const copy = copyOf(object);
     assumeClosed(object);
     if (mayBeCyclic) heap.flag(copy, "cyclic");
-    if (mayGrow(object)) heap.flag(copy, "deep");
+    if (mayGrow(object)) heap.flag(copy, "unboundedDepth");
     if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);
     // The clones of two views share their memory too.
     const viewedAt = repeated.has(object) ? (object.witnesses.viewedAt ?? run.viewed.get(object)) : undefined;
@@ -129,7 +129,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
     }
     heap.add(copy, undefined, copied(object.elements));
     heap.addKeys(copy, copied(object.keys));
-    for (const flag of ["open", "unchecked", "exotic", "untyped", "named"] as const)
+    for (const flag of ["open", "openPureResult", "alteredByCodec", "untyped", "hasNamedProperties"] as const)
       if (object.flags.has(flag)) heap.flag(copy, flag);
   }
   return copied(type);
@@ -139,7 +139,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
 function cloneOfEntry(run: Activation): Type {
   const type = run.heap.anyData(`clone ${String(run.site("record", "entry clone").id)}`, "handler");
   for (const object of type.objects)
-    for (const flag of ["shared", "cloned", "cyclic", "deep"] as const) run.heap.flag(object, flag);
+    for (const flag of ["shared", "cloned", "cyclic", "unboundedDepth"] as const) run.heap.flag(object, flag);
   return type;
 }
 

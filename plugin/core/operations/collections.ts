@@ -95,11 +95,11 @@ export function insert(run: Activation, collection: Case, key: Data, value?: Val
   if (collection.kind === "local")
     return run.mutate(collection.object, { kind: "put", key, value: value ?? run.constant(true) });
   const term = value && peek(run, value);
-  const type = value && publish(run, value, collection.place && [...collection.place.path, key.term]);
+  const type = value && publish(run, value, collection.location && [...collection.location.path, key.term]);
   for (const object of writable(run, collection)) {
     run.heap.addKeys(object, key);
     if (value !== undefined && type !== undefined)
-      run.heap.add(object, undefined, type, keyPropertiesAfter(run, object, key, value, type, collection.place));
+      run.heap.add(object, undefined, type, keyPropertiesAfter(run, object, key, value, type, collection.location));
   }
   update(
     run,
@@ -119,8 +119,7 @@ export function deleteEntry(run: Activation, collection: Case, key: Data, { disc
 
 export function clear(run: Activation, collection: Case): void {
   if (collection.kind === "data") update(run, collection, { operation: "clear" });
-  else
-    run.mutate(collection.object, { kind: "scramble", keys: NOTHING, by: run.terms.literal(undefined), ...single() });
+  else run.mutate(collection.object, { kind: "havoc", keys: NOTHING, by: run.terms.literal(undefined), ...single() });
 }
 
 export function push(run: Activation, array: Case, args: Given, { discards }: ResultUse): Value {
@@ -136,7 +135,7 @@ export function push(run: Activation, array: Case, args: Given, { discards }: Re
     length = lengthTerm(array);
     const key = terms.pure("end", [length]);
     const term = peek(run, value);
-    const type = publish(run, value, array.place && [...array.place.path, key]);
+    const type = publish(run, value, array.location && [...array.location.path, key]);
     for (const object of writable(run, array)) run.heap.add(object, undefined, type);
     update(run, array, { key, operation: "append", term, value });
   };
@@ -177,7 +176,7 @@ export function rearrange(run: Activation, row: RearrangeRow, array: Case, args:
   const { inserts = Infinity, insertsUntil = Infinity } = row;
   const isInserted = (i: number): boolean => i >= inserts && i < insertsUntil;
   const isSequence = kind === "array" || kind === "bytes";
-  const isExotic = array.kind === "data" && array.objects.some(({ flags }) => flags.has("exotic"));
+  const isExotic = array.kind === "data" && array.objects.some(({ flags }) => flags.has("alteredByCodec"));
   if (!isSequence || isExotic) {
     return unanalysed(run, "an array method on a value that is not an array", [array, ...allArguments(args)]);
   }
@@ -229,7 +228,7 @@ export function rearrange(run: Activation, row: RearrangeRow, array: Case, args:
 /** Sorts in place. The comparison runs on any two elements, any number of times. */
 export function sort(run: Activation, array: Case, compare: Value): Value {
   const { terms } = run;
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   const firstLoop = run.loops;
   let by: Term | undefined;
   let inputs: readonly Term[] = [];
@@ -262,7 +261,9 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
     run.expressions.set(by, run.siteOf(compare));
     relyOnKeyProperties(run, by);
   }
-  const acts = run.log.since(mark).some((event) => event.kind === "effect" || writesOlder(event, mark.born));
+  const acts = run.log
+    .since(checkpoint)
+    .some((event) => event.kind === "effect" || writesOlder(event, checkpoint.creationTime));
   if (acts) run.inexact("a comparison function with side effects");
   // The comparison may have stored the list, which the heap would then describe in its old order.
   if (acts && array.kind === "local") run.heap.leaveToHeap(array.object.site);

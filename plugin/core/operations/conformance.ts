@@ -95,7 +95,7 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
 
   function keyWrittenBy(entry: LoggedWrite): Value {
     if (entry.kind === "put") return entry.key;
-    return unknown(entry.kind === "scramble" ? entry.keys : NOTHING);
+    return unknown(entry.kind === "havoc" ? entry.keys : NOTHING);
   }
 
   function valuesWrittenBy(entry: LoggedWrite): readonly Value[] {

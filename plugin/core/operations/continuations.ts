@@ -29,7 +29,7 @@ import { dispatch, type Case } from "../memory/dispatch.ts";
 import { peek } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
 import { held } from "../memory/sharing.ts";
-import { losePlaces, query, update, useEscaped } from "../memory/state.ts";
+import { loseLocations, query, update, useEscaped } from "../memory/state.ts";
 import { argumentAt, type Given } from "./arguments.ts";
 import { knownElements } from "./iteration.ts";
 import { allocate } from "./objects.ts";
@@ -61,7 +61,7 @@ function isFresh({ log }: Activation, { term }: Data): boolean {
 /** Records that the activation leaves something behind that a later message or timer resumes. */
 export function suspend(run: Activation): void {
   run.inexact(CONTINUATION);
-  run.record({ kind: "continues" });
+  run.record({ kind: "continuation" });
 }
 
 /** Implements `await`. `use` says where the result goes. */
@@ -72,7 +72,7 @@ export function awaitValue(run: Activation, value: Value, use: "reply" | "nowher
   // Only the results of the last pass read this flag, so it needs no further pass.
   for (const leaf of leavesOf(run.terms, value))
     if (leaf.kind === "data" && isObserved(leaf))
-      for (const { kind, flags } of leaf.objects) if (kind === "promise") flags.add("observed");
+      for (const { kind, flags } of leaf.objects) if (kind === "promise") flags.add("valueObserved");
   return dispatch(run, value, (awaited) =>
     awaited.kind === "data" && kindOf(awaited) === "promise" ? outcomeOf(run, awaited) : unlessThenable(run, awaited),
   );
@@ -91,10 +91,11 @@ function unlessThenable(run: Activation, resolution: Case): Value {
   if (kind === "foreign" && first?.escape !== undefined) return useEscaped(run, first.escape);
   if (kind !== "record" && kind !== "function") return resolution;
   const { steps } = run;
-  const unmarked = resolution.kind === "data" ? resolution.objects.filter(({ flags }) => !flags.has("closed")) : [];
+  const unmarked =
+    resolution.kind === "data" ? resolution.objects.filter(({ flags }) => !flags.has("assumedClosed")) : [];
   const mayBeMethod = (bitsOf(load(run, resolution, run.constant("then"))) & FUNCTION) !== 0;
   // A `then` that a client adds is no function, so this lookup does not rely on its absence.
-  for (const { flags } of unmarked) flags.delete("closed");
+  for (const { flags } of unmarked) flags.delete("assumedClosed");
   // A getter runs once for each promise that passes the value on, and the analysis does not count those.
   return mayBeMethod || run.steps > steps
     ? unanalysed(
@@ -111,8 +112,8 @@ function unlessThenable(run: Activation, resolution: Case): Value {
 function outcomeOf(run: Activation, awaited: Data): Value {
   run.inexact(CONTINUATION);
   query(run, awaited, { aspect: "value", type: awaited, pure: (term) => term });
-  losePlaces(run, awaited);
-  const isQueued = awaited.place !== undefined || awaited.objects.some((object) => heldByRole(run, object));
+  loseLocations(run, awaited);
+  const isQueued = awaited.location !== undefined || awaited.objects.some((object) => heldByRole(run, object));
   run.record({ kind: "wait", guard: run.control.guard, isQueued, promise: awaited.term });
   run.mayThrow("the promise may be rejected");
   const values = awaited.objects.map(({ elements }) => elements).reduce(union);
@@ -197,7 +198,7 @@ function initialTimer(run: Activation, args: Given): Value {
     isCertain: guard.conjuncts.length === 0,
     span,
   };
-  run.record({ kind: "continues", timer });
+  run.record({ kind: "continuation", timer });
   return handleOf(run, object);
 }
 

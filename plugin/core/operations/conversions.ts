@@ -127,7 +127,7 @@ export function mayOwnObject(
   if (object.kind !== "record" && object.kind !== "function" && object.kind !== "array") return false;
   const holds = (type: Type | undefined): boolean => type?.objects.some(matches) === true;
   if (!("log" in object)) {
-    const hasNames = object.kind !== "array" || object.flags.has("named");
+    const hasNames = object.kind !== "array" || object.flags.has("hasNamedProperties");
     return (hasNames && holds(object.elements)) || names.some((name) => holds(object.properties.get(name)));
   }
   return object.log.some((entry) => {
@@ -141,7 +141,7 @@ export function mayOwnObject(
 function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: Contents): boolean {
   if (method.kind !== "function" || running.has(method)) return false;
   const { terms } = run;
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   const why = "a conversion that calls a method of a class";
   const hidden: Reason[] = [];
   run.inexact(why);
@@ -166,13 +166,13 @@ function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: 
   } finally {
     running.delete(method);
   }
-  return hidden.length === 0 && !run.log.since(mark).some((event) => changes(event, mark.born));
+  return hidden.length === 0 && !run.log.since(checkpoint).some((event) => changes(event, checkpoint.creationTime));
 }
 
-function changes(event: Event, born: number): boolean {
-  if (event.kind === "assign") return event.binding.born <= born;
-  if (event.kind === "mutate" || event.kind === "change") return event.object.born <= born;
-  return event.kind === "touch" ? event.writes : ["effect", "input", "continues"].includes(event.kind);
+function changes(event: Event, creationTime: number): boolean {
+  if (event.kind === "assign") return event.binding.creationTime <= creationTime;
+  if (event.kind === "mutate" || event.kind === "mutateWithoutWrite") return event.object.creationTime <= creationTime;
+  return event.kind === "accessWithoutPath" ? event.writes : ["effect", "input", "continuation"].includes(event.kind);
 }
 
 const DATE_TEXT = "the text of a date, which depends on the time zone";
@@ -185,7 +185,7 @@ export function withDateText(run: Activation, objects: Iterable<HeapObject>, ter
   const isDate = ({ prototype, flags }: HeapObject): boolean =>
     prototype === "Date" && !(run.speculates && flags.has("untyped"));
   if (![...objects].some(isDate)) return term;
-  run.record({ kind: "zone" });
+  run.record({ kind: "environmentDependence" });
   return run.phase === "module"
     ? run.meetUnknown({ what: DATE_TEXT, fix: "use `toISOString`" }).term
     : run.terms.opaque(DATE_TEXT, [term]);

@@ -61,7 +61,8 @@ export function assignProperty(run: Activation, target: Value, source: Value, ke
  */
 export function assignAll(run: Activation, given: Value, source: Value): boolean {
   const target = resolve(run, given, true);
-  if (target.kind !== "local" || target.object.scope !== run.scope || target.object.sealed === true) return false;
+  if (target.kind !== "local" || target.object.scope !== run.scope || target.object.mustNotChange === true)
+    return false;
   const holdsData = (entry: LoggedWrite): boolean => {
     if (entry.kind !== "put") return entry.kind === "spread";
     return entry.hidden !== true && leavesOf(run.terms, entry.value).every((leaf) => kindOf(leaf) !== "accessor");
@@ -136,7 +137,7 @@ function copyDirectly(run: Activation, target: LocalObject, source: Case, except
     const isPlain = objects.every(
       (object) =>
         object !== run.instance.root &&
-        !object.flags.has("hidden") &&
+        !object.flags.has("nonEnumerable") &&
         run.heap.lookup(object, undefined).objects.every(({ kind }) => kind !== "accessor"),
     );
     if (!isPlain) return false;

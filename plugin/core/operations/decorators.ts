@@ -121,7 +121,7 @@ export function decorate(run: Activation, args: Given): Value {
   const owner = is(isStatic, true) ? constructs : prototype;
   const target = unknownOperand(run, "the decorated class");
   const method = is(kind, "method") ? load(run, owner, key) : undefined;
-  const mark = run.mark();
+  const checkpoint = run.checkpoint();
   const name = key.kind === "data" ? nameOf(key) : undefined;
   const previous = applications.get(run)?.at(-1)?.passes;
   const received =
@@ -138,7 +138,7 @@ export function decorate(run: Activation, args: Given): Value {
 
   const read = new Map<LocalObject | Binding, unknown>();
   run.onRead = (subject) => {
-    if (subject.born < mark.born && subject !== received?.object && !read.has(subject))
+    if (subject.creationTime < checkpoint.creationTime && subject !== received?.object && !read.has(subject))
       read.set(subject, versionOf(subject));
   };
   const deferred: (() => void)[] = [];
@@ -148,8 +148,8 @@ export function decorate(run: Activation, args: Given): Value {
   [run.onRead, run.afterDecorator] = [undefined, undefined];
   const completes = run.control.reachable;
   run.control.reachable = true;
-  run.control.guard = mark.guard;
-  run.control.exits.length = mark.exits;
+  run.control.guard = checkpoint.guard;
+  run.control.exits.length = checkpoint.exits;
 
   // `tsc` passes the `a` of `@a.b` as the receiver, and esbuild passes none.
   if (is(hasReceiver, true) && !ignoresReceiver(run, decorator))
@@ -166,9 +166,12 @@ export function decorate(run: Activation, args: Given): Value {
   const final = resultingMember();
   const finalObject = final?.kind === "local" ? final.object : undefined;
   const isSame = final === undefined || (method?.kind === "local" && finalObject === method.object);
-  const isNew = (object: LocalObject | undefined): boolean => object !== undefined && object.born > mark.born;
+  const isNew = (object: LocalObject | undefined): boolean =>
+    object !== undefined && object.creationTime > checkpoint.creationTime;
   const wrapper = !isSame && method !== undefined && isNew(finalObject) ? finalObject : undefined;
-  const events = run.log.since(mark).filter((event) => event.kind !== "mutate" || event.object !== received?.object);
+  const events = run.log
+    .since(checkpoint)
+    .filter((event) => event.kind !== "mutate" || event.object !== received?.object);
   const next =
     described?.kind === "local" && (described.object === received?.object || isNew(described.object))
       ? described
@@ -176,7 +179,7 @@ export function decorate(run: Activation, args: Given): Value {
   const owners = [constructs.object, prototype.object];
   const firstProblem = (): Reason | undefined => {
     if (is(kind, "unnamed")) return "a member whose name is computed, numeric or private";
-    const inEvents = findProblem(run, events, mark, owners);
+    const inEvents = findProblem(run, events, checkpoint, owners);
     if (inEvents !== undefined) return inEvents;
     if (owners.some((object) => read.has(object))) return "a use of the decorated class";
     if (!isSame && wrapper?.closure === undefined) return "a result that is no new function for a method";
@@ -195,7 +198,7 @@ export function decorate(run: Activation, args: Given): Value {
     escape(run, [result, ...(descriptor ? [descriptor] : []), ...bases], [], cause);
   }
   const changed = events.flatMap((event) =>
-    event.kind === "mutate" && event.object.born < mark.born ? [event.object] : [],
+    event.kind === "mutate" && event.object.creationTime < checkpoint.creationTime ? [event.object] : [],
   );
   const passes = next && { owner: owner.object, key: name, descriptor: next };
   applications.set(run, [
@@ -310,14 +313,14 @@ function valueOf(run: Activation, descriptor: Value): Value {
 function findProblem(
   run: Activation,
   events: readonly Event[],
-  { born }: Checkpoint,
+  { creationTime }: Checkpoint,
   owners: readonly LocalObject[],
 ): Reason | undefined {
   for (const event of events) {
     if (event.kind === "opaque") return event.construct.why;
-    if (event.kind === "touch" || (event.kind === "assign" && event.binding.born < born))
+    if (event.kind === "accessWithoutPath" || (event.kind === "assign" && event.binding.creationTime < creationTime))
       return "a use of something that changes while the modules load";
-    if (event.kind !== "mutate" || event.object.born > born) continue;
+    if (event.kind !== "mutate" || event.object.creationTime > creationTime) continue;
     if (owners.includes(event.object)) return "a change of the decorated class";
     // Later code could find the class there, or a function that changes it.
     const parts = [...partsOf(run, event.entry), ...("key" in event.entry ? [event.entry.key] : [])];
@@ -325,7 +328,7 @@ function findProblem(
       const { locals, objects } = run.probe(() => contentsOf(run, part));
       return (
         [...objects].some(({ kind }) => kind === "foreign") ||
-        [...locals].some((local) => local.kind === "function" && local.born > born)
+        [...locals].some((local) => local.kind === "function" && local.creationTime > creationTime)
       );
     });
     if (keepsClass) return "a registry that keeps the decorated class or a new function";

@@ -124,12 +124,12 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
   const span = run.siteOf(iterable.site === undefined && cursor !== undefined ? cursor.source : iterable);
   withSource(run, iterable, span, (source) => {
     const { over, leading } = source;
-    const mark = run.mark();
+    const checkpoint = run.checkpoint();
     const changing = collectionsOf(run, iterable);
     const site = cursor?.keepsLength === true && iterable.kind === "local" ? iterable.object.site : undefined;
     repeat(run, { target, span, over, leading }, (element = over.term) => {
       const own = source.enter(element);
-      const item = site?.flags.has("outruns") === true ? run.anyOf([own, run.undefined], [element, over.term]) : own;
+      const item = site?.flags.has("mayPassEnd") === true ? run.anyOf([own, run.undefined], [element, over.term]) : own;
       // A comprehension keeps the order of its source, so the reversal must show in whatever this loop builds.
       if (cursor?.backwards === true) run.assume(run.terms.opaque("a reversed order", [element, over.term]), false);
       const index = (): Value =>
@@ -139,12 +139,12 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
         run.scope.guardedAt = undefined;
       if (run.control.reachable) body(item);
     });
-    const isChanged = checkUnchanged(run, changing, run.log.since(mark), over.term);
+    const isChanged = checkUnchanged(run, changing, run.log.since(checkpoint), over.term);
     const visitsNewElements = cursor?.mode !== "dense" && cursor?.mode !== "own";
     const mayFeedItself = isChanged && visitsNewElements;
-    if (run.inFunction && mayFeedItself && mayGrow(run, changing, run.log.since(mark))) run.mayNotEnd(span);
+    if (run.inFunction && mayFeedItself && mayGrow(run, changing, run.log.since(checkpoint))) run.mayNotEnd(span);
     if (cursor !== undefined && (isChanged || source.mayHaveHoles)) cursor.skipped = true;
-    if (site !== undefined && isChanged) run.heap.flag(site, "outruns");
+    if (site !== undefined && isChanged) run.heap.flag(site, "mayPassEnd");
   });
 }
 
@@ -157,7 +157,7 @@ export function mayGrow(run: Activation, collections: readonly Value[], events: 
   return events.some((event) =>
     event.kind === "mutate"
       ? sites.includes(event.object.site)
-      : event.kind === "touch" && event.writes && event.objects.some((written) => sites.includes(written)),
+      : event.kind === "accessWithoutPath" && event.writes && event.objects.some((written) => sites.includes(written)),
   );
 }
 
@@ -180,7 +180,7 @@ function checkUnchanged(run: Activation, collections: readonly Case[], events: r
       run.heap.leaveToHeap(object.site);
       isChanged = true;
     }
-    isChanged ||= event.kind === "touch" && event.writes;
+    isChanged ||= event.kind === "accessWithoutPath" && event.writes;
     if (event.kind !== "effect" || event.action.kind !== "write" || over.kind !== "read") continue;
     const { cell, operation } = event.action;
     const key = cell.keys[over.cell.keys.length];
@@ -203,15 +203,15 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
   let isReused = false;
   if (cursor !== undefined && iterable.kind === "local") {
     const why = "an iterator that is used more than once";
-    const { site, scope, sealed } = iterable.object;
+    const { site, scope, mustNotChange } = iterable.object;
     // A later use may run first, in a continuation, or inside the loop of the first use.
-    if (cursor.used === true || scope !== run.scope || sealed === true) run.heap.flag(site, "shared");
+    if (cursor.used === true || scope !== run.scope || mustNotChange === true) run.heap.flag(site, "shared");
     isReused = site.flags.has("shared");
     cursor.used = true;
     // No term describes the position, so it could hide an input of the initialisation.
     if (isReused && run.phase !== "handler") return use(unknownSource(run.giveUp(why)));
     if (isReused) run.inexact(why);
-    run.record({ kind: "progress", born: iterable.object.born, objects: [site] });
+    run.record({ kind: "otherSideEffect", creationTime: iterable.object.creationTime, objects: [site] });
   }
   const collection = resolve(run, required(run, cursor?.source ?? iterable));
   const filled = leavesOf(run.terms, collection).filter(
@@ -383,7 +383,7 @@ function heapSource(
 ): IterationSource | undefined {
   const { terms, heap } = run;
   const container = { ...given, objects: variantsOf(run, given) };
-  const { objects, place } = container;
+  const { objects, location } = container;
   const kind = objects[0]?.kind;
   const all = (type: (object: HeapObject) => Type): Type => objects.map(type).reduce(union, NOTHING);
   const isKeyed = kind === "map" || kind === "set";
@@ -404,8 +404,8 @@ function heapSource(
       ? container
       : query(run, container, { aspect: "order", type: container, pure: (whole) => whole, span });
   if (isEmpty(values)) return undefined;
-  const isCell = isState(run, place);
-  const isDenseArray = kind === "array" && !holes && objects.every(({ flags }) => !flags.has("exotic"));
+  const isCell = isState(run, location);
+  const isDenseArray = kind === "array" && !holes && objects.every(({ flags }) => !flags.has("alteredByCodec"));
   const yieldsElements = yields === "values" && mode !== "own";
   const ofArray = !isCell && isDenseArray && yieldsElements;
   const over = { term, fixed: term.kind === "configuration", ofArray, isOwnRead: isCell };
@@ -427,7 +427,7 @@ function heapSource(
       run.data(
         isPair ? terms.pure(".1", [element]) : element,
         values,
-        place && { ...place, path: [...place.path, own] },
+        location && { ...location, path: [...location.path, own] },
       ),
     );
   };
@@ -478,7 +478,7 @@ function localSource(
       if (holes && view.mode === "iterable") all.push(run.undefined);
       const leaves = all.flatMap((candidate) => leavesOf(terms, candidate));
       // An immutable value is the element itself, whichever entry it comes from.
-      const plain = leaves.filter((leaf): leaf is Data => leaf.kind === "data" && leaf.place === undefined);
+      const plain = leaves.filter((leaf): leaf is Data => leaf.kind === "data" && leaf.location === undefined);
       const merged = run.data(
         isPair ? terms.pure(".1", [element]) : element,
         present(plain.reduce<Type>(union, NOTHING)),
@@ -502,7 +502,7 @@ function keysOf({ kind }: LocalObject, entries: readonly LoggedWrite[], { mode }
   if (kind !== "map" && kind !== "set") return primitive(mode === "own" ? STRING : NUMBER);
   const keysIn = (entry: LoggedWrite): Type => {
     if (entry.kind === "put") return entry.key;
-    return entry.kind === "scramble" ? entry.keys : NOTHING;
+    return entry.kind === "havoc" ? entry.keys : NOTHING;
   };
   return entries.map(keysIn).reduce(union, NOTHING);
 }

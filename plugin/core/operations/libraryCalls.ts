@@ -21,7 +21,7 @@ import { branch } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { mayHaveHoles } from "../memory/locals.ts";
 import { contentsOf, observe } from "../memory/observe.ts";
-import { touch } from "../memory/state.ts";
+import { accessWithoutPath } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given, type ResultUse } from "./arguments.ts";
 import { callDigest, likeTyped, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
@@ -341,7 +341,7 @@ function isIterable(value: Case): boolean {
 
 function freeze(run: Activation, value: Value): Value {
   for (const leaf of leavesOf(run.terms, run.refine(value))) {
-    if (leaf.kind === "data" && leaf.place !== undefined)
+    if (leaf.kind === "data" && leaf.location !== undefined)
       return unanalysed(run, "`Object.freeze` on a part of the state", [value]);
     // An assignment to an instance would then throw if it hides an inherited member.
     if ((leaf.kind === "local" ? [leaf.object] : leaf.objects).some(isPrototype))
@@ -351,9 +351,9 @@ function freeze(run: Activation, value: Value): Value {
       return unanalysed(run, "`Object.freeze` on a regular expression that other code has created", [value]);
     const written =
       leaf.kind === "data" && run.phase === "handler" ? leaf.objects.filter((object) => isWritten(object)) : [];
-    if (written.length > 0) touch(run, written, true);
+    if (written.length > 0) accessWithoutPath(run, written, true);
     if (leaf.kind === "local") run.noteChange(leaf.object);
-    else run.record({ kind: "progress", born: 0, objects: leaf.objects });
+    else run.record({ kind: "otherSideEffect", creationTime: 0, objects: leaf.objects });
     // Freezing a map or a set leaves its entries writable.
     for (const object of leaf.kind === "local" ? [leaf.object.site] : leaf.objects) {
       if (["record", "array", "regexp"].includes(object.kind)) run.heap.flag(object, "frozen");

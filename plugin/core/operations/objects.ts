@@ -40,7 +40,7 @@ export function allocate(
   prototype: LocalObject["prototype"] | null = defaultPrototype(kind),
 ): Value {
   const site = run.site(kind, tag);
-  if (!site.flags.has("copied") || !isWritten(site)) {
+  if (!site.flags.has("describedTwice") || !isWritten(site)) {
     const reference = run.local(kind, site);
     reference.object.prototype = prototype ?? undefined;
     return reference;
@@ -184,10 +184,13 @@ export function derivedHandle(run: Activation, of: HeapObject, name: string, han
 /**
  * Returns the field under which terms and effects name a handle, and whether the handle is the `others` of that field.
  */
-export function homeOf({ homes, handle, id }: HeapObject): { readonly field: string; readonly others: boolean } {
+export function homeOf({ holdingFields, handle, id }: HeapObject): {
+  readonly field: string;
+  readonly others: boolean;
+} {
   const others = handle?.kind === "peers" && handle.of !== undefined;
   const base = handle !== undefined && "of" in handle ? handle.of : undefined;
-  return { field: base?.homes[0] ?? homes[0] ?? `#${String(id)}`, others };
+  return { field: base?.holdingFields[0] ?? holdingFields[0] ?? `#${String(id)}`, others };
 }
 
 /** Returns the term of a property of a set of peers. */

@@ -110,7 +110,9 @@ export function operand(run: Activation, given: Value, isNumeric = false): Data 
       ? withDateText(run, printed, operandTerm(run, value, true))
       : unanalysed(run, consequence("a conversion of", code), [value]).term;
   // A record may have its own `toString` property, or no prototype.
-  const others = [...contents.objects].filter(({ prototype, flags }) => prototype !== "Date" || flags.has("exotic"));
+  const others = [...contents.objects].filter(
+    ({ prototype, flags }) => prototype !== "Date" || flags.has("alteredByCodec"),
+  );
   if ([...contents.locals, ...others].some(({ kind }) => kind !== "array" && kind !== "bytes")) {
     run.mayThrow("converting an object to a primitive may throw");
   }
@@ -280,7 +282,7 @@ export function noteComparison(run: Activation, sides: readonly (readonly HeapOb
 
 /** Notes that code can tell the instances of a prototype from records. */
 export function noteClassTest(run: Activation, prototype: Value): void {
-  for (const object of objectsOf(run, prototype)) run.heap.flag(object, "tested");
+  for (const object of objectsOf(run, prototype)) run.heap.flag(object, "classTested");
 }
 
 function instanceTest(run: Activation, value: Value, type: Value): Term {
@@ -301,8 +303,8 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   for (const prototype of objectsOf(run, type).flatMap(
     ({ properties }) => properties.get("prototype")?.objects ?? [],
   )) {
-    run.heap.flag(prototype, "tested");
-    if (mayBeArgument) prototype.flags.add("received");
+    run.heap.flag(prototype, "classTested");
+    if (mayBeArgument) prototype.flags.add("injectedPrototype");
     for (const object of objectsOf(run, value)) object.witnesses.testedAt ??= run.span;
   }
   // A class may define `Symbol.hasInstance`, which makes it escape, and its subclasses inherit that method.

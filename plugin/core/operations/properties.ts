@@ -52,7 +52,7 @@ import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/lo
 import { observe, peek } from "../memory/observe.ts";
 import { ROLE_CLASS, roleName } from "../memory/unanalysed/escape.ts";
 import { escape, loseTrack, publish } from "../memory/publish.ts";
-import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
+import { escapeOf, inspect, locationAt, query, update, useEscaped } from "../memory/state.ts";
 import { mayOwnObject } from "./conversions.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
 import {
@@ -197,7 +197,7 @@ function anyName(run: Activation, container: Data, key: Data, writes: boolean): 
   if (writes) {
     for (const object of writable(run, container)) {
       object.witnesses.namedAt ??= run.span;
-      for (const flag of ["named", "exotic"] as const) run.heap.flag(object, flag);
+      for (const flag of ["hasNamedProperties", "alteredByCodec"] as const) run.heap.flag(object, flag);
     }
     if (container.objects.length > 0) moveElements(run, container, [key.term], holes(run));
     run.mayThrow("`length` throws for a value that is no length");
@@ -230,10 +230,10 @@ function isRoot(run: Activation, value: Case): boolean {
 function located(run: Activation, value: Case): Case {
   const helper = value.kind === "data" ? helperOf(run, value.objects) : undefined;
   if (value.kind === "data" && helper !== undefined)
-    return { ...value, place: placeAt(run, [run.terms.literal(helper)]) };
+    return { ...value, location: locationAt(run, [run.terms.literal(helper)]) };
   if (value.kind !== "data" || !isRoot(run, value)) return value;
   return value.objects.length === 1
-    ? { ...value, place: { path: [], after: run.log.effects, scope: run.scope } }
+    ? { ...value, location: { path: [], after: run.log.effects, scope: run.scope } }
     : unanalysed(run, "a value that may be `this` or another object", [value]);
 }
 
@@ -279,7 +279,8 @@ export function access(
       const result = cause === undefined ? name : useEscaped(run, cause);
       if (operands.length > 0 || !isPrimitive(key)) unanalysedQuietly(run, [key, ...operands], result);
       if (cause === undefined || result === undefined) return result ?? run.never;
-      if (writes && run.storesFunctions) for (const owner of objectsOf(run, target)) run.heap.flag(owner, "assigned");
+      if (writes && run.storesFunctions)
+        for (const owner of objectsOf(run, target)) run.heap.flag(owner, "changedByHandler");
       return result;
     },
     writes,
@@ -463,7 +464,7 @@ function findInHeap(run: Activation, owner: Data, kind: HeapObject["kind"], key:
     ? objects.map((object) => run.heap.lookup(object, name)).reduce(union, NOTHING)
     : primitive(ABSENT);
   const base = type.bits & ABSENT ? inherited(run, owner, key) : undefined;
-  if (isEmpty(present(type)) && (base !== undefined || owner.place === undefined)) {
+  if (isEmpty(present(type)) && (base !== undefined || owner.location === undefined)) {
     const cause = objects.map((object) => escapeOf(object, name)).find((escaped) => escaped !== undefined);
     inspect(run, objects, name);
     if (cause === undefined || run.phase === "handler") return base ?? run.undefined;
@@ -485,7 +486,7 @@ function lengthInHeap(run: Activation, array: Data): Data {
   const type = primitive(NUMBER);
   const length = query(run, array, { aspect: "size", type, pure: (term) => sizeTerm(run, term, "length") });
   // After `index.addAll(docs)`, the entry may have changed `docs`, but `this.count += docs.length` still adds an integer.
-  const isKeptByEntry = length.term.kind === "opaque" && array.objects.some(({ flags }) => flags.has("kept"));
+  const isKeptByEntry = length.term.kind === "opaque" && array.objects.some(({ flags }) => flags.has("passedToEntry"));
   return isKeptByEntry ? run.data(run.terms.pure(UNKNOWN_LENGTH, [length.term]), type) : length;
 }
 
@@ -531,7 +532,7 @@ function findInLocal(run: Activation, object: LocalObject, key: Data): Value {
 
 export function lengthOf(run: Activation, object: LocalObject): Data {
   // A model that numbers the elements of its own result need not lose what it knows about them.
-  if (run.context.isModel && object.born > run.context.born && object.scope !== run.scope) {
+  if (run.context.isModel && object.creationTime > run.context.creationTime && object.scope !== run.scope) {
     return run.data(
       run.terms.opaque(
         "an index",
@@ -637,13 +638,13 @@ export function moveElements(run: Activation, array: Case, inputs: readonly Term
     // The move also affects what the same loop writes in its next iteration, so the loop must widen the array.
     run.noteRead(object);
     const by = terms.opaque("a rearrangement", [...inputs, ...layoutOf(object.log)]);
-    return run.mutate(object, { kind: "scramble", keys: primitive(NUMBER), by, ...added });
+    return run.mutate(object, { kind: "havoc", keys: primitive(NUMBER), by, ...added });
   }
   const repeats = added.loop !== undefined;
   const values = added.values.map((value) => pick(run, added.loop ? [added.loop] : [], value, inputs));
   const by = terms.opaque("a rearrangement", [...inputs, ...values.map((value) => peek(run, value))]);
   const types = values.map((value) =>
-    publish(run, value, array.place && [...array.place.path, terms.opaque("some index", [by])], repeats),
+    publish(run, value, array.location && [...array.location.path, terms.opaque("some index", [by])], repeats),
   );
   for (const object of writable(run, array)) {
     if (object.kind === "array")

@@ -23,7 +23,7 @@ import { isAssignable, returnedPath } from "../ir/uses.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
 import { escape, addPrototype } from "../memory/publish.ts";
-import { escapeOf, touch } from "../memory/state.ts";
+import { escapeOf, accessWithoutPath } from "../memory/state.ts";
 import { allocate } from "./objects.ts";
 import { objectsOf, prototypesOf, unanalysed } from "./operators.ts";
 import { checkWritable } from "./properties.ts";
@@ -75,13 +75,13 @@ function changeSites(run: Activation, sites: readonly HeapObject[], prototype: H
     run.heap.leaveToHeap(site);
     addPrototype(run, site, pointerTo(prototype));
   }
-  touch(run, sites, true);
+  accessWithoutPath(run, sites, true);
 }
 
 /** Tests whether no other description of an object exists, and no earlier iteration of a loop has used it. */
-function isUnshared(run: Activation, { stored, sealed, scope }: LocalObject): boolean {
+function isUnshared(run: Activation, { stored, mustNotChange, scope }: LocalObject): boolean {
   if (run.phase !== "handler" || scope !== run.scope) return false;
-  return sealed !== true && stored.value?.kind === "local";
+  return mustNotChange !== true && stored.value?.kind === "local";
 }
 
 /**

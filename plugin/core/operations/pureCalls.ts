@@ -91,7 +91,9 @@ export function callPure(
   // An unknown replacer or pattern receives the other arguments. Only the methods of strings also pass on their
   // receiver.
   const passed = name.startsWith("String.") ? operands : operands.slice(isMethod ? 1 : 0);
-  const unknown = passed.flatMap((value) => objectsOf(run, value)).find((object) => object.escape !== undefined)?.escape;
+  const unknown = passed
+    .flatMap((value) => objectsOf(run, value))
+    .find((object) => object.escape !== undefined)?.escape;
   if (unknown !== undefined && row.compares !== true && objects.length > 1)
     unanalysedQuietly(run, passed, run.foreign(unknown));
   const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
@@ -102,7 +104,7 @@ export function callPure(
   for (const prototype of inspected.flatMap((object) => prototypesOf(object) ?? [])) noteInspected(run, prototype);
   const local =
     row.local?.(self, listed, each) === true ? `\`${short}\`, which depends on the time zone or the locale` : undefined;
-  if (local !== undefined) run.record({ kind: "zone", why: { kind: "zone", what: local } });
+  if (local !== undefined) run.record({ kind: "environmentDependence", why: { kind: "zone", what: local } });
   if (row.applies?.(self, listed, each) === false) return unanalysed(run, `this call of \`${short}\``, operands);
   const unknownMatch = usePatterns(run, row, patterns, contents, operands);
   if (unknownMatch !== undefined) return unknownMatch;
@@ -180,7 +182,7 @@ export function callPure(
 
 /** Notes that the library can tell the instances of a class from records. `inspect` even prints its name. */
 function noteInspected(run: Activation, prototype: HeapObject): void {
-  run.heap.flag(prototype, "tested");
+  run.heap.flag(prototype, "classTested");
   prototype.flags.add("nameRead");
 }
 
@@ -196,8 +198,8 @@ function usePatterns(
     ({ regexp }) =>
       regexp?.flags.includes("y") === true || (row.stateful === true && regexp?.flags.includes("g") === true),
   );
-  const isStored = contents.some(({ placed }) =>
-    placed.some(({ objects }) => stateful.some((pattern) => objects.includes(pattern))),
+  const isStored = contents.some(({ located }) =>
+    located.some(({ objects }) => stateful.some((pattern) => objects.includes(pattern))),
   );
   if (isStored || stateful.some(({ origin, regexp }) => origin !== "handler" || regexp?.flags.includes("y") === true)) {
     for (const pattern of stateful) if (pattern.origin === "module") noteModified(run, pattern);
@@ -220,7 +222,7 @@ function noteParsedDate(run: Activation, operands: readonly Value[]): Value | un
     });
   else if (run.phase === "handler")
     run.record({
-      kind: "zone",
+      kind: "environmentDependence",
       why: { kind: "zone", what: PARSED_DATE, fix: "pass the time as a number, or parse it in a `pure` function" },
     });
   else return unanalysed(run, { what: PARSED_DATE, fix: "write it with the suffix `Z`, or as a number" }, operands);
@@ -272,7 +274,7 @@ export function resultOf(run: Activation, results: readonly CallResult[], term: 
   const [only, other] = results;
   if (holdsNow(term)) {
     const date = run.site("instance", "now", (object) =>
-      Object.assign(object, { prototype: "Date" }).flags.add("valid"),
+      Object.assign(object, { prototype: "Date" }).flags.add("validDate"),
     );
     return run.data(term, pointerTo(date));
   }
@@ -297,7 +299,7 @@ function typeOf(run: Activation, result: CallResult): Type {
     pointerTo(
       run.site("array", tag, (object) => {
         object.elements = elements;
-        if (tag !== "texts") object.flags.add("exotic");
+        if (tag !== "texts") object.flags.add("alteredByCodec");
         initialize?.(object);
       }),
     );
@@ -345,7 +347,8 @@ function typeOf(run: Activation, result: CallResult): Type {
         const indices = run.heap.anyData("indices", "message");
         for (const { flags } of indices.objects) flags.add("undeclared");
         // This list has `groups` too.
-        for (const { kind, flags } of indices.objects) if (kind === "array") flags.add("named").add("exotic");
+        for (const { kind, flags } of indices.objects)
+          if (kind === "array") flags.add("hasNamedProperties").add("alteredByCodec");
         properties.set("indices", union(indices, primitive(ABSENT)));
         properties.set("groups", { bits: UNDEFINED | ABSENT, objects: [groups] });
       });
@@ -387,7 +390,7 @@ function describe(run: Activation, given: Value): CallOperand {
     value.object.kind === "instance" &&
     liveEntries(run, value.object).every(({ kind }) => kind === "put");
   const isValid =
-    own.size === 1 && objects.every((date) => "flags" in date && date.flags.has("valid") && !isWritten(date));
+    own.size === 1 && objects.every((date) => "flags" in date && date.flags.has("validDate") && !isWritten(date));
   return {
     types: own,
     contents: mayBeCyclic ? contents.add("cycle") : contents,

@@ -32,7 +32,7 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { contentsOf, encodingFailure, observe, peek, partsOf } from "../memory/observe.ts";
 import { closuresOf } from "../memory/unanalysed/escape.ts";
 import { publish, summarise } from "../memory/publish.ts";
-import { placeAt, query, update } from "../memory/state.ts";
+import { locationAt, query, update } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { entryKey, get, includes, insert, size } from "./collections.ts";
 import { promise, suspend } from "./continuations.ts";
@@ -140,7 +140,7 @@ export function encoded(run: Activation, value: Value): Term {
       partsHolding(run, value, selects, run.span);
     for (const span of partsWith((part) => isRepeated(part) && isNested(part))) run.mayThrowAnyway(TOO_DEEP, span);
     for (const span of partsWith((part) => isComputed(part) && isNested(part))) run.mayThrow(TOO_DEEP, undefined, span);
-    for (const span of partsWith(({ flags }) => flags.has("unchecked"))) run.mayThrow(UNCHECKED, undefined, span);
+    for (const span of partsWith(({ flags }) => flags.has("openPureResult"))) run.mayThrow(UNCHECKED, undefined, span);
   }
   return observe(run, value);
 }
@@ -323,14 +323,18 @@ function createLattice(run: Activation, name: string, args: Given): Value {
     // The factory runs in handlers, so it must do nothing but create a lattice.
     if (!closuresOf(run, first).every(capturesOnlyValues))
       return unanalysed(run, "a factory that uses the role's fields or variables", [first]);
-    const mark = run.mark();
+    const checkpoint = run.checkpoint();
     const created = run.world.call(run, first, run.undefined, []);
     const isPure = run.log
-      .since(mark)
-      .every((event) => event.kind !== "opaque" && event.kind !== "touch" && !writesOlder(event, mark.born));
-    if (!isPure || created.kind !== "local" || created.object.born < mark.born)
+      .since(checkpoint)
+      .every(
+        (event) =>
+          event.kind !== "opaque" && event.kind !== "accessWithoutPath" && !writesOlder(event, checkpoint.creationTime),
+      );
+    if (!isPure || created.kind !== "local" || created.object.creationTime < checkpoint.creationTime)
       return run.giveUp("a factory that does more than create a lattice");
-    if (created.object.kind === "set" && created.object.log.length > 0) run.heap.flag(created.object.site, "filled");
+    if (created.object.kind === "set" && created.object.log.length > 0)
+      run.heap.flag(created.object.site, "startsFilled");
     run.heap.add(site, undefined, publish(run, created, undefined));
   }
   return lattice;
@@ -338,8 +342,8 @@ function createLattice(run: Activation, name: string, args: Given): Value {
 
 function capturesOnlyValues({ code, bindings }: Closure): boolean {
   return code().mentions.every((slot) => {
-    const { value, settled } = bindings.get(slot) ?? { settled: true };
-    if (settled === true) return true;
+    const { value, isInInitialHeap } = bindings.get(slot) ?? { isInInitialHeap: true };
+    if (isInInitialHeap === true) return true;
     return !slot.mutable && value !== undefined && isPrimitive(value);
   });
 }
@@ -353,14 +357,14 @@ function amountOrOne(run: Activation, amount: Data): Term {
 
 /** The joins and queries of the lattices. None of them observes more than its result tells. */
 function callLattice(run: Activation, method: RivenPrimitive, lattice: Case, args: Given): Value {
-  if (lattice.kind !== "data" || lattice.place === undefined)
+  if (lattice.kind !== "data" || lattice.location === undefined)
     return unanalysed(run, "a lattice that is used outside the state", [lattice]);
   const { terms, heap } = run;
-  const { path } = lattice.place;
+  const { path } = lattice.location;
   const key = (index: number): Data => entryKey(run, argumentAt(run, args, index));
   const elements = lattice.objects.map((object) => object.elements).reduce(union, NOTHING);
   const entry = ({ term }: Data): Data =>
-    run.data(terms.opaque("an entry of a lattice", [term]), elements, placeAt(run, [...path, term]));
+    run.data(terms.opaque("an entry of a lattice", [term]), elements, locationAt(run, [...path, term]));
   const addKey = (added: Data): Data => {
     for (const object of writable(run, lattice)) {
       heap.addKeys(object, added);
@@ -373,7 +377,7 @@ function callLattice(run: Activation, method: RivenPrimitive, lattice: Case, arg
       const own = addKey(key(0));
       const kind = elements.objects[0]?.kind;
       const start = terms.pure("the start", []);
-      const contents = elements.objects.some(({ flags }) => flags.has("filled"))
+      const contents = elements.objects.some(({ flags }) => flags.has("startsFilled"))
         ? start
         : terms.pure(kind ?? "set", []);
       const term = kind === "record" ? terms.record([], [["value", start]]) : contents;

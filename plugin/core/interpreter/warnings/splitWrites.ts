@@ -6,7 +6,7 @@ import type { Activation } from "../../memory/activation.ts";
 export function findSplitWrite({ log: { events }, terms, instance }: Activation): HandlerBody["splitWrite"] {
   const { durable = [] } = instance;
   // Until the handler has made a request or started a timer, its reactions run in the first activation.
-  const start = events.findIndex(({ kind }) => kind === "continues");
+  const start = events.findIndex(({ kind }) => kind === "continuation");
   if (start < 0) return undefined;
   const writes = events.flatMap((event, index) =>
     event.kind === "effect" && event.action.kind === "write" && durable.includes(event.action.cell.field)

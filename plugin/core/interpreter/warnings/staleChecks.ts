@@ -20,7 +20,7 @@ export interface StaleCheck {
  * turn at a lock.
  */
 export function findStaleCheck({ log: { events }, terms }: Activation): StaleCheck | undefined {
-  if (!events.some(({ kind }) => kind === "continues")) return undefined;
+  if (!events.some(({ kind }) => kind === "continuation")) return undefined;
   const writes = (event: Event, field: string): boolean =>
     event.kind === "effect" && event.action.kind === "write" && event.action.cell.field === field;
   for (const [end, write] of events.entries()) {

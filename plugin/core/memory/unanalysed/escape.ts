@@ -71,8 +71,9 @@ export function markReachable(
       if (isRole(object)) for (const [name, type] of object.properties) if (name !== "prototype") expose(type);
       if (typeof object.prototype === "object") expose(object.prototype);
       // One description stands for the undeclared parts of all results.
-      const isUndeclared = object.flags.has("undeclared") && object.flags.has("unchecked");
-      for (const { lenders } of isUndeclared ? [...heap.all()] : [object]) if (lenders !== undefined) expose(lenders);
+      const isUndeclared = object.flags.has("undeclared") && object.flags.has("openPureResult");
+      for (const { pureSources } of isUndeclared ? [...heap.all()] : [object])
+        if (pureSources !== undefined) expose(pureSources);
       if (object.callee?.kind === "trusted") expose(typeOf(object.callee.inner));
       if (object.callee?.kind === "closure" && !isRole(object)) exposeCode(object.callee.closure);
     }
@@ -169,5 +170,10 @@ export function closuresOf(run: Activation, value: Value | undefined): readonly 
 }
 
 export function globalBinding(run: Activation, slot: Slot): Binding {
-  return cached(run.world.globals, slot, () => ({ value: undefined, guard: run.control.guard, born: 0, read: 0 }));
+  return cached(run.world.globals, slot, () => ({
+    value: undefined,
+    guard: run.control.guard,
+    creationTime: 0,
+    read: 0,
+  }));
 }

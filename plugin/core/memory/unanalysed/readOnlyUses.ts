@@ -127,7 +127,7 @@ function onlyReads(one: Instruction, temp: Temp, object: HeapObject, all: readon
 /** Tests for a container of the library whose content the heap describes, or for a regular expression without state. */
 function isPlain({ kind, prototype, regexp, flags }: HeapObject): boolean {
   const isOfLibrary = prototype === defaultPrototype(kind) && QUERIES.has(prototype);
-  const isDescribed = !flags.has("open") && !flags.has("hidden");
+  const isDescribed = !flags.has("open") && !flags.has("nonEnumerable");
   const isStateless = kind !== "regexp" || (regexp !== undefined && !/[gy]/.test(regexp.flags));
   return isOfLibrary && isDescribed && isStateless;
 }

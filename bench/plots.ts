@@ -5,7 +5,7 @@ import { parse, View } from "vega";
 import { compile, type TopLevelSpec } from "vega-lite";
 import type { Comparison } from "../tools/performance/bench/result.ts";
 import { readResult, renderResult } from "../tools/performance/bench/resultFiles.ts";
-import { listSpeedups, METHODS } from "./readmeResults.ts";
+import { listSpeedups, METHODS, printHandWritten } from "./readmeResults.ts";
 import type { ThreadsResult } from "./threads/result.ts";
 
 const COMMON = { width: 480, height: 280, background: "white" } as const;
@@ -18,7 +18,7 @@ const README_STYLE = {
 
 /** Renders the page of the result in `directory`, and adds the plot of its components. */
 export async function renderWithPlot(directory: string): Promise<void> {
-  renderResult(directory, "\n![cpu](cpu.svg)\n");
+  renderResult(directory, `${printHandWritten(readResult(directory))}\n![cpu](cpu.svg)\n`);
   writeFileSync(join(directory, "cpu.svg"), await renderSvg(cpuPlot(readResult(directory))));
 }
 
@@ -27,6 +27,10 @@ export function renderSpeedups(): Promise<string> {
   const methods = Object.values(METHODS);
   const speedup = (field: string) =>
     ({ field, type: "quantitative", title: "speedup over the protocol as written" }) as const;
+  const row = {
+    y: { field: "title", type: "nominal", sort: null, title: null },
+    yOffset: { field: "method", sort: methods },
+  } as const;
   const scale = { domain: methods, range: ["#b4b9c2", "#3451b2"] };
   return renderSvg({
     ...COMMON,
@@ -34,17 +38,14 @@ export function renderSpeedups(): Promise<string> {
     padding: 16,
     data: { values: [...listSpeedups()] },
     config: { ...README_STYLE, axis: { ...README_STYLE.axis, tickMinStep: 1 } },
-    encoding: {
-      y: { field: "title", type: "nominal", sort: null, title: null },
-      yOffset: { field: "method", sort: methods },
-    },
     layer: [
-      { mark: "bar", encoding: { x: speedup("median"), color: { field: "method", title: null, scale } } },
-      { mark: "rule", encoding: { x: speedup("min"), x2: { field: "max" } } },
+      { mark: "bar", encoding: { ...row, x: speedup("median"), color: { field: "method", title: null, scale } } },
+      { mark: "rule", encoding: { ...row, x: speedup("min"), x2: { field: "max" } } },
       {
         mark: { type: "text", align: "left", dx: 5, fontSize: 12 },
-        encoding: { x: speedup("max"), text: { field: "median", format: ".1f" } },
+        encoding: { ...row, x: speedup("max"), text: { field: "median", format: ".1f" } },
       },
+      { data: { values: [{ none: 1 }] }, mark: { type: "rule", strokeDash: [4, 3] }, encoding: { x: speedup("none") } },
     ],
   });
 }

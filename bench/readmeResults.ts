@@ -1,21 +1,35 @@
 /** Renders the README's table and the data of its plot from the results of `npm run bench -- speedup`. */
 import { printEstimate, renderMarkdownTable } from "../tools/performance/bench/renderSummary.ts";
-import type { IdleLatency } from "../tools/performance/bench/result.ts";
+import type { Comparison, IdleLatency } from "../tools/performance/bench/result.ts";
 import { readResult } from "../tools/performance/bench/resultFiles.ts";
-import { summarise, type Estimate, type Row } from "../tools/performance/bench/summary.ts";
+import { summarise, summariseCapacity, type Estimate, type Row } from "../tools/performance/bench/summary.ts";
+import type { ProtocolName } from "./handWritten/leaders.ts";
 
-interface Protocol {
+export interface Protocol {
   readonly name: string;
   readonly title: string;
   readonly folder: string;
   /** The ratio of the peak throughputs in section 5.2 of Chu et al., also with five partitions. */
   readonly published?: number;
+  readonly handWritten?: ProtocolName;
 }
 
 export const PROTOCOLS: readonly Protocol[] = [
   { name: "voting", title: "Voting", folder: "samples/voting", published: 250_000 / 100_000 },
-  { name: "twopc", title: "Two-phase commit", folder: "samples/twopc", published: 160_000 / 30_000 },
-  { name: "paper-paxos", title: "The paper's Paxos", folder: "bench/paperPaxos", published: 150_000 / 50_000 },
+  {
+    name: "twopc",
+    title: "Two-phase commit",
+    folder: "samples/twopc",
+    published: 160_000 / 30_000,
+    handWritten: "twopc",
+  },
+  {
+    name: "paper-paxos",
+    title: "The paper's Paxos",
+    folder: "bench/paperPaxos",
+    published: 150_000 / 50_000,
+    handWritten: "paper-paxos",
+  },
   { name: "paxos", title: "Complete Multi-Paxos", folder: "samples/paxos" },
 ];
 
@@ -23,6 +37,9 @@ export const METHODS = {
   published: "Chu et al., on a cluster",
   capacity: "Riven, capacity",
 };
+
+/** The names of the hand-written leaders in a result. */
+export const HAND_WRITTEN = { json: "hand-written, JSON lines", binary: "hand-written, binary" };
 
 export function resultsOf({ name }: Protocol): string {
   return `bench/results/${name}`;
@@ -61,19 +78,56 @@ function printOrigins(): string {
 }
 
 export function printTable(): string {
-  const header = ["protocol", "processes", "capacity, commands/s", "speedup", "idle latency, ms"];
+  const header = [
+    "protocol",
+    "processes",
+    "capacity, commands/s",
+    "speedup",
+    "over hand-written: JSON lines",
+    "binary",
+    "idle latency, ms",
+  ];
   const rows = PROTOCOLS.map((protocol) => {
     const both = rowsOf(protocol);
+    const comparison = readResult(resultsOf(protocol));
     const change = (print: (row: Row) => string): string => both.map(print).join(" → ");
     return [
       protocol.title,
       change(({ processes }) => String(processes)),
       change(({ capacity }) => printRate(capacity?.perSecond)),
       printEstimate(both.at(-1)?.capacity?.speedup, 1),
+      ...Object.values(HAND_WRITTEN).map((baseline) => printGain(comparison, both.at(-1)?.contender ?? "", baseline)),
       change(({ latency }) => printMedian(latency)),
     ];
   });
   return renderMarkdownTable([header, ...rows]);
+}
+
+/** Lists the hand-written leaders of a result, if it has any. */
+export function printHandWritten(comparison: Comparison): string {
+  const names = comparison.contenders.map(({ name }) => name);
+  const header = [
+    "leader without Riven",
+    "commands/s",
+    "µs CPU",
+    "msgs/write",
+    ...names.map((name) => `${name} ÷ this`),
+  ];
+  const replays = comparison.capacity?.replays ?? [];
+  const rows = Object.values(HAND_WRITTEN).flatMap((baseline) => {
+    const capacity = summariseCapacity(replays, baseline, undefined);
+    if (capacity === undefined) return [];
+    const { microseconds, messagesPerWrite } = capacity.slowest;
+    const gains = names.map((name) => printEstimate(summariseCapacity(replays, name, baseline)?.speedup, 2));
+    return [
+      [baseline, printEstimate(capacity.perSecond, 0), microseconds.toFixed(1), messagesPerWrite.toFixed(0), ...gains],
+    ];
+  });
+  return rows.length === 0 ? "" : `\n${renderMarkdownTable([header, ...rows])}\n`;
+}
+
+function printGain({ capacity }: Comparison, contender: string, baseline: string): string {
+  return summariseCapacity(capacity?.replays ?? [], contender, baseline)?.speedup?.median.toPrecision(2) ?? "-";
 }
 
 function printRate(estimate: Estimate | undefined): string {

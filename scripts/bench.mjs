@@ -9,7 +9,7 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
   {
     speedup: {
       about: "updates the README; takes voting, twopc, paper-paxos or paxos, and --render",
-      command: tsx("bench/speedup.ts"),
+      command: ["--import", "tsx", "--import", "./plugin/loader/register.ts", "bench/speedup.ts"],
       takesNames: true,
     },
     threads: {

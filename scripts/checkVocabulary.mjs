@@ -99,6 +99,8 @@ const paths = (process.argv.length > 2 ? process.argv.slice(2) : [root])
 const problems = paths.flatMap(checkFile);
 for (const problem of problems) console.log(problem);
 if (problems.length > 0) {
-  console.log(`\n${problems.length} problems. The current terms are in docs/concepts/glossary.md.`);
+  console.log(
+    `\n${problems.length} problems. The current terms are in the glossaries of docs/concepts and docs/internals.`,
+  );
   process.exitCode = 1;
 }

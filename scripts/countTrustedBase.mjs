@@ -1,4 +1,4 @@
-/** Rewrites the table of the trusted base in ARCHITECTURE.md with the current line counts. */
+/** Rewrites the table of the trusted base in ARCHITECTURE.md, and the size of the kernel in README.md, with the current line counts. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -25,9 +25,13 @@ function linesIn(folder) {
   return files.reduce((sum, path) => sum + readFileSync(join(folder, path), "utf8").split("\n").length - 1, 0);
 }
 
+function printLines(folders) {
+  const lines = folders.reduce((sum, folder) => sum + linesIn(folder), 0);
+  return (Math.round(lines / 100) * 100).toLocaleString("en-US");
+}
+
 const rows = GROUPS.map(([name, folders]) => {
-  const lines = Math.round(folders.reduce((sum, folder) => sum + linesIn(folder), 0) / 100) * 100;
-  return `| ${name} | ${folders.map((folder) => `\`${folder}\``).join(", ")} | ${lines.toLocaleString("en-US")} |`;
+  return `| ${name} | ${folders.map((folder) => `\`${folder}\``).join(", ")} | ${printLines(folders)} |`;
 });
 const table = ["| code | folders | lines |", "| --- | --- | --: |", ...rows].join("\n");
 const text = readFileSync("ARCHITECTURE.md", "utf8");
@@ -35,3 +39,6 @@ writeFileSync(
   "ARCHITECTURE.md",
   text.replace(/(<!-- trusted-base -->\n)[^]*?(<!-- \/trusted-base -->)/, `$1\n${table}\n\n$2`),
 );
+const sizes = `a kernel of ${printLines(["runtime/kernel"])} lines, in a runtime of ${printLines(["runtime"])}`;
+const readme = readFileSync("README.md", "utf8");
+writeFileSync("README.md", readme.replace(/a kernel of [\d,]+ lines, in a runtime of [\d,]*\d/, sizes));

@@ -17,6 +17,7 @@ import {
   goalsOf,
   RIVEN_START,
   tablesOf,
+  withBreakEven,
   withThreadResults,
   type Size,
   type StartRow,
@@ -64,6 +65,7 @@ if (options.render === true) {
 async function publish(result: ThreadsResult): Promise<void> {
   writeFileSync("docs/threads.svg", await renderThreadGains(result));
   writeFileSync(PAGE, withThreadResults(readFileSync(PAGE, "utf8"), result));
+  writeFileSync("README.md", withBreakEven(readFileSync("README.md", "utf8"), result));
 }
 
 function shorten(_: string, value: unknown): unknown {

@@ -117,6 +117,19 @@ export function withThreadResults(page: string, result: ThreadsResult): string {
   return [`${before}<!-- threads -->`, ...tables, origin, `<!-- /threads -->${after}`].join("\n\n");
 }
 
+/** Replaces the sentences between the README's `gain` markers, which say where the gain begins. */
+export function withBreakEven(readme: string, { sizes }: ThreadsResult): string {
+  const [before, , after] = readme.split(/<!-- \/?gain -->/);
+  if (before === undefined || after === undefined) throw new Error("README.md lacks the markers of its gain.");
+  const lastLoss = sizes.findLastIndex(({ riven }) => riven.gain < 1);
+  const [losing, ...gaining] = sizes.slice(lastLoss);
+  if (lastLoss < 0 || losing === undefined) throw new Error("The sizes must include one that is too cheap to gain.");
+  const gains = gaining.map(({ microseconds, riven }) => `${riven.gain.toFixed(1)} at ${printTime(microseconds)}`);
+  const limit = `**There is no gain if a call takes ${printTime(losing.microseconds)} or less**, because sending it to another thread costs as much.`;
+  const text = `${limit} On two cores, the gain over the plain class is ${new Intl.ListFormat("en-GB").format(gains)}.`;
+  return [`${before}<!-- gain -->`, text, `<!-- /gain -->${after}`].join("\n\n");
+}
+
 function printTime(microseconds: number): string {
   return microseconds < 1000 ? `${microseconds.toFixed(0)} µs` : `${(microseconds / 1000).toFixed(1)} ms`;
 }

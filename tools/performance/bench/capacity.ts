@@ -14,6 +14,8 @@ import type { Capacity, ProcessReplay, Settings } from "./result.ts";
 export interface CapacityOptions {
   /** The first contender is the baseline. All have the same system and the same rewrite. */
   readonly contenders: readonly Contender[];
+  /** Processes without Riven, which take turns with the slowest processes of the contenders. */
+  readonly baselines?: readonly Subject[];
   readonly settings: Settings;
   /** The parent of the directories for logs. @defaultValue the system's temporary directory */
   readonly data?: string | undefined;
@@ -29,9 +31,9 @@ const WINDOWS = { recording: 20, warmUp: 1.25, replay: 0.25 };
 const CLOSE = 0.85;
 const MOST_FINALISTS = 2;
 
-interface Subject {
+export interface Subject {
   readonly contender: string;
-  readonly process: ReplayableProcess;
+  readonly process: Pick<ReplayableProcess, "name" | "replay">;
 }
 
 /** The last result that is saved says why, if the protocol cannot be measured in this way. */
@@ -45,7 +47,7 @@ export async function measureCapacity(options: CapacityOptions): Promise<void> {
   const sources = { workload, tsconfig, rewritten: { module: rewrittenPath }, signal };
   try {
     await withMeasuringProgram(sources, async (program) => {
-      const finalists: Subject[] = [];
+      const finalists = [...(options.baselines ?? [])];
       for (const { name, launch: own } of contenders) {
         const recorded = await recordSystem(program, {
           workload,

@@ -36,7 +36,8 @@ export function summarise({ contenders, capacity, latencies }: Comparison): read
   }));
 }
 
-function summariseCapacity(
+/** Returns the capacity of a contender, and its speedup over `baseline`. */
+export function summariseCapacity(
   replays: readonly ProcessReplay[],
   contender: string,
   baseline: string | undefined,

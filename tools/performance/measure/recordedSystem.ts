@@ -55,7 +55,7 @@ export async function recordSystem(program: MeasuringProgram, options: Recording
 }
 
 /** Replays processes of any systems, which take turns on one core. All have ended when the promise settles. */
-export function replayInTurns(processes: readonly ReplayableProcess[]): Promise<readonly Replay[]> {
+export function replayInTurns(processes: readonly Pick<ReplayableProcess, "replay">[]): Promise<readonly Replay[]> {
   const turns = new Turns(processes.length);
   const replays = processes.map(({ replay }) => replay(turns).finally(() => turns.leave()));
   return Promise.all(replays).finally(() => Promise.allSettled(replays));

@@ -34,7 +34,6 @@ import { effort } from "./memory/precision.ts";
 import { contentsOf, observe } from "./memory/observe.ts";
 import { accountForUntracked, escapedModuleObject, noteFailing } from "./memory/state.ts";
 import { knownElements } from "./operations/iteration.ts";
-import { NODE } from "./operations/objects.ts";
 import { load } from "./operations/properties.ts";
 import { timerKey } from "./operations/rivenCalls.ts";
 import { ownedBy, helperFields } from "./memory/helpers.ts";
@@ -443,7 +442,7 @@ function receive(
   if (parameters !== undefined) return parameters.map((name) => load(run, payload, run.constant(name)));
   // A periodic timer and a start have no sender, which only the wrapper of a decorator can see.
   const bits = input === undefined && senders.length === 0 && run.instance.root !== undefined ? UNDEFINED : 0;
-  return [payload, run.data(terms.pure(NODE, [terms.named("sender")]), { bits, objects: [sender] })];
+  return [payload, run.data(terms.pure("node", [terms.named("sender")]), { bits, objects: [sender] })];
 }
 
 function activate(

@@ -1,4 +1,5 @@
 /** The result of applying a plan: which code runs in which component, by which rule, and how messages are routed. */
+import type { Operator } from "./operator.ts";
 import type { Predictor } from "./predictor.ts";
 import type { Access, ReplyExpression, LocalUse, Operand } from "./effect.ts";
 import type { Span } from "./span.ts";
@@ -18,8 +19,8 @@ export type KeySegment =
   | { readonly kind: "sender" }
   /** Occurs only as an argument of a function. */
   | { readonly kind: "literal"; readonly value: string | number | boolean | undefined }
-  /** A pure function that senders evaluate. Names follow pureForm.ts. */
-  | { readonly kind: "applied"; readonly name: string; readonly args: readonly KeySegment[] };
+  /** A pure function that senders evaluate. See pureForm.ts. */
+  | { readonly kind: "applied"; readonly op: Operator; readonly args: readonly KeySegment[] };
 
 /**
  * The delivery guarantee of a forward between two component instances. A rule chooses the guarantee that its proof

@@ -1,5 +1,5 @@
 /**
- * The terms of collections that a handler builds. Every analysis and printer parses them here.
+ * The terms of collections that a handler builds. Every analysis and printer reads them through this file.
  *
  * | term | meaning |
  * |---|---|
@@ -50,7 +50,7 @@ export interface ComprehensionItem {
 /** Parses a list, set, map or record with computed keys. Returns undefined for any other term. */
 export function comprehensionOf(term: Term): Comprehension | undefined {
   if (term.kind !== "pure") return undefined;
-  const { name: kind, args } = term;
+  const { op: kind, args } = term;
   const isCollection = kind === "array" || kind === "set" || kind === "map" || kind === "record";
   return isCollection ? { kind, items: args.map(itemOf) } : undefined;
 }
@@ -73,7 +73,7 @@ export function isSingle({ loops, conditions, sorted }: ComprehensionItem): bool
 /** Returns the elements of a list of known length, or the key and value of an `entry`. */
 export function tupleOf(term: Term): readonly Term[] | undefined {
   const list = comprehensionOf(term);
-  if (list?.kind !== "array") return term.kind === "pure" && term.name === "entry" ? term.args : undefined;
+  if (list?.kind !== "array") return term.kind === "pure" && term.op === "entry" ? term.args : undefined;
   return list.items.every(isSingle) ? list.items.map(({ element }) => element) : undefined;
 }
 
@@ -90,18 +90,6 @@ export function sortOf(term: Term): { readonly list: Term; readonly comparison: 
   const [list, comparison] = argumentsOf(term, ".toSorted");
   return list === undefined ? undefined : { list, comparison };
 }
-
-/** The name of the function that adds a list of sizes. They are integers, so their order does not matter. */
-export const TOTAL_SIZE = "sum of sizes";
-
-/** The name of the function that returns its operand, which is the length of an array and otherwise unknown. */
-export const UNKNOWN_LENGTH = "unknown length";
-
-/**
- * The name of the function that adds the elements of a list to a number, one after the other. An element may be such a
- * list itself. The order decides how the sum is rounded.
- */
-export const SUM_IN_ORDER = "sum in order";
 
 /** Lists the numbers of the loops whose variables a term uses. */
 export function loopsIn(term: Term): readonly number[] {

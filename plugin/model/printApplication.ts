@@ -1,4 +1,14 @@
-import { PRECEDENCE, pureForm, shortName } from "./pureForm.ts";
+import {
+  escapeTemplate,
+  isOneOf,
+  methodName,
+  operatorId,
+  operatorLabel,
+  PRECEDENCE,
+  type InfixOperator,
+  type Operator,
+} from "./operator.ts";
+import { pureForm } from "./pureForm.ts";
 
 /** An expression, and the precedence of its outermost operator. */
 export interface Printed {
@@ -31,7 +41,7 @@ export function printLiteral(value: string | number | boolean | undefined): Prin
  * @param declared Returns the expression that refers to a declaration of a module.
  */
 export function printApplication(
-  name: string,
+  op: Operator,
   args: readonly Printed[],
   declared: (file: string, name: string) => string = (_, own) => own,
 ): Printed {
@@ -44,14 +54,16 @@ export function printApplication(
       .slice(from)
       .map(({ text }) => text)
       .join(", ");
-  const form = pureForm(name, args.length);
+  const form = pureForm({ op, args });
   switch (form?.kind) {
     case "template": {
-      const holes = form.texts.map((text, i) => (i === 0 ? text : `\${${arg(i - 1, LOOSE)}}${text}`));
+      const holes = form.texts
+        .map(escapeTemplate)
+        .map((text, i) => (i === 0 ? text : `\${${arg(i - 1, LOOSE)}}${text}`));
       return tight(`\`${holes.join("")}\``);
     }
     case "binary": {
-      const level = PRECEDENCE.findIndex((operators) => operators.includes(form.operator));
+      const level = PRECEDENCE.findIndex((operators) => isOneOf(form.operator, operators));
       const [left, right] = operandPrecedence(form.operator, level);
       return { text: `${arg(0, left)} ${form.operator} ${arg(1, right)}`, binds: level };
     }
@@ -64,9 +76,9 @@ export function printApplication(
     case "tuple":
       return tight(`[${list(0)}]`);
     case "pattern":
-      return tight(name);
+      return tight(operatorId({ op, args }));
     case "method":
-      return tight(`${arg(0, TIGHT)}.${form.name}(${list(1)})`);
+      return tight(`${arg(0, TIGHT)}${form.name}(${list(1)})`);
     case "property":
       return tight(/^\d/.test(form.name) ? `${arg(0, TIGHT)}[${form.name}]` : `${arg(0, TIGHT)}.${form.name}`);
     case "language":
@@ -75,16 +87,15 @@ export function printApplication(
       const reference = declared(form.file, form.name);
       return tight(args.length === 0 ? reference : `${reference}(${list(0)})`);
     }
-    case undefined:
-      return tight(
-        /^\.\w+(?:\(\))?$/.test(name) && args.length > 0
-          ? `${arg(0, TIGHT)}${name.replace("()", "")}(${list(1)})`
-          : `${shortName(name)}(${list(0)})`,
-      );
+    case undefined: {
+      const method = methodName(op);
+      if (method !== undefined) return tight(`${arg(0, TIGHT)}.${method}(${list(1)})`);
+      return tight(`${operatorLabel({ op, args })}(${list(0)})`);
+    }
   }
 }
 
-function operandPrecedence(operator: string, level: number): readonly [number, number] {
+function operandPrecedence(operator: InfixOperator, level: number): readonly [number, number] {
   // JavaScript forbids mixing `??` with `||` or `&&`, and a unary operator before `**`, without parentheses.
   if (operator === "??") return [level + 3, level + 3];
   return operator === "**" ? [TIGHT, UNARY] : [level, level + 1];

@@ -25,7 +25,7 @@ function print(segment: KeySegment, wording: KeyWording): Printed {
       return printLiteral(segment.value);
     case "applied":
       return printApplication(
-        segment.name,
+        segment.op,
         segment.args.map((arg) => print(arg, wording)),
         wording.declared,
       );

@@ -1,7 +1,7 @@
 /** Prints terms and cells. */
 import { comprehensionOf, type Comprehension } from "./comprehension.ts";
+import { operatorLabel, type Operator } from "./operator.ts";
 import { loose, printApplication, printLiteral, tight, type Printed } from "./printApplication.ts";
-import { shortName } from "./pureForm.ts";
 import { printReason } from "./reason.ts";
 import { memoise, type Cell, type Term } from "./term.ts";
 
@@ -66,7 +66,7 @@ function printExpression(term: Term, printing: Printing): Printed {
       const collection = comprehensionOf(term);
       if (collection !== undefined) return tight(printComprehension(collection, variables, print));
       const args = term.args.map((arg) => printExpression(arg, printing));
-      return printSynthetic(term.name, args) ?? printApplication(term.name, args);
+      return printSynthetic(term.op, args) ?? printApplication(term.op, args);
     }
     case "record":
       return tight(printRecord(term, print));
@@ -102,21 +102,21 @@ function printComprehension(
 }
 
 /** Prints the functions that the interpreter invents for constructs that are not expressions. */
-function printSynthetic(name: string, args: readonly Printed[]): Printed | undefined {
+function printSynthetic(op: Operator, args: readonly Printed[]): Printed | undefined {
   const texts = args.map(({ text }) => text);
   const [first = "", ...others] = texts;
-  switch (name) {
+  switch (op) {
     case "...":
       return loose(`...${first}`);
     case "entry":
       return tight(`[${texts.join(", ")}]`);
     case ".toSorted":
-      return printApplication(name, [...args.slice(0, 1), ...others.map(() => tight("…"))]);
+      return printApplication(op, [...args.slice(0, 1), ...others.map(() => tight("…"))]);
     case "in":
       return loose(`${first} in ${others.join(", ")}`);
     case "end":
     case "sum":
-      return loose(`${name} of ${first}`);
+      return loose(`${op} of ${first}`);
     case "the start":
       return loose("the initial value");
     default:
@@ -151,7 +151,7 @@ function signatureOf(term: Term, print: TermPrinter): string {
     case "read":
       return printCell(term.cell, print);
     case "pure":
-      return `${shortName(term.name)}(${term.args.map(print).join(", ")})`;
+      return `${operatorLabel(term)}(${term.args.map(print).join(", ")})`;
     case "record":
       return printRecord(term, print);
     case "opaque":

@@ -4,6 +4,7 @@
  */
 import { samePath } from "./lists.ts";
 import { cached } from "./lookUp.ts";
+import { isOneOf, propertyName, sameOperator, type Operator, type SimpleOperator } from "./operator.ts";
 import type { Reason } from "./reason.ts";
 import type { Span } from "./span.ts";
 
@@ -48,13 +49,10 @@ export type Term =
   | { readonly kind: "element"; readonly loop: number; readonly of: Term }
   /** A value read from the node's mutable state. `gives` is its primitive type when it is present. */
   | { readonly kind: "read"; readonly cell: Cell; readonly gives?: Primitive }
-  /**
-   * A deterministic function of its arguments and of nothing else. An operator, such as `?:`, `??`, `&&` or `||`, means
-   * exactly what it means in JavaScript.
-   */
+  /** A deterministic function of its arguments and of nothing else. */
   | {
       readonly kind: "pure";
-      readonly name: string;
+      readonly op: Operator;
       readonly args: readonly Term[];
       /** Distinct arguments have distinct results. */
       readonly injective: boolean;
@@ -63,7 +61,7 @@ export type Term =
        * argument.
        */
       readonly means?: Term;
-      /** The text that users see instead of the name and arguments. Set on terms that an analysis invents. */
+      /** The text that users see instead of the operator and arguments. Set on terms that an analysis invents. */
       readonly display?: string;
       /** The result type of a module function, if known. */
       readonly gives?: Primitive;
@@ -103,17 +101,22 @@ export type Term =
 
 export type PureTerm = Extract<Term, { readonly kind: "pure" }>;
 
-export function pure(name: string, ...args: readonly Term[]): PureTerm {
-  return { kind: "pure", name, args, injective: false };
+export function pure(op: Operator, ...args: readonly Term[]): PureTerm {
+  return { kind: "pure", op, args, injective: false };
 }
 
 export function literal(value: LiteralValue): Term {
   return { kind: "literal", value };
 }
 
-/** Returns the arguments of a term if it applies one of these functions, and otherwise none. */
-export function argumentsOf(term: Term | undefined, ...names: readonly string[]): readonly Term[] {
-  return term?.kind === "pure" && names.includes(term.name) ? term.args : [];
+/** Returns the arguments of a term if it applies one of these operators, and otherwise none. */
+export function argumentsOf(term: Term | undefined, ...operators: readonly SimpleOperator[]): readonly Term[] {
+  return term?.kind === "pure" && isOneOf(term.op, operators) ? term.args : [];
+}
+
+/** Returns `a` if a term is `a.property`. */
+export function ownerOf(term: Term, property: string): Term | undefined {
+  return term.kind === "pure" && propertyName(term.op) === property ? term.args[0] : undefined;
 }
 
 /** A value that an activation takes from its host, which records it for replays. */
@@ -172,7 +175,7 @@ export function sameTerm(a: Term, b: Term): boolean {
       return false; // the state may have been written between the two reads
     case "pure": {
       const other = b as typeof a;
-      return a.name === other.name && sameTerms(a.args, other.args);
+      return sameOperator(a.op, other.op) && sameTerms(a.args, other.args);
     }
     case "record": {
       const other = b as typeof a;

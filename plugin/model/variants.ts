@@ -50,7 +50,7 @@ function mayBe(term: Term | undefined, { path, value }: Omit<Variant, "message">
       if (Object.hasOwn(term.fields, name)) return mayBe(term.fields[name], { path: rest, value }, own);
       return term.spreads.length !== 1 || mayBe(term.spreads[0], { path, value }, own);
     case "pure":
-      return term.name !== "?:" || term.args.slice(1).some((side) => mayBe(side, { path, value }, own));
+      return term.op !== "?:" || term.args.slice(1).some((side) => mayBe(side, { path, value }, own));
     default:
       return true;
   }

@@ -2,6 +2,7 @@
 import { inferEffectFootprint, termsOf } from "../analysis/footprints/inferFootprints.ts";
 import type { Component, Forward } from "../model/component.ts";
 import { isInsideLoop, type Effect } from "../model/effect.ts";
+import { isOfKind, qualifiedName } from "../model/operator.ts";
 import { findHandler, type Handler, type Role } from "../model/protocol.ts";
 import { contains } from "../model/span.ts";
 import { termsWithin, type Term } from "../model/term.ts";
@@ -93,10 +94,12 @@ function functionsIn({ region, live }: Forward, effects: readonly Effect[]): rea
   return functionsOf(inside).filter((name) => !received.includes(name));
 }
 
-/** The name of a term that applies a module's function has the form `module#name`. See pureForm.ts. */
+/** Lists the qualified names of the modules' functions that some terms call. */
 function functionsOf(terms: readonly Term[]): readonly string[] {
   const names = terms
     .flatMap((term) => termsWithin(term))
-    .flatMap((term) => (term.kind === "pure" && term.args.length > 0 && term.name.includes("#") ? [term.name] : []));
+    .flatMap((term) =>
+      term.kind === "pure" && term.args.length > 0 && isOfKind(term.op, "module") ? [qualifiedName(term.op)] : [],
+    );
   return [...new Set(names)];
 }

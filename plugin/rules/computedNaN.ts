@@ -10,11 +10,19 @@ import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Rewrite } from "../model/component.ts";
 import type { SendEffect } from "../model/effect.ts";
+import type { Operator } from "../model/operator.ts";
 import { sendsIn, type Protocol } from "../model/protocol.ts";
 import { sameTerm, termsWithin, type PureTerm, type Term } from "../model/term.ts";
 import { relianceOf } from "./reliance.ts";
 
-const TESTS_FOR_NAN = /^(?:Number\.)?is(?:NaN|Finite|Integer|SafeInteger)$/;
+const TESTS_FOR_NAN: ReadonlySet<Operator> = new Set([
+  "isNaN",
+  "isFinite",
+  "Number.isNaN",
+  "Number.isFinite",
+  "Number.isInteger",
+  "Number.isSafeInteger",
+]);
 
 export function warnOfComputedNaN(protocol: Protocol, rewrite: Rewrite): readonly Diagnostic[] {
   const reliance = relianceOf(rewrite);
@@ -43,18 +51,18 @@ export function warnOfComputedNaN(protocol: Protocol, rewrite: Rewrite): readonl
 /** Tests whether the author has thought of it: by `Number.isFinite(mean)`, by `count === 0`, or by `Number(text) || 0`. */
 function isHandled({ guard, payload }: SendEffect, source: PureTerm): boolean {
   const sent = payload === undefined ? [] : termsWithin(payload).filter((term) => term.kind === "pure");
-  if (sent.some(({ name, args }) => name === "||" && isPartOf(source, args[0]))) return true;
+  if (sent.some(({ op, args }) => op === "||" && isPartOf(source, args[0]))) return true;
 
-  const choices = sent.flatMap(({ name, args }) => (name === "?:" ? args.slice(0, 1) : []));
+  const choices = sent.flatMap(({ op, args }) => (op === "?:" ? args.slice(0, 1) : []));
   const conditions = [...guard.map(({ term }) => term), ...choices];
-  const [, divisor] = source.name === "/" || source.name === "%" ? source.args : [];
+  const [, divisor] = source.op === "/" || source.op === "%" ? source.args : [];
   if (divisor !== undefined && conditions.some((condition) => isPartOf(divisor, condition))) return true;
 
   // Another handler may have computed the number, and then this one tests the field that holds it.
   const isOfSource = (tested: Term): boolean =>
     isPartOf(source, tested) || (tested.kind === "read" && isPartOf(tested, payload));
   const tests = conditions.flatMap((condition) => termsWithin(condition));
-  return tests.some((test) => test.kind === "pure" && TESTS_FOR_NAN.test(test.name) && test.args.some(isOfSource));
+  return tests.some((test) => test.kind === "pure" && TESTS_FOR_NAN.has(test.op) && test.args.some(isOfSource));
 }
 
 /** Takes two reads of one field for the same value. */

@@ -89,7 +89,7 @@ function mayMissServer(protocol: Protocol, { destination, roles }: SendEffect): 
   const suppliers = termsWithin(destination.id, (term) => {
     if (term.kind === "element") return [term.of];
     if (term.kind !== "pure") return [];
-    return term.name === "[]" ? term.args.slice(0, 1) : term.args;
+    return term.op === "[]" ? term.args.slice(0, 1) : term.args;
   });
   return suppliers.some(({ kind }) => kind === "payload" || kind === "read");
 }

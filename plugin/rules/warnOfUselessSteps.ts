@@ -5,6 +5,7 @@ import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { columnsOf, type Component, type Rewrite } from "../model/component.ts";
 import { isInsideLoop } from "../model/effect.ts";
+import { isOneOf } from "../model/operator.ts";
 import {
   effectsIn,
   findColumn,
@@ -171,7 +172,7 @@ function isBound(handler: Handler | undefined, path: readonly string[]): boolean
   return terms.some(
     (term) =>
       term.kind === "pure" &&
-      ["<", "<=", ">", ">="].includes(term.name) &&
+      isOneOf(term.op, ["<", "<=", ">", ">="]) &&
       term.args.some((arg) => sameTerm(arg, { kind: "payload", path })),
   );
 }

@@ -12,6 +12,7 @@ import type {
 import type { Column, Field, Handler, HandlerTrigger, Protocol, Role, Shape } from "../../plugin/model/protocol.ts";
 import type { Span } from "../../plugin/model/span.ts";
 import type { Aspect, Cell, Term } from "../../plugin/model/term.ts";
+import { operatorNamed } from "./operators.ts";
 
 let spans = 0;
 
@@ -27,7 +28,7 @@ export function column(...path: readonly string[]): Term {
 }
 
 export function pure(name: string, ...args: readonly Term[]): Term {
-  return { kind: "pure", name, args, injective: false };
+  return { kind: "pure", op: operatorNamed(name, args.length), args, injective: false };
 }
 
 /** Returns a new opaque term. All of them have the same id and span, as terms of different handlers may. */

@@ -41,8 +41,8 @@ export function loanKeyOf(handler: Handler, term: Term, path: readonly string[] 
     return isKey && path.length === 0 ? { path: term.path } : undefined;
   }
   if (term.kind !== "pure" || term.args[0] === undefined) return undefined;
-  if (term.name === "String" && path.length === 0) return loanKeyOf(handler, term.args[0]);
-  if (term.name === "[]") return inList(term.args[0]);
-  const form = pureForm(term.name, term.args.length);
+  if (term.op === "String" && path.length === 0) return loanKeyOf(handler, term.args[0]);
+  if (term.op === "[]") return inList(term.args[0]);
+  const form = pureForm(term);
   return form?.kind === "property" ? loanKeyOf(handler, term.args[0], [form.name, ...path]) : undefined;
 }

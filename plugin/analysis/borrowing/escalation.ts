@@ -1,6 +1,7 @@
 /** Describes the paths on which a keyed handler makes its stray accesses. */
 import type { Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
+import { isOneOf } from "../../model/operator.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { hasKind } from "../../model/reason.ts";
 import { cellsRead, dependsOnAnything, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
@@ -65,12 +66,12 @@ function strayWrites(effects: readonly Effect[], strays: readonly StateAccess[])
 }
 
 function evaluatedParts(term: Term): readonly Term[] {
-  const isLazy = term.kind === "pure" && ["&&", "||", "??", "?:"].includes(term.name);
+  const isLazy = term.kind === "pure" && isOneOf(term.op, ["&&", "||", "??", "?:"]);
   return isLazy ? term.args.slice(0, 1) : subterms(term);
 }
 
 function counts({ operation, value }: WriteEffect): boolean {
-  return operation === "increment" || (value?.kind === "pure" && value.name === "+" && value.args[0]?.kind === "read");
+  return operation === "increment" || (value?.kind === "pure" && value.op === "+" && value.args[0]?.kind === "read");
 }
 
 /** Tests whether a write happens whenever an effect does. */
@@ -81,7 +82,7 @@ function accompanies(write: WriteEffect, { guard }: Effect): boolean {
 /** Recognises `if (b >= this.promised) this.promised = b` and `this.promised = Math.max(this.promised, b)`. */
 function mayKeepValue({ operation, cell, value, guard }: WriteEffect): boolean {
   if (operation !== "set" || cell.keys.length > 0 || value === undefined || dependsOnAnything(value)) return false;
-  if (value.kind === "pure" && ["Math.max", "Math.min", "?:", "??", "||"].includes(value.name))
+  if (value.kind === "pure" && isOneOf(value.op, ["Math.max", "Math.min", "?:", "??", "||"]))
     return value.args.some((arg) => arg.kind === "read" && arg.cell.field === cell.field);
   const isCompared = guard.some(({ term }) => cellsRead(term).some(({ keys }) => keys.length === 0));
   return isCompared && (value.kind === "payload" || value.kind === "sender" || value.kind === "literal");

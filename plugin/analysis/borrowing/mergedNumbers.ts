@@ -56,7 +56,7 @@ interface Update {
 
 /** Lists the properties that a key such as `ok ? "committed" : "aborted"` may name. Undefined stands for any. */
 function namesOf(key: Term | undefined): readonly (string | undefined)[] {
-  return key?.kind === "pure" && key.name === "?:" ? key.args.slice(1).flatMap(namesOf) : [key && writtenKey(key)];
+  return key?.kind === "pure" && key.op === "?:" ? key.args.slice(1).flatMap(namesOf) : [key && writtenKey(key)];
 }
 
 function isSameNumber({ field, keys: [key] }: Cell, other: Cell): boolean {
@@ -101,22 +101,22 @@ function updateOf(handler: Handler, write: WriteEffect): Merge | "if greater" | 
   if (operation === "increment") return isCount(handler, value) ? "sum" : undefined;
   const isOld = (term: Term | undefined): boolean =>
     term?.kind === "pure"
-      ? term.name === "+" && term.args.length === 1 && isOld(term.args[0])
+      ? term.op === "+" && term.args.length === 1 && isOld(term.args[0])
       : term?.kind === "read" && isSameNumber(term.cell, cell);
   const mentions = (term: Term): boolean => cellsRead(term).some(({ field }) => field === cell.field);
   const [test, ...moreTests] = guard.filter(({ term }) => mentions(term));
   if (test !== undefined) {
     if (moreTests.length > 0 || test.negated || test.term.kind !== "pure" || mentions(value)) return undefined;
-    const { name, args } = test.term;
-    const [low, high] = name === "<" ? args : name === ">" ? args.toReversed() : [];
+    const { op, args } = test.term;
+    const [low, high] = op === "<" ? args : op === ">" ? args.toReversed() : [];
     return isOld(low) && high === value && !("why" in sequentially(handler)) ? "if greater" : undefined;
   }
   if (value.kind !== "pure" || value.args.length !== 2 || !value.args.some(isOld)) return undefined;
   const operand = value.args.find((arg) => !mentions(arg));
   if (operand === undefined) return undefined;
-  if (value.name === "Math.max") return "max";
-  if (value.name === "Math.min") return "min";
-  const isSum = value.name === "+" || (value.name === "-" && isOld(value.args[0]));
+  if (value.op === "Math.max") return "max";
+  if (value.op === "Math.min") return "min";
+  const isSum = value.op === "+" || (value.op === "-" && isOld(value.args[0]));
   return isSum && isCount(handler, operand) ? "sum" : undefined;
 }
 

@@ -1,15 +1,8 @@
 /** Decides whether the outcome of a handler may depend on the order in which it finds the entries of a collection. */
-import {
-  comprehensionOf,
-  loopOf,
-  sortOf,
-  SUM_IN_ORDER,
-  TOTAL_SIZE,
-  tupleOf,
-  type ComprehensionItem,
-} from "../../model/comprehension.ts";
+import { comprehensionOf, loopOf, sortOf, tupleOf, type ComprehensionItem } from "../../model/comprehension.ts";
 import type { Condition, Effect, HandlerBody } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
+import { isOneOf, type Operator } from "../../model/operator.ts";
 import { writesTo, type Handler } from "../../model/protocol.ts";
 import {
   argumentsOf,
@@ -131,7 +124,7 @@ function isNamedByNumbers({ field, depth, state: { role } }: Scanned, column?: s
 }
 
 /** The functions whose result is the same for each permutation of the list that is their only argument. */
-const SYMMETRIC: ReadonlySet<string> = new Set([".length", TOTAL_SIZE]);
+const SYMMETRIC: ReadonlySet<Operator> = new Set([".length", "sum of sizes"]);
 
 /** Returns a test of whether a value depends on the order. The current entry of an enclosing loop does not. */
 function dependenceOn(scanned: Scanned): (term: Term) => boolean {
@@ -145,19 +138,19 @@ function dependenceOn(scanned: Scanned): (term: Term) => boolean {
   };
   const isInSortedOrder = ({ sorted, loops }: ComprehensionItem): boolean => sorted.length === 1 && loops.length === 1;
   const inFunction = (term: PureTerm): boolean => {
-    const { name, args } = term;
+    const { op, args } = term;
     const [first, second] = args;
     if (first === undefined) return false;
     const loop = loopOf(term);
     if (loop !== undefined) return sees(loop.of);
     // `keys.map(Number)` also passes the index.
-    if (name === "Number" || name === "String") return sees(first);
-    if (SYMMETRIC.has(name)) return inElements(first);
-    if (name === SUM_IN_ORDER && second !== undefined && addsIntegers(scanned.state.role, term))
+    if (op === "Number" || op === "String") return sees(first);
+    if (SYMMETRIC.has(op)) return inElements(first);
+    if (op === "sum in order" && second !== undefined && addsIntegers(scanned.state.role, term))
       return sees(first) || inElements(second);
-    if (name === "Math.max" || name === "Math.min")
-      return args.some((arg) => (arg.kind === "pure" && arg.name === "..." ? arg.args.some(inElements) : sees(arg)));
-    if (name === ".some" && isSource(first, scanned)) return second === undefined || sees(second);
+    if (op === "Math.max" || op === "Math.min")
+      return args.some((arg) => (arg.kind === "pure" && arg.op === "..." ? arg.args.some(inElements) : sees(arg)));
+    if (op === ".some" && isSource(first, scanned)) return second === undefined || sees(second);
     if (isTotallySorted(term, scanned)) return inElements(first);
     const items = comprehensionOf(term)?.items;
     if (items?.every(isInSortedOrder) === true) return items.some((item) => inItem(item) || item.sorted.some(sees));
@@ -201,7 +194,7 @@ function isTextKey(term: Term, scanned: Scanned): boolean {
       const isString = (key: Term): boolean => primitiveOfTerm(handler, key) === "string";
       const holdsStrings = (set: Term): boolean => {
         if (set.kind === "read") return set.cell.field === scanned.field && set.cell.keys.length === 1;
-        if (set.kind === "pure" && ["??", "||", "?:"].includes(set.name)) return set.args.slice(-2).every(holdsStrings);
+        if (set.kind === "pure" && isOneOf(set.op, ["??", "||", "?:"])) return set.args.slice(-2).every(holdsStrings);
         return isEmpty(set) || comprehensionOf(set)?.items.every(({ element }) => isString(element)) === true;
       };
       if (operation === "delete" || operation === "clear") return true;

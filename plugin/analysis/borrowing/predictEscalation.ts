@@ -30,6 +30,7 @@ import type { Condition, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
 import { distinct } from "../../model/lists.ts";
 import { lookUp } from "../../model/lookUp.ts";
+import { entryFor, isOneOf, type OperatorTable } from "../../model/operator.ts";
 import { findColumn, shapeOf, writesTo, type Handler, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { argumentsOf, literal, pure, sameTerm, type Term } from "../../model/term.ts";
@@ -193,7 +194,7 @@ function assigns({ operation, cell, value }: WriteEffect, field: string, column:
 const POSITIONS: readonly Position[] = ["below", "equal", "above"];
 const MIRRORED = { below: "above", equal: "equal", above: "below" } as const;
 /** The positions of the left operand for which an operator holds. */
-const COMPARISONS: { readonly [operator: string]: readonly Position[] } = {
+const COMPARISONS: OperatorTable<readonly Position[]> = {
   "<": ["below"],
   "<=": ["below", "equal"],
   ">": ["above"],
@@ -204,7 +205,7 @@ const COMPARISONS: { readonly [operator: string]: readonly Position[] } = {
 
 function comparisonOf(handler: Handler, { term, negated, ofLoop }: Condition): Comparison | undefined {
   if (term.kind !== "pure" || ofLoop === true) return undefined;
-  const positions = lookUp(COMPARISONS, term.name);
+  const positions = entryFor(COMPARISONS, term.op);
   const column = term.args.find((operand) => isNumericColumn(handler, operand));
   const field = term.args.map(fieldIn).find((name) => name !== undefined);
   if (positions === undefined || column?.kind !== "payload" || field === undefined) return undefined;
@@ -257,11 +258,11 @@ function isPayloadTest(handler: Handler, { term, ofLoop }: Condition): boolean {
   const isVariable = (part: Term): boolean => isColumn(part) || isRemainder(part);
   const isTest = (part: Term): boolean => {
     if (part.kind !== "pure" || isRemainder(part)) return isVariable(part);
-    const { name, args } = part;
-    if (["!", "&&", "||"].includes(name)) return args.every(isTest);
+    const { op, args } = part;
+    if (isOneOf(op, ["!", "&&", "||"])) return args.every(isTest);
     if (!args.some(isVariable)) return false;
-    if (["===", "!==", "==", "!="].includes(name)) return args.every((arg) => isVariable(arg) || isConstant(arg));
-    return ["<", "<=", ">", ">="].includes(name) && args.every((arg) => isVariable(arg) || isOrdered(arg));
+    if (isOneOf(op, ["===", "!==", "==", "!="])) return args.every((arg) => isVariable(arg) || isConstant(arg));
+    return isOneOf(op, ["<", "<=", ">", ">="]) && args.every((arg) => isVariable(arg) || isOrdered(arg));
   };
   return ofLoop !== true && isTest(term);
 }

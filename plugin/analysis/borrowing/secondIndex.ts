@@ -6,6 +6,7 @@
 import { comprehensionOf, isSingle, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
 import type { Condition, Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
+import type { Operator } from "../../model/operator.ts";
 import { findStateField, shapeOf, writesTo, type Handler, type Role } from "../../model/protocol.ts";
 import {
   cellsRead,
@@ -72,19 +73,19 @@ function staysWithMember(body: HandlerBody, field: string, writes: readonly Writ
 /** Recognises `group.size === 0`, `!group.size` and `group?.size === 0`. */
 function findsEmpty({ term, negated }: Pick<Condition, "term" | "negated">, field: string): boolean {
   const isSize = (one: Term | undefined): boolean =>
-    one?.kind === "pure" && one.name === "?:"
+    one?.kind === "pure" && one.op === "?:"
       ? isSize(one.args[1]) && one.args[2]?.kind === "literal" && one.args[2].value === undefined && !negated
       : one?.kind === "read" && one.cell.field === field && one.cell.keys.length === 1 && one.cell.aspect === "size";
   if (negated) return isSize(term);
   if (term.kind !== "pure") return false;
-  if (term.name === "&&") return term.args.some((one) => findsEmpty({ term: one, negated }, field));
+  if (term.op === "&&") return term.args.some((one) => findsEmpty({ term: one, negated }, field));
   const [size, zero] = term.args;
-  return term.name === "===" && isSize(size) && zero?.kind === "literal" && zero.value === 0;
+  return term.op === "===" && isSize(size) && zero?.kind === "literal" && zero.value === 0;
 }
 
 type Evaluate = (term: Term) => Term;
 
-const apply = (name: string, args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const apply = (op: Operator, args: readonly Term[]): Term => ({ kind: "pure", op, args, injective: false });
 const GROUP = apply("the group", []);
 const NO_MEMBERS = apply("the members of the empty group", []);
 
@@ -96,7 +97,7 @@ function outcomeOf({ effects, throws, sequence }: HandlerBody, field: string, ev
   };
   const actionsOf = (effect: Effect): readonly Term[] => {
     const operands = termsOf({ ...effect, guard: [] }).map(evaluate);
-    const itself = [apply(`effect ${String(effect.id)}`, operands)];
+    const itself = [apply({ kind: "effect", id: effect.id }, operands)];
     if (effect.kind !== "write" || effect.cell.field !== field) return itself;
     const [, stored] = operands;
     if (effect.operation === "delete" || effect.operation === "clear" || stored === GROUP) return [];
@@ -108,7 +109,7 @@ function outcomeOf({ effects, throws, sequence }: HandlerBody, field: string, ev
   const failures = throws.flatMap(({ guard = [], causes = [], unless }, i) =>
     unless !== undefined && evaluate(unless) === GROUP
       ? []
-      : when(guard, [apply(`throw ${String(i)}`, [...causes, ...(unless ? [unless] : [])].map(evaluate))]),
+      : when(guard, [apply({ kind: "throw", id: i }, [...causes, ...(unless ? [unless] : [])].map(evaluate))]),
   );
   const { value = literal(undefined), rejectionReads = [] } = sequence?.reply ?? {};
   const revealed = failures.length === 0 ? [] : rejectionReads.map(({ cell }) => evaluate({ kind: "read", cell }));
@@ -160,7 +161,7 @@ function fold(term: Term): Term {
   if (sortOf(term) !== undefined && comprehensionOf(first)?.items.length === 0) return first;
   const truth = truthOf(first);
   if (truth === undefined) return term;
-  switch (term.name) {
+  switch (term.op) {
     case "!":
       return literal(!truth);
     case "?:":
@@ -175,7 +176,7 @@ function fold(term: Term): Term {
     case "!==": {
       const valueOf = (one: Term): unknown => (one.kind === "literal" ? one.value : one);
       const isEqual = valueOf(first) === valueOf(second);
-      return truthOf(second) === undefined ? term : literal(isEqual === (term.name === "==="));
+      return truthOf(second) === undefined ? term : literal(isEqual === (term.op === "==="));
     }
     default:
       return term;
@@ -183,7 +184,7 @@ function fold(term: Term): Term {
 }
 
 function foldItem(item: Term): readonly Term[] {
-  if (item.kind !== "pure" || item.name !== "when") return [item];
+  if (item.kind !== "pure" || item.op !== "when") return [item];
   const [element = item, ...tests] = item.args;
   if (tests.some((test) => truthOf(test) === false || loopOf(test)?.of === NO_MEMBERS)) return [];
   return [apply("when", [element, ...tests.filter((test) => truthOf(test) === undefined)])];

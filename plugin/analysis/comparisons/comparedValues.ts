@@ -6,6 +6,7 @@ import type { ValuePath } from "../../../decorators/schema.ts";
 import type { Reliance } from "../../model/component.ts";
 import { sortOf } from "../../model/comprehension.ts";
 import type { HandlerBody } from "../../model/effect.ts";
+import { isOneOf } from "../../model/operator.ts";
 import { findStateField, writesTo, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { termsWithin, type Term } from "../../model/term.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
@@ -69,8 +70,8 @@ function listOperands(body: HandlerBody): readonly Term[] {
   );
   const operands = listTerms(body).flatMap((term): readonly Term[] => {
     if (term.kind !== "pure") return [];
-    if (COMPARISONS.has(term.name) || term.name === "Math.max" || term.name === "Math.min") return term.args;
-    if (term.name === "?:") return term.args.slice(0, 1);
+    if (COMPARISONS.has(term.op) || term.op === "Math.max" || term.op === "Math.min") return term.args;
+    if (term.op === "?:") return term.args.slice(0, 1);
     const comparison = sortOf(term)?.comparison;
     return comparison === undefined ? [] : [comparison];
   });
@@ -125,7 +126,7 @@ function holdsOnlyColumns(role: Role, operand: Term): boolean {
 function isCopied(value: Term): boolean {
   return termsWithin(value).every((term) => {
     if (term.kind === "literal") return !Number.isNaN(term.value);
-    if (term.kind === "pure") return term.args.length === 0 && ["array", "map", "set", "record"].includes(term.name);
+    if (term.kind === "pure") return term.args.length === 0 && isOneOf(term.op, ["array", "map", "set", "record"]);
     return term.kind === "payload" || term.kind === "record" || term.kind === "sender";
   });
 }

@@ -1,5 +1,6 @@
 /** Decides whether a server may send NaN in a column that a proof compares, although no client can send it there. */
 import type { SendEffect } from "../../model/effect.ts";
+import { isOneOf, type Operator } from "../../model/operator.ts";
 import { findColumn, type Handler, type Protocol } from "../../model/protocol.ts";
 import { termsWithin, type PureTerm, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
@@ -7,9 +8,18 @@ import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { ValueTracer, type ValueSource } from "./traceValues.ts";
 
 /** These yield NaN only for an operand that is NaN. */
-const PRESERVING: ReadonlySet<string> = new Set([
-  ...["Math.max", "Math.min", "Math.abs", "Math.floor", "Math.ceil", "Math.round", "Math.trunc", "Math.sign"],
-  ...["...", "entry", "each", "when"],
+const PRESERVING: ReadonlySet<Operator> = new Set([
+  ...([
+    "Math.max",
+    "Math.min",
+    "Math.abs",
+    "Math.floor",
+    "Math.ceil",
+    "Math.round",
+    "Math.trunc",
+    "Math.sign",
+  ] as const),
+  ...(["...", "entry", "each", "when"] as const),
 ]);
 
 /** @param compared The columns that the proofs of the plan compare. */
@@ -23,8 +33,11 @@ export function mayComputeNaN(
 }
 
 /** The operations that yield NaN for an ordinary text or a negative number. */
-const PARTIAL =
-  /^(?:Number|(?:Number\.)?parse(?:Int|Float)|Date\.parse|new Date|\.getTime\(\)|Math\.(?:sqrt|log\w*|acos|asin))$/;
+const PARTIAL: ReadonlySet<Operator> = new Set([
+  ...(["Number", "parseInt", "parseFloat", "Number.parseInt", "Number.parseFloat"] as const),
+  ...(["Date.parse", "new Date", ".getTime"] as const),
+  ...(["Math.sqrt", "Math.log", "Math.log10", "Math.log1p", "Math.log2", "Math.acos", "Math.asin"] as const),
+]);
 
 /** Lists the usual sources of NaN, for a warning. Unlike {@link mayComputeNaN}, it ignores `a - b` of two infinities. */
 export function listLikelyNaN(
@@ -38,12 +51,12 @@ export function listLikelyNaN(
 }
 
 function isLikelyNaN(handler: Handler, term: PureTerm): boolean {
-  const { name, args } = term;
-  if (name === "/" || name === "%") return args.slice(1).some(mayVary);
+  const { op, args } = term;
+  if (op === "/" || op === "%") return args.slice(1).some(mayVary);
   // The term of a module's function, such as `mean(m.samples)`, hides its operations.
   const isHidden = term.gives === "number" && term.means === undefined;
-  if (PARTIAL.test(name) || isHidden) return args.some(mayVary);
-  if (!["+", "-", "*"].includes(name) || primitiveOfTerm(handler, term) === "string") return false;
+  if (PARTIAL.has(op) || isHidden) return args.some(mayVary);
+  if (!isOneOf(op, ["+", "-", "*"]) || primitiveOfTerm(handler, term) === "string") return false;
   // `+m.text`, and `samples[samples.length - 1] - samples[0]` for an empty list.
   const isConverted = args.length === 1 && args.some((arg) => primitiveOfTerm(handler, arg) === "string");
   return isConverted || args.some(isElementOfMessage);
@@ -52,7 +65,7 @@ function isLikelyNaN(handler: Handler, term: PureTerm): boolean {
 function isElementOfMessage(term: Term): boolean {
   if (term.kind === "payload") return /^\d+$/.test(term.path.at(-1) ?? "");
   if (term.kind !== "pure") return false;
-  const readsElement = term.name === "[]" || term.name === ".at";
+  const readsElement = term.op === "[]" || term.op === ".at";
   return readsElement && term.args[0]?.kind === "payload";
 }
 
@@ -90,8 +103,8 @@ function mayBeNumber({ handler, path }: ValueSource): boolean {
 
 function mayYieldNaN(handler: Handler, term: Term): boolean {
   if (term.kind !== "pure") return term.kind === "opaque" && term.input === undefined;
-  const addsConstant = (term.name === "+" || term.name === "-") && term.args.some(isFiniteLiteral);
-  if (addsConstant || PRESERVING.has(term.name)) return false;
+  const addsConstant = (term.op === "+" || term.op === "-") && term.args.some(isFiniteLiteral);
+  if (addsConstant || PRESERVING.has(term.op)) return false;
   // `new Date(text)` has no primitive type.
   const type = primitiveOfTerm(handler, term);
   return type === "number" || type === "unknown";

@@ -11,6 +11,7 @@ import type { ValuePath } from "../../../decorators/schema.ts";
 import { comprehensionOf, tupleOf } from "../../model/comprehension.ts";
 import type { WriteEffect } from "../../model/effect.ts";
 import { cached, lookUp } from "../../model/lookUp.ts";
+import type { Operator } from "../../model/operator.ts";
 import { findRole, writesTo, type Handler, type Protocol } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import { serialOf, writtenKey, type Cell, type PureTerm, type Term } from "../../model/term.ts";
@@ -32,8 +33,8 @@ const EACH_KEY = { each: "key" } as const;
 const MAX_STEPS = 8;
 
 /** The operators whose result is one of their last two operands. */
-const CHOICES: ReadonlySet<string> = new Set(["?:", "??", "||", "&&"]);
-export const COMPARISONS: ReadonlySet<string> = new Set(["<", "<=", ">", ">=", "===", "!==", "==", "!="]);
+const CHOICES: ReadonlySet<Operator> = new Set(["?:", "??", "||", "&&"]);
+export const COMPARISONS: ReadonlySet<Operator> = new Set(["<", "<=", ">", ">=", "===", "!==", "==", "!="]);
 
 export interface ValueSource extends ValuePart {
   readonly handler: Handler;
@@ -125,16 +126,16 @@ export class ValueTracer {
   }
 
   #followFunction(handler: Handler, term: PureTerm, part: ValuePart): void {
-    const { name, args } = term;
+    const { op, args } = term;
     const [first, second] = args;
     const [step] = part.path;
-    const form = pureForm(name, args.length);
+    const form = pureForm(term);
     const list = comprehensionOf(term);
     if (form?.kind === "property") this.#add(handler, first, below([form.name], part));
     else if (form?.kind === "element") this.#add(handler, first, below([stepOf(second)], part));
-    else if (CHOICES.has(name)) for (const arg of args.slice(-2)) this.#add(handler, arg, part);
-    else if (COMPARISONS.has(name) || name === "!") for (const arg of args) this.#add(handler, arg, ITSELF);
-    else if (name === ".toSorted" && typeof step !== "string") this.#add(handler, first, part);
+    else if (CHOICES.has(op)) for (const arg of args.slice(-2)) this.#add(handler, arg, part);
+    else if (COMPARISONS.has(op) || op === "!") for (const arg of args) this.#add(handler, arg, ITSELF);
+    else if (op === ".toSorted" && typeof step !== "string") this.#add(handler, first, part);
     else if (list?.kind === "array") {
       if (step === "length" || (step === undefined && !part.isDeep)) return;
       const selected = typeof step === "string" ? tupleOf(term)?.[Number(step)] : undefined;

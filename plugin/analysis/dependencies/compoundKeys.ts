@@ -23,9 +23,19 @@
  * A segment is recovered as a value of its type, so it must have the same type in every access to the collection.
  */
 import { tupleOf } from "../../model/comprehension.ts";
+import { escapeTemplate, operatorId } from "../../model/operator.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { escapeTemplate, pureForm, unescapeTemplate } from "../../model/pureForm.ts";
-import { argumentsOf, literal, pure, sameTerm, writtenKey, type Term } from "../../model/term.ts";
+import { pureForm } from "../../model/pureForm.ts";
+import {
+  argumentsOf,
+  literal,
+  ownerOf,
+  pure,
+  sameTerm,
+  writtenKey,
+  type PureTerm,
+  type Term,
+} from "../../model/term.ts";
 import { primitiveOfTerm, type InferredPrimitive } from "./primitives.ts";
 
 export interface Compound {
@@ -63,11 +73,12 @@ export function compoundOf(handler: Handler | undefined, term: Term): Compound |
       type: primitiveOfTerm(handler, arg),
       reason: undefined,
     }));
-    return { id: term.name, family: term.name, segments, texts: [] };
+    const id = operatorId(term);
+    return { id, family: id, segments, texts: [] };
   }
-  const [tuple] = term.name === "JSON.stringify" && term.args.length === 1 ? term.args.map(tupleOf) : [];
+  const [tuple] = term.op === "JSON.stringify" && term.args.length === 1 ? term.args.map(tupleOf) : [];
   if (tuple !== undefined) return compoundOfJson(handler, tuple);
-  const [on, yes, no] = term.name === "?:" ? term.args : [];
+  const [on, yes, no] = term.op === "?:" ? term.args : [];
   if (on !== undefined && yes !== undefined && no !== undefined && isConfigured(on))
     return compoundOfChoice(handler, on, yes, no);
   const pieces = piecesOf(handler, term);
@@ -82,16 +93,21 @@ function isRecoverable({ segments }: Compound): boolean {
 
 /** Tests whether a term has one value in all activations of a node. */
 function isConfigured(term: Term): boolean {
-  if (term.kind === "pure") return pureForm(term.name, term.args.length) !== undefined && term.args.every(isConfigured);
+  if (term.kind === "pure") return pureForm(term) !== undefined && term.args.every(isConfigured);
   return term.kind === "configuration" || term.kind === "self" || term.kind === "literal";
 }
 
 const STRUCTURE = /^(?:\d*|kind|name|args|path|value|bigint)$/;
 
+function isPure(value: unknown): value is PureTerm {
+  return (value as Term | null | undefined)?.kind === "pure";
+}
+
 /** Identifies terms of configuration by their structure alone. */
 function idOfConfigured(parts: unknown): string {
   return JSON.stringify(parts, (key, value: unknown) => {
     if (!STRUCTURE.test(key)) return undefined;
+    if (isPure(value)) return { kind: value.kind, name: operatorId(value), args: value.args };
     // JSON writes the infinities and NaN as `null`, and -0 as 0.
     return typeof value === "number" ? [Object.is(value, -0) ? "-0" : String(value)] : value;
   });
@@ -157,17 +173,17 @@ const EMPTY_TEMPLATE: Pieces = { texts: [""], values: [] };
  */
 function piecesOf(handler: Handler | undefined, term: Term): Pieces | undefined {
   if (term.kind !== "pure") return undefined;
-  const form = pureForm(term.name, term.args.length);
+  const form = pureForm(term);
   const [first, separator] = term.args;
   if (form?.kind === "language" && form.name === "String" && first !== undefined)
     return appendHole(handler, EMPTY_TEMPLATE, first, "");
-  if (form?.kind === "method" && form.name === "join" && first !== undefined) {
+  if (form?.kind === "method" && form.name === ".join" && first !== undefined) {
     return separator?.kind === "literal" && typeof separator.value === "string"
       ? joinPieces(handler, tupleOf(first) ?? [], separator.value)
       : undefined;
   }
   if (form?.kind === "template") {
-    const texts = form.texts.map(unescapeTemplate);
+    const { texts } = form;
     return term.args.reduce<Pieces>((before, arg, i) => appendHole(handler, before, arg, texts[i + 1] ?? ""), {
       texts: [texts[0] ?? ""],
       values: [],
@@ -249,10 +265,10 @@ type Spelling = InferredPrimitive | "day";
 function spellingOf({ term, type }: Pick<CompoundSegment, "term" | "type">): Spelling {
   const valueOf = (of: Term | undefined): unknown => (of?.kind === "literal" ? of.value : undefined);
   const [sliced, from, to] = argumentsOf(term, ".slice", ".substring");
-  const [split, separator, limit] = argumentsOf(argumentsOf(term, ".0")[0], ".split");
+  const [split, separator, limit] = argumentsOf(ownerOf(term, "0"), ".split");
   const isPrefix = valueOf(from) === 0 && [4, 7, 10].some((length) => length === valueOf(to));
   const text = isPrefix ? sliced : valueOf(separator) === "T" && limit === undefined ? split : undefined;
-  return argumentsOf(text, ".toISOString()").length > 0 ? "day" : type;
+  return argumentsOf(text, ".toISOString").length > 0 ? "day" : type;
 }
 
 /** Returns the characters that a printed value of the type may contain, or undefined if it may contain any. */

@@ -34,23 +34,12 @@ export function declaredDependencies(handler: Handler): readonly DeclaredEquatio
     of: requestedColumn(to),
     is: {
       kind: "pure",
-      name: `${DECLARED}${to} of ${handler.role}.${handlers.join("|")} for ${from.join()}`,
+      op: { kind: "declared", role: handler.role, handlers, from, to },
       args: from.map(requestedColumn),
       display: to,
       injective: false,
     },
   }));
-}
-
-/** The prefix of the names of these unknown functions. */
-const DECLARED = "the declared ";
-
-/**
- * Tests whether a term name denotes the unknown function of a declared dependency. Such a function does not distinguish
- * 0 from -0.
- */
-export function isDeclared(name: string): boolean {
-  return name.startsWith(DECLARED);
 }
 
 export interface ComponentSends {

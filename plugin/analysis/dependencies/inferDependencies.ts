@@ -196,7 +196,7 @@ function valueAt(payload: Term | undefined, path: readonly string[]): Term | und
 
 /** Tests whether a term's value depends only on its name and arguments, regardless of the handler that contains it. */
 export function isFunction(term: Term): boolean {
-  return term.kind !== "pure" || (pureForm(term.name, term.args.length) !== undefined && term.args.every(isFunction));
+  return term.kind !== "pure" || (pureForm(term) !== undefined && term.args.every(isFunction));
 }
 
 function isSameEquation(a: Equation, b: Equation): boolean {

@@ -4,8 +4,9 @@
  * rules must show that every handler that accesses the entry is routed by the value of this function.
  */
 import { distinct } from "../../model/lists.ts";
+import { operatorId, type Operator } from "../../model/operator.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { termsWithin, sameTerm, type Term } from "../../model/term.ts";
+import { pure, termsWithin, sameTerm, type Term } from "../../model/term.ts";
 import { termSignature } from "../../model/printTerm.ts";
 import { compoundOf, readSegment } from "./compoundKeys.ts";
 import { type Equation, formsOf, KEY, leavesOf, replaceTerm } from "./equations.ts";
@@ -65,11 +66,9 @@ function isOfKeyAlone(image: Term): boolean {
 
 /** Pairs each recoverable segment of a compound key with the term that extracts it from `whole`. */
 function extractions(handler: Handler | undefined, key: Term, whole: Term): readonly Equation[] {
-  const { family: id = "", segments = [] } = compoundOf(handler, key) ?? {};
+  const { family = "", segments = [] } = compoundOf(handler, key) ?? {};
   return segments.flatMap(({ term, reason }, index): readonly Equation[] => {
-    // The id may be the name of a module's function, which the name must not resemble.
-    const name = `segment ${String(index)} of (${id})`;
-    return reason === undefined ? [{ of: term, is: { kind: "pure", name, args: [whole], injective: false } }] : [];
+    return reason === undefined ? [{ of: term, is: pure({ kind: "segment", family, index }, whole) }] : [];
   });
 }
 
@@ -143,9 +142,9 @@ export function applyOwnership(
   // that owns it.
   if (taken.length === 0 && key.kind === "timerKey") {
     // The id prints functions without their modules.
-    const functions = termsWithin(image).flatMap((one) => (one.kind === "pure" ? [one.name] : []));
-    const name = `${ownershipId(ownership)} (${functions.join()}) of`;
-    return [{ kind: "pure", name, args: [key], injective: false, display: "timerKey" }];
+    const functions = termsWithin(image).flatMap((one) => (one.kind === "pure" ? [operatorId(one)] : []));
+    const op: Operator = { kind: "timerOwner", ownership: ownershipId(ownership), functions };
+    return [{ kind: "pure", op, args: [key], injective: false, display: "timerKey" }];
   }
   const owners = taken.flatMap(({ term }) => {
     const applied = replaceTerm(image, KEY, term);

@@ -1,3 +1,4 @@
+import { isOneOf, MATH_FUNCTIONS, type Operator } from "../../model/operator.ts";
 import { findColumn, type Handler, mayBeMissing, type Shape } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import {
@@ -61,45 +62,45 @@ function shapeInMessage(handler: Handler | undefined, term: Term): Shape | undef
     return list?.kind === "array" ? list.value : undefined;
   }
   if (term.kind !== "pure" || term.args[0] === undefined) return undefined;
-  const form = pureForm(term.name, term.args.length);
+  const form = pureForm(term);
   const owner = shapeInMessage(handler, term.args[0]);
   const isRecord = owner?.kind === "record" && owner.optional !== true;
   return form?.kind === "property" && isRecord ? lookUp(owner.fields, form.name) : undefined;
 }
 
-const STRING_METHODS: ReadonlySet<string> = new Set([
-  "charAt",
-  "slice",
-  "substring",
-  "toLowerCase",
-  "toUpperCase",
-  "trim",
-  "trimEnd",
-  "trimStart",
-  "normalize",
-  "padEnd",
-  "padStart",
-  "repeat",
-  "replace",
-  "replaceAll",
-  "concat",
+const STRING_METHODS: ReadonlySet<Operator> = new Set([
+  ".charAt",
+  ".slice",
+  ".substring",
+  ".toLowerCase",
+  ".toUpperCase",
+  ".trim",
+  ".trimEnd",
+  ".trimStart",
+  ".normalize",
+  ".padEnd",
+  ".padStart",
+  ".repeat",
+  ".replace",
+  ".replaceAll",
+  ".concat",
 ]);
 
-const NUMBER_FORMATS: ReadonlySet<string> = new Set(["toString", "toFixed", "toPrecision", "toExponential"]);
+const NUMBER_FORMATS: ReadonlySet<Operator> = new Set([".toString", ".toFixed", ".toPrecision", ".toExponential"]);
 
-const COMPARISONS: ReadonlySet<string> = new Set(["===", "!==", "==", "!=", "<", ">", "<=", ">="]);
-const ARITHMETIC: ReadonlySet<string> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
+const COMPARISONS: ReadonlySet<Operator> = new Set(["===", "!==", "==", "!=", "<", ">", "<=", ">="]);
+const ARITHMETIC: ReadonlySet<Operator> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
 
 function primitiveOfResult(handler: Handler | undefined, term: PureTerm): InferredPrimitive {
-  const { name, args } = term;
-  const form = pureForm(name, args.length);
+  const { args } = term;
+  const form = pureForm(term);
   const types = args.map((arg) => primitiveOfTerm(handler, arg));
   const areNumbers = types.every((type) => type === "number");
   switch (form?.kind) {
     case "template":
       return "string";
     case "method":
-      if (form.name === "join" && (isTuple(args[0]) || isTextOfList(handler, term))) return "string";
+      if (form.name === ".join" && (isTuple(args[0]) || isTextOfList(handler, term))) return "string";
       if (types[0] === "number" && NUMBER_FORMATS.has(form.name)) return "string";
       return types[0] === "string" && STRING_METHODS.has(form.name) ? "string" : "unknown";
     case "property":
@@ -108,7 +109,7 @@ function primitiveOfResult(handler: Handler | undefined, term: PureTerm): Inferr
       if (form.name === "String") return "string";
       if (form.name === "JSON.stringify" && args.length === 1 && (isTuple(args[0]) || isTextOfList(handler, term)))
         return "string";
-      return form.name.startsWith("Math.") || form.name === "Number" ? "number" : "unknown";
+      return isOneOf(form.name, MATH_FUNCTIONS) || form.name === "Number" ? "number" : "unknown";
     case "binary":
       if (COMPARISONS.has(form.operator)) return "boolean";
       if (form.operator === "??" || form.operator === "||") {
@@ -136,9 +137,9 @@ function primitiveOfResult(handler: Handler | undefined, term: PureTerm): Inferr
  * Tests for `JSON.stringify(list)` or `list.join("/")`, if every message has that list of strings, numbers or booleans.
  * The result then depends only on values that serialization preserves.
  */
-export function isTextOfList(handler: Handler | undefined, { name, args: [list, ...rest] }: PureTerm): boolean {
+export function isTextOfList(handler: Handler | undefined, { op, args: [list, ...rest] }: PureTerm): boolean {
   const isConversion =
-    name === ".join" ? rest.every(({ kind }) => kind === "literal") : name === "JSON.stringify" && rest.length === 0;
+    op === ".join" ? rest.every(({ kind }) => kind === "literal") : op === "JSON.stringify" && rest.length === 0;
   if (!isConversion || list?.kind !== "payload" || mayBeMissing(handler, list.path)) return false;
   const { collection, isDictionary } = findColumn(handler, list.path) ?? {};
   // The shape of a tuple is a record.
@@ -152,7 +153,7 @@ export function isTextOfList(handler: Handler | undefined, { name, args: [list, 
 }
 
 function isTuple(term: Term | undefined): boolean {
-  return term?.kind === "pure" && term.name === "array";
+  return term?.kind === "pure" && term.op === "array";
 }
 
 /** Returns the type of a value that may have either of two types. */

@@ -15,7 +15,7 @@ export function isPrintable(term: Term): boolean {
     case "literal":
       return typeof term.value !== "object";
     case "pure": {
-      const form = pureForm(term.name, term.args.length);
+      const form = pureForm(term);
       return form !== undefined && !(form.kind === "module" && !form.exported) && term.args.every(isPrintable);
     }
     default:
@@ -26,7 +26,7 @@ export function isPrintable(term: Term): boolean {
 /** Returns the declarations that must be exported before senders can evaluate a term. */
 export function unexportedIn(term: Term): readonly Unexported[] {
   if (term.kind !== "pure") return [];
-  const form = pureForm(term.name, term.args.length);
+  const form = pureForm(term);
   const own = form?.kind === "module" && !form.exported ? [form] : [];
   return [...own, ...term.args.flatMap(unexportedIn)];
 }

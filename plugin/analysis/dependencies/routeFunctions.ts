@@ -8,6 +8,7 @@
  * hides. Both are safe, because the runtime treats an exception as one more key (`partitionOfMessage`).
  */
 import { tupleOf } from "../../model/comprehension.ts";
+import { isOneOf, MATH_FUNCTIONS, type Operator } from "../../model/operator.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -15,34 +16,34 @@ import { termsWithin, type Term } from "../../model/term.ts";
 import { isPrintable } from "./printableKey.ts";
 import { isTextOfList, primitiveOfTerm, type InferredPrimitive } from "./primitives.ts";
 
-const TOTAL_METHODS: ReadonlySet<string> = new Set([
-  "at",
-  "charAt",
-  "charCodeAt",
-  "codePointAt",
-  "endsWith",
-  "includes",
-  "indexOf",
-  "lastIndexOf",
-  "slice",
-  "split",
-  "startsWith",
-  "substring",
-  "toLowerCase",
-  "toUpperCase",
-  "trim",
-  "trimEnd",
-  "trimStart",
+const TOTAL_METHODS: ReadonlySet<Operator> = new Set([
+  ".at",
+  ".charAt",
+  ".charCodeAt",
+  ".codePointAt",
+  ".endsWith",
+  ".includes",
+  ".indexOf",
+  ".lastIndexOf",
+  ".slice",
+  ".split",
+  ".startsWith",
+  ".substring",
+  ".toLowerCase",
+  ".toUpperCase",
+  ".trim",
+  ".trimEnd",
+  ".trimStart",
 ]);
 
-const TOTAL_FUNCTIONS: ReadonlySet<string> = new Set(["String", "Number", "Boolean", "Number.parseInt", "parseInt"]);
+const TOTAL_FUNCTIONS: ReadonlySet<Operator> = new Set(["String", "Number", "Boolean", "Number.parseInt", "parseInt"]);
 
 /** Operators that never convert their operands, and so never throw. */
-const TOTAL_OPERATORS: ReadonlySet<string> = new Set(["===", "!==", "&&", "||", "??"]);
+const TOTAL_OPERATORS: ReadonlySet<Operator> = new Set(["===", "!==", "&&", "||", "??"]);
 
-const ORDERINGS: ReadonlySet<string> = new Set(["<", "<=", ">", ">="]);
+const ORDERINGS: ReadonlySet<Operator> = new Set(["<", "<=", ">", ">="]);
 
-const TOTAL_ON_NUMBERS: ReadonlySet<string> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
+const TOTAL_ON_NUMBERS: ReadonlySet<Operator> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
 
 /** Tests whether senders can evaluate a function of columns, the sender and constants. */
 export function isRouteFunction(handler: Handler, term: Term): boolean {
@@ -52,7 +53,7 @@ export function isRouteFunction(handler: Handler, term: Term): boolean {
 function isTotal(handler: Handler, term: Term): boolean {
   if (term.kind === "literal") return term.value !== undefined;
   if (term.kind !== "pure" || isTextOfList(handler, term)) return true;
-  const form = pureForm(term.name, term.args.length);
+  const form = pureForm(term);
   if (form === undefined || !term.args.every((arg) => isTotal(handler, arg))) return false;
   const types = term.args.map((arg) => primitiveOfTerm(handler, arg));
   switch (form.kind) {
@@ -67,7 +68,7 @@ function isTotal(handler: Handler, term: Term): boolean {
       // fail.
       if (
         term.args.slice(1).every(isConstant) &&
-        (types[0] !== "unknown" || (form.name === "join" && holdsPrimitives(handler, term.args[0])))
+        (types[0] !== "unknown" || (form.name === ".join" && holdsPrimitives(handler, term.args[0])))
       )
         return true;
       return types[0] === "string" && TOTAL_METHODS.has(form.name);
@@ -77,7 +78,7 @@ function isTotal(handler: Handler, term: Term): boolean {
       return isList(term.args[0]) || types[0] === "string";
     case "language":
       if (form.name === "JSON.stringify") return term.args.length === 1 && isPlainTuple(handler, term.args[0]);
-      return TOTAL_FUNCTIONS.has(form.name) || (form.name.startsWith("Math.") && isOf("number", types));
+      return TOTAL_FUNCTIONS.has(form.name) || (isOneOf(form.name, MATH_FUNCTIONS) && isOf("number", types));
     case "binary":
       if (TOTAL_OPERATORS.has(form.operator)) return true;
       if (ORDERINGS.has(form.operator)) return isOf("string", types) || isOf("number", types);
@@ -97,18 +98,18 @@ function isTotal(handler: Handler, term: Term): boolean {
 function hasOneType(handler: Handler, term: Term): boolean {
   if (termsWithin(term).some((one) => one.kind === "pure" && one.givesOthers === true)) return false;
   if (term.kind !== "pure" || term.args.length === 0 || primitiveOfTerm(handler, term) !== "unknown") return true;
-  const form = pureForm(term.name, term.args.length);
+  const form = pureForm(term);
   // A function is analysed again for all values of a column that is its argument, but not of a column inside an
   // argument.
   if (form?.kind === "tuple")
     return term.args.every((arg) =>
       arg.kind === "pure" ? hasOneType(handler, arg) : primitiveOfTerm(handler, arg) !== "unknown",
     );
-  return form?.kind === "language" || (form?.kind === "method" && !["at", "codePointAt"].includes(form.name));
+  return form?.kind === "language" || (form?.kind === "method" && !isOneOf(form.name, [".at", ".codePointAt"]));
 }
 
 function isConstant(term: Term): boolean {
-  return term.kind === "literal" || (term.kind === "pure" && pureForm(term.name, term.args.length)?.kind === "pattern");
+  return term.kind === "literal" || (term.kind === "pure" && pureForm(term)?.kind === "pattern");
 }
 
 function isOf(type: InferredPrimitive, types: readonly InferredPrimitive[]): boolean {
@@ -116,11 +117,11 @@ function isOf(type: InferredPrimitive, types: readonly InferredPrimitive[]): boo
 }
 
 function isList(term: Term | undefined): boolean {
-  return term?.kind === "pure" && (term.name === ".split" || term.name === "array");
+  return term?.kind === "pure" && (term.op === ".split" || term.op === "array");
 }
 
 function holdsPrimitives(handler: Handler, list: Term | undefined): boolean {
-  return isPlainTuple(handler, list) || (list?.kind === "pure" && list.name === ".split");
+  return isPlainTuple(handler, list) || (list?.kind === "pure" && list.op === ".split");
 }
 
 function isPlainTuple(handler: Handler, term: Term | undefined): boolean {
@@ -143,7 +144,7 @@ export function inAnyHandler<T extends Term>(term: T): T {
 export function withArgumentTypes(handler: Handler | undefined, term: Term): Term {
   if (term.kind !== "pure") return term;
   const args = term.args.map((arg) => withArgumentTypes(handler, arg));
-  const isFunction = pureForm(term.name, args.length)?.kind === "module";
+  const isFunction = pureForm(term)?.kind === "module";
   return { ...term, args, ...(isFunction && { takes: args.map((arg) => primitiveOfTerm(handler, arg)) }) };
 }
 

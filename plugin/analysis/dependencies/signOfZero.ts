@@ -2,8 +2,8 @@
  * Collections and routing treat 0 and -0 as the same key, but a function such as `1 / x` does not. Routing by such a
  * function would put one entry on two partitions.
  */
+import { isOfKind, type InfixOperator, type Operator } from "../../model/operator.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import { isDeclared } from "./declaredDependencies.ts";
 import { sameTerm, type Term } from "../../model/term.ts";
 
 /** The effect on a term of replacing -0 by 0: none, at most the sign of a zero result, or unknown. */
@@ -14,8 +14,8 @@ export function ignoresSignOfZero(term: Term, variable: Term): boolean {
   return changeOf(term, variable) !== "unknown";
 }
 
-const TO_INTEGERS: ReadonlySet<string> = new Set(["|", "&", "^", "<<", ">>", ">>>"]);
-const KEEPS_SIGN: ReadonlySet<string> = new Set([
+const TO_INTEGERS: ReadonlySet<Operator> = new Set(["|", "&", "^", "<<", ">>", ">>>"]);
+const KEEPS_SIGN: ReadonlySet<Operator> = new Set([
   "Math.abs",
   "Math.ceil",
   "Math.floor",
@@ -33,8 +33,8 @@ function changeOf(term: Term, variable: Term): Change {
   const changes = term.args.map((arg) => changeOf(arg, variable));
   if (changes.every((change) => change === "none")) return "none";
   if (changes.includes("unknown")) return "unknown";
-  if (isDeclared(term.name)) return "none";
-  const form = pureForm(term.name, term.args.length);
+  if (isOfKind(term.op, "declared")) return "none";
+  const form = pureForm(term);
   switch (form?.kind) {
     case "template":
       return "none"; // both print as "0"
@@ -58,7 +58,7 @@ function changeOf(term: Term, variable: Term): Change {
   }
 }
 
-function changeOfOperation(operator: string, args: readonly Term[], changes: readonly Change[]): Change {
+function changeOfOperation(operator: InfixOperator, args: readonly Term[], changes: readonly Change[]): Change {
   if (TO_INTEGERS.has(operator)) return "none";
   switch (operator) {
     case "+":

@@ -39,7 +39,7 @@ export function withUndeclaredProperties(
         const [name, ...rest] = inside;
         if (term?.kind === "payload" && sender !== undefined)
           return receivesOnly(sender, [...term.path, ...inside], names, [...via, handler]);
-        if (term?.kind === "pure" && term.name === "?:") return term.args.slice(1).every((one) => hasOnly(one, inside));
+        if (term?.kind === "pure" && term.op === "?:") return term.args.slice(1).every((one) => hasOnly(one, inside));
         if (term?.kind !== "record") return term?.kind === "literal";
         if (name !== undefined) return term.spreads.length === 0 && hasOnly(lookUp(term.fields, name), rest);
         return (

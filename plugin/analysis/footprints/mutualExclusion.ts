@@ -14,6 +14,7 @@
  *     }
  */
 import type { Condition } from "../../model/effect.ts";
+import { sameOperator } from "../../model/operator.ts";
 import { contains } from "../../model/span.ts";
 import { argumentsOf, sameTerm, type Term } from "../../model/term.ts";
 
@@ -44,7 +45,7 @@ export function isSameValue(a: Term, b: Term): boolean {
   if (a.kind === "read" && b.kind === "read") return a.cell === b.cell;
   if (a.kind !== "pure" || b.kind !== "pure") return a === b || sameTerm(a, b);
   return (
-    a.name === b.name &&
+    sameOperator(a.op, b.op) &&
     a.args.length === b.args.length &&
     a.args.every((arg, i) => isSameValue(arg, b.args[i] as Term))
   );
@@ -61,7 +62,7 @@ function areCases(a: Condition, b: Condition): boolean {
 }
 
 function caseOf({ term, negated }: Condition): { readonly of: Term; readonly is: string | number } | undefined {
-  if (negated || term.kind !== "pure" || term.name !== "===") return undefined;
+  if (negated || term.kind !== "pure" || term.op !== "===") return undefined;
   const [of, is] = term.args;
   const value = is?.kind === "literal" ? is.value : undefined;
   return of !== undefined && (typeof value === "string" || typeof value === "number") ? { of, is: value } : undefined;
@@ -71,5 +72,5 @@ function caseOf({ term, negated }: Condition): { readonly of: Term; readonly is:
 function isDefault({ term, negated }: Condition, clause: Condition): boolean {
   if (negated || clause.negated) return false;
   const [cases] = argumentsOf(term, "!");
-  return cases?.kind === "pure" && cases.name === "||" && cases.args.some((test) => sameTerm(test, clause.term));
+  return cases?.kind === "pure" && cases.op === "||" && cases.args.some((test) => sameTerm(test, clause.term));
 }

@@ -115,7 +115,7 @@ function withId(key: Term): { readonly key: Term; readonly source: Pick<Draw, "e
 /** Tests whether a routing key is an injective function of the id alone, so that new draws reach every partition. */
 function keepsId(term: Term): boolean {
   if (term.kind !== "pure") return term === ID;
-  const form = pureForm(term.name, term.args.length);
+  const form = pureForm(term);
   const joins = form?.kind === "template" || (form?.kind === "binary" && form.operator === "+");
   const variable = term.args.filter(({ kind }) => kind !== "literal");
   return (joins || term.injective) && isPrintable(term) && variable.length === 1 && variable.every(keepsId);

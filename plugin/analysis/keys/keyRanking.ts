@@ -1,5 +1,6 @@
 /** Ranks routing keys by their number of values, which can only be estimated. */
 import type { Effect } from "../../model/effect.ts";
+import { isOneOf } from "../../model/operator.ts";
 import { type Handler, effectsIn, findColumn } from "../../model/protocol.ts";
 import { sameTerm, termsWithin, type Term } from "../../model/term.ts";
 import { narrowness, type KeyTerm, type RouteTerm } from "./keyTerms.ts";
@@ -57,9 +58,9 @@ export function hasFewValues(handler: Handler, key: Term): boolean {
 function isGuarded({ guard }: Effect, key: Term, varies: (part: Term) => boolean): boolean {
   const isHeldEqual = (condition: Term, negated: boolean): boolean => {
     if (condition.kind !== "pure") return false;
-    if (condition.name === "!") return condition.args.some((arg) => isHeldEqual(arg, !negated));
-    if (condition.name === (negated ? "||" : "&&")) return condition.args.some((arg) => isHeldEqual(arg, negated));
-    if (!(negated ? ["!==", "!="] : ["===", "=="]).includes(condition.name)) return false;
+    if (condition.op === "!") return condition.args.some((arg) => isHeldEqual(arg, !negated));
+    if (condition.op === (negated ? "||" : "&&")) return condition.args.some((arg) => isHeldEqual(arg, negated));
+    if (!isOneOf(condition.op, negated ? ["!==", "!="] : ["===", "=="])) return false;
     const others = condition.args.filter((arg) => !sameTerm(arg, key));
     return others.length === condition.args.length - 1 && !others.flatMap((other) => termsWithin(other)).some(varies);
   };

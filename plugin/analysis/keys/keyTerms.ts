@@ -60,7 +60,7 @@ export function keySegmentOf(term: Term): KeySegment | undefined {
     }
     case "pure": {
       const args = term.args.flatMap((arg) => keySegmentOf(arg) ?? []);
-      return args.length === term.args.length ? { kind: "applied", name: term.name, args } : undefined;
+      return args.length === term.args.length ? { kind: "applied", op: term.op, args } : undefined;
     }
     default:
       return undefined;

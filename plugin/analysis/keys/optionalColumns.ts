@@ -1,4 +1,5 @@
 /** Decides which columns of a computed key may be missing from a message. */
+import { isOneOf } from "../../model/operator.ts";
 import { findColumn, type Handler } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import { pure, type PureTerm, type Term } from "../../model/term.ts";
@@ -15,13 +16,13 @@ export function withFallbacks(handler: Handler, term: Term): Term {
   if (first === undefined || second === undefined) return withArguments(handler, term);
   const [left, middle, right] = first.kind === "pure" ? first.args : [];
   if (isFallback(term) && first.kind === "pure" && left !== undefined && middle !== undefined) {
-    if (first.name === term.name) return withFallbacks(handler, pure(term.name, left, pure(term.name, middle, second)));
-    if (first.name === "?:" && isUndefined(middle) && right !== undefined)
-      return withFallbacks(handler, pure("?:", left, second, pure(term.name, right, second)));
+    if (first.op === term.op) return withFallbacks(handler, pure(term.op, left, pure(term.op, middle, second)));
+    if (first.op === "?:" && isUndefined(middle) && right !== undefined)
+      return withFallbacks(handler, pure("?:", left, second, pure(term.op, right, second)));
   }
-  if (term.name === "?:" && third !== undefined && left !== undefined && testsAbsence(handler, first))
+  if (term.op === "?:" && third !== undefined && left !== undefined && testsAbsence(handler, first))
     return withFallbacks(handler, pure("?:", left, third, second));
-  const sample = term.name === "?:" && first.kind === "payload" ? sampleOf(handler, first.path) : undefined;
+  const sample = term.op === "?:" && first.kind === "payload" ? sampleOf(handler, first.path) : undefined;
   if (sample === undefined || third === undefined) return withArguments(handler, term);
   const present = replaceTerm(withFallbacks(handler, second), first, pure("??", first, sample));
   return pure("?:", first, present, withFallbacks(handler, third));
@@ -33,9 +34,9 @@ export function withFallbacks(handler: Handler, term: Term): Term {
  */
 export function withoutOptionalColumns(term: Term): Term {
   if (term.kind !== "pure") return term;
-  const kind = pureForm(term.name, term.args.length)?.kind;
-  const takesAny = kind === "module" || kind === "template" || ["String", "!", "===", "!=="].includes(term.name);
-  const testsFirst = isFallback(term) || term.name === "?:";
+  const kind = pureForm(term)?.kind;
+  const takesAny = kind === "module" || kind === "template" || isOneOf(term.op, ["String", "!", "===", "!=="]);
+  const testsFirst = isFallback(term) || term.op === "?:";
   const isRequired = (arg: Term, i: number): boolean =>
     arg.kind !== "payload" || !(takesAny || (testsFirst && i === 0));
   return { ...term, args: term.args.filter(isRequired).map(withoutOptionalColumns) };
@@ -51,14 +52,14 @@ function sampleOf(handler: Handler, path: readonly string[]): Term | undefined {
 }
 
 function isFallback(term: Term): boolean {
-  return term.kind === "pure" && (term.name === "??" || term.name === "||");
+  return term.kind === "pure" && (term.op === "??" || term.op === "||");
 }
 
 /** Recognises a test that fails only if a column is neither undefined nor null. */
 function testsAbsence(handler: Handler, term: Term): boolean {
   const [column, other] = term.kind === "pure" ? term.args : [];
   if (term.kind !== "pure" || column?.kind !== "payload" || other === undefined || !isUndefined(other)) return false;
-  return term.name === "==" || (term.name === "===" && findColumn(handler, column.path)?.orNull !== true);
+  return term.op === "==" || (term.op === "===" && findColumn(handler, column.path)?.orNull !== true);
 }
 
 function isUndefined(term: Term): boolean {

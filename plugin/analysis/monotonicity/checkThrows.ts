@@ -5,6 +5,7 @@
  */
 import type { Access, ThrowSite } from "../../model/effect.ts";
 import { exactly } from "../../model/exact.ts";
+import { isOneOf } from "../../model/operator.ts";
 import { contains } from "../../model/span.ts";
 import type { Cell, Term } from "../../model/term.ts";
 import type { ComponentView } from "./component.ts";
@@ -62,6 +63,6 @@ function isNeverMissing(term: Term, isPresent: (cell: Cell) => boolean): boolean
   if (term.kind === "read") return isPresent(term.cell);
   if (term.kind !== "pure") return term.kind === "record";
   const holds = (one: Term): boolean => isNeverMissing(one, isPresent);
-  if (term.name === "?:") return term.args.slice(1).every(holds);
-  return term.name === "??" ? term.args.some(holds) : ["array", "set", "map"].includes(term.name);
+  if (term.op === "?:") return term.args.slice(1).every(holds);
+  return term.op === "??" ? term.args.some(holds) : isOneOf(term.op, ["array", "set", "map"]);
 }

@@ -177,7 +177,7 @@ function splitOwn(
     term?.kind === "read" && term.cell.aspect === "value" && isSamePlace(term.cell, cell);
   if (value === undefined || isOwn(value)) return { value: undefined, tests: [], isWriteBack: true };
   const [first, second, third] = value.kind === "pure" ? value.args : [];
-  const name = value.kind === "pure" ? value.name : undefined;
+  const name = value.kind === "pure" ? value.op : undefined;
   if (name === "??" && isOwn(first)) return { value: second, tests: [], isWriteBack: true };
   if (name === "?:" && first !== undefined && (isOwn(second) || isOwn(third))) {
     const tests = conjuncts({ term: first, negated: isOwn(second), span }, meaning);
@@ -225,11 +225,11 @@ export function isPresenceOf(formula: Formula, cell: Pick<Cell, "field" | "keys"
 
 /** Returns the amount that `value` adds to the cell's current value, as in `x + 1`. Any subtraction yields -1. */
 function addedTo(value: Term, cell: Cell): Term | undefined {
-  if (value.kind !== "pure" || (value.name !== "+" && value.name !== "-")) return undefined;
+  if (value.kind !== "pure" || (value.op !== "+" && value.op !== "-")) return undefined;
   const [first, second] = value.args;
   if (first === undefined || second === undefined) return undefined;
   const isOwn = (term: Term): boolean => isStoredValue(term, cell);
-  if (value.name === "-") return isOwn(first) ? { kind: "literal", value: -1 } : undefined;
+  if (value.op === "-") return isOwn(first) ? { kind: "literal", value: -1 } : undefined;
   return isOwn(first) ? second : isOwn(second) ? first : undefined;
 }
 

@@ -16,10 +16,10 @@ export function mayBeIncomparable(view: WriteView, term: Term, covered?: "null" 
     (orNull ? covered !== "null" : covered === undefined) &&
     !view.guards.some((guard) => ensuresPresent(guard, part, orNull) || ensuresPresent(guard, term, orNull));
   if (term.kind === "literal") return isUndefined(term) && lacks(term, term.value === null);
-  if (term.kind === "pure" && (term.name === "??" || term.name === "?:")) {
+  if (term.kind === "pure" && (term.op === "??" || term.op === "?:")) {
     const [first, ...others] = term.args;
     if (first === undefined) return true;
-    if (term.name === "??" && mayBeIncomparable(view, first, "null")) return true;
+    if (term.op === "??" && mayBeIncomparable(view, first, "null")) return true;
     // The second branch of `x === undefined ? 0 : x` is not undefined.
     const isDefined = (part: Term, i: number): boolean =>
       i === 1 && sameTerm(first, pure("===", part, literal(undefined)));
@@ -55,7 +55,7 @@ function ensuresPresent({ formula }: GuardView, column: Term, orNull: boolean): 
   if (test.kind !== "compare") return false;
   const { left, is, right } = test;
   const isSomething = is === "===" && right.kind === "literal" && !isUndefined(right);
-  if (left.kind === "pure" && left.name === "typeof")
+  if (left.kind === "pure" && left.op === "typeof")
     return (
       isSomething &&
       right.value !== "undefined" &&

@@ -1,6 +1,7 @@
 /** Recognises monotone guards: conditions that no join can make false once they are true. */
 import { comprehensionOf } from "../../model/comprehension.ts";
 import { cached } from "../../model/lookUp.ts";
+import { isOneOf, type SimpleOperator } from "../../model/operator.ts";
 import { cellsRead, memoise, subterms, type Cell, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import {
@@ -73,14 +74,14 @@ function isThreshold(
 function isShare(term: Term, state: MonotoneState): boolean {
   const [first, second] = term.kind === "pure" ? term.args : [];
   if (term.kind !== "pure" || first === undefined || second === undefined) return false;
-  if (term.name === "*")
+  if (term.op === "*")
     return (isShare(first, state) && isPositive(second)) || (isPositive(first) && isShare(second, state));
-  return term.name === "/" && isCount(second) && isMonotoneValue(first, state) && lowerBound(first, state) >= 0;
+  return term.op === "/" && isCount(second) && isMonotoneValue(first, state) && lowerBound(first, state) >= 0;
 }
 
 function isText(term: Term, state: MonotoneState): boolean {
   if (term.kind === "read") return state.range(term.cell) === "text";
-  return term.kind === "pure" && term.name === "?:" && term.args.slice(1).some((one) => isText(one, state));
+  return term.kind === "pure" && term.op === "?:" && term.args.slice(1).some((one) => isText(one, state));
 }
 
 /**
@@ -100,8 +101,8 @@ function holdsWhileMissing(
         return missing !== undefined && holds(missing === "null" ? null : undefined);
       }
       case "pure":
-        if (term.name === ".length") return false;
-        return (term.name === "??" || term.name === "?:" ? term.args.slice(1) : term.args).some(mayHold);
+        if (term.op === ".length") return false;
+        return (term.op === "??" || term.op === "?:" ? term.args.slice(1) : term.args).some(mayHold);
       default:
         return false;
     }
@@ -137,7 +138,7 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
   if (term.kind !== "pure") return false;
   const [first, second, third] = term.args;
   if (first === undefined) return false;
-  switch (term.name) {
+  switch (term.op) {
     case "??":
       return second !== undefined && isMonotone(first) && isBelow(second, first);
     case "?:": {
@@ -187,10 +188,10 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
 /** Tests whether a value may be missing or NaN although these cells are present. */
 function mayBeMissing(term: Term, present: readonly Cell[], state: MonotoneState): boolean {
   if (term.kind === "read") return state.missing(term.cell, present) !== undefined;
-  if (term.kind !== "pure" || term.name === ".length") return isUndefined(term);
+  if (term.kind !== "pure" || term.op === ".length") return isUndefined(term);
   const [first, second, third] = term.args;
-  if (term.name === "??" && second !== undefined) return mayBeMissing(second, present, state);
-  if (term.name !== "?:" || first === undefined || second === undefined || third === undefined)
+  if (term.op === "??" && second !== undefined) return mayBeMissing(second, present, state);
+  if (term.op !== "?:" || first === undefined || second === undefined || third === undefined)
     return term.args.some((one) => mayBeMissing(one, present, state));
   const tested = presentIf(first, state);
   const holds =
@@ -214,7 +215,7 @@ function lowerBound(term: Term, monotoneState: MonotoneState): number {
     return typeof term.value === "number" ? term.value : isUndefined(term) ? Infinity : -Infinity;
   if (term.kind !== "pure") return isBounded(term, monotoneState) ? 0 : -Infinity;
   const bounds = term.args.map((one) => lowerBound(one, monotoneState));
-  switch (term.name) {
+  switch (term.op) {
     case "sum":
     case ".length":
       return 0;
@@ -251,15 +252,25 @@ function isNumber(term: Term): boolean {
     case "read":
       return term.cell.aspect === "size" || term.gives === "number";
     case "pure":
-      if (term.name === "??" || term.name === "?:")
+      if (term.op === "??" || term.op === "?:")
         return term.args.slice(-2).every((one) => isNumber(one) || isUndefined(one));
-      return term.name === "+" ? term.args.every(isNumber) : NUMBERS.includes(term.name);
+      return term.op === "+" ? term.args.every(isNumber) : isOneOf(term.op, NUMBERS);
     default:
       return false;
   }
 }
 
-const NUMBERS = ["-", "*", "/", "sum", ".length", "Math.max", "Math.min", "Math.floor", "Math.ceil"];
+const NUMBERS: readonly SimpleOperator[] = [
+  "-",
+  "*",
+  "/",
+  "sum",
+  ".length",
+  "Math.max",
+  "Math.min",
+  "Math.floor",
+  "Math.ceil",
+];
 
 function isPositive(term: Term): boolean {
   return term.kind === "literal" && isFiniteConstant(term) && Number(term.value) > 0;
@@ -325,7 +336,7 @@ function findCells(term: Term, meaning: CellMeaning): readonly TestedCell[] {
       ...[element, ...loops, ...sorted].flatMap(asValue),
       ...conditions.flatMap(asTest),
     ]);
-  const isChoice = term.kind === "pure" && term.name === "?:";
+  const isChoice = term.kind === "pure" && term.op === "?:";
   const inside = subterms(term).flatMap((part, i) => (isChoice && i === 0 ? asTest(part) : asValue(part)));
   return term.kind === "read" ? [term.cell, ...inside] : inside;
 }

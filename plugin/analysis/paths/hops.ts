@@ -3,6 +3,7 @@ import { rotates, runEverywhere, type Component, type Forward, type KeySegment }
 import { sortOf } from "../../model/comprehension.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
+import { sameOperator } from "../../model/operator.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, type Term } from "../../model/term.ts";
 import type { Equalities } from "./commutation.ts";
@@ -131,7 +132,7 @@ export function loopsOverEntries({ partitioning }: Component, send: SendEffect):
 function termOf(segment: KeySegment): Term {
   if (segment.kind === "column") return { kind: "payload", path: segment.path };
   if (segment.kind !== "applied") return segment;
-  return { kind: "pure", name: segment.name, args: segment.args.map(termOf), injective: false };
+  return { kind: "pure", op: segment.op, args: segment.args.map(termOf), injective: false };
 }
 
 /** Returns undefined if the equalities imply that two paths pass through the same instances. */
@@ -156,6 +157,7 @@ function areAllEqual(first: readonly Term[], second: readonly Term[], equalities
 
 export function areEqual(a: Term, b: Term, equalities: Equalities): boolean {
   if (equalities.some(([left, right]) => left && right && sameTerm(a, left) && sameTerm(b, right))) return true;
-  if (a.kind === "pure" && b.kind === "pure") return a.name === b.name && areAllEqual(a.args, b.args, equalities);
+  if (a.kind === "pure" && b.kind === "pure")
+    return sameOperator(a.op, b.op) && areAllEqual(a.args, b.args, equalities);
   return a.kind === "literal" && sameTerm(a, b);
 }

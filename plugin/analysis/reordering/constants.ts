@@ -1,6 +1,7 @@
 /** Collects the constants of a component, because random values would rarely meet them. */
 import type { Effect } from "../../model/effect.ts";
 import { cached } from "../../model/lookUp.ts";
+import { escapeTemplate, isOneOf } from "../../model/operator.ts";
 import type { Role } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import { termsWithin, type Term } from "../../model/term.ts";
@@ -26,7 +27,7 @@ export function constantsOf({ handlers, fields }: Role): Constants {
   const initial = fields.flatMap((field) => (field.is.kind === "state" ? termsWithin(field.initial) : []));
   const terms = termsWithin({
     kind: "pure",
-    name: "",
+    op: "array",
     args: [...effects.flatMap(termsOf), ...initial],
     injective: false,
   });
@@ -36,18 +37,18 @@ export function constantsOf({ handlers, fields }: Role): Constants {
   const composed = new Set<string>();
   for (const term of terms) {
     if (term.kind !== "pure") continue;
-    const form = pureForm(term.name, term.args.length);
-    const texts = form?.kind === "template" ? form.texts : [];
+    const form = pureForm(term);
+    const texts = form?.kind === "template" ? form.texts.map(escapeTemplate) : [];
     for (const text of texts.slice(1, -1)) composed.add(`1${text}1`);
     if (texts.length > 0) composed.add(texts.join("1"));
     const parts = term.args.map((arg) => (arg.kind === "literal" ? literalOf(arg) : undefined));
-    if (["+", ".join"].includes(term.name) && parts.some((part) => typeof part === "string")) {
+    if (isOneOf(term.op, ["+", ".join"]) && parts.some((part) => typeof part === "string")) {
       composed.add(parts.map((part) => part ?? "1").join(""));
       composed.add(`1${parts.join("")}1`);
     }
     const column = term.args.find((arg) => arg.kind === "payload");
     const constant = term.args.find((arg) => arg.kind === "literal");
-    if (column !== undefined && constant !== undefined && /^[=!]==?$/.test(term.name))
+    if (column !== undefined && constant !== undefined && isOneOf(term.op, ["===", "!==", "==", "!="]))
       cached(byColumn, column.path.join("."), () => []).push(literalOf(constant));
   }
   // A threshold stays above the size of every initial collection.

@@ -5,6 +5,7 @@ import {
   type ComprehensionItem,
   type LoopVariable,
 } from "../../model/comprehension.ts";
+import { operatorId } from "../../model/operator.ts";
 import { memoise, sameTerm, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { isForwardedValue } from "../footprints/forwardedValue.ts";
 import { operationOf, type Pure } from "./operations.ts";
@@ -111,24 +112,25 @@ function read(cell: Cell, scope: TrialScope): ConcreteValue {
 
 /** Parses an application once, because the trials evaluate it thousands of times. */
 const applicationOf = memoise((term: Pure): ((scope: TrialScope) => ConcreteValue) => {
-  const { name, args, means } = term;
+  const { op, args, means } = term;
   const [first, second, third] = args;
   if (first !== undefined && second !== undefined) {
-    if (name === "&&") return (scope) => evaluate(first, scope) && evaluate(second, scope);
-    if (name === "||") return (scope) => evaluate(first, scope) || evaluate(second, scope);
-    if (name === "??") return (scope) => evaluate(first, scope) ?? evaluate(second, scope);
-    if (name === "?:" && third !== undefined)
-      return (scope) => evaluate(evaluate(first, scope) ? second : third, scope);
-    if (name === ".some") return (scope) => some(term, first, second, scope);
+    if (op === "&&") return (scope) => evaluate(first, scope) && evaluate(second, scope);
+    if (op === "||") return (scope) => evaluate(first, scope) || evaluate(second, scope);
+    if (op === "??") return (scope) => evaluate(first, scope) ?? evaluate(second, scope);
+    if (op === "?:" && third !== undefined) return (scope) => evaluate(evaluate(first, scope) ? second : third, scope);
+    if (op === ".some") return (scope) => some(term, first, second, scope);
   }
   const collection = comprehensionOf(term);
   if (collection !== undefined) return (scope) => build(collection, scope);
-  if (isForwardedValue(term))
-    return (scope) => scope.world.apply(name, [scope.message.number, third && evaluate(third, scope)]);
+  if (isForwardedValue(term)) {
+    const id = operatorId(term);
+    return (scope) => scope.world.apply(id, [scope.message.number, third && evaluate(third, scope)]);
+  }
   if (means !== undefined && first !== undefined)
     return (scope) => evaluate(means, { ...scope, message: { ...scope.message, payload: evaluate(first, scope) } });
   const operation = operationOf(term);
-  const spreads = args.map((arg) => (arg.kind === "pure" && arg.name === "..." ? arg.args[0] : undefined));
+  const spreads = args.map((arg) => (arg.kind === "pure" && arg.op === "..." ? arg.args[0] : undefined));
   return (scope) => {
     const values: ConcreteValue[] = [];
     args.forEach((arg, i) => {

@@ -1,6 +1,6 @@
 /** The meaning of the operators and built-in functions whose laws a proof may use. Any other function is unknown. */
-import { lookUp } from "../../model/lookUp.ts";
-import { pureForm, unescapeTemplate } from "../../model/pureForm.ts";
+import { entryFor, isOneOf, MATH_FUNCTIONS, operatorId, type OperatorTable } from "../../model/operator.ts";
+import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import {
   elementsOf,
@@ -19,7 +19,7 @@ export type Pure = Extract<Term, { readonly kind: "pure" }>;
 type Operation = (args: readonly ConcreteValue[], world: TrialWorld) => ConcreteValue;
 
 /** The operators coerce their operands as JavaScript does, whatever these types say. */
-const BINARY: { readonly [operator: string]: (a: number, b: number) => ConcreteValue } = {
+const BINARY: OperatorTable<(a: number, b: number) => ConcreteValue> = {
   "+": (a, b) => a + b,
   "-": (a, b) => a - b,
   "*": (a, b) => a * b,
@@ -49,36 +49,38 @@ function plain(value: ConcreteValue): unknown {
   return Object.fromEntries(value.kind === "record" ? [...value.entries].map(([key, one]) => [key, plain(one)]) : []);
 }
 
-/** By name and number of arguments. */
-const OPERATIONS: { readonly [signature: string]: Operation } = {
-  "=== 2": ([a, b]) => isSame(a, b),
-  "!== 2": ([a, b]) => !isSame(a, b),
-  "== 2": ([a, b]) => isLooselySame(a, b),
-  "!= 2": ([a, b]) => !isLooselySame(a, b),
-  "! 1": ([a]) => !a,
-  "- 1": ([a]) => -Number(scalarOf(a)),
-  "+ 1": ([a]) => Number(scalarOf(a)),
-  "typeof 1": ([a]) => typeof a,
-  "Boolean 1": ([a]) => Boolean(a),
-  "Number 1": ([a]) => Number(scalarOf(a)),
-  "String 1": ([a]) => text(a),
-  "JSON.stringify 1": ([a]) => JSON.stringify(plain(a)),
-  "entry 2": listOf,
-  "[] 2": index,
-  ".get 2": index,
-  ".has 2": includes,
-  ".includes 2": includes,
-  ".length 1": size,
-  ".size 1": size,
-  ".join 2": ([of, separator], world) => elementsOf(world.asCollection(of)).map(text).join(text(separator)),
-  "sum 1": ([of], world) =>
+const WITH_ONE_ARGUMENT: OperatorTable<Operation> = {
+  "!": ([a]) => !a,
+  "-": ([a]) => -Number(scalarOf(a)),
+  "+": ([a]) => Number(scalarOf(a)),
+  typeof: ([a]) => typeof a,
+  Boolean: ([a]) => Boolean(a),
+  Number: ([a]) => Number(scalarOf(a)),
+  String: ([a]) => text(a),
+  "JSON.stringify": ([a]) => JSON.stringify(plain(a)),
+  ".length": size,
+  ".size": size,
+  sum: ([of], world) =>
     [...world.asCollection(of).entries.values()]
       .map(Number)
       .sort((a, b) => a - b)
       .reduce((total, one) => total + one, 0),
 };
 
-const MATH: { readonly [name: string]: (...args: number[]) => number } = {
+const WITH_TWO_ARGUMENTS: OperatorTable<Operation> = {
+  "===": ([a, b]) => isSame(a, b),
+  "!==": ([a, b]) => !isSame(a, b),
+  "==": ([a, b]) => isLooselySame(a, b),
+  "!=": ([a, b]) => !isLooselySame(a, b),
+  entry: listOf,
+  "[]": index,
+  ".get": index,
+  ".has": includes,
+  ".includes": includes,
+  ".join": ([of, separator], world) => elementsOf(world.asCollection(of)).map(text).join(text(separator)),
+};
+
+const MATH: OperatorTable<(...args: number[]) => number> = {
   "Math.max": Math.max,
   "Math.min": Math.min,
   "Math.floor": Math.floor,
@@ -86,22 +88,24 @@ const MATH: { readonly [name: string]: (...args: number[]) => number } = {
 };
 
 /** Returns the function that a term applies to the values of its arguments. */
-export function operationOf({ name, args, injective, gives }: Pure): Operation {
+export function operationOf(term: Pure): Operation {
+  const { op, args, injective, gives } = term;
   const { length } = args;
-  const known = lookUp(OPERATIONS, `${name} ${String(length)}`);
+  const known = entryFor([{}, WITH_ONE_ARGUMENT, WITH_TWO_ARGUMENTS][length] ?? {}, op);
   if (known !== undefined) return known;
-  const binary = length === 2 ? lookUp(BINARY, name) : undefined;
+  const binary = length === 2 ? entryFor(BINARY, op) : undefined;
   if (binary !== undefined) return ([a, b]) => binary(scalarOf(a) as number, scalarOf(b) as number);
-  const math = lookUp(MATH, name);
+  const math = entryFor(MATH, op);
   if (math !== undefined) return (values) => math(...values.map((value) => Number(scalarOf(value))));
-  const form = pureForm(name, length);
+  const form = pureForm(term);
   if (form?.kind === "property") return ([of], world) => index([of, form.name], world);
   if (form?.kind === "template") {
-    const texts = form.texts.map(unescapeTemplate);
+    const { texts } = form;
     return (values) => texts.reduce((before, after, i) => before + text(values[i - 1]) + after);
   }
-  const type = form?.kind === "binary" || name.startsWith("Math.") ? "number" : gives;
+  const type = form?.kind === "binary" || isOneOf(op, MATH_FUNCTIONS) ? "number" : gives;
+  const id = operatorId(term);
   return injective
-    ? (values, world) => world.applyInjective(name, values, type)
-    : (values, world) => world.apply(name, values, type);
+    ? (values, world) => world.applyInjective(id, values, type)
+    : (values, world) => world.apply(id, values, type);
 }

@@ -150,7 +150,7 @@ export function placesIn(
   };
   const search = (given: Term | undefined, path: readonly string[]): readonly Place[] => {
     if (given === undefined) return [];
-    if (given.kind === "pure" && given.name === "structuredClone") return search(given.args[0], path);
+    if (given.kind === "pure" && given.op === "structuredClone") return search(given.args[0], path);
     const term = asRead(role, given);
     if (isWanted(term)) return [{ path, term }];
     return (

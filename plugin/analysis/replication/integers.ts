@@ -2,9 +2,10 @@
  * Recognises the integers that can be added in any order. The order of other sums is visible: `(0.1 + 0.2) + 0.3` is not
  * `0.1 + (0.2 + 0.3)`, and integers are rounded too above 2⁵³.
  */
-import { comprehensionOf, SUM_IN_ORDER, TOTAL_SIZE, tupleOf, UNKNOWN_LENGTH } from "../../model/comprehension.ts";
+import { comprehensionOf, tupleOf } from "../../model/comprehension.ts";
 import type { WriteEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
+import { isOneOf, type Operator } from "../../model/operator.ts";
 import { findColumn, memberOfField, startsEmpty, writesTo } from "../../model/protocol.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import { argumentsOf, mayOverlap, writtenKey, type Cell, type PureTerm, type Term } from "../../model/term.ts";
@@ -22,18 +23,18 @@ export function isCount(handler: Handler | undefined, term: Term): boolean {
   if (term.kind !== "pure") return term.kind === "read" && term.cell.aspect === "size";
   const [subject] = term.args;
   if (subject === undefined) return false;
-  switch (term.name) {
+  switch (term.op) {
     case ".length":
     case ".size":
       return hasLength(handler, subject);
     case "Number":
       return primitiveIfPresent(handler, subject) === "boolean";
     case "Buffer.byteLength":
-    case TOTAL_SIZE:
-    case UNKNOWN_LENGTH:
+    case "sum of sizes":
+    case "unknown length":
       return true;
     default:
-      return ["+", "-", "?:"].includes(term.name) && term.args.slice(-2).every((arg) => isCount(handler, arg));
+      return isOneOf(term.op, ["+", "-", "?:"]) && term.args.slice(-2).every((arg) => isCount(handler, arg));
   }
 }
 
@@ -42,7 +43,7 @@ function hasLength(handler: Handler | undefined, term: Term): boolean {
   if (primitiveIfPresent(handler, term) === "string") return true;
   if (term.kind === "payload") return findColumn(handler, term.path)?.collection?.kind === "array";
   if (term.kind !== "pure") return false;
-  return term.name === ".split" || ![undefined, "record"].includes(comprehensionOf(term)?.kind);
+  return term.op === ".split" || ![undefined, "record"].includes(comprehensionOf(term)?.kind);
 }
 
 interface Scope {
@@ -60,7 +61,7 @@ export function addsIntegers(role: Role, sum: Term): boolean {
 function isAddend(scope: Scope, term: Term): boolean {
   const list = comprehensionOf(term);
   if (list?.kind === "array") return list.items.every(({ element }) => isAddend(scope, element));
-  const parts = argumentsOf(term, "+", "-", SUM_IN_ORDER);
+  const parts = argumentsOf(term, "+", "-", "sum in order");
   if (parts.length > 0) return parts.every((part) => isAddend(scope, part));
   return alternativesOf(term)?.every((part) => isAddend(scope, part)) ?? isStorable(scope, term);
 }
@@ -71,7 +72,7 @@ function alternativesOf(term: Term): readonly Term[] | undefined {
   return choices.length === 0 ? undefined : choices;
 }
 
-const GIVE_32_BITS: ReadonlySet<string> = new Set(["|", "&", "^", "~", "<<", ">>", ">>>"]);
+const GIVE_32_BITS: ReadonlySet<Operator> = new Set(["|", "&", "^", "~", "<<", ">>", ">>>"]);
 
 /**
  * Tests for an integer that a write can make larger by no more than a count. `total + total` and `total + (m.n | 0)`
@@ -82,7 +83,7 @@ function isStorable(scope: Scope, term: Term): boolean {
   if (term.kind === "literal") return term.value === undefined || term.value === null;
   if (term.kind === "read") return term.cell.aspect === "value" && holdsIntegers(scope, term.cell);
   if (term.kind !== "pure") return false;
-  if (GIVE_32_BITS.has(term.name)) return isOfNumbers(term);
+  if (GIVE_32_BITS.has(term.op)) return isOfNumbers(term);
   const alternatives = alternativesOf(term);
   if (alternatives !== undefined) return alternatives.every((part) => isStorable(scope, part));
   const operands = argumentsOf(term, "+", "-");

@@ -1,6 +1,7 @@
 import type { Merges } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { comprehensionOf, tupleOf } from "../../model/comprehension.ts";
+import { propertyOperator } from "../../model/operator.ts";
 import { findStateField, shapeOf, writesTo, type Role, type Shape } from "../../model/protocol.ts";
 import {
   cellsRead,
@@ -138,6 +139,6 @@ export function columnOf(value: Term, column: string): Term | undefined {
       return { kind: "read", cell: { ...value.cell, keys } };
     }
     default:
-      return pure(`.${column}`, value);
+      return pure(propertyOperator(column), value);
   }
 }

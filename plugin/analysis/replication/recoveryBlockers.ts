@@ -5,6 +5,7 @@
  * exactly one such loop, and an iteration accesses only state under the key of its own entry. Nothing passes between
  * iterations: no local variable, no early exit, and no exception, which would skip the later ones.
  */
+import type { Operator } from "../../model/operator.ts";
 import { printReason, type Reason } from "../../model/reason.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { loopOf } from "../../model/comprehension.ts";
@@ -130,7 +131,7 @@ type OwnKey = Extract<Term, { readonly kind: "element" }> & { readonly of: Extra
 /**
  * The functions by which a delay may depend on the clock. No reading of it decides whether their result is infinite.
  */
-const DELAY_FUNCTIONS: ReadonlySet<string> = new Set(["-", "Math.max", "Math.min"]);
+const DELAY_FUNCTIONS: ReadonlySet<Operator> = new Set(["-", "Math.max", "Math.min"]);
 
 /**
  * Lists the terms of an effect, apart from the clock in a delay. A timer may fire at any moment, so nothing observes
@@ -139,7 +140,7 @@ const DELAY_FUNCTIONS: ReadonlySet<string> = new Set(["-", "Math.max", "Math.min
 function observedTermsOf(effect: Effect): readonly Term[] {
   const withoutClock = (term: Term): readonly Term[] => {
     if (term.kind === "opaque" && isWallClock(term.input)) return [];
-    return term.kind === "pure" && DELAY_FUNCTIONS.has(term.name) ? term.args.flatMap(withoutClock) : [term];
+    return term.kind === "pure" && DELAY_FUNCTIONS.has(term.op) ? term.args.flatMap(withoutClock) : [term];
   };
   return effect.kind === "timer" && effect.milliseconds !== undefined
     ? [...termsOf({ ...effect, milliseconds: undefined }), ...withoutClock(effect.milliseconds)]

@@ -3,7 +3,7 @@
  * `rules/partitioning/sealing.ts`.
  */
 import type { ReplicatedSend, SealedColumn } from "../../model/component.ts";
-import { comprehensionOf, SUM_IN_ORDER, TOTAL_SIZE } from "../../model/comprehension.ts";
+import { comprehensionOf } from "../../model/comprehension.ts";
 import type { HandlerBody, Reply } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -121,15 +121,15 @@ function isSum(term: Term, state: PartitionedState): boolean {
   // A set or a map would merge equal elements of different partitions.
   const listsEntries = (list: Term): boolean =>
     (comprehensionOf(list)?.kind ?? "array") === "array" && entryItems(list, state) !== undefined;
-  const { name, args } = term;
-  if (name === "+" || name === "-") return args.length === 2 && args.every((operand) => isSum(operand, state));
-  if (name === SUM_IN_ORDER) return args.every((arg, i) => (i === 0 ? isSum(arg, state) : listsEntries(arg)));
-  return (name === ".length" || name === TOTAL_SIZE) && args.every(listsEntries);
+  const { op, args } = term;
+  if (op === "+" || op === "-") return args.length === 2 && args.every((operand) => isSum(operand, state));
+  if (op === "sum in order") return args.every((arg, i) => (i === 0 ? isSum(arg, state) : listsEntries(arg)));
+  return (op === ".length" || op === "sum of sizes") && args.every(listsEntries);
 }
 
 /** Returns the lists whose elements a sum adds, unless they are sizes. */
 function listsAdded(sum: Term): readonly Term[] {
-  const [start, list] = argumentsOf(sum, SUM_IN_ORDER);
+  const [start, list] = argumentsOf(sum, "sum in order");
   if (start !== undefined && list !== undefined) return [...listsAdded(start), list];
   return argumentsOf(sum, "+", "-").flatMap(listsAdded);
 }
@@ -138,7 +138,7 @@ function listsAdded(sum: Term): readonly Term[] {
 function withSharesListed(term: Term, state: PartitionedState): Term {
   const list = (part: Term): Term => withSharesListed(part, state);
   if (term.kind === "read") return recordOfShares(term.cell, state) ?? term;
-  if (term.kind === "pure" && term.name === "?:") return mapSubterms(term, list);
+  if (term.kind === "pure" && term.op === "?:") return mapSubterms(term, list);
   if (term.kind !== "record") return term;
   const [spread, other] = term.spreads.map(list);
   const fields = Object.fromEntries(Object.entries(term.fields).map(([name, value]) => [name, list(value)]));

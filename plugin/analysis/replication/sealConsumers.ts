@@ -16,6 +16,7 @@
  * exception outside these loops may follow any effect, because each loop has then run completely or not at all.
  */
 import { samePath } from "../../model/lists.ts";
+import { isOneOf, operatorId, type Operator } from "../../model/operator.ts";
 import type { Reason } from "../../model/reason.ts";
 import { comprehensionOf, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
 import { exactlyUntilThrow, sequentially, type Exact } from "../../model/exact.ts";
@@ -310,17 +311,18 @@ function joinOf(effect: Effect): string | undefined {
     term.cell.field === cell.field &&
     term.cell.keys.length === 0 &&
     effect.reads.some((read) => read.cell === term.cell && isFresh(read));
-  const isExtreme = cell.keys.length === 0 && value?.kind === "pure" && EXTREMES.has(value.name);
+  const isExtreme = cell.keys.length === 0 && value?.kind === "pure" && EXTREMES.has(value.op);
   const extreme = isExtreme && value.args.some(isCurrentValue) ? value : undefined;
   const others = termsOf(effect).flatMap((term) =>
     term === extreme ? extreme.args.filter((arg) => !isCurrentValue(arg)) : [term],
   );
   if (others.flatMap(cellsRead).some(({ field }) => field === cell.field)) return undefined;
   // At a deeper level, a nested collection would inherit the order, and the analysis tracks only whole fields.
-  return extreme?.name ?? (JOINS.has(operation) && cell.keys.length <= 1 ? operation : undefined);
+  if (extreme !== undefined) return operatorId(extreme);
+  return JOINS.has(operation) && cell.keys.length <= 1 ? operation : undefined;
 }
 
-const EXTREMES: ReadonlySet<string> = new Set(["Math.max", "Math.min"]);
+const EXTREMES: ReadonlySet<Operator> = new Set(["Math.max", "Math.min"]);
 const JOINS: ReadonlySet<string> = new Set(["add", "max", "delete"]);
 
 /** Decides how terms depend on the order of one source. The functions cache their results, because terms are shared. */
@@ -344,7 +346,7 @@ interface Order {
   readonly isIdentifying: (term: Term) => boolean;
 }
 
-const FOLDS: ReadonlySet<string> = new Set([".some", ".has", ".get", ".includes", ".size", ".length"]);
+const FOLDS: ReadonlySet<Operator> = new Set([".some", ".has", ".get", ".includes", ".size", ".length"]);
 
 function orderOf(role: Role, handler: Handler, source: Source): Order {
   const mentions = memoise((term): boolean => touches(term, source) || subterms(term).some(mentions));
@@ -375,15 +377,15 @@ function orderOf(role: Role, handler: Handler, source: Source): Order {
         if (loop !== undefined) return holds(loop.of);
         const [first, ...others] = term.args;
         if (isSortedAgain(term)) return true;
-        if (term.name === "[]" && first !== undefined && isSource(first, source) && !source.isList)
+        if (term.op === "[]" && first !== undefined && isSource(first, source) && !source.isList)
           return others.every(holds);
-        if (term.name === "?:" && first !== undefined && isFreeTest(first)) return others.every(holds);
+        if (term.op === "?:" && first !== undefined && isFreeTest(first)) return others.every(holds);
         if (isPresenceTest(term)) return term.args.every((one) => isFreeTest(one) || holds(one));
         // A second argument, as in `includes(value, 1)`, skips elements by position.
-        if (FOLDS.has(term.name) && first !== undefined && isList(first))
+        if (FOLDS.has(term.op) && first !== undefined && isList(first))
           return others.length <= 1 && others.every(isOfIteration);
-        const isSpread = (one: Term): boolean => one.kind === "pure" && one.name === "..." && one.args.every(isList);
-        return term.args.every((one) => holds(one) || (EXTREMES.has(term.name) && isSpread(one)));
+        const isSpread = (one: Term): boolean => one.kind === "pure" && one.op === "..." && one.args.every(isList);
+        return term.args.every((one) => holds(one) || (EXTREMES.has(term.op) && isSpread(one)));
       }
       default:
         return false;
@@ -461,8 +463,8 @@ function isSource(term: Term, source: Source): boolean {
 }
 
 /** Tests whether an operator uses only the truthiness or the presence of its operand. */
-function isPresenceTest({ name, args }: PureTerm): boolean {
-  return name === "!" || (["===", "!==", "==", "!="].includes(name) && args.some(isUndefined));
+function isPresenceTest({ op, args }: PureTerm): boolean {
+  return op === "!" || (isOneOf(op, ["===", "!==", "==", "!="]) && args.some(isUndefined));
 }
 
 /** Tests whether a cell is selected by its position in a stored list. */
@@ -491,6 +493,6 @@ function isUnique(term: Term, path: readonly string[], source: Source): boolean 
   if (term.kind === "element")
     return isSource(term.of, source) && (source.kind === "field" ? path.length === 0 : source.isKey(path));
   if (term.kind !== "pure") return false;
-  const form = pureForm(term.name, term.args.length);
+  const form = pureForm(term);
   return form?.kind === "property" && term.args.every((of) => isUnique(of, [form.name, ...path], source));
 }

@@ -5,6 +5,7 @@
  */
 import type { Access, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
+import { entryFor, isOneOf, type Operator, type OperatorTable } from "../../model/operator.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import { findStateField, startsEmpty, writesTo, type Handler, type Role } from "../../model/protocol.ts";
 import {
@@ -121,7 +122,7 @@ type Relations = { readonly [column: string]: number };
 
 /** An operator that is applied to the same column of both arguments. */
 interface Pair {
-  readonly operator: string;
+  readonly operator: Operator;
   readonly name: string;
   readonly first: Term;
   /** The second argument is on the left. */
@@ -129,16 +130,16 @@ interface Pair {
 }
 
 function pairOf(term: Term): Pair | undefined {
-  const [left, right] = term.kind === "pure" && Object.hasOwn(OPERATORS, term.name) ? term.args : [];
+  const [left, right] = term.kind === "pure" && entryFor(OPERATORS, term.op) !== undefined ? term.args : [];
   if (term.kind !== "pure" || left === undefined || right === undefined) return undefined;
   const [[a, moreA], [b, moreB]] = [loopsIn(left), loopsIn(right)];
   const name = nameTerm(left, []);
   if (a === undefined || b === undefined || a === b || (moreA ?? moreB) !== undefined || name !== nameTerm(right, []))
     return undefined;
-  return { operator: term.name, name, first: a < b ? left : right, isSwapped: b < a };
+  return { operator: term.op, name, first: a < b ? left : right, isSwapped: b < a };
 }
 
-const OPERATORS: { readonly [operator: string]: (difference: number) => number | boolean } = {
+const OPERATORS: OperatorTable<(difference: number) => number | boolean> = {
   "-": (difference) => difference,
   "<": (difference) => difference < 0,
   "<=": (difference) => difference <= 0,
@@ -158,18 +159,18 @@ function resultsOf(comparison: Term, relations: Relations): readonly number[] {
       const sign = relations[pair.name];
       if (sign === undefined) return [undefined];
       const difference = sign * (pair.isSwapped ? -1 : 1);
-      return pair.operator === "-" && difference === 0 ? [0, NaN] : [OPERATORS[pair.operator]?.(difference)];
+      return pair.operator === "-" && difference === 0 ? [0, NaN] : [entryFor(OPERATORS, pair.operator)?.(difference)];
     }
     const [first, second, third] = term.args;
     return evaluate(first).flatMap((value) => {
       if (value === undefined) return [undefined];
       const isTrue = Boolean(value);
-      if (term.name === "?:") return evaluate(isTrue ? second : third);
-      if (term.name === "||" || term.name === "&&") return isTrue === (term.name === "||") ? [value] : evaluate(second);
-      if (second === undefined) return [term.name === "-" ? -Number(value) : term.name === "!" ? !isTrue : undefined];
+      if (term.op === "?:") return evaluate(isTrue ? second : third);
+      if (term.op === "||" || term.op === "&&") return isTrue === (term.op === "||") ? [value] : evaluate(second);
+      if (second === undefined) return [term.op === "-" ? -Number(value) : term.op === "!" ? !isTrue : undefined];
       // Only the sign of a difference is known, so it can be compared with zero alone.
-      const isTest = second.kind === "literal" && second.value === 0 && Object.hasOwn(OPERATORS, term.name);
-      return [isTest && typeof value === "number" ? OPERATORS[term.name]?.(value) : undefined];
+      const isTest = second.kind === "literal" && second.value === 0 && entryFor(OPERATORS, term.op) !== undefined;
+      return [isTest && typeof value === "number" ? entryFor(OPERATORS, term.op)?.(value) : undefined];
     });
   };
   return evaluate(comparison).map((result) => (typeof result === "number" ? Math.sign(result) : NaN));
@@ -242,11 +243,11 @@ export function orderedTypeOf({ role, fields }: PartitionedState, column: Term):
         locationOf(role, { ...value.cell, keys: [...value.cell.keys, ...path] }),
         locationOf(role, read.cell),
       );
-    if (value.kind === "pure" && ["?:", "??", "||"].includes(value.name))
+    if (value.kind === "pure" && isOneOf(value.op, ["?:", "??", "||"]))
       return value.args.slice(-2).every((one) => isOrdered(handler, one, path));
     if (value.kind === "payload") return isNeverNaN(value);
     if (!isDate) return isNeverNaN(assumed(value)) && holdsNumber(handler, assumed(value), path);
-    return value.kind === "pure" && value.name === "new Date" && value.args.length === 1 && value.args.every(isClock);
+    return value.kind === "pure" && value.op === "new Date" && value.args.length === 1 && value.args.every(isClock);
   };
   const isSafe = writes.every(({ handler, operation, cell, value }) => {
     if (value === undefined || !mayOverlap(cell, read.cell) || (cell.keys.length === 0 && isEmpty(value))) return true;
@@ -259,7 +260,7 @@ export function orderedTypeOf({ role, fields }: PartitionedState, column: Term):
 
 /** Returns the stored date of `date.getTime()`. */
 export function dateOf(term: Term): Term | undefined {
-  const [date] = argumentsOf(term, ".getTime()");
+  const [date] = argumentsOf(term, ".getTime");
   return date?.kind === "read" ? asValue(date) : undefined;
 }
 
@@ -277,9 +278,9 @@ function isClock(term: Term): boolean {
 /** Describes a property of a shallow copy of an entry as a read of that entry's property. */
 export function asRead(role: Role, term: Term): Term {
   const [entry, key] = term.kind === "pure" ? term.args : [];
-  const form = term.kind === "pure" ? pureForm(term.name, term.args.length) : undefined;
+  const form = term.kind === "pure" ? pureForm(term) : undefined;
   // A property that is named like a member of the library, such as `at`, has the form of an index.
-  const quoted = term.kind === "pure" && term.name === "[]" && key?.kind === "literal" ? key.value : undefined;
+  const quoted = term.kind === "pure" && term.op === "[]" && key?.kind === "literal" ? key.value : undefined;
   const name = form?.kind === "property" ? form.name : quoted;
   if (typeof name !== "string" || entry?.kind !== "read" || entry.cell.aspect !== "value") return term;
   const cell: Cell = { ...entry.cell, keys: [...entry.cell.keys, { kind: "literal", value: name }] };

@@ -104,5 +104,5 @@ function isComputed(term: Term | undefined, { primitive }: ValueFacts): boolean 
 const termsIn = memoise(({ body }: Handler): readonly Term[] => {
   const keys = (body?.reads ?? []).flatMap(({ cell }) => cell.keys);
   const args = [...new Set([...(body?.effects ?? []).flatMap(termsOf), ...keys])];
-  return termsWithin({ kind: "pure", name: "array", args, injective: false }).slice(1);
+  return termsWithin({ kind: "pure", op: "array", args, injective: false }).slice(1);
 });

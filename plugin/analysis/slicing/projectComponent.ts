@@ -14,7 +14,6 @@ import { contains, type Span } from "../../model/span.ts";
 import { memoise, type Cell, type Term, mapSubterms } from "../../model/term.ts";
 import type { Slice } from "./inferSlices.ts";
 import { findReads, spansOf } from "../footprints/regionReads.ts";
-import { FORWARDED } from "../footprints/forwardedValue.ts";
 import { mapEffect } from "../footprints/mapEffect.ts";
 import { forwardedColumns, withForwardedColumns, type ForwardedColumn } from "./forwardedColumns.ts";
 
@@ -204,7 +203,7 @@ function nodeOf({ region }: PlacedSlice["slice"], name: string): Term {
  */
 function forwardedTerm(name: string, number: number): Term {
   const args: readonly Term[] = [{ kind: "payload", path: [] }, { kind: "sender" }, { kind: "literal", value: number }];
-  return { kind: "pure", name: `the ${name}${FORWARDED}`, args, display: name, injective: false };
+  return { kind: "pure", op: { kind: "forwarded", name }, args, display: name, injective: false };
 }
 
 function translateEffect(effect: Effect, view: View, isInside: (span: Span) => boolean): Effect {

@@ -123,9 +123,9 @@ function offsetOf(term: Term): Omit<Drawn, "form"> | undefined {
   const [first, second] = term.kind === "pure" ? term.args : [];
   const inner = first === undefined ? undefined : offsetOf(first);
   if (term.kind !== "pure" || inner === undefined) return undefined;
-  if (term.name === "Number" && second === undefined) return inner;
-  if ((term.name !== "+" && term.name !== "-") || !isSmallInteger(second)) return undefined;
-  return { ...inner, offset: inner.offset + (term.name === "+" ? 1 : -1) * second.value };
+  if (term.op === "Number" && second === undefined) return inner;
+  if ((term.op !== "+" && term.op !== "-") || !isSmallInteger(second)) return undefined;
+  return { ...inner, offset: inner.offset + (term.op === "+" ? 1 : -1) * second.value };
 }
 
 /** Returns the constant that a write adds to its field, or 0 if it does something else. */

@@ -89,7 +89,7 @@ export function addFacts(terms: Terms, facts: Facts, added: readonly Conjunct[])
       const applies = given.every((one) => decide(terms, { conjuncts: [], facts }, one.term) === !one.negated);
       if (applies) narrow(subject, holds ? whenTrue : whenFalse);
     }
-    if (term.kind === "pure" && term.name === (holds ? "&&" : "||")) for (const arg of term.args) learn(arg, holds);
+    if (term.kind === "pure" && term.op === (holds ? "&&" : "||")) for (const arg of term.args) learn(arg, holds);
   };
   const narrow = (subject: Implication["subject"], bits: number): void => {
     facts.narrow(subject, bits);
@@ -97,7 +97,7 @@ export function addFacts(terms: Terms, facts: Facts, added: readonly Conjunct[])
     // A column below a missing object is undefined, so `m.options?.prefix` proves that `m.options` exists.
     if (subject.kind === "payload" && subject.path.length > 1 && (bits & UNDEFINED) === 0)
       narrow(terms.payload(subject.path.slice(0, -1)), ANY & ~NULLISH);
-    const [on, ...sides] = subject.kind === "pure" && subject.name === "?:" ? subject.args : [];
+    const [on, ...sides] = subject.kind === "pure" && subject.op === "?:" ? subject.args : [];
     const excluded = sides.findIndex((side) => side.kind === "literal" && !(bitsOfConstant(constantOf(side)) & bits));
     const taken = sides[1 - excluded];
     if (on === undefined || taken === undefined) return;
@@ -120,8 +120,8 @@ export function decide(terms: Terms, guard: Guard, test: Term): boolean | undefi
   const bits = guard.facts.get(term) ?? ANY;
   if ((bits & FALSY) === 0) return !negated;
   if ((bits & TRUTHY) === 0) return negated;
-  if (term.kind !== "pure" || (term.name !== "&&" && term.name !== "||")) return undefined;
-  const decisive = term.name === "||";
+  if (term.kind !== "pure" || (term.op !== "&&" && term.op !== "||")) return undefined;
+  const decisive = term.op === "||";
   const values = term.args.map((arg) => decide(terms, guard, arg));
   if (values.includes(decisive)) return decisive !== negated;
   return values.includes(undefined) ? undefined : decisive === negated;

@@ -1,4 +1,5 @@
 /** Builds terms. Equal pure terms are one object, and each read, element and opaque term is a new one. */
+import { methodName, operatorId, propertyOperator, type Operator } from "../../model/operator.ts";
 import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import { subterms, type Cell, type Input, type Primitive, type Term } from "../../model/term.ts";
@@ -26,7 +27,7 @@ export type Element = Extract<Term, { readonly kind: "element" }>;
 type Pure = Extract<Term, { readonly kind: "pure" }>;
 
 /** Methods of strings that change nothing when they are applied again, as when two layers normalise one key. */
-export const IDEMPOTENT: ReadonlySet<string> = new Set([".toLowerCase", ".toUpperCase", ".trim"]);
+export const IDEMPOTENT: ReadonlySet<Operator> = new Set([".toLowerCase", ".toUpperCase", ".trim"]);
 
 export type Details = Partial<
   Pick<Pure, "injective" | "means" | "gives" | "givesOthers" | "failsAt" | "partialAt" | "display">
@@ -67,14 +68,14 @@ const MAX_SIZE = 200;
 /** A map would take -0 for 0. */
 const NEGATIVE_ZERO = Symbol("-0");
 
-const OPPOSITES: ReadonlyMap<string, string> = new Map([
+const OPPOSITES: ReadonlyMap<Operator, Operator> = new Map([
   ["===", "!=="],
   ["!==", "==="],
   ["==", "!="],
   ["!=", "=="],
 ]);
 
-const TESTS: ReadonlySet<string> = new Set([
+const TESTS: ReadonlySet<Operator> = new Set([
   ...OPPOSITES.keys(),
   "!",
   "<",
@@ -144,14 +145,15 @@ export class Terms {
     return this.#intern(key, { ...term, gives, ...(isCount && { isCount }) });
   }
 
-  pure(name: string, args: readonly Term[], details: Details = {}): Term {
+  pure(op: Operator, args: readonly Term[], details: Details = {}): Term {
     const [only, other] = args;
-    if (IDEMPOTENT.has(name) && other === undefined && only?.kind === "pure" && only.name === name) return only;
+    if (IDEMPOTENT.has(op) && other === undefined && only?.kind === "pure" && only.op === op) return only;
     // The details depend on the types of the arguments, which differ between guards and between handlers.
     const { gives = "", givesOthers, failsAt, partialAt, injective, means } = details;
     const limits = (givesOthers ? 1 : 0) | (failsAt ? 2 : 0) | (partialAt ? 4 : 0) | (injective ? 8 : 0);
+    const name = typeof op === "string" ? op : `${op.kind}:${operatorId({ op, args })}`;
     const key = `pure ${this.#ids(args)} ${gives} ${String(limits)} ${means ? JSON.stringify(means) : ""} ${name}`;
-    return this.#interned.get(key) ?? this.#intern(key, { kind: "pure", name, args, injective: false, ...details });
+    return this.#interned.get(key) ?? this.#intern(key, { kind: "pure", op, args, injective: false, ...details });
   }
 
   record(spreads: readonly Term[], fields: readonly (readonly [string, Term])[]): Term {
@@ -170,11 +172,11 @@ export class Terms {
       return this.setting(term.field, `${term.path}.${name}`);
     }
     if (term.kind === "record" && term.fields[name] !== undefined) return term.fields[name];
-    // The name of a term must not be mistaken for a method, which has the same notation.
+    // A name that strings or arrays have too is written as an index, so that it does not look like their member.
     const isPlain =
       /^[\p{ID_Continue}$]+$/u.test(name) &&
       (name === "length" || !(name in String.prototype || name in Array.prototype));
-    return isPlain ? this.pure(`.${name}`, [term]) : this.pure("[]", [term, this.literal(name)]);
+    return isPlain ? this.pure(propertyOperator(name), [term]) : this.pure("[]", [term, this.literal(name)]);
   }
 
   /** @param isObject The value is an object, null or undefined, so it is truthy exactly if it is present. */
@@ -243,8 +245,8 @@ export class Terms {
     if (term.kind === "literal") return this.literal(!constantOf(term));
     const [first] = term.kind === "pure" ? term.args : [];
     if (term.kind !== "pure" || first === undefined) return this.pure("!", [term]);
-    if (term.name === "!" && this.#isTest(first)) return first;
-    const opposite = OPPOSITES.get(term.name);
+    if (term.op === "!" && this.#isTest(first)) return first;
+    const opposite = OPPOSITES.get(term.op);
     return opposite === undefined ? this.pure("!", [term]) : this.pure(opposite, term.args);
   }
 
@@ -268,15 +270,15 @@ export class Terms {
     if (no === TRUE || no === opposite) return this.pure("||", [opposite, yes]);
     if (on === this.pure("==", [no, this.literal(undefined)])) return this.pure("??", [no, yes]);
     // In `a?.b ?? c`, the test has narrowed the chain to `a.b`.
-    const [chain, nullish] = on.kind === "pure" && on.name === "==" ? on.args : [];
+    const [chain, nullish] = on.kind === "pure" && on.op === "==" ? on.args : [];
     if (chain !== undefined && nullish === this.literal(undefined) && endsOfChain(chain).includes(no))
       return this.pure("??", [chain, yes]);
     // A column below a missing object is undefined, as in `m.article?.sku`, or after the default in `{ article = {} }`.
-    const [parent, missing] = on.kind === "pure" && (on.name === "==" || on.name === "===") ? on.args : [];
+    const [parent, missing] = on.kind === "pure" && (on.op === "==" || on.op === "===") ? on.args : [];
     const isBelow =
       parent?.kind === "payload" && no.kind === "payload" && parent.path.every((name, i) => name === no.path[i]);
     if (isBelow && missing === yes && yes === this.literal(undefined)) return no;
-    const [inner, innerYes, innerNo] = yes.kind === "pure" && yes.name === "?:" ? yes.args : [];
+    const [inner, innerYes, innerNo] = yes.kind === "pure" && yes.op === "?:" ? yes.args : [];
     if (inner !== undefined && innerYes !== undefined && innerNo === no)
       return this.select(this.all([on, inner]), innerYes, no);
     return this.pure("?:", [on, yes, no]);
@@ -299,8 +301,8 @@ export class Terms {
   positive(term: Term): { readonly term: Term; readonly negated: boolean } {
     const [first] = term.kind === "pure" ? term.args : [];
     if (term.kind !== "pure" || first === undefined) return { term, negated: false };
-    if (term.name === "!==" || term.name === "!=") return { term: this.not(term), negated: true };
-    if (term.name !== "!") return { term, negated: false };
+    if (term.op === "!==" || term.op === "!=") return { term: this.not(term), negated: true };
+    if (term.op !== "!") return { term, negated: false };
     const inner = this.positive(first);
     return { term: inner.term, negated: !inner.negated };
   }
@@ -332,10 +334,9 @@ export class Terms {
   #isTest(term: Term): boolean {
     if (term.kind === "read") return term.cell.aspect === "has";
     if (term.kind !== "pure") return false;
-    if (term.name.startsWith(".") && term.args.length < 2) return false;
+    if (methodName(term.op) !== undefined && term.args.length < 2) return false;
     return (
-      TESTS.has(term.name) ||
-      ((term.name === "&&" || term.name === "||") && term.args.every((arg) => this.#isTest(arg)))
+      TESTS.has(term.op) || ((term.op === "&&" || term.op === "||") && term.args.every((arg) => this.#isTest(arg)))
     );
   }
 
@@ -382,7 +383,7 @@ export function constantOf({ value }: Extract<Term, { readonly kind: "literal" }
 
 /** Lists the terms that an optional chain equals whenever it is not undefined. */
 function endsOfChain(term: Term): readonly Term[] {
-  const sides = term.kind === "pure" && term.name === "?:" ? term.args.slice(1) : [];
+  const sides = term.kind === "pure" && term.op === "?:" ? term.args.slice(1) : [];
   const [end, other] = sides.filter((side) => side.kind !== "literal" || side.value !== undefined);
   return end === undefined || other !== undefined ? [] : [end, ...endsOfChain(end)];
 }

@@ -1,5 +1,6 @@
 /** Evaluates the modules and a role's constructor, and turns what they leave behind into the initial heap. */
 import type { Definitions, NamedSchema } from "../../../decorators/schema.ts";
+import { isOfKind, operatorId, type Operator } from "../../model/operator.ts";
 import { isSameReason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import { dependsOnAnything, type Term } from "../../model/term.ts";
@@ -93,7 +94,7 @@ export function initializeModules(world: ProgramContext, topLevel: TopLevel, spa
     const value = run.refine(binding.value ?? run.never);
     if (isSetting(value) && topLevel.freezable.includes(slot))
       settleSetting(run, binding, slot, primitive(bitsOf(value)));
-    else settle(run, binding, slot.global ?? slot.name);
+    else settle(run, binding, slot.declaration ?? { kind: "captured", id: run.heap.idOf(binding) });
   }
   finish(run);
   settleHoldersOfSettings(run, topLevel);
@@ -123,8 +124,8 @@ function settleHoldersOfSettings(run: Activation, topLevel: TopLevel): void {
   }
 }
 
-/** Replaces the value of a variable that outlives initialisation by a constant of this name. */
-function settle(run: Activation, binding: Binding, name: string): void {
+/** Replaces the value of a variable that outlives initialisation by the constant `op`. */
+function settle(run: Activation, binding: Binding, op: Operator): void {
   binding.isInInitialHeap = true;
   if (binding.value === undefined) return;
   const value = run.refine(binding.value);
@@ -132,11 +133,15 @@ function settle(run: Activation, binding: Binding, name: string): void {
   const term = isPrimitive(value) ? peek(run, value) : undefined;
   const isForeign = type.objects.some(({ kind }) => kind === "foreign");
   binding.value = run.data(
-    term?.kind === "literal" ? term : isForeign ? run.terms.unknown(name) : run.terms.pure(name, []),
+    term?.kind === "literal"
+      ? term
+      : isForeign
+        ? run.terms.unknown(operatorId({ op, args: [] }))
+        : run.terms.pure(op, []),
     type,
   );
-  const [only] = type.objects.length === 1 && type.bits === 0 && name.includes("#") ? type.objects : [];
-  if (only?.kind === "function" && only.origin === "module") only.name ??= name;
+  const [only] = type.objects.length === 1 && type.bits === 0 ? type.objects : [];
+  if (only?.kind === "function" && only.origin === "module" && isOfKind(op, "module")) only.name ??= op;
 }
 
 /** Settles the variables that closures have captured, and forgets the writes of initialisation. */
@@ -146,7 +151,7 @@ function finish(run: Activation): void {
     if (object.origin !== run.phase || (run.phase === "constructor" && finished.has(object))) continue;
     own.push(object);
     for (const binding of capturedBy(object))
-      if (binding.isInInitialHeap !== true) settle(run, binding, `captured ${String(run.heap.idOf(binding))}`);
+      if (binding.isInInitialHeap !== true) settle(run, binding, { kind: "captured", id: run.heap.idOf(binding) });
   }
   // Settling a variable can publish a closure that the loop above has already passed.
   if (own.some((object) => capturedBy(object).some(({ isInInitialHeap }) => isInInitialHeap !== true)))
@@ -209,7 +214,10 @@ export function constructRole(
         prototypeOf,
         isSingle: true,
       });
-      return own.data(terms.pure(`argument ${name}`, []), optional === true ? union(type, primitive(UNDEFINED)) : type);
+      return own.data(
+        terms.pure({ kind: "constructorArgument", name }, []),
+        optional === true ? union(type, primitive(UNDEFINED)) : type,
+      );
     });
     const rest = own.foreign({ why: "a rest parameter of the constructor", span, reported: false });
     const args = role.hasRest
@@ -241,9 +249,9 @@ export function constructRole(
     }),
   );
   const [root, other] = publish(run, result, undefined).objects;
-  const timers = collectTimers(run, (value, name) => {
+  const timers = collectTimers(run, (value, op) => {
     const binding = run.binding(value);
-    settle(run, binding, name);
+    settle(run, binding, op);
     return binding.value ?? run.undefined;
   });
   const uncounted = findUncounted(run, timers);

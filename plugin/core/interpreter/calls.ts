@@ -118,7 +118,7 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
           run,
           (given, use) => call(run, inline, callee.inner, run.undefined, given, use),
           callee,
-          name ?? `pure ${String(one.kind === "data" && one.objects[0]?.id)}`,
+          name ?? { kind: "anonymousPure", id: one.kind === "data" ? one.objects[0]?.id : undefined },
           args,
           usage,
         );

@@ -1,6 +1,5 @@
 /** Executes instructions abstractly. */
 import { hasKind } from "../../model/reason.ts";
-import { escapeTemplate } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { at, leavesOf } from "../domain/choices.ts";
@@ -371,7 +370,7 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
     case "regexp": {
       const { pattern, flags } = instruction;
       const object = run.site("regexp", "", (created) => (created.regexp = { pattern, flags }));
-      return run.data(run.terms.pure(`/${pattern}/${flags}`, []), pointerTo(object));
+      return run.data(run.terms.pure({ kind: "regexp", pattern, flags }, []), pointerTo(object));
     }
     case "load": {
       const [object, receiver] = [value(instruction.object), optional(instruction.receiver)];
@@ -579,9 +578,9 @@ function growsMeasuredList(run: Activation, frame: CallFrame, loop: Block, check
 function template(run: Activation, texts: readonly string[], holes: readonly Term[]): Value {
   if (holes.length === 0) return run.constant(texts.join(""));
   const bare = holes.map((hole) =>
-    hole.kind === "pure" && hole.name === "String" && hole.args.length === 1 ? (hole.args[0] ?? hole) : hole,
+    hole.kind === "pure" && hole.op === "String" && hole.args.length === 1 ? (hole.args[0] ?? hole) : hole,
   );
-  return run.data(run.terms.pure(`\`${texts.map(escapeTemplate).join("${}")}\``, bare), primitive(STRING));
+  return run.data(run.terms.pure({ kind: "template", texts }, bare), primitive(STRING));
 }
 
 function allocateWith(run: Activation, kind: "record" | "array", prototype: Value | undefined): Value {

@@ -9,6 +9,7 @@
  */
 import { ALL_INITIAL_TIMERS, initialInterval } from "../../../decorators/schema.ts";
 import { CONTINUATION, type OpaqueConstruct } from "../../model/effect.ts";
+import type { Operator } from "../../model/operator.ts";
 import { memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { dependsOnAnything } from "../../model/term.ts";
@@ -39,12 +40,12 @@ export interface TimerHandler {
  *
  * @param keep Describes a value by the heap alone.
  */
-export function collectTimers(run: Activation, keep: (value: Value, name: string) => Value): readonly InitialTimer[] {
+export function collectTimers(run: Activation, keep: (value: Value, op: Operator) => Value): readonly InitialTimer[] {
   return run.log.events
     .flatMap((event) => (event.kind === "continuation" ? (event.timer ?? []) : []))
     .map((timer, i) => ({
       ...timer,
-      operands: timer.operands.map((value, j) => keep(value, `timer ${String(i)} ${String(j)}`)),
+      operands: timer.operands.map((value, j) => keep(value, { kind: "timerOperand", timer: i, operand: j })),
     }));
 }
 

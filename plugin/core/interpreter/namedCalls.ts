@@ -1,8 +1,9 @@
 /**
  * Calls whose results terms name as functions of their arguments: those of a module's functions, and those of `pure`.
  */
+import { operatorLabel, type ProtocolFunction } from "../../model/operator.ts";
 import { printReason, type Reason } from "../../model/reason.ts";
-import { pureForm, shortName } from "../../model/pureForm.ts";
+import { pureForm } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { prototypesOf } from "../domain/classes.ts";
@@ -57,7 +58,7 @@ function asFunction(
   run: Activation,
   checkpoint: Checkpoint,
   result: Value,
-  name: string,
+  name: ProtocolFunction,
   args: readonly Term[],
   { mayGive = 0, ...known }: Definition,
 ): Value {
@@ -77,10 +78,10 @@ function resultKind(type: Type, mayGive: number): Pick<Details, "gives" | "gives
 }
 
 /** Names a call. Without arguments, the name alone would denote the function. */
-function callTerm({ terms }: Activation, name: string, args: readonly Term[], details: Details): Term {
-  return args.length > 0
-    ? terms.pure(name, args, details)
-    : terms.pure(`${name}()`, [], { ...details, display: `${shortName(name)}()` });
+function callTerm({ terms }: Activation, name: ProtocolFunction, args: readonly Term[], details: Details): Term {
+  if (args.length > 0) return terms.pure(name, args, details);
+  const display = `${operatorLabel({ op: name, args })}()`;
+  return terms.pure({ kind: "callWithoutArguments", callee: name }, [], { ...details, display });
 }
 
 /**
@@ -229,7 +230,7 @@ export function callNamed(
   run: Activation,
   inline: Inline,
   closure: Closure,
-  name: string,
+  name: ProtocolFunction,
   args: Given,
   usage: ResultUse,
 ): Value {
@@ -285,8 +286,8 @@ export function callNamed(
  */
 function isTransparent(result: Term, args: readonly Value[], terms: readonly Term[]): boolean {
   // Senders can evaluate few operations with a regular expression, but they can call the function that contains them.
-  const isPlainForm = ({ name, args: { length } }: Extract<Term, { readonly kind: "pure" }>): boolean =>
-    (pureForm(name, length)?.kind ?? "pattern") !== "pattern";
+  const isPlainForm = (term: Extract<Term, { readonly kind: "pure" }>): boolean =>
+    (pureForm(term)?.kind ?? "pattern") !== "pattern";
   const isExpressible = (term: Term): boolean =>
     term.kind === "pure"
       ? isPlainForm(term) && term.args.every(isExpressible)
@@ -294,10 +295,10 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
   if (!isExpressible(result)) return false;
   // A constant result may hold only for the types at this call, and another call of the function would not compare.
   if (result.kind !== "pure") return result.kind !== "literal" || terms.every(({ kind }) => kind === "literal");
-  const form = pureForm(result.name, result.args.length)?.kind;
+  const form = pureForm(result)?.kind;
   const isWhole = (term: Term, i: number): boolean =>
     args[i]?.kind === "local" || (term.kind === "payload" && term.path.length === 0);
-  return form === "template" || form === "tuple" || result.name === "JSON.stringify" || terms.some(isWhole);
+  return form === "template" || form === "tuple" || result.op === "JSON.stringify" || terms.some(isWhole);
 }
 
 /**
@@ -308,7 +309,7 @@ export function callTrusted(
   run: Activation,
   callInner: (args: Given, usage?: ResultUse) => Value,
   { inner, injective, result: declared, declaredAt }: Extract<Callee, { kind: "trusted" }>,
-  name: string,
+  name: ProtocolFunction,
   args: Given,
   usage: ResultUse,
 ): Value {

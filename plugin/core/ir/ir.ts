@@ -5,6 +5,7 @@
  * An instruction has the semantics of the strict-mode JavaScript in its comment. Any instruction may throw, to the
  * nearest `try` or out of the activation, unless the analysis proves otherwise.
  */
+import type { ModuleDeclaration } from "../../model/operator.ts";
 import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 
@@ -23,9 +24,11 @@ export interface Slot {
   readonly mutable: boolean;
   /**
    * Set for a variable at the top of a module or namespace, which has one binding in the whole program. The value is
-   * its name in terms; see `moduleName`.
+   * the qualified name of its declaration.
    */
   readonly global?: string;
+  /** Set together with `global`. Terms denote the variable by it. */
+  readonly declaration?: ModuleDeclaration;
   /**
    * Set for a variable that a namespace exports. It is a property of an object, and can change even if it is `const`.
    */

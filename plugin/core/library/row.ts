@@ -4,6 +4,7 @@
  * Rows are named `Math`, `Math.floor`, `Map.prototype.get`, `new Map` or `riven#peers`. The prototypes are those of the
  * receiver's actual kind, whatever its declared type says. The helpers of models begin with `$`.
  */
+import type { Operator } from "../../model/operator.ts";
 import type { Input } from "../../model/term.ts";
 
 /** The possible values of a result. */
@@ -128,8 +129,6 @@ export interface PureRow {
   readonly withCallback?: string;
   /** What to write in place of a callback that has no model. */
   readonly withoutCallback?: string;
-  /** The name in terms. @defaultValue `.name` for a method or getter, and otherwise the name of the row */
-  readonly term?: string;
 }
 
 /** A member of a hash, which is a mutable object. Its content is the list of the calls that it has received. */
@@ -165,7 +164,7 @@ export interface ModelRow {
   /**
    * If set, and no argument is a function, the fresh result is this pure function of the receiver and the arguments.
    */
-  readonly term?: string;
+  readonly term?: Operator;
 }
 
 /**

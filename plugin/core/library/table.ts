@@ -1,4 +1,5 @@
 /** The library table: an allow-list of the built-ins whose behaviour the analysis knows. */
+import { methodOperator } from "../../model/operator.ts";
 import { isBuiltin } from "node:module";
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { DECORATOR_ROWS } from "./decoratorRows.ts";
@@ -87,7 +88,7 @@ const MODELLED: NamedRows = [
   ...rows(ARRAY, `${VISITORS} map filter flatMap`, VISITOR),
   ...rows(ARRAY, "sort toSorted", { class: "model", callback: { at: 0, isOptional: true } }),
   ...["slice", "concat", "toReversed", "flat", "with", "toSpliced"].flatMap((name) =>
-    rows(ARRAY, name, { class: "model", term: `.${name}` }),
+    rows(ARRAY, name, { class: "model", term: methodOperator(name) }),
   ),
   ...rows(BYTES, `${VISITORS} map filter`, VISITOR),
   ...rows(BYTES, "sort", { class: "model", callback: { at: 0, isOptional: true } }),

@@ -102,7 +102,10 @@ function split(
     }
     const own = (): Value => operation(groups.size === 1 ? value : { ...value, ...first[1] });
     if (others.length === 0) return own();
-    const test = first[0] === NULLISH_GROUP ? nullishTest(run, value) : run.terms.pure(`is ${first[0]}`, [value.term]);
+    const test =
+      first[0] === NULLISH_GROUP
+        ? nullishTest(run, value)
+        : run.terms.pure({ kind: "typeTest", group: first[0] }, [value.term]);
     return branch(run, test, own, () => visit(others));
   };
   return visit([...groups]);

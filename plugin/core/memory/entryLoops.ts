@@ -127,8 +127,8 @@ function termsOf(run: Activation, value: Value, start: Checkpoint): readonly Ter
 /** Recognises the order of a sorted list, and `if (this.entries.size === 0) return` before a loop over those entries. */
 function isIrrelevant(run: Activation, test: Conjunct, iteration: Iteration, start: Checkpoint): boolean {
   const { term, negated, ofLoop } = test;
-  if (ofLoop === true && term.kind === "pure" && term.name === ".toSorted") return true;
-  const [size, zero] = term.kind === "pure" && term.name === (negated ? "===" : ">") ? term.args : [];
+  if (ofLoop === true && term.kind === "pure" && term.op === ".toSorted") return true;
+  const [size, zero] = term.kind === "pure" && term.op === (negated ? "===" : ">") ? term.args : [];
   const tested = zero === run.terms.literal(0) ? size : negated ? undefined : term;
   const source = iteration.element?.of;
   if (tested?.kind !== "read" || source?.kind !== "read" || start.effects > 0) return false;

@@ -54,7 +54,7 @@ export function renaming(
   }
 
   function rebuild(one: Term): Term {
-    if (one.kind === "pure") return terms.pure(one.name, one.args.map(term), detailsOf(one));
+    if (one.kind === "pure") return terms.pure(one.op, one.args.map(term), detailsOf(one));
     if (one.kind === "record")
       return terms.record(
         one.spreads.map(term),

@@ -12,6 +12,7 @@
  * the key properties that the handlers establish, and a rewritten system checks those on which it has relied before it
  * starts.
  */
+import { propertyName } from "../../model/operator.ts";
 import { termsWithin, writtenKey, type Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
 import { isWritten, keyPropertiesOf, type Heap, type HeapObject, type Name } from "../domain/heap.ts";
@@ -61,12 +62,13 @@ function canonicalTerm(run: Activation, term: Term, trust: Trust): Term {
   if (term.kind === "read") return keyAt(run, pathOf(run, term), trust) ?? term;
   const [first, yes, no] = term.kind === "pure" ? term.args : [];
   if (term.kind !== "pure" || first === undefined) return term;
-  if (term.name === "?:" && yes !== undefined && no !== undefined) {
+  if (term.op === "?:" && yes !== undefined && no !== undefined) {
     const common = canonicalTerm(run, yes, trust);
     return common === canonicalTerm(run, no, trust) ? common : term;
   }
   // A spread describes the properties of its copy as projections of the entry.
-  const name = term.name.slice(1);
+  const name = propertyName(term.op);
+  if (name === undefined) return term;
   const isProjection = first.kind === "read" && term === run.terms.project(first, name);
   return (isProjection ? keyAt(run, [...pathOf(run, first), run.terms.literal(name)], trust) : undefined) ?? term;
 }
@@ -199,7 +201,7 @@ function holdsKey(run: Activation, target: Target, given: Value, name: string, k
 }
 
 function casesOf(term: Term | undefined): readonly (Term | undefined)[] {
-  return term?.kind === "pure" && term.name === "?:" ? term.args.slice(1).flatMap(casesOf) : [term];
+  return term?.kind === "pure" && term.op === "?:" ? term.args.slice(1).flatMap(casesOf) : [term];
 }
 
 /** Returns a property of a local object, if it is a primitive with an exact term. */

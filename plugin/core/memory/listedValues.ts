@@ -1,5 +1,5 @@
 /** Lists the values of a term that can have only a few, such as the name in `this[m.op](m.id)`. */
-import { pureForm, unescapeTemplate } from "../../model/pureForm.ts";
+import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { isAsReceived, type HeapObject } from "../domain/heap.ts";
 import { NOTHING, present, union, type Type } from "../domain/types.ts";
@@ -12,12 +12,12 @@ const MAX_VALUES = 64;
 export function listedValues(run: Activation, term: Term): readonly string[] | undefined {
   if (term.kind === "literal") return typeof term.value === "string" ? [term.value] : undefined;
   if (term.kind !== "pure") return declaredValues(run, term);
-  const form = pureForm(term.name, term.args.length);
+  const form = pureForm(term);
   const operands = term.args.slice(form?.kind === "conditional" ? 1 : 0).map((arg) => listedValues(run, arg));
   if (!operands.every((values) => values !== undefined)) return declaredValues(run, term);
   if (operands.reduce((count, { length }) => count * length, 1) > MAX_VALUES) return undefined;
   if (form?.kind === "conditional") return operands.flat();
-  if (form?.kind === "template") return concatenations(operands, form.texts.map(unescapeTemplate));
+  if (form?.kind === "template") return concatenations(operands, form.texts);
   return form?.kind === "binary" && form.operator === "+" ? concatenations(operands, []) : undefined;
 }
 
@@ -59,6 +59,6 @@ function stepTo({ terms }: Activation, term: Term): { owner: Term | undefined; n
   if (term.kind === "element") return { owner: term.of };
   if (term.kind === "payload") return { owner: terms.payload(term.path.slice(0, -1)), name: term.path.at(-1) };
   if (term.kind !== "pure") return undefined;
-  const form = pureForm(term.name, term.args.length);
+  const form = pureForm(term);
   return form?.kind === "property" ? { owner: term.args[0], name: form.name } : undefined;
 }

@@ -289,7 +289,7 @@ function closeOver(run: Activation, iteration: Iteration, dependences: readonly 
   const inside = (term: Term): readonly Term[] =>
     (term.kind === "read" || term.kind === "element") && !isCarried(term) ? [] : subterms(term);
   // The dependences share most of their subterms, so one walk visits each once.
-  const all = termsWithin({ kind: "pure", name: "array", args: dependences, injective: false }, inside);
+  const all = termsWithin({ kind: "pure", op: "array", args: dependences, injective: false }, inside);
   const leaves = terms.leaves(
     all.filter((term) => term.kind !== "pure" && term.kind !== "record"),
     isInner,

@@ -1,5 +1,6 @@
 /** Describes a value as data: by a term for its content, and by the kinds of values inside it. */
 import { cached } from "../../model/lookUp.ts";
+import type { Operator } from "../../model/operator.ts";
 import type { Reason } from "../../model/reason.ts";
 import type { ValueFacts } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
@@ -119,17 +120,13 @@ function describeLocal(walk: Walk, object: LocalObject, span: Span | undefined):
   };
   if (object.whole?.length === object.log.length && entries.every((entry) => valuesOf(entry).every(isPrimitive)))
     return object.whole.term;
-  const list = (name: string, items: readonly LoggedWrite[]): Term =>
+  const list = (op: Operator, items: readonly LoggedWrite[]): Term =>
     terms.pure(
-      name,
+      op,
       items.map((entry) => {
         const value = entry.kind === "put" || entry.kind === "append" ? termOf(entry.value) : terms.literal(undefined);
         const item =
-          entry.kind !== "put"
-            ? value
-            : name === "set"
-              ? entry.key.term
-              : terms.pure("entry", [keyOf(entry.key), value]);
+          entry.kind !== "put" ? value : op === "set" ? entry.key.term : terms.pure("entry", [keyOf(entry.key), value]);
         return entry.conjuncts.length === 0
           ? item
           : terms.pure("when", [item, ...entry.conjuncts.flatMap((one) => conditionsOf(run, one))]);
@@ -171,7 +168,7 @@ function isPlainRecord({ prototype }: LocalObject, entries: readonly LoggedWrite
 
 /** A record converts its keys anyway, and distinct numbers remain distinct. */
 function keyOf({ term, bits }: Data): Term {
-  return (bits & ~NUMBER) === 0 && term.kind === "pure" && term.name === "String" ? (term.args[0] ?? term) : term;
+  return (bits & ~NUMBER) === 0 && term.kind === "pure" && term.op === "String" ? (term.args[0] ?? term) : term;
 }
 
 /** Returns the array that a log copies element by element. */

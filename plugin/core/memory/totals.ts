@@ -8,7 +8,8 @@
  * | `total += cart.price`, also in an inner loop | `sum in order(start, list)` |
  * | `least = Math.min(least, x)` | `Math.min(...[start, ...list])` |
  */
-import { comprehensionOf, SUM_IN_ORDER, TOTAL_SIZE } from "../../model/comprehension.ts";
+import { comprehensionOf } from "../../model/comprehension.ts";
+import { isOneOf } from "../../model/operator.ts";
 import { argumentsOf, termsWithin, type Term } from "../../model/term.ts";
 import { flatten, refine } from "../domain/choices.ts";
 import { assume, beyond, holds, termOfConjunct, type Conjunct } from "../domain/guard.ts";
@@ -111,7 +112,7 @@ function countAdded(terms: Terms, before: Term, after: Term): Term | undefined {
     const [ifTrue, ifFalse] = [countAdded(terms, before, yes), countAdded(terms, before, no)];
     return ifTrue && ifFalse && terms.pure("?:", [test, ifTrue, ifFalse]);
   }
-  const [first, second] = argumentsOf(after, "+", SUM_IN_ORDER);
+  const [first, second] = argumentsOf(after, "+", "sum in order");
   if (first === undefined || second === undefined) return undefined;
   const amount = argumentsOf(after, "+").length > 0 ? second : totalOfCounts(terms, second);
   if (amount === undefined || !isCount(amount)) return undefined;
@@ -122,7 +123,7 @@ function countAdded(terms: Terms, before: Term, after: Term): Term | undefined {
 function totalOfCounts(terms: Terms, list: Term): Term | undefined {
   const elements = comprehensionOf(list)?.items.map(({ element }) => element) ?? [];
   if (!elements.every(isCount)) return undefined;
-  return terms.pure(elements.every((element) => element === terms.literal(1)) ? ".length" : TOTAL_SIZE, [list]);
+  return terms.pure(elements.every((element) => element === terms.literal(1)) ? ".length" : "sum of sizes", [list]);
 }
 
 function plus(terms: Terms, sum: Term, next: Term): Term {
@@ -133,9 +134,9 @@ function plus(terms: Terms, sum: Term, next: Term): Term {
 function isCount(term: Term): boolean {
   if (term.kind === "literal") return Object.is(term.value, 0) || term.value === 1;
   if (term.kind !== "pure") return term.kind === "read" && term.cell.aspect === "size";
-  const { name, args } = term;
-  if (name === "+" || name === "?:") return args.length > 1 && args.slice(-2).every(isCount);
-  return name === TOTAL_SIZE || (name === ".length" && args.every((list) => comprehensionOf(list)?.kind === "array"));
+  const { op, args } = term;
+  if (op === "+" || op === "?:") return args.length > 1 && args.slice(-2).every(isCount);
+  return op === "sum of sizes" || (op === ".length" && args.every((list) => comprehensionOf(list)?.kind === "array"));
 }
 
 /** Describes a number to which each iteration only adds. The term keeps the order, on which the rounding depends. */
@@ -146,7 +147,7 @@ function sumOf(run: Activation, pass: Pass, { binding, initial, before }: Accumu
   const after = numberOf(run, outcome && refine(terms, inside, outcome));
   const addends = after && addendsOf(terms, before, after);
   if (addends === undefined || addends.length === 0 || addends.some(pass.isCarried)) return undefined;
-  return terms.pure(SUM_IN_ORDER, [initial, terms.pure("array", [itemOf(terms, addends, pass.marker.term)])]);
+  return terms.pure("sum in order", [initial, terms.pure("array", [itemOf(terms, addends, pass.marker.term)])]);
 }
 
 /** Lists what is added to one term to give another, in order, as the items of a list. */
@@ -157,12 +158,12 @@ function addendsOf(terms: Terms, before: Term, after: Term): readonly Term[] | u
   if (first === undefined || second === undefined) return undefined;
   const followedBy = (sum: Term, addend: Term): readonly Term[] | undefined =>
     addendsOf(terms, before, sum)?.concat(addend);
-  switch (after.name) {
+  switch (after.op) {
     case "+":
       return termsWithin(first).includes(before) ? followedBy(first, second) : followedBy(second, first);
     case "-":
       return followedBy(first, terms.pure("-", [second]));
-    case SUM_IN_ORDER:
+    case "sum in order":
       return followedBy(first, second);
     case "?:": {
       const [yes, no] = [addendsOf(terms, before, second), third && addendsOf(terms, before, third)];
@@ -188,11 +189,11 @@ function extremeOf({ terms }: Activation, pass: Pass, { initial, before, assignm
   const [step, other] = assignments;
   if (step?.value.kind !== "data" || other !== undefined) return undefined;
   const after = step.value.term;
-  if (after.kind !== "pure" || !["Math.min", "Math.max"].includes(after.name)) return undefined;
+  if (after.kind !== "pure" || !isOneOf(after.op, ["Math.min", "Math.max"])) return undefined;
   const [operand, second] = after.args.filter((arg) => arg !== before);
   if (!after.args.includes(before) || operand === undefined || second !== undefined) return undefined;
   const conditions = conditionsOf(terms, pass, step.guard);
   if (conditions === undefined || pass.isCarried(operand)) return undefined;
   const item = terms.pure("when", [operand, ...conditions]);
-  return terms.pure(after.name, [terms.pure("...", [terms.pure("array", [initial, item])])]);
+  return terms.pure(after.op, [terms.pure("...", [terms.pure("array", [initial, item])])]);
 }

@@ -173,7 +173,7 @@ export function changeInstance(run: Activation, instance: Case, term: Term): Val
 
 /** Recognises `cell += amount` whose result is unused. The read is then no observation, and is dropped. */
 function incrementOf(run: Activation, term: Term, path: readonly Term[]): Term | undefined {
-  const [old, amount] = term.kind === "pure" && (term.name === "+" || term.name === "-") ? term.args : [];
+  const [old, amount] = term.kind === "pure" && (term.op === "+" || term.op === "-") ? term.args : [];
   if (term.kind !== "pure" || old?.kind !== "read" || amount === undefined || old.gives !== "number") return undefined;
   const event = run.log.events.findLast((logged) => logged.kind === "read" && logged.term === old);
   if (
@@ -183,7 +183,7 @@ function incrementOf(run: Activation, term: Term, path: readonly Term[]): Term |
   )
     return undefined;
   event.dropped = true;
-  if (term.name === "+") return amount;
+  if (term.op === "+") return amount;
   return amount.kind === "literal" && typeof amount.value === "number"
     ? run.terms.literal(-amount.value)
     : run.terms.pure("-", [amount]);

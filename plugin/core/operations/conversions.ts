@@ -149,7 +149,7 @@ function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: 
   running.add(method);
   const convert = (): Value => {
     const key = run.data(terms.unknown("the key of an instance"), primitive(STRING));
-    const callee = run.data(terms.pure(`method ${String(method.id)}`, []), pointerTo(method));
+    const callee = run.data(terms.pure({ kind: "conversion", id: method.id }, []), pointerTo(method));
     const result = run.world.call(run, callee, receiver, [run.anyOf([key, run.undefined], [])]);
     if (!isReachable(run) || isPrimitive(result)) return run.undefined;
     // The library converts the parts of the result too. Those of the original value are covered.

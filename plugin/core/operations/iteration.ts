@@ -11,6 +11,7 @@
  *
  *     @On() drop(m: {}) { for (const id of this.totals.keys()) this.totals.delete(`${id}.old`); }
  */
+import { propertyOperator } from "../../model/operator.ts";
 import { consequence } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -425,7 +426,7 @@ function heapSource(
     const key = (): Value => run.data(own, keys);
     return pair(run, yields, key, () =>
       run.data(
-        isPair ? terms.pure(".1", [element]) : element,
+        isPair ? terms.pure(propertyOperator("1"), [element]) : element,
         values,
         location && { ...location, path: [...location.path, own] },
       ),
@@ -436,7 +437,7 @@ function heapSource(
 
 /** Returns the term of the key under which a collection outside the state holds an element. */
 function keyOfElement({ terms }: Activation, kind: ObjectKind | undefined, element: Term, collection: Term): Term {
-  if (kind === "map" || kind === "record") return terms.pure(".0", [element]);
+  if (kind === "map" || kind === "record") return terms.pure(propertyOperator("0"), [element]);
   return kind === "set" ? element : terms.opaque("an index", [element, collection]);
 }
 
@@ -464,7 +465,7 @@ function localSource(
   const content = peek(run, reference);
   // In a guard, a sorted list marks the order of a fused loop, and is not a loop of its own.
   const term =
-    content.kind === "pure" && content.name === ".toSorted" ? terms.opaque("a sorted list", [content]) : content;
+    content.kind === "pure" && content.op === ".toSorted" ? terms.opaque("a sorted list", [content]) : content;
   const holes = object.kind === "array" && mayHaveHoles(entries);
   const isPair = object.kind === "map" || object.kind === "record";
   const enter = (element: Term): Value => {
@@ -480,7 +481,7 @@ function localSource(
       // An immutable value is the element itself, whichever entry it comes from.
       const plain = leaves.filter((leaf): leaf is Data => leaf.kind === "data" && leaf.location === undefined);
       const merged = run.data(
-        isPair ? terms.pure(".1", [element]) : element,
+        isPair ? terms.pure(propertyOperator("1"), [element]) : element,
         present(plain.reduce<Type>(union, NOTHING)),
       );
       return run.anyOf([merged, ...leaves.filter((leaf) => !plain.includes(leaf as Data))], inputs);

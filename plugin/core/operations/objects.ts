@@ -11,6 +11,7 @@
  *     @On() put(m: { n: number }) { this.total = new WeakSet([m]).has(m) ? 1 : 0; }
  */
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
+import { operatorId, propertyOperator, type Operator } from "../../model/operator.ts";
 import type { Term } from "../../model/term.ts";
 import {
   defaultPrototype,
@@ -53,9 +54,10 @@ export function allocate(
   return run.data(run.terms.opaque("an object that is only summarised", []), pointerTo(site));
 }
 
-function functionObject(run: Activation, key: string, callee: Callee): Data {
+function functionObject(run: Activation, op: Operator, callee: Callee): Data {
+  const key = operatorId({ op, args: [] });
   const object = run.heap.object(key, "function", "library", (created) => (created.callee = callee));
-  return run.data(run.terms.pure(key, []), pointerTo(object));
+  return run.data(run.terms.pure(op, []), pointerTo(object));
 }
 
 /** Maps common members that the library table lacks to the replacement that a diagnostic suggests. */
@@ -107,7 +109,7 @@ export function libraryValue(run: Activation, given: string): Data {
   const name = canonicalName(given);
   const row = findRow(name);
   if (row?.class === "constant") return run.constant(row.value);
-  if (row !== undefined) return functionObject(run, `library ${name}`, { kind: "library", name, row });
+  if (row !== undefined) return functionObject(run, { kind: "libraryValue", name }, { kind: "library", name, row });
   // A namespace or a default export goes by the name of its package.
   const own = name
     .replace(/#(?:default)?$/, "")
@@ -173,7 +175,7 @@ export function isLibraryAccessor(owner: string, name: string): boolean {
 }
 
 export function handleValue(run: Activation, object: HeapObject, term?: Term): Data {
-  return run.data(term ?? run.terms.pure(`handle ${String(object.id)}`, []), pointerTo(object));
+  return run.data(term ?? run.terms.pure({ kind: "handle", id: object.id }, []), pointerTo(object));
 }
 
 /** Returns a handle that belongs to another one. */
@@ -206,17 +208,14 @@ export function memberOf(run: Activation, peers: HeapObject, id: Term, each: boo
   return handleValue(
     run,
     derivedHandle(run, peers, "member", { kind: "member", role, of: peers }),
-    run.terms.pure(each ? EACH_NODE : NODE, [id]),
+    run.terms.pure(each ? "each node" : "node", [id]),
   );
 }
 
-export const NODE = "node";
-export const EACH_NODE = "each node";
-
 /** Returns the id of a node, given the term of a reference to it. */
 export function idOf(run: Activation, term: Term): Term {
-  const [id] = term.kind === "pure" && (term.name === NODE || term.name === EACH_NODE) ? term.args : [];
-  return id ?? run.terms.pure(".id", [term]);
+  const [id] = term.kind === "pure" && (term.op === "node" || term.op === "each node") ? term.args : [];
+  return id ?? run.terms.pure(propertyOperator("id"), [term]);
 }
 
 /** Reads a property of a handle. */
@@ -252,7 +251,7 @@ export function handleMember(
       const roles = handle.kind === "sender" ? handle.roles : [handle.role];
       if (!roles.every((role) => run.world.hasMember(role, name)))
         return run.giveUp(`\`${name}\` on a \`Ref\` whose role may lack it`);
-      return functionObject(run, `send ${name}`, { kind: "send", message: name });
+      return functionObject(run, { kind: "sendMethod", message: name }, { kind: "send", message: name });
     }
     case "self":
       return name === "id" ? text(terms.named("self")) : libraryMember(run, "Object", name);

@@ -11,7 +11,7 @@
  *
  *     @On() read(m: { name: string }) { this.last = String((this as any)[m.name]); }
  */
-import { UNKNOWN_LENGTH } from "../../model/comprehension.ts";
+import { propertyOperator } from "../../model/operator.ts";
 import { consequence } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -213,7 +213,7 @@ function isSink(value: Case): boolean {
 /** Every member of a sink is another sink, except for `then`. */
 function sinkMember(run: Activation, key: Data): Value {
   const mayBeThen = (term: Term): boolean =>
-    term.kind === "pure" && term.name === "?:"
+    term.kind === "pure" && term.op === "?:"
       ? term.args.slice(1).some(mayBeThen)
       : term.kind !== "literal" || term.value === "then";
   if (nameOf(key) === "then") return run.undefined;
@@ -438,7 +438,7 @@ export function find(run: Activation, owner: Case, key: Data): Value {
   // The name of a class is a constant, although a bundler may have changed it.
   if (name === "name" && hasDeclaredName(first)) {
     first.flags.add("nameRead");
-    return run.data(run.terms.pure(`name of ${String(first.id)}`, []), primitive(STRING));
+    return run.data(run.terms.pure({ kind: "nameOf", id: first.id }, []), primitive(STRING));
   }
   return findInHeap(run, owner, first.kind, key);
 }
@@ -487,12 +487,14 @@ function lengthInHeap(run: Activation, array: Data): Data {
   const length = query(run, array, { aspect: "size", type, pure: (term) => sizeTerm(run, term, "length") });
   // After `index.addAll(docs)`, the entry may have changed `docs`, but `this.count += docs.length` still adds an integer.
   const isKeptByEntry = length.term.kind === "opaque" && array.objects.some(({ flags }) => flags.has("passedToEntry"));
-  return isKeptByEntry ? run.data(run.terms.pure(UNKNOWN_LENGTH, [length.term]), type) : length;
+  return isKeptByEntry ? run.data(run.terms.pure("unknown length", [length.term]), type) : length;
 }
 
 /** Returns the length or size of an immutable collection. */
 export function sizeTerm({ terms }: Activation, collection: Term, name: "length" | "size"): Term {
-  return collection.kind === "configuration" ? terms.project(collection, name) : terms.pure(`.${name}`, [collection]);
+  return collection.kind === "configuration"
+    ? terms.project(collection, name)
+    : terms.pure(propertyOperator(name), [collection]);
 }
 
 function findInPrimitive(run: Activation, { term, bits }: Data, key: Data): Value {
@@ -564,7 +566,7 @@ export function inherited(run: Activation, instance: Case, key: Data): Value | u
   // The objects of one allocation site may have different classes.
   const termOf = ({ objects: [only, other] }: Type): Term =>
     other === undefined
-      ? run.terms.pure(`prototype ${String(only?.id)}`, [])
+      ? run.terms.pure({ kind: "prototypeOf", id: only?.id }, [])
       : run.terms.opaque("the class of an object", [peek(run, instance)]);
   const value = "kind" in prototype ? prototype : run.data(termOf(prototype), prototype);
   if (name === "constructor" && isRolePrototype(run, objectsOf(run, value))) return classOfRole(run, value);

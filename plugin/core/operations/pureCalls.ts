@@ -11,8 +11,8 @@
  *     const DIGITS = /\d+/g;
  *     @On() open(m: { id: string }) { if (DIGITS.test(m.id)) this.totals.set(m.id, 0); }
  */
+import { functionOperator, methodOperator, propertyOperator } from "../../model/operator.ts";
 import { consequence, withDefaultFix } from "../../model/reason.ts";
-import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { referentsOf } from "../domain/choices.ts";
 import { hasAccessor, hasWellKnownMethod, prototypesOf } from "../domain/classes.ts";
@@ -145,16 +145,14 @@ export function callPure(
   // The rules recognise the key of the current entry by its term, which a needless conversion would hide.
   const [text = run.undefined] = operands;
   if (name === "String" && only?.kind === "element" && bitsOf(text) === (bitsOf(text) & types.STRING)) return text;
-  // A method that senders cannot print must not pass for a property.
-  const isMistakable = row.getter !== true && pureForm(`.${short}`, observed.length)?.kind === "property";
-  const method = isMistakable ? `.${short}()` : `.${short}`;
+  const member = row.getter === true ? propertyOperator(short) : methodOperator(short);
+  const op = isMethod ? member : functionOperator(name.replace("#", "."));
   // The rules know that `String` is injective, and both spellings must name the same key.
   const isPrimitiveMethod = isMethod && objects.length === 0;
   const isText = isPrimitiveMethod && short === "toString" && operands.length === 1;
-  const spelling = isMethod ? method : name.replace("#", ".");
   const term = comparesObjects
     ? terms.opaque("a comparison of objects", observed)
-    : terms.pure(isText ? "String" : (row.term ?? spelling), observed);
+    : terms.pure(isText ? "String" : op, observed);
   const converts = conversions.some((conversion) => conversion.converts);
   const results = (converts ? undefined : row.narrow?.(self, listed)) ?? row.result;
   const converted = (row.compares ?? row.isUniversal) ? [] : contents.slice(name.startsWith("Date.prototype.") ? 1 : 0);
@@ -290,7 +288,7 @@ export function resultOf(run: Activation, results: readonly CallResult[], term: 
 }
 
 function holdsNow(date: Term): boolean {
-  const [time, other] = date.kind === "pure" && date.name === "new Date" ? date.args : [];
+  const [time, other] = date.kind === "pure" && date.op === "new Date" ? date.args : [];
   return time?.kind === "opaque" && time.input?.source === "clock" && other === undefined;
 }
 

@@ -11,6 +11,7 @@
  *     @On() announce(m: { text: string }, from: Ref<Client>) { from.got({ get text() { return m.text; } }); }
  */
 import type { Destination } from "../../model/effect.ts";
+import type { Operator } from "../../model/operator.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -36,7 +37,7 @@ import { locationAt, query, update } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { entryKey, get, includes, insert, size } from "./collections.ts";
 import { promise, suspend } from "./continuations.ts";
-import { allocate, EACH_NODE, handleValue, homeOf, idOf, memberOf } from "./objects.ts";
+import { allocate, handleValue, homeOf, idOf, memberOf } from "./objects.ts";
 import { objectsOf, operand, unanalysed } from "./operators.ts";
 import { load, writable } from "./properties.ts";
 import { define } from "./assignments.ts";
@@ -103,7 +104,7 @@ function targetOf(
   if (handle.kind !== "member") return undefined;
   const { field, others } = homeOf(handle.of);
   const id = idOf(run, term);
-  const isLoopVariable = term.kind === "pure" && term.name === EACH_NODE;
+  const isLoopVariable = term.kind === "pure" && term.op === "each node";
   const isEach = isLoopVariable && id.kind === "element" && run.terms.scopeOf(id)?.closed === false;
   return { destination: isEach ? { kind: "all", field, others } : { kind: "one", field, id }, roles: [handle.role] };
 }
@@ -202,7 +203,7 @@ export function callRiven(
         result: run.world.trustedResult(run.span),
         declaredAt: run.span,
       };
-      return run.data(run.terms.pure(`trusted ${String(site.id)}`, []), pointerTo(site));
+      return run.data(run.terms.pure({ kind: "trusted", id: site.id }, []), pointerTo(site));
     }
     case "inert":
       return run.undefined;
@@ -379,7 +380,7 @@ function callLattice(run: Activation, method: RivenPrimitive, lattice: Case, arg
       const start = terms.pure("the start", []);
       const contents = elements.objects.some(({ flags }) => flags.has("startsFilled"))
         ? start
-        : terms.pure(kind ?? "set", []);
+        : terms.pure(emptyOf(kind ?? "set"), []);
       const term = kind === "record" ? terms.record([], [["value", start]]) : contents;
       update(run, lattice, { key: own.term, operation: "putIfAbsent", term });
       return entry(own);
@@ -424,4 +425,9 @@ function callLattice(run: Activation, method: RivenPrimitive, lattice: Case, arg
     default:
       return run.giveUp(`the method \`${method}\``);
   }
+}
+
+/** Returns the operator that denotes an empty object of a kind. */
+function emptyOf(kind: HeapObject["kind"]): Operator {
+  return (["array", "set", "map", "record"] as const).find((collection) => collection === kind) ?? "unknown";
 }

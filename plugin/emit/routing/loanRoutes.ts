@@ -59,7 +59,7 @@ function printLevel(level: Term, field: string | undefined): string {
 }
 
 function printOfPayload(term: Term): Printed {
-  if (term.kind === "pure") return printApplication(term.name, term.args.map(printOfPayload));
+  if (term.kind === "pure") return printApplication(term.op, term.args.map(printOfPayload));
   if (term.kind === "payload")
     return tight(term.path.reduce((object, name, i) => printAccess(object, name, i > 0), "m"));
   if (term.kind === "literal" && term.value === null) return tight("null");

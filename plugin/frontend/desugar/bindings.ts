@@ -4,7 +4,7 @@ import { cached } from "../../model/lookUp.ts";
 import { resolveAlias } from "../syntax/declarationOf.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import type { Slot } from "../../core/ir/ir.ts";
-import { moduleName } from "../../model/pureForm.ts";
+import { qualifiedName, type ModuleDeclaration } from "../../model/operator.ts";
 import { memoise } from "../../model/term.ts";
 import { isAssigned, referencedSymbol, unwrapped } from "../syntax/references.ts";
 import { visitTree } from "../syntax/walk.ts";
@@ -241,7 +241,7 @@ export class Bindings {
       ts.isModuleBlock(scope) &&
       hasModifier(ts.isVariableDeclaration(root) ? root.parent.parent : root, ts.SyntaxKind.ExportKeyword);
     const slot = isGlobal
-      ? { name, mutable, global: this.globalName(declaration, name, symbol), ...(isProperty && { isProperty }) }
+      ? { name, mutable, ...this.globalName(declaration, name, symbol), ...(isProperty && { isProperty }) }
       : { name, mutable, isPrimitive: () => isScalar(this.checker.getTypeAtLocation(declaration)) };
     if (!isGlobal) this.scopes.set(slot, scope);
     this.slots.set(declaration, slot);
@@ -256,7 +256,11 @@ export class Bindings {
     return assignedNames(name.getSourceFile()).some((use) => use.text === name.text && declares(use));
   }
 
-  private globalName(declaration: ts.Node, own: string, symbol: ts.Symbol | undefined): string {
+  private globalName(
+    declaration: ts.Node,
+    own: string,
+    symbol: ts.Symbol | undefined,
+  ): Pick<Slot, "global" | "declaration"> {
     let name = own;
     for (let node = declaration.parent; !ts.isSourceFile(node); node = node.parent) {
       if (ts.isModuleDeclaration(node)) name = `${node.name.text}.${name}`;
@@ -267,11 +271,12 @@ export class Bindings {
     const isValue = meant !== undefined && outside?.declarations?.some(ts.isTypeOnlyExportDeclaration) !== true;
     const isExported = name === "default" || (isValue && (meant === symbol || outside === symbol));
     // Two blocks of one namespace may each have a local variable of the same name.
-    let global = moduleName(this.pathOf(file), name, isExported);
-    if (this.globalNames.has(global))
-      global = moduleName(this.pathOf(file), `${name}$${String(declaration.pos)}`, false);
+    let unique: ModuleDeclaration = { kind: "module", file: this.pathOf(file), name, exported: isExported };
+    if (this.globalNames.has(qualifiedName(unique)))
+      unique = { ...unique, name: `${name}$${String(declaration.pos)}`, exported: false };
+    const global = qualifiedName(unique);
     this.globalNames.add(global);
-    return global;
+    return { global, declaration: unique };
   }
 }
 

@@ -9,6 +9,7 @@ import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { type Component, type Forward, type KeySegment } from "../../model/component.ts";
 import { distinct, samePath } from "../../model/lists.ts";
 import { lookUp } from "../../model/lookUp.ts";
+import { operatorId } from "../../model/operator.ts";
 import { findHandler, reservedNames, type Role } from "../../model/protocol.ts";
 import { keyOf } from "../../model/span.ts";
 import { refuseSharedStatement } from "../decoupling/refusals/sharedHelpers.ts";
@@ -52,7 +53,7 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
   const describe = (segment: KeySegment): unknown => {
     const held = handler === undefined ? [] : holdersOf(handler, forward, segment);
     if (held.length > 0) return held.map(({ path }) => path);
-    if (segment.kind === "applied") return [segment.name, ...segment.args.map(describe)];
+    if (segment.kind === "applied") return [operatorId(segment), ...segment.args.map(describe)];
     if (segment.kind !== "column") return segment;
     const holders = carriers.filter(([, prefix]) => prefix.every((step, i) => step === segment.path[i]));
     const paths = holders.map(([place, prefix]) => [...place, ...segment.path.slice(prefix.length)]);

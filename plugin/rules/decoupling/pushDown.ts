@@ -23,6 +23,7 @@ import { spansOf } from "../../analysis/footprints/regionReads.ts";
 import { initialValuesAt } from "../../analysis/monotonicity/terms/initialValues.ts";
 import type { Forward } from "../../model/component.ts";
 import type { Condition, Region, WriteEffect } from "../../model/effect.ts";
+import { entryFor, type Operator, type OperatorTable } from "../../model/operator.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
 import { sameTerm, type Cell, type Primitive, type Term } from "../../model/term.ts";
@@ -63,7 +64,7 @@ interface MaxTest {
 function maxTestOf({ term, negated }: Condition): MaxTest | undefined {
   if (term.kind !== "pure") return undefined;
   const [left, right] = term.args;
-  const name = negated ? NEGATED[term.name] : term.name;
+  const name = negated ? entryFor(NEGATED, term.op) : term.op;
   const [value, read] = name === ">" ? [left, right] : name === "<" ? [right, left] : [];
   if (value === undefined || read?.kind !== "read") return undefined;
   // `if (x <= this.max) return; this.max = x;` accepts NaN, and any value after that, so the maximum could fall.
@@ -72,7 +73,7 @@ function maxTestOf({ term, negated }: Condition): MaxTest | undefined {
   return cell.keys.length === 0 && cell.aspect === "value" ? { value, cell } : undefined;
 }
 
-const NEGATED: { readonly [name: string]: string } = { "<=": ">", ">=": "<" };
+const NEGATED: OperatorTable<Operator> = { "<=": ">", ">=": "<" };
 
 function isSameTest(one: MaxTest | undefined, other: MaxTest): boolean {
   return one !== undefined && one.cell.field === other.cell.field && sameTerm(one.value, other.value);
@@ -111,14 +112,14 @@ function raises(view: WriteView, type: Primitive): boolean {
 /**
  * Operations that yield a number whatever their operands are. It may be NaN, which fails the test and is never written.
  */
-const ARITHMETIC: ReadonlySet<string> = new Set([
-  ...["*", "/", "%", "-", "**", "Number"],
-  ...["Math.abs", "Math.ceil", "Math.floor", "Math.max", "Math.min", "Math.round", "Math.trunc"],
+const ARITHMETIC: ReadonlySet<Operator> = new Set([
+  ...(["*", "/", "%", "-", "**", "Number"] as const),
+  ...(["Math.abs", "Math.ceil", "Math.floor", "Math.max", "Math.min", "Math.round", "Math.trunc"] as const),
 ]);
 
 function resultTypeOf(term: Term): Primitive | undefined {
   if (term.kind !== "pure") return undefined;
-  return ARITHMETIC.has(term.name) ? "number" : term.gives;
+  return ARITHMETIC.has(term.op) ? "number" : term.gives;
 }
 
 function locateInForward(live: SplitSlice["slice"]["live"], value: Term): Forward["above"] {

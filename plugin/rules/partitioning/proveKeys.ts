@@ -1,7 +1,6 @@
 /** Words the proof of a partitioning by keys. Generated components and `riven explain` show it. */
 import type { PartitioningStep } from "../rule.ts";
 import { compoundOf } from "../../analysis/dependencies/compoundKeys.ts";
-import { isDeclared } from "../../analysis/dependencies/declaredDependencies.ts";
 import { formsOf, type Equation } from "../../analysis/dependencies/equations.ts";
 import type { StateAccess } from "../../analysis/footprints/inferFootprints.ts";
 import type { KeyAnalysis, KeyPolicy } from "../../analysis/keys/inferKeys.ts";
@@ -11,6 +10,7 @@ import { isRouteTerm, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../analysis/quote.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Proof } from "../../model/component.ts";
+import { isOfKind } from "../../model/operator.ts";
 import { sameTerm, type Term } from "../../model/term.ts";
 import { positionsOf, type ChosenKeys } from "./chooseKeys.ts";
 import { isQuotable, quoteKey } from "./refusals/refusal.ts";
@@ -155,7 +155,8 @@ function equationFacts(problem: KeyProblem, { keys }: KeyPolicy): readonly Fact[
 }
 
 function wordEquation({ of, is }: Equation): Fact["word"] {
-  const determinant = is.kind === "pure" && isDeclared(is.name) ? is.args.map(quoteKey).join(" with ") : undefined;
+  const determinant =
+    is.kind === "pure" && isOfKind(is.op, "declared") ? is.args.map(quoteKey).join(" with ") : undefined;
   if (determinant !== undefined) {
     return (handlers, verb) =>
       `${handlers} ${verb("assumes", "assume")} that ${determinant} determines ${quoteKey(of)} (\`@Determines\`).`;

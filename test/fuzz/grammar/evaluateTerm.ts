@@ -5,6 +5,7 @@ import { findRow } from "../../../plugin/core/library/table.ts";
 import type { KeySegment } from "../../../plugin/model/component.ts";
 import { comprehensionOf, loopOf, sortOf, type LoopVariable } from "../../../plugin/model/comprehension.ts";
 import type { Condition, Effect } from "../../../plugin/model/effect.ts";
+import { operatorId, type Operator } from "../../../plugin/model/operator.ts";
 import { printApplication, tight } from "../../../plugin/model/printApplication.ts";
 import { pureForm } from "../../../plugin/model/pureForm.ts";
 import { termsWithin, type Cell, type Term } from "../../../plugin/model/term.ts";
@@ -49,7 +50,7 @@ export function evaluatePath({ field, keys }: Cell, activation: Activation): rea
 export function termOf(segment: KeySegment): Term {
   if (segment.kind === "column") return { kind: "payload", path: segment.path };
   if (segment.kind !== "applied") return segment;
-  return { kind: "pure", name: segment.name, args: segment.args.map(termOf), injective: false };
+  return { kind: "pure", op: segment.op, args: segment.args.map(termOf), injective: false };
 }
 
 const UNEVALUABLE = new Error("The term has no value here.");
@@ -85,10 +86,11 @@ function compute(term: Term, activation: Activation, valueOf: (term: Term) => un
       return Object.assign({}, ...term.spreads.map(valueOf), Object.fromEntries(fields));
     }
     case "pure": {
-      const { name, args } = term;
-      if (comprehensionOf(term) !== undefined) return collect(name, args, activation);
-      const [source, condition] = name === ".some" ? args : [];
-      return source && condition ? some(source, condition, activation) : apply(name, args, instance, valueOf);
+      const { op, args } = term;
+      const collection = comprehensionOf(term);
+      if (collection !== undefined) return collect(collection.kind, args, activation);
+      const [source, condition] = op === ".some" ? args : [];
+      return source && condition ? some(source, condition, activation) : apply(op, args, instance, valueOf);
     }
     case "element":
       if (activation.variables?.has(term.loop) !== true) throw UNEVALUABLE;
@@ -175,7 +177,7 @@ function collect(kind: string, args: readonly Term[], activation: Activation): u
     return inner.flatMap((one) => expand(element, others, one));
   };
   const items = args.flatMap((item) => {
-    const [element = item, ...conditions] = item.kind === "pure" && item.name === "when" ? item.args : [];
+    const [element = item, ...conditions] = item.kind === "pure" && item.op === "when" ? item.args : [];
     return expand(element, conditions, activation);
   }) as [string, unknown][];
   return kind === "set"
@@ -202,16 +204,17 @@ const applications = new Map<string, (...args: unknown[]) => unknown>();
 
 /** Applies a function by running the text that the emitter would print. Operands are thunks, so `?:` and `&&` stay lazy. */
 function apply(
-  name: string,
+  op: Operator,
   args: readonly Term[],
   { declaration }: Instance,
   valueOf: (term: Term) => unknown,
 ): unknown {
   const operands = args.map((_, i) => tight(`operand(${i})`));
+  const name = operatorId({ op, args });
   const isMember = /^\.\w+$/.test(name) && name !== ".toSorted";
-  const isKnown = pureForm(name, args.length) !== undefined || isMember || findRow(name)?.class === "pure";
+  const isKnown = pureForm({ op, args }) !== undefined || isMember || findRow(name)?.class === "pure";
   const text = isKnown
-    ? printApplication(name, operands, (_, own) => `declaration(${JSON.stringify(own)})`).text
+    ? printApplication(op, operands, (_, own) => `declaration(${JSON.stringify(own)})`).text
     : SYNTHETIC[name];
   if (text === undefined) throw UNEVALUABLE;
   if (applications.size > 1000) applications.clear();

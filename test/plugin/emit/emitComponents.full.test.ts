@@ -15,6 +15,7 @@ import type { KeySegment } from "../../../plugin/model/component.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { rewriteByHand, type ComponentByHand } from "./rewriteByHand.ts";
 import { itNightly } from "../../support/tier.ts";
+import { operatorNamed } from "../../support/operators.ts";
 
 const root = join(__dirname, "..", "..", "..");
 const fixtures = join(root, "test", "fixtures", "emit");
@@ -210,7 +211,11 @@ const stateful: Plans = {
 
 const column = (...path: readonly string[]): KeySegment => ({ kind: "column", path });
 const constant = (value: string | number): KeySegment => ({ kind: "literal", value });
-const applied = (name: string, ...args: readonly KeySegment[]): KeySegment => ({ kind: "applied", name, args });
+const applied = (name: string, ...args: readonly KeySegment[]): KeySegment => ({
+  kind: "applied",
+  op: operatorNamed(name, args.length),
+  args,
+});
 const hash = (segment: KeySegment): KeySegment => applied("protocol.ts#hash", segment);
 const partitioned: Plans = {
   // Keys are computed by functions, and a coordinator orders the changes to replicated state.

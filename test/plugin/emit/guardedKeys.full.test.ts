@@ -1,4 +1,5 @@
 /** Routing keys that the handler computes only after a test, which does not protect the sender. */
+import { methodName } from "../../../plugin/model/operator.ts";
 import { IDEMPOTENT } from "../../../plugin/core/domain/terms.ts";
 import { codesOf, headlinesOf, expectVerified } from "../../support/serverFixture.ts";
 
@@ -229,7 +230,7 @@ it("does not trust an injective function with an argument outside its type", () 
   expect(codesOf(counter("string", "false", "tag(m.user)"), '{ main: { by: "user", into: 3 } }', top)).toEqual([]);
 });
 
-describe.each([...IDEMPOTENT].map((name) => name.slice(1) as "trim"))("a key that `%s` normalises twice", (method) => {
+describe.each([...IDEMPOTENT].map((op) => methodName(op) as "trim"))("a key that `%s` normalises twice", (method) => {
   it("is the same key in V8, for every code point beside a letter", () => {
     const changes = (text: string): boolean => text[method]()[method]() !== text[method]();
     const all = Array.from({ length: 0x110000 }, (_, code) => String.fromCodePoint(code));

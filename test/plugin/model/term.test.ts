@@ -1,10 +1,22 @@
 import type { Term } from "../../../plugin/model/term.ts";
 import { printTerm, printTermWith, termSignature } from "../../../plugin/model/printTerm.ts";
 import { column, opaque, sender } from "../../support/model.ts";
+import { operatorNamed } from "../../support/operators.ts";
 
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 const [A, B] = [column("a"), column("b")];
-const forwarded: Term = { kind: "pure", name: "internal name", args: [sender], injective: false, display: "seq" };
+const forwarded: Term = {
+  kind: "pure",
+  op: operatorNamed("internal name"),
+  args: [sender],
+  injective: false,
+  display: "seq",
+};
 
 it.each<[string, Term]>([
   ["(m.a + m.b) % 4", pure("%", pure("+", A, B), { kind: "literal", value: 4 })],

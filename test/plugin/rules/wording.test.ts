@@ -3,6 +3,7 @@ import type { Term } from "../../../plugin/model/term.ts";
 import { cannotMove, columnsBehind, printColumn } from "../../../plugin/rules/wording.ts";
 import { roleOf } from "../../support/protocolInMemory.ts";
 import { readSource } from "../../support/readSource.ts";
+import { operatorNamed } from "../../support/operators.ts";
 
 const shop = roleOf(
   readSource(`
@@ -14,7 +15,7 @@ const shop = roleOf(
 );
 
 const column = (...path: readonly string[]): Term => ({ kind: "payload", path });
-const pure = (...args: readonly Term[]): Term => ({ kind: "pure", name: "join", args, injective: false });
+const pure = (...args: readonly Term[]): Term => ({ kind: "pure", op: operatorNamed("join"), args, injective: false });
 const SENDER: Term = { kind: "sender" };
 
 it.each<[string, string, Term]>([

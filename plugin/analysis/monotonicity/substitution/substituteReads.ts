@@ -10,6 +10,7 @@
 import type { Access, Condition, Effect } from "../../../model/effect.ts";
 import { loopOf } from "../../../model/comprehension.ts";
 import type { Exact } from "../../../model/exact.ts";
+import { isOneOf } from "../../../model/operator.ts";
 import type { Handler, Role } from "../../../model/protocol.ts";
 import { mapSubterms, memoise, termsWithin, type Cell, type Term } from "../../../model/term.ts";
 import { printCell } from "../../../model/printTerm.ts";
@@ -94,10 +95,10 @@ function substituteIn(component: ComponentView, view: HandlerView): Handler {
 /** Tests whether an operator may use its operands only to test that they are present. */
 function keepsTests(term: Term): boolean {
   if (term.kind !== "pure") return false;
-  const isEquality = ["===", "!==", "==", "!="].includes(term.name);
+  const isEquality = isOneOf(term.op, ["===", "!==", "==", "!="]);
   return isEquality
     ? term.args.some(({ kind }) => kind === "literal")
-    : ["!", "&&", "||", "??", "?:", "Boolean"].includes(term.name);
+    : isOneOf(term.op, ["!", "&&", "||", "??", "?:", "Boolean"]);
 }
 
 type Member = Extract<Term, { readonly kind: "element" }>;

@@ -1,5 +1,6 @@
 /** Conditions in negation normal form: `and` and `or` over tests, with negation only at the tests. */
 import type { Condition } from "../../../model/effect.ts";
+import { entryFor, isOneOf, type OperatorTable, type SimpleOperator } from "../../../model/operator.ts";
 import { argumentsOf, memoise, writtenKey, type Cell, type Term } from "../../../model/term.ts";
 import { isSameValue } from "../../footprints/mutualExclusion.ts";
 import {
@@ -47,7 +48,7 @@ export interface CellMeaning {
   mayHoldNothing(cell: Cell): boolean;
 }
 
-const COMPARISONS: { readonly [operator: string]: Comparison } = {
+const COMPARISONS: OperatorTable<Comparison> = {
   "<": "<",
   "<=": "<=",
   ">": ">",
@@ -92,7 +93,7 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
   if (term.kind === "read") return readTest(term, negated, meaning);
   if (term.kind !== "pure") return test({ kind: "truth", term, negated });
   const [first, second, third] = term.args;
-  switch (term.name) {
+  switch (term.op) {
     case "!":
       if (first !== undefined) return of(first, !negated);
       break;
@@ -101,7 +102,7 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
       break;
     case "&&":
     case "||":
-      return { kind: (term.name === "&&") === negated ? "or" : "and", of: term.args.map((part) => of(part)) };
+      return { kind: (term.op === "&&") === negated ? "or" : "and", of: term.args.map((part) => of(part)) };
     case "??":
       if (first !== undefined && second?.kind === "literal" && !second.value) return of(first);
       break;
@@ -129,10 +130,10 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
       }
       break;
     default: {
-      const is = COMPARISONS[term.name];
+      const is = entryFor(COMPARISONS, term.op);
       const missing = negated && !isEquality(is) ? ({ orMissing: true } as const) : {};
       if (is !== undefined && first !== undefined && second !== undefined) {
-        const right = term.name === is ? { right: second } : ({ right: loosely(second), loose: true } as const);
+        const right = term.op === is ? { right: second } : ({ right: loosely(second), loose: true } as const);
         return compare({ left: first, is: negated ? OPPOSITE[is] : is, ...right, ...missing }, meaning);
       }
     }
@@ -145,7 +146,7 @@ const MAX_CHOICES = 4;
 /** Returns how deeply `?:` is nested in the conditions of other `?:`. */
 const choicesIn = memoise((term): number => {
   if (term.kind !== "pure") return 0;
-  return Math.max(0, ...term.args.map((arg, i) => choicesIn(arg) + (term.name === "?:" && i === 0 ? 1 : 0)));
+  return Math.max(0, ...term.args.map((arg, i) => choicesIn(arg) + (term.op === "?:" && i === 0 ? 1 : 0)));
 });
 
 function test(one: AtomicFormula): Formula {
@@ -161,7 +162,7 @@ function loosely(term: Term): Term {
 function entails(condition: Term, term: Term, truth: boolean): boolean {
   if (term.kind === "literal") return Boolean(term.value) === truth;
   if (condition === term) return true;
-  const isJunction = condition.kind === "pure" && condition.name === (truth ? "&&" : "||");
+  const isJunction = condition.kind === "pure" && condition.op === (truth ? "&&" : "||");
   return isJunction && condition.args.some((part) => entails(part, term, truth));
 }
 
@@ -227,7 +228,10 @@ function isEquality(is: Comparison | undefined): boolean {
 
 function isTruthValue(term: Term): boolean {
   if (term.kind === "read") return term.cell.aspect === "has";
-  return term.kind === "pure" && (term.name in COMPARISONS || ["!", "in", ".some", "Boolean"].includes(term.name));
+  return (
+    term.kind === "pure" &&
+    (entryFor(COMPARISONS, term.op) !== undefined || isOneOf(term.op, ["!", "in", ".some", "Boolean"]))
+  );
 }
 
 /** Returns the cell of a test that requires it to be present, or undefined for any other formula. */
@@ -296,9 +300,19 @@ export function nameFormula(formula: Formula, bindings: readonly TermSubstitutio
 function isOrdered(term: Term): boolean {
   if (term.kind === "literal") return !Number.isNaN(term.value);
   if (term.kind !== "pure") return term.kind === "read" || term.kind === "configuration";
-  if (term.name === ".length" || term.name === "sum") return true;
-  if (term.name === "?:") return term.args.slice(1).every(isOrdered);
-  return ARITHMETIC.includes(term.name) && term.args.every(isOrdered);
+  if (term.op === ".length" || term.op === "sum") return true;
+  if (term.op === "?:") return term.args.slice(1).every(isOrdered);
+  return isOneOf(term.op, ARITHMETIC) && term.args.every(isOrdered);
 }
 
-const ARITHMETIC = ["+", "-", "*", "/", "??", "Math.max", "Math.min", "Math.floor", "Math.ceil"];
+const ARITHMETIC: readonly SimpleOperator[] = [
+  "+",
+  "-",
+  "*",
+  "/",
+  "??",
+  "Math.max",
+  "Math.min",
+  "Math.floor",
+  "Math.ceil",
+];

@@ -3,6 +3,7 @@
  * compares two strings lexicographically.
  */
 import { comprehensionOf } from "../../../model/comprehension.ts";
+import { isOfKind } from "../../../model/operator.ts";
 import type { Column } from "../../../model/protocol.ts";
 import type { Primitive, Term } from "../../../model/term.ts";
 import { isUndefined } from "./normaliseTerms.ts";
@@ -15,10 +16,10 @@ export function isOfType(columns: readonly Column[], term: Term, type: Primitive
     return isUndefined(term) || type === (typeof term.value === "object" ? "bigint" : typeof term.value);
   if (isText(term)) return type === "string";
   if (term.kind === "pure") {
-    if (term.name === "?:") return term.args.slice(1).every(fits);
-    if (term.name === "??") return term.args.every(fits);
-    if (term.name === "+") return type === "string" ? term.args.some(fits) : term.args.every(fits);
-    if (term.name === "-") return type !== "string" && term.args.every(fits);
+    if (term.op === "?:") return term.args.slice(1).every(fits);
+    if (term.op === "??") return term.args.every(fits);
+    if (term.op === "+") return type === "string" ? term.args.some(fits) : term.args.every(fits);
+    if (term.op === "-") return type !== "string" && term.args.every(fits);
   }
   const source = term.kind === "element" ? comprehensionOf(term.of) : undefined;
   if (source !== undefined) return source.items.every(({ element }) => fits(element));
@@ -28,6 +29,6 @@ export function isOfType(columns: readonly Column[], term: Term, type: Primitive
 }
 
 function isText(term: Term): boolean {
-  if (term.kind === "pure") return term.name === "String" || term.name.startsWith("`");
+  if (term.kind === "pure") return term.op === "String" || isOfKind(term.op, "template");
   return term.kind === "sender" || term.kind === "self" || term.kind === "timerKey";
 }

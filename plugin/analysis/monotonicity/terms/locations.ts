@@ -164,8 +164,8 @@ function isSomething(handler: Handler | undefined, term: Term): boolean {
         isInside(path, term.path) && (path.length > term.path.length || keyable || collection !== undefined),
     );
   }
-  if (term.kind === "pure" && term.name === "??") return term.args.some((one) => isSomething(handler, one));
-  if (term.kind === "pure" && term.name === "?:") return term.args.slice(1).every((one) => isSomething(handler, one));
+  if (term.kind === "pure" && term.op === "??") return term.args.some((one) => isSomething(handler, one));
+  if (term.kind === "pure" && term.op === "?:") return term.args.slice(1).every((one) => isSomething(handler, one));
   return primitiveOfTerm(handler, term) !== "unknown";
 }
 
@@ -194,7 +194,7 @@ export function valuesAt(value: Term | undefined, path: readonly string[]): read
       return name === "*" ? parts.flatMap((one) => valuesAt(one, rest)) : [{ kind: "literal", value: undefined }];
     }
     case "pure":
-      if (value.name === "??" || value.name === "?:") return value.args.slice(-2).flatMap((one) => valuesAt(one, path));
+      if (value.op === "??" || value.op === "?:") return value.args.slice(-2).flatMap((one) => valuesAt(one, path));
       return value.args.length === 0 ? [] : [undefined];
     default:
       return [undefined];

@@ -1,5 +1,6 @@
 /** Normal forms for terms, and canonical names that make the terms of different handlers comparable. */
 import { comprehensionOf } from "../../../model/comprehension.ts";
+import { operatorId } from "../../../model/operator.ts";
 import { termSignature } from "../../../model/printTerm.ts";
 import {
   argumentsOf,
@@ -35,7 +36,7 @@ export const simplify = memoise((term): Term => {
 
 function simplifyCall(term: PureTerm): Term {
   const [first, second, third] = term.args;
-  switch (term.name) {
+  switch (term.op) {
     case "?:":
       if (second !== undefined && third !== undefined) {
         // A collection is always truthy, so the undefined branch is never taken.
@@ -142,7 +143,7 @@ export function nameTerm(term: Term, bindings: readonly TermSubstitution[]): str
       case "read":
         return nameCellBy(one.cell, name);
       case "pure":
-        return `${one.name}(${one.args.map(name).join(",")})`;
+        return `${operatorId(one)}(${one.args.map(name).join(",")})`;
       case "record": {
         // Property order matters, because a receiver can observe it by iterating.
         const fields = Object.entries(one.fields).map(

@@ -3,6 +3,7 @@
  * `Math.max` keeps NaN forever, and `!(a <= b)` accepts NaN and then any later value.
  */
 import { lookUp } from "../../../model/lookUp.ts";
+import { isOfKind, isOneOf, memberName, propertyOperator, type Operator } from "../../../model/operator.ts";
 import type { Handler, Shape } from "../../../model/protocol.ts";
 import { pure, type Term } from "../../../model/term.ts";
 import { isAlwaysOfType, payloadShapeOf } from "./payloadPaths.ts";
@@ -27,7 +28,7 @@ export function isNeverNaN(term: Term): boolean {
     case "record":
       return [...term.spreads, ...Object.values(term.fields)].every(isNeverNaN);
     case "pure":
-      return cannotProduceNaN(term.name, term.args) && term.args.every(isNeverNaN);
+      return cannotProduceNaN(term.op, term.args) && term.args.every(isNeverNaN);
     case "read":
     case "opaque":
       return false;
@@ -38,13 +39,13 @@ export function isNeverNaN(term: Term): boolean {
  * Accepts selections, comparisons, signs, strings, and sums with a finite operand. An infinite number plus a finite one
  * is infinite, not NaN.
  */
-function cannotProduceNaN(name: string, args: readonly Term[]): boolean {
-  if (NEVER_NAN.has(name) || name.startsWith("`")) return true;
-  if (name.startsWith(".")) return args.length === 1;
-  return (name === "+" || name === "-") && args.length === 2 && args.some(isNeverInfinite);
+function cannotProduceNaN(op: Operator, args: readonly Term[]): boolean {
+  if (NEVER_NAN.has(op) || isOfKind(op, "template")) return true;
+  if (op === "..." || memberName(op) !== undefined) return args.length === 1;
+  return (op === "+" || op === "-") && args.length === 2 && args.some(isNeverInfinite);
 }
 
-const NEVER_NAN: ReadonlySet<string> = new Set([
+const NEVER_NAN: ReadonlySet<Operator> = new Set([
   "array",
   "?:",
   "??",
@@ -63,8 +64,7 @@ const NEVER_NAN: ReadonlySet<string> = new Set([
 function isNeverInfinite(term: Term): boolean {
   if (term.kind === "literal") return term.value !== Infinity && term.value !== -Infinity;
   return (
-    term.kind === "pure" &&
-    (term.name === "Math.sign" || (term.name === "?:" && term.args.slice(1).every(isNeverInfinite)))
+    term.kind === "pure" && (term.op === "Math.sign" || (term.op === "?:" && term.args.slice(1).every(isNeverInfinite)))
   );
 }
 
@@ -79,17 +79,17 @@ export function holdsNumber(handler: Handler, term: Term, path: readonly Term[] 
   const [key, ...rest] = path;
   // An initialiser may compute NaN for any setting but a size.
   if (term.kind === "configuration") return term.isCount === true && key === undefined;
-  if (term.kind === "pure" && term.name === "?:") return term.args.slice(1).every(holds);
-  if (term.kind === "pure" && term.name === "??")
+  if (term.kind === "pure" && term.op === "?:") return term.args.slice(1).every(holds);
+  if (term.kind === "pure" && term.op === "??")
     return term.args.every((one, i) => holds(one) || (i === 0 && key === undefined && isNumeric(shapeOf(one))));
   if (key === undefined) {
     if (term.kind === "literal") return typeof term.value === "number";
-    if (term.kind === "pure" && ["+", "-", "Math.sign"].includes(term.name)) return term.args.every(holds);
+    if (term.kind === "pure" && isOneOf(term.op, ["+", "-", "Math.sign"])) return term.args.every(holds);
     return isAlwaysOfType(columns, term, "number");
   }
   if (key.kind !== "literal" || typeof key.value === "object") return false;
   const name = String(key.value);
-  if (term.kind !== "record") return holdsNumber(handler, pure(`.${name}`, term), rest);
+  if (term.kind !== "record") return holdsNumber(handler, pure(propertyOperator(name), term), rest);
   const field = lookUp(term.fields, name);
   return field === undefined ? term.spreads.length > 0 && term.spreads.every(holds) : holdsNumber(handler, field, rest);
 }

@@ -1,5 +1,6 @@
 /** Resolves terms to paths in a message and to their declared types, ignoring casts. */
 import { lookUp } from "../../../model/lookUp.ts";
+import { memberName } from "../../../model/operator.ts";
 import type { Column, Shape } from "../../../model/protocol.ts";
 import { sameTerm, type Primitive, type Term } from "../../../model/term.ts";
 
@@ -10,8 +11,12 @@ export function wholeOf(term: Term): { readonly whole: Term; readonly name?: str
     const name = term.path.at(-1);
     return name === undefined ? undefined : { whole: { ...term, path: term.path.slice(0, -1) }, name };
   }
-  if (term.kind !== "pure" || !term.name.startsWith(".")) return undefined;
-  return term.args.map((whole) => (term.name === "..." ? { whole } : { whole, name: term.name.slice(1) }))[0];
+  if (term.kind !== "pure") return undefined;
+  const [whole] = term.args;
+  if (whole === undefined) return undefined;
+  if (term.op === "...") return { whole };
+  const name = memberName(term.op);
+  return name === undefined ? undefined : { whole, name };
 }
 
 const UNKNOWN: Shape = { kind: "opaque" };

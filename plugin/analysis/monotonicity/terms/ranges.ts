@@ -1,23 +1,22 @@
 /**
  * Terms that the analysis substitutes for reads of state, once it has shown that they behave like constants of a key.
  */
+import { isOfKind } from "../../../model/operator.ts";
 import type { Term } from "../../../model/term.ts";
 import { isFixed } from "./normaliseTerms.ts";
 
-const [SETTLED, MEMBERS] = ["the settled ", "the members of "];
-
 /** The value at a write-once location, which is a function of its keys. */
 export function settledTerm(location: string, keys: readonly Term[], display: string): Term {
-  return { kind: "pure", name: `${SETTLED}${location}`, args: keys, display, injective: false };
+  return { kind: "pure", op: { kind: "settled", location }, args: keys, display, injective: false };
 }
 
 /** The source of a loop variable that stands for any member of a growing set or map. */
 export function membersTerm(location: string, keys: readonly Term[], display: string): Term {
-  return { kind: "pure", name: `${MEMBERS}${location}`, args: keys, display, injective: false };
+  return { kind: "pure", op: { kind: "members", location }, args: keys, display, injective: false };
 }
 
 export function isMember(term: Term): boolean {
-  return term.kind === "element" && term.of.kind === "pure" && term.of.name.startsWith(MEMBERS);
+  return term.kind === "element" && term.of.kind === "pure" && isOfKind(term.of.op, "members");
 }
 
 /** Tests whether a key takes every value that matters to a rule, because a loop or a quantifier enumerates them. */
@@ -27,5 +26,5 @@ export function isRanging(key: Term): boolean {
 }
 
 function isSettled(term: Term): boolean {
-  return term.kind === "pure" && term.name.startsWith(SETTLED);
+  return term.kind === "pure" && isOfKind(term.op, "settled");
 }

@@ -1,4 +1,5 @@
 /** Recognises the current value of a counter in the term that increments it, as in `(counts.get(k) ?? 0) + 1`. */
+import { memberName } from "../../../model/operator.ts";
 import { argumentsOf, literal, sameTerm, subterms, termsWithin, type Cell, type Term } from "../../../model/term.ts";
 import { isSamePlace, isUndefined } from "./normaliseTerms.ts";
 
@@ -42,7 +43,8 @@ function isEnclosingEntry(term: Term, { field, keys }: Stored): boolean {
 function isConstant(term: Term): boolean {
   if (term.kind === "literal") return !isUndefined(term) && !Number.isNaN(term.value);
   if (term.kind !== "pure") return term.kind === "configuration";
-  const { name, args } = term;
-  const isNumber = args.length === 0 || (args.length === 1 && (name === "-" || name.startsWith(".")));
+  const { op, args } = term;
+  const keepsConstant = op === "-" || op === "..." || memberName(op) !== undefined;
+  const isNumber = args.length === 0 || (args.length === 1 && keepsConstant);
   return isNumber && args.every(isConstant);
 }

@@ -1,5 +1,6 @@
 import type { Analysed } from "../../../core/declarations.ts";
 import type { Condition, Effect } from "../../../model/effect.ts";
+import { isOneOf } from "../../../model/operator.ts";
 import { contains } from "../../../model/span.ts";
 import { cellsRead, type Cell, type Term } from "../../../model/term.ts";
 import { termSignature } from "../../../model/printTerm.ts";
@@ -39,13 +40,13 @@ function checkSend({ guard, id }: Effect, { effects, reads }: Analysed, { open, 
 
 /** A test of whether an object exists, as in a get-or-create, does not remember a decision that leaves it in place. */
 function isLookup(term: Term): boolean {
-  if (term.kind === "pure" && term.name === "!") return term.args.every(isLookup);
+  if (term.kind === "pure" && term.op === "!") return term.args.every(isLookup);
   return term.kind === "read" && term.cell.aspect === "value" && term.gives === undefined && term.cell.keys.length > 0;
 }
 
 /** Finds `voters.size` on either side of `voters.size === n`. A collection is never empty after an addition. */
 function comparedSize({ term, negated }: Condition): Cell | undefined {
-  if (term.kind !== "pure" || !(negated ? ["!==", "!="] : ["===", "=="]).includes(term.name)) return undefined;
+  if (term.kind !== "pure" || !isOneOf(term.op, negated ? ["!==", "!="] : ["===", "=="])) return undefined;
   if (term.args.some((side) => side.kind === "literal" && side.value === 0)) return undefined;
   return term.args.flatMap((side) => (side.kind === "read" && side.cell.aspect === "size" ? [side.cell] : []))[0];
 }

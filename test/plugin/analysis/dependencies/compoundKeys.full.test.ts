@@ -1,14 +1,16 @@
 import fc from "fast-check";
 import { compoundOf, readSegment } from "../../../../plugin/analysis/dependencies/compoundKeys.ts";
+import { operatorId } from "../../../../plugin/model/operator.ts";
 import type { Column } from "../../../../plugin/model/protocol.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { column, handler } from "../../../support/model.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 type Type = "string" | "number" | "bigint" | "boolean";
 
 const pure = (name: string, args: readonly Term[], injective = false): Term => ({
   kind: "pure",
-  name,
+  op: operatorNamed(name, args.length),
   args,
   injective,
 });
@@ -257,7 +259,7 @@ function evaluate(term: Term, key: string): unknown {
   if (term.kind !== "pure") throw new Error(`Not a function of the key: ${term.kind}`);
   const args = term.args.map((arg) => evaluate(arg, key));
   const [first, second, third] = args;
-  switch (term.name) {
+  switch (operatorId(term)) {
     case ".split":
       return String(first).split(String(second));
     case ".join":
@@ -280,6 +282,6 @@ function evaluate(term: Term, key: string): unknown {
     case "BigInt":
       return BigInt(String(first));
     default:
-      throw new Error(`Not known: ${term.name}`);
+      throw new Error(`Not known: ${operatorId(term)}`);
   }
 }

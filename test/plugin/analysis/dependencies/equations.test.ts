@@ -1,8 +1,9 @@
 import { areEqual, formsOf, type Equation } from "../../../../plugin/analysis/dependencies/equations.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 const column = (name: string): Term => ({ kind: "payload", path: [name] });
-const joined = (...args: Term[]): Term => ({ kind: "pure", name: "`${}/${}`", args, injective: false });
+const joined = (...args: Term[]): Term => ({ kind: "pure", op: operatorNamed("`${}/${}`"), args, injective: false });
 const equal = (of: string, is: string): Equation => ({ of: column(of), is: column(is) });
 
 const equations = [equal("label", "client"), equal("item", "client"), equal("client", "label")];
@@ -21,7 +22,7 @@ it("returns a single form for a term without equations, even for a state read", 
 });
 
 it("terminates with small forms when a column is a function of itself", () => {
-  const f = (term: Term): Term => ({ kind: "pure", name: "f", args: [term], injective: false });
+  const f = (term: Term): Term => ({ kind: "pure", op: operatorNamed("f"), args: [term], injective: false });
   const forms = formsOf(column("a"), [{ of: column("a"), is: f(column("a")) }]);
   expect(forms).toHaveLength(12);
   expect(forms.at(1)).toEqual(f(column("a")));

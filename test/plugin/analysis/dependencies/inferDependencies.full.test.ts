@@ -4,6 +4,7 @@ import type { Term } from "../../../../plugin/model/term.ts";
 import { termSignature } from "../../../../plugin/model/printTerm.ts";
 import { column } from "../../../support/model.ts";
 import { readSource } from "../../../support/protocolInMemory.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 const print = ({ of, is }: Equation): string => `${termSignature(of)} = ${termSignature(is)}`;
 
@@ -112,7 +113,12 @@ describe("inferDependencies", () => {
   });
 });
 
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 const [A, B] = [column("a"), column("b")];
 
 describe("isFunction", () => {

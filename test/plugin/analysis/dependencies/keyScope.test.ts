@@ -24,7 +24,7 @@ it("gives a forward the equations of its handler's message", () => {
     handlers: ["keep#1", "trust"],
     fragments,
   });
-  expect(equations.get("keep#1")).toMatchObject([{ of: column("size"), is: { name: ".length" } }]);
+  expect(equations.get("keep#1")).toMatchObject([{ of: column("size"), is: { op: ".length" } }]);
   expect(equations.get("trust")).toHaveLength(2);
   expect([...unreliable.values()].flat()).toEqual([]);
 });

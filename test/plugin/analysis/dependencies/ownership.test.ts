@@ -10,8 +10,14 @@ import {
 } from "../../../../plugin/analysis/dependencies/ownership.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { column, handler } from "../../../support/model.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 const put = handler("put", {
   columns: ["a", "b", { path: ["n"], type: "number", gives: "number", keyable: true, optional: false }],
 });
@@ -74,6 +80,6 @@ describe("applyOwnership", () => {
 it("extracts the segment from the form of the key that the ownership refers to", () => {
   const numbers = pure("`${}/${}`", N, N);
   const ownership = { segments: [{ id: idOf(numbers), index: 0 }], image: KEY };
-  expect(toOwner(ownership, 0, put, COMPOUND, [{ of: A, is: N }])).toMatchObject({ name: "Number" });
+  expect(toOwner(ownership, 0, put, COMPOUND, [{ of: A, is: N }])).toMatchObject({ op: "Number" });
   expect(toOwner(ownership, 0, put, COMPOUND, [])).toBeUndefined();
 });

@@ -77,13 +77,13 @@ describe("primitiveOfTerm", () => {
   });
 
   it("knows that a value with a fallback is present", () => {
-    const chosen: Term = { kind: "pure", name: "??", args: [termOf("m.opt"), termOf("m.s")], injective: false };
+    const chosen: Term = { kind: "pure", op: "??", args: [termOf("m.opt"), termOf("m.s")], injective: false };
     expect(primitiveOfTerm(handler, chosen)).toBe("string");
   });
 
   it("infers the type of a state read that is present", () => {
     const read: Term = { kind: "read", cell: { field: "next", keys: [], aspect: "value" }, gives: "number" };
-    const counted: Term = { kind: "pure", name: "??", args: [read, termOf("m.n")], injective: false };
+    const counted: Term = { kind: "pure", op: "??", args: [read, termOf("m.n")], injective: false };
     expect(primitiveOfTerm(handler, read)).toBe("unknown");
     expect(primitiveOfTerm(handler, counted)).toBe("number");
   });

@@ -1,8 +1,14 @@
 import { isPrintable, unexportedIn } from "../../../../plugin/analysis/dependencies/printableKey.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { cell, column, sender } from "../../../support/model.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 const literal = (value: Extract<Term, { readonly kind: "literal" }>["value"]): Term => ({ kind: "literal", value });
 const hidden = pure("protocol.ts#(hash)", column("id"));
 

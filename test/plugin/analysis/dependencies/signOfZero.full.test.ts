@@ -4,6 +4,7 @@ import { hashKey } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import type { KeyValue } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { column } from "../../../support/model.ts";
 import { evaluate, MESSAGES, readExpressions } from "./expressions.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 const ONE_KEY: readonly string[] = [
   "m.n",
@@ -76,11 +77,11 @@ describe("ignoresSignOfZero", () => {
   it("accepts a declared dependency", () => {
     const declared: Term = {
       kind: "pure",
-      name: "the declared a of Node.ask for",
+      op: { kind: "declared", role: "Node", handlers: ["ask"], from: ["n"], to: "a" },
       args: [column("n")],
       injective: false,
     };
     expect(ignoresSignOfZero(declared, column("n"))).toBe(true);
-    expect(ignoresSignOfZero({ ...declared, name: "protocol.ts#hash" }, column("n"))).toBe(false);
+    expect(ignoresSignOfZero({ ...declared, op: operatorNamed("protocol.ts#hash") }, column("n"))).toBe(false);
   });
 });

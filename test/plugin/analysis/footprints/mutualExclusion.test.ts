@@ -3,11 +3,17 @@ import { areMutuallyExclusive } from "../../../../plugin/analysis/footprints/mut
 import type { Condition } from "../../../../plugin/model/effect.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { opaque } from "../../../support/model.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 const KIND: Term = { kind: "payload", path: ["kind"] };
 const SEEN: Term = { kind: "read", cell: { field: "seen", keys: [], aspect: "value" } };
 
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 const literal = (value: string | number | boolean): Term => ({ kind: "literal", value });
 const is = (value: string | number | boolean, of: Term = KIND): Term => pure("===", of, literal(value));
 

@@ -5,6 +5,7 @@ import type { LocalUse } from "../../../../plugin/model/effect.ts";
 import type { Handler } from "../../../../plugin/model/protocol.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
 import { column, handler, localUse as use, region, sender } from "../../../support/model.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 const at = (start: number, end: number): Span => ({
   file: "protocol.ts",
@@ -35,7 +36,12 @@ const INSIDE = at(40, 50);
 const HIDDEN = put(false);
 const [id, both] = [
   column("order", "id") as RouteTerm,
-  { kind: "pure", name: "`${}/${}`", args: [column("order", "id"), column("n")], injective: false } as const,
+  {
+    kind: "pure",
+    op: operatorNamed("`${}/${}`"),
+    args: [column("order", "id"), column("n")],
+    injective: false,
+  } as const,
 ];
 
 describe("keyReachesForward", () => {

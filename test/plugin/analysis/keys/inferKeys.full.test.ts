@@ -22,6 +22,7 @@ import {
   write,
 } from "../../../support/model.ts";
 import { readSource } from "../../../support/protocolInMemory.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 function policiesOf(found: Role): readonly string[] {
   const { groups } = inferKeys(
@@ -141,7 +142,7 @@ describe("inferKeys", () => {
       "derived",
       {
         columns: ["id"],
-        reads: [read("store", { kind: "pure", name: "hash", args: [column("id")], injective: false })],
+        reads: [read("store", { kind: "pure", op: operatorNamed("hash"), args: [column("id")], injective: false })],
       },
     ],
     ["derived", { columns: ["id", "b"], reads: [read("store", opaque([column("id"), column("b")]))] }],

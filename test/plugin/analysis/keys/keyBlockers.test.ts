@@ -5,8 +5,14 @@ import { keyProblem } from "../../../../plugin/analysis/keys/keyProblem.ts";
 import type { KeyTerm } from "../../../../plugin/analysis/keys/keyTerms.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { column, handler, mapField, read, role, write, type HandlerSketch } from "../../../support/model.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 const [A, B, C, ID] = [column("a"), column("b"), column("c"), column("id")];
 const HASH = pure("protocol.ts#hash", A);
 const OPTIONAL = { path: ["id"], type: "string", gives: "string", keyable: true, optional: true } as const;

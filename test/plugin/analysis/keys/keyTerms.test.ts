@@ -10,10 +10,11 @@ import {
 import type { Shape } from "../../../../plugin/model/protocol.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { column, handler, mapField, sender } from "../../../support/model.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 const pure = (name: string, ...args: readonly Term[]): Extract<Term, { readonly kind: "pure" }> => ({
   kind: "pure",
-  name,
+  op: operatorNamed(name, args.length),
   args,
   injective: false,
 });

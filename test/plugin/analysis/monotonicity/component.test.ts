@@ -4,6 +4,7 @@ import type { LatticeUpdate } from "../../../../plugin/analysis/monotonicity/joi
 import type { Field, Handler, Role, Shape } from "../../../../plugin/model/protocol.ts";
 import type { Span } from "../../../../plugin/model/span.ts";
 import type { Cell, Term } from "../../../../plugin/model/term.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 const SPAN: Span = { file: "a.ts", start: 0, end: 1, line: 1, column: 1, endLine: 1, endColumn: 2 };
 const SCALAR: Shape = { kind: "scalar" };
@@ -52,7 +53,12 @@ const ROLE: Role = {
 
 const literal = (value: string | number): Term => ({ kind: "literal", value });
 const payload = (...path: readonly string[]): Term => ({ kind: "payload", path });
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 const set = (...elements: readonly Term[]): Term => pure("set", ...elements);
 const record = (fields: { readonly [name: string]: Term }, ...spreads: readonly Term[]): Term => ({
   kind: "record",

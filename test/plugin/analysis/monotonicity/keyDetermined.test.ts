@@ -2,6 +2,7 @@ import { isOfKey } from "../../../../plugin/analysis/monotonicity/keyDetermined.
 import type { Column } from "../../../../plugin/model/protocol.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { cell, column, handler, sender, freshSpan } from "../../../support/model.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 function part(path: string, more: Partial<Column> = {}): Column {
   return { path: path.split("."), type: "string", keyable: true, optional: false, ...more };
@@ -38,7 +39,7 @@ const literal: Term = { kind: "literal", value: "x" };
 const entry: Term = { kind: "read", cell: cell("names", [column("id")]) };
 
 function call(name: string, injective: boolean, ...args: readonly Term[]): Term {
-  return { kind: "pure", name, args, injective };
+  return { kind: "pure", op: operatorNamed(name, args.length), args, injective };
 }
 
 function each(of: Term): Term {
@@ -75,7 +76,10 @@ const DIFFERENT: typeof SAME = {
   "the state": [entry, column("id")],
   "a function of more than the key": [call("pair", true, column("id"), column("region")), column("id")],
   "an opaque value": [{ kind: "opaque", id: 0, inputs: [], why: "", span: freshSpan() }, column("id")],
-  "a forwarded value": [call("the names that was forwarded", false, column("id")), column("id")],
+  "a forwarded value": [
+    { kind: "pure", op: { kind: "forwarded", name: "names" }, args: [column("id")], injective: false },
+    column("id"),
+  ],
 };
 
 describe("activations with the same key", () => {

@@ -6,6 +6,7 @@ import type { Access } from "../../../../plugin/model/effect.ts";
 import { simplify } from "../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
 import { cellsRead, type Aspect, type Cell, type Term } from "../../../../plugin/model/term.ts";
 import { cell, handler, freshSpan } from "../../../support/model.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 const seen = (field: string, aspect: Aspect, after: number): Access => ({
   cell: cell(field, [], aspect),
@@ -40,7 +41,12 @@ test("distinguishes a read from other reads of the same cell", () => {
 test.each([1, 3])("locates the length of a copy at its listing, after %d effects", (after) => {
   const listing = seen("a", "order", after);
   const member: Term = { kind: "element", loop: 0, of: { kind: "read", cell: listing.cell } };
-  const apply = (name: string, ...args: Term[]): Term => ({ kind: "pure", name, args, injective: false });
+  const apply = (name: string, ...args: Term[]): Term => ({
+    kind: "pure",
+    op: operatorNamed(name, args.length),
+    args,
+    injective: false,
+  });
   const length = simplify(apply(".length", apply("array", apply("when", member, apply("each", member)))));
   const reads = [listing, seen("a", "size", 2), seen("a", "has", 0)];
   expect(cellsRead(length).map((one) => [one.aspect, afterIn(reads, one)])).toEqual([["size", after]]);

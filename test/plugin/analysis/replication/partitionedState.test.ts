@@ -2,6 +2,7 @@ import { identifyingColumns, isEmpty } from "../../../../plugin/analysis/replica
 import type { Term } from "../../../../plugin/model/term.ts";
 import { readSource, roleOf } from "../../../support/protocolInMemory.ts";
 import { column } from "../../../support/model.ts";
+import { operatorNamed } from "../../../support/operators.ts";
 
 const STORE = roleOf(
   readSource(`
@@ -48,7 +49,12 @@ it.each([
   expect(identifyingColumns(STORE, field)).toEqual(expected);
 });
 
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 
 it.each<[string, Term, boolean]>([
   ["{}", { kind: "record", spreads: [], fields: {} }, true],

@@ -209,8 +209,8 @@ describe("projectComponent", () => {
 });
 
 describe("isForwarded", () => {
-  const value: Term = { kind: "pure", name: "the epoch that was forwarded", args: [], injective: false };
-  const sum: Term = { kind: "pure", name: "+", args: [{ kind: "sender" }, value], injective: false };
+  const value: Term = { kind: "pure", op: { kind: "forwarded", name: "epoch" }, args: [], injective: false };
+  const sum: Term = { kind: "pure", op: "+", args: [{ kind: "sender" }, value], injective: false };
 
   it("holds for a forwarded value and for terms computed from it", () => {
     expect([value, sum, { kind: "sender" } as const].map(isForwarded)).toEqual([true, true, false]);

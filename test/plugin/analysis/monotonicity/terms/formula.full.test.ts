@@ -157,7 +157,7 @@ test("treats `in` on an unknown object as a plain truthiness test", () => {
   const read = (field: string, aspect: Aspect): Term => ({ kind: "read", cell: { field, keys: [], aspect } });
   const term: Term = {
     kind: "pure",
-    name: "in",
+    op: "in",
     args: [read("state", "value"), read("bag", "order")],
     injective: false,
   };

@@ -1,5 +1,6 @@
 import { isOfType } from "../../../../../plugin/analysis/monotonicity/terms/isOfType.ts";
 import type { Primitive, Term } from "../../../../../plugin/model/term.ts";
+import { operatorNamed } from "../../../../support/operators.ts";
 
 const TYPES: readonly Primitive[] = ["string", "number", "bigint", "boolean"];
 
@@ -7,7 +8,7 @@ const one: Term = { kind: "literal", value: 1 };
 const elementOf = (name: string): Term => ({
   kind: "element",
   loop: 0,
-  of: { kind: "pure", name, args: [one], injective: false },
+  of: { kind: "pure", op: operatorNamed(name), args: [one], injective: false },
 });
 
 it.each<[string, Term, readonly Primitive[]]>([

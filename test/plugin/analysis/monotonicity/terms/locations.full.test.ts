@@ -1,6 +1,7 @@
 import { meaningOf, valuesAt, shapeAt } from "../../../../../plugin/analysis/monotonicity/terms/locations.ts";
 import type { Cell, Term } from "../../../../../plugin/model/term.ts";
 import { componentOf } from "../support/component.ts";
+import { operatorNamed } from "../../../../support/operators.ts";
 
 type Constant = string | number | boolean | null;
 type Meaning = "present" | "absent" | undefined;
@@ -140,7 +141,12 @@ test("finds no shape inside a scalar", () => {
 
 const one = literal(1);
 const two = literal(2);
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 const record = (fields: { readonly [name: string]: Term }, ...spreads: readonly Term[]): Term => ({
   kind: "record",
   fields,

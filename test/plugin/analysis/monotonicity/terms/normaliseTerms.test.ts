@@ -1,13 +1,19 @@
 import { nameTerm, simplify } from "../../../../../plugin/analysis/monotonicity/terms/normaliseTerms.ts";
 import type { Aspect, Term } from "../../../../../plugin/model/term.ts";
 import { opaque } from "../../../../support/model.ts";
+import { operatorNamed } from "../../../../support/operators.ts";
 
 const column: Term = { kind: "payload", path: ["n"] };
 const other: Term = { kind: "payload", path: ["m"] };
 const nothing: Term = { kind: "literal", value: undefined };
 const members: Term = { kind: "configuration", field: "others", path: "this.others.ids" };
 const member: Term = { kind: "element", loop: 1, of: members };
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 const read = (aspect: Aspect): Term => ({ kind: "read", cell: { field: "s", keys: [], aspect } });
 const record = (spread: Term): Term => ({ kind: "record", spreads: [spread], fields: {} });
 

@@ -1,9 +1,15 @@
 import { isNeverNaN } from "../../../../../plugin/analysis/monotonicity/terms/notANumber.ts";
 import type { Term } from "../../../../../plugin/model/term.ts";
+import { operatorNamed } from "../../../../support/operators.ts";
 
 const column: Term = { kind: "payload", path: ["n"] };
 const one: Term = { kind: "literal", value: 1 };
-const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
+const pure = (name: string, ...args: readonly Term[]): Term => ({
+  kind: "pure",
+  op: operatorNamed(name, args.length),
+  args,
+  injective: false,
+});
 const quotient = pure("/", column, one);
 const record = (spread: Term, part: Term): Term => ({ kind: "record", spreads: [spread], fields: { part } });
 

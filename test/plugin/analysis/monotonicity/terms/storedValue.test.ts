@@ -18,7 +18,7 @@ describe("a read of a stored property", () => {
     ["a read guarded by its entry", pure("?:", entry, value, nothing)],
     ["a default of zero", pure("??", value, literal(0))],
     ["a configured default", pure("??", value, { kind: "configuration", field: "limit", path: "this.limit" })],
-    ["a default of minus infinity", pure("??", value, pure("-", pure("Infinity")))],
+    ["a default of minus infinity", pure("??", value, pure("-", pure({ kind: "libraryValue", name: "Infinity" })))],
   ])("matches %s", (_, term) => {
     expect(isStoredValue(term, place)).toBe(true);
   });
@@ -31,11 +31,18 @@ describe("a read of a stored property", () => {
     ["a read guarded by the message", pure("?:", key, value, nothing)],
     ["a conditional whose alternative is zero", pure("?:", entry, value, literal(0))],
     ["another property of the entry", pure("?:", entry, at("rows", key, key), nothing)],
-    ["a function of the value", pure("f", entry, value, nothing)],
+    ["a function of the value", pure({ kind: "function", name: "f" }, entry, value, nothing)],
     ["a default of undefined", pure("??", value, nothing)],
     ["a default of NaN", pure("??", value, literal(Number.NaN))],
     ["a quotient as the default", pure("??", value, pure("/", literal(0), literal(0)))],
-    ["a difference as the default", pure("??", value, pure("-", pure("Infinity"), pure("Infinity")))],
+    [
+      "a difference as the default",
+      pure(
+        "??",
+        value,
+        pure("-", pure({ kind: "libraryValue", name: "Infinity" }), pure({ kind: "libraryValue", name: "Infinity" })),
+      ),
+    ],
     ["a root as the default", pure("??", value, pure("Math.sqrt", literal(-1)))],
     ["a default of null", pure("??", value, { kind: "literal", value: null })],
     ["a default from the message", pure("??", value, key)],

@@ -2,7 +2,9 @@ import { isAutomatic, type Diagnostic, type Edit, type Fix } from "./diagnostics
 import type { OpenProject } from "./frontend/project/project.ts";
 import { textsOf, withEdits } from "./frontend/project/withEdits.ts";
 import { validateParameterLists } from "./frontend/validate/validateLanguage.ts";
-import { cancellationOf, compileProject, type CompileOptions, type CompileResult } from "./pipeline.ts";
+import { cancellationOf, type CompileOptions } from "./compileOptions.ts";
+import type { CompileResult } from "./compileResult.ts";
+import { compileProject } from "./pipeline.ts";
 import { fixChecker, isOfLanguage, type Compile } from "./fixes/checkFix.ts";
 
 /** Bounds a run, in case two fixes undo each other. */
@@ -29,7 +31,7 @@ export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "
   let open = project;
   const before = textsOf(open);
   const applied: AppliedFix[] = [];
-  const applyOne = (diagnostics: readonly Diagnostic[], compile: Compile): boolean => {
+  const applyNext = (diagnostics: readonly Diagnostic[], compile: Compile): boolean => {
     const next = applied.length < MAX_APPLIED ? findValidFixes(open, diagnostics, compile) : [];
     if (next.length === 0) return false;
     open = withEdits(open, editsOf(next));
@@ -37,10 +39,14 @@ export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "
     return true;
   };
   // The analysis is the same with and without these lists, so their fixes need none.
-  while (applyOne(validateParameterLists(open), validateParameterLists));
-  let result = compileProject(open, { ...options, fixes: true });
-  while (applyOne(result.diagnostics, (changed) => compileProject(changed, cancellationOf(options)).diagnostics))
+  let hasChanged = true;
+  while (hasChanged) hasChanged = applyNext(validateParameterLists(open), validateParameterLists);
+  const diagnose: Compile = (edited) => compileProject(edited, cancellationOf(options)).diagnostics;
+  let result: CompileResult;
+  do {
     result = compileProject(open, { ...options, fixes: true });
+    hasChanged = applyNext(result.diagnostics, diagnose);
+  } while (hasChanged);
   const changed = [...textsOf(open)].flatMap(([path, text]) => {
     const old = before.get(path);
     return old === undefined || old === text ? [] : [{ path, before: old, text }];

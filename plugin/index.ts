@@ -4,7 +4,9 @@
  *
  * @module
  */
-export { compile, type CompileOptions, type CompileResult } from "./pipeline.ts";
+export type { CompileOptions } from "./compileOptions.ts";
+export type { CompileResult } from "./compileResult.ts";
+export { compile } from "./pipeline.ts";
 export type { Code } from "./diagnostics/catalog.ts";
 export type { Diagnostic, Fix } from "./diagnostics/diagnostic.ts";
 export type { EmittedFile } from "./emit/text/emittedFile.ts";

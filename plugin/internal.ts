@@ -40,18 +40,10 @@ export { compilerOptionsIn, openProject } from "./frontend/project/openProject.t
 export { deriveSchema, schemaOfFolder } from "./frontend/schema/deriveSchema.ts";
 export { deriveWorkload, roleModules } from "./frontend/schema/deriveWorkload.ts";
 export { relativePath } from "./frontend/syntax/source/relativePath.ts";
-export {
-  type CompileResult,
-  OUTPUT_FOLDER,
-  PASSES,
-  type CompileOptions,
-  type Pass,
-  compile,
-  compileProject,
-  emptyResult,
-  outputIndex,
-  withFixes,
-} from "./pipeline.ts";
+export { PASSES, type CompileOptions, type Pass } from "./compileOptions.ts";
+export { type CompileResult, emptyResult } from "./compileResult.ts";
+export { OUTPUT_FOLDER, outputIndex } from "./generateOutput.ts";
+export { compile, compileProject, withFixes } from "./pipeline.ts";
 export type { KeyOptions, RoleRewrites } from "./planner/inferRewrites.ts";
 export { decouplingRules, partitioningRules } from "./rules/rules.ts";
 export {

@@ -14,14 +14,10 @@ import type { Protocol } from "./model/protocol.ts";
 import { UNORDERED } from "./model/requestedPlan.ts";
 import { warnOfReordering } from "./warnOfReordering.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
-import {
-  checkRewrite,
-  compileProject,
-  emptyResult,
-  withOutput,
-  type CompileOptions,
-  type CompileResult,
-} from "./pipeline.ts";
+import { checkRewrite } from "./collectDiagnostics.ts";
+import type { CompileOptions } from "./compileOptions.ts";
+import { emptyResult, type CompileResult } from "./compileResult.ts";
+import { compileProject, withOutput } from "./pipeline.ts";
 
 export interface PlanFile {
   /** Absolute. */

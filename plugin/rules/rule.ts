@@ -154,6 +154,13 @@ export interface PartitioningStep extends Pick<RequestedComponent, "borrows" | "
   readonly request: Span | undefined;
 }
 
+/** A partitioning that a rule has tried. The proof and the outcome hold only if there is no refusal. */
+export interface PartitioningAttempt {
+  readonly refusals: readonly Diagnostic[];
+  readonly proof: Proof;
+  readonly outcome: Partitioning;
+}
+
 export type PartitioningRule = Rule<PartitioningStep, Partitioning>;
 
 /** The components of a role after every step of its plan has been decided. */

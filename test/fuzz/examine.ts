@@ -18,7 +18,7 @@ import { roleDeclarations } from "../../plugin/frontend/syntax/riven/roleDeclara
 import { validateLanguage } from "../../plugin/frontend/validate/validateLanguage.ts";
 import type { Rewrite } from "../../plugin/model/component.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
-import { OUTPUT_FOLDER } from "../../plugin/pipeline.ts";
+import { OUTPUT_FOLDER } from "../../plugin/generateOutput.ts";
 import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import { inferRewrites, type RoleRewrites } from "../../plugin/planner/inferRewrites.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { openInMemory } from "../support/openInMemory.ts";
 import { PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
-import { type CompileResult } from "../../plugin/pipeline.ts";
+import type { CompileResult } from "../../plugin/compileResult.ts";
 import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";

@@ -3,7 +3,9 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { Engine } from "../../plugin/editor/engine/engine.ts";
 import { effort, LARGE_ACTIVATION } from "../../plugin/core/memory/precision.ts";
-import { compile, compileProject, type CompileOptions, type CompileResult } from "../../plugin/pipeline.ts";
+import type { CompileOptions } from "../../plugin/compileOptions.ts";
+import type { CompileResult } from "../../plugin/compileResult.ts";
+import { compile, compileProject } from "../../plugin/pipeline.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { serverFixture } from "../support/serverFixture.ts";
 

@@ -1,6 +1,6 @@
 /** Checks every sample but voting, which has a file in `npm test`, and the rules by which each is rewritten. */
 import type { Component } from "../../plugin/model/component.ts";
-import type { CompileResult } from "../../plugin/pipeline.ts";
+import type { CompileResult } from "../../plugin/compileResult.ts";
 import { compiled, describeSample } from "./describeSample.ts";
 import { SAMPLES } from "./sampleNames.ts";
 

@@ -2,7 +2,9 @@ import type { OpenProject } from "../../plugin/frontend/project/project.ts";
 import { reuseAnalysis } from "../../plugin/frontend/read/analyseRoles.ts";
 import { declaresUnordered } from "../../plugin/frontend/read/readPlans.ts";
 import { UNORDERED } from "../../plugin/model/requestedPlan.ts";
-import { compileProject, type CompileOptions, type CompileResult } from "../../plugin/pipeline.ts";
+import type { CompileOptions } from "../../plugin/compileOptions.ts";
+import type { CompileResult } from "../../plugin/compileResult.ts";
+import { compileProject } from "../../plugin/pipeline.ts";
 
 /** Compiles a plan for a test of another rule. If the plan may reorder messages, it gets the declaration. */
 export function compileInAnyOrder(project: OpenProject, options?: CompileOptions): CompileResult {

@@ -8,7 +8,7 @@ import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
 import { openInMemory } from "./openInMemory.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
-import type { CompileResult } from "../../plugin/pipeline.ts";
+import type { CompileResult } from "../../plugin/compileResult.ts";
 import { compileInAnyOrder } from "./compileInAnyOrder.ts";
 import { verifySystem, type Verification } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";

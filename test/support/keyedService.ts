@@ -1,7 +1,8 @@
 /** A keyed service with one request, and a plan that partitions it. */
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { cached } from "../../plugin/model/lookUp.ts";
-import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
+import type { CompileResult } from "../../plugin/compileResult.ts";
+import { compileProject } from "../../plugin/pipeline.ts";
 import { toChecked } from "./fixtures.ts";
 import { SHORT_BUDGET, verifyGenerated } from "./generatedClients.ts";
 import { openInMemory } from "./openInMemory.ts";

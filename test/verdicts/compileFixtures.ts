@@ -1,7 +1,9 @@
 /** Compiles fixtures in the cheapest way that gives their verdicts. */
 import { rmSync } from "node:fs";
 import type { OpenProject } from "../../plugin/frontend/project/project.ts";
-import { compile, type CompileOptions, type CompileResult } from "../../plugin/pipeline.ts";
+import type { CompileOptions } from "../../plugin/compileOptions.ts";
+import type { CompileResult } from "../../plugin/compileResult.ts";
+import { compile } from "../../plugin/pipeline.ts";
 import { sourcesOf, type Fixture } from "../support/fixtures.ts";
 import { MAX_OPEN, openInMemory } from "../support/openInMemory.ts";
 import { writeTemporaryProject } from "../support/temporaryProject.ts";

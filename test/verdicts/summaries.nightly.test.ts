@@ -4,7 +4,8 @@
  */
 import { analyseProject } from "../../plugin/frontend/read/analyseRoles.ts";
 import type { OpenProject } from "../../plugin/frontend/project/project.ts";
-import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
+import type { CompileResult } from "../../plugin/compileResult.ts";
+import { compileProject } from "../../plugin/pipeline.ts";
 import { fixturePath } from "../support/fixtureFolders.ts";
 import { sourcesOf, type Fixture } from "../support/fixtures.ts";
 import { openInMemory } from "../support/openInMemory.ts";

@@ -4,7 +4,7 @@ import { describePlan, type PlannedComponent } from "../../describe/describePlan
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Field, Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import type { CompileResult } from "../../pipeline.ts";
+import type { CompileResult } from "../../compileResult.ts";
 import type { Step } from "../../planner/steps.ts";
 import { planOf, tryNextSteps } from "./nextSteps.ts";
 import { refusalsOfPlan } from "./planMarks.ts";

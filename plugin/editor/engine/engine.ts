@@ -5,14 +5,10 @@
 import { join } from "node:path";
 import { ts } from "ts-morph";
 import type { DiskChange } from "../../frontend/project/diskChanges.ts";
-import {
-  compileProject,
-  emptyResult,
-  hasSummaries,
-  withOutput,
-  type CompileOptions,
-  type CompileResult,
-} from "../../pipeline.ts";
+import type { CompileOptions } from "../../compileOptions.ts";
+import { emptyResult, type CompileResult } from "../../compileResult.ts";
+import { hasSummaries } from "../../needsPrecision.ts";
+import { compileProject, withOutput } from "../../pipeline.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { findProtocol } from "./findProtocol.ts";
 import { filesReached } from "./filesReached.ts";

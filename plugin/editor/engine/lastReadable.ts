@@ -4,7 +4,7 @@
  */
 import { resolve } from "node:path";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { CompileResult } from "../../pipeline.ts";
+import type { CompileResult } from "../../compileResult.ts";
 import { moveDiagnostics, moverFrom, type SpanMapping } from "./moveDiagnostics.ts";
 
 /** Reads the current text of a file, given its absolute path. */

@@ -4,7 +4,7 @@ import { type BlockedSteps, readPrediction } from "../../describe/prediction.ts"
 import type { Component } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import type { CompileResult } from "../../pipeline.ts";
+import type { CompileResult } from "../../compileResult.ts";
 import type { Step } from "../../planner/steps.ts";
 import { refusalsOfPlan } from "./planMarks.ts";
 import { describeStep, subjectOf } from "./planSteps.ts";

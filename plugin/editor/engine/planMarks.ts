@@ -2,7 +2,7 @@ import { labelOf, type Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import { contains, type Span } from "../../model/span.ts";
 import type { Role } from "../../model/protocol.ts";
-import type { CompileResult } from "../../pipeline.ts";
+import type { CompileResult } from "../../compileResult.ts";
 
 /**
  * Returns the places where an editor underlines a diagnostic: its own span and, for a refusal, the refused entry of the

@@ -3,7 +3,7 @@
  * lenses show the result of the last complete one, and a step is proven again when the user takes it.
  */
 import type { Role } from "../../model/protocol.ts";
-import type { CompileResult } from "../../pipeline.ts";
+import type { CompileResult } from "../../compileResult.ts";
 import { isOpen, type Step } from "../../planner/steps.ts";
 import { planOf, tryNextSteps } from "./nextSteps.ts";
 

@@ -20,11 +20,13 @@ import { isSameSpan, keyOf } from "../../model/span.ts";
 import type { PartitioningStep } from "../rule.ts";
 import { arrangeLoans, type Arrangement } from "./arrangeLoans.ts";
 import { borrowing, classify, keyedPart } from "./borrowing.ts";
-import { partitionAround, withoutReplicas } from "./partialPartitioning.ts";
+import { partitionAround } from "./partialPartitioning.ts";
+import { withoutReplicas } from "./placementCandidates.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import { explainAlias, explainSharedField, isDueToAlias } from "./refusals/keyRefusals.ts";
 import { refuse, type PartitioningRefusal } from "./refusals/refusal.ts";
 import { withSharing } from "./refusals/sharedValues.ts";
+import { refuseBlockers } from "./refusals/closestPlacement.ts";
 
 type Borrower = Arrangement["borrowers"][number];
 
@@ -96,7 +98,8 @@ function refuseBorrower(
   if (!usesOneEntry) {
     const inPlace = { ...division, replicated: [...division.replicated, handler] };
     const rest = { ...arranged, borrowers: borrowers.filter((other) => other.handler !== handler) };
-    return partitionAround(step, inPlace, keyedPart(step, rest))?.refusals ?? [];
+    const checked = partitionAround(step, inPlace, keyedPart(step, rest));
+    return checked === undefined ? [] : refuseBlockers(step, checked);
   }
   const isStray = (field: string): boolean => strays.some(({ cell }) => cell.field === field);
   const replicas = new Set([...undivided, ...merges.keys(), ...indexes].filter((field) => !isStray(field)));

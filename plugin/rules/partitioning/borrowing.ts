@@ -59,12 +59,14 @@ import type { Borrowing, Merges, Partitioning, Proof } from "../../model/compone
 import { lookUp } from "../../model/lookUp.ts";
 import { printLoan } from "../../model/printLoan.ts";
 import type { Handler } from "../../model/protocol.ts";
-import type { PartitioningRule, PartitioningStep } from "../rule.ts";
+import type { PartitioningAttempt, PartitioningRule, PartitioningStep } from "../rule.ts";
 import { arrangeLoans, describeBorrowers, type Arrangement } from "./arrangeLoans.ts";
 import { requestedFor } from "./chooseKeys.ts";
-import { partitionAround, withoutReplicas, type Attempt } from "./partialPartitioning.ts";
+import { partitionAround } from "./partialPartitioning.ts";
+import { withoutReplicas } from "./placementCandidates.ts";
 import { refuseHiddenClasses, refuseLoans, refuseOrder, refuseUnnamed } from "./refusals/loanRefusals.ts";
 import { refuseDivision } from "./refusals/replicationRefusals.ts";
+import { refuseBlockers } from "./refusals/closestPlacement.ts";
 
 export const borrowing: PartitioningRule = {
   name: "borrowing",
@@ -87,7 +89,7 @@ export function forceBorrowing(step: PartitioningStep): Partitioning | undefined
   return borrowing.concerns(step) ? attempt(step)?.outcome : undefined;
 }
 
-function attempt(step: PartitioningStep): Omit<Attempt, "isNearMiss"> | undefined {
+function attempt(step: PartitioningStep): PartitioningAttempt | undefined {
   const classified = classify(step);
   const arranged = classified && arrangeLoans(step, classified);
   if (arranged === undefined || arranged.borrowers.length === 0) return undefined;
@@ -107,7 +109,7 @@ function attempt(step: PartitioningStep): Omit<Attempt, "isNearMiss"> | undefine
   const unnamed = refuseUnnamed(step, arranged);
   const blockers = [
     ...refuseLoans(step, arranged, rest.outcome),
-    ...rest.refusals,
+    ...refuseBlockers(step, rest),
     ...starting.blockers.map((blocker) => refuseDivision(step, lending, blocker)),
   ];
   const loans = { handlers: describeBorrowers(arranged), lent };

@@ -33,15 +33,14 @@ import { comprehensionOf } from "../../model/comprehension.ts";
 import type { WriteEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { findStateField, type Handler } from "../../model/protocol.ts";
-import type { PartitioningStep } from "../rule.ts";
+import type { PartitioningAttempt, PartitioningStep } from "../rule.ts";
 import { haveSameOwners } from "./chooseKeys.ts";
-import type { Attempt } from "./partialPartitioning.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
 import { checkSealing } from "./sealing.ts";
 
 /** Returns undefined unless the forwards that use whole collections are the only blocker to partitioning. */
-export function tryBroadcasts(step: PartitioningStep, rule: string): Omit<Attempt, "isNearMiss"> | undefined {
+export function tryBroadcasts(step: PartitioningStep, rule: string): PartitioningAttempt | undefined {
   const { role, protocol } = step;
   const division = divisionsOf(role, step.handlers).find(({ replicas }) => replicas.size === 0);
   const stores = role.handlers.some(({ body }) => body?.effects.some((effect) => isDurable(role, effect)));

@@ -27,6 +27,8 @@ import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 import { arrangeLoans, type Arrangement } from "./arrangeLoans.ts";
 import { classify, describeShares, keepsRoutes, keyedPart, mergesOf } from "./borrowing.ts";
 import { partitionAround } from "./partialPartitioning.ts";
+import { isLegal } from "./checkPlacement.ts";
+import { refuseBlockers } from "./refusals/closestPlacement.ts";
 
 export const summedCounters: PartitioningRule = {
   name: "summed counters",
@@ -45,8 +47,8 @@ export const summedCounters: PartitioningRule = {
     const rest = partitionAround(step, arranged.division, keyedPart(step, arranged));
     if (rest?.outcome.replication === undefined || !keepsRoutes(arranged, rest.outcome))
       return { kind: "refused", refusals: [] };
-    const { refusals, proof, outcome } = rest;
-    if (refusals.length > 0) return { kind: "refused", refusals, nearMiss: true };
+    if (!isLegal(rest)) return { kind: "refused", refusals: refuseBlockers(step, rest), nearMiss: true };
+    const { proof, outcome } = rest;
     return {
       kind: "proved",
       proof: { ...proof, rule: summedCounters.name, facts: [...describeShares(arranged), ...proof.facts] },

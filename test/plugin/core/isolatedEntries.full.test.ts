@@ -1,6 +1,7 @@
 /** The ways in which isolated entries may and may not meet the rest of a role. The corpus has the simulated cases. */
 import { helpOf, isError, labelOf } from "../../../plugin/diagnostics/diagnostic.ts";
-import { compileProject, type CompileResult } from "../../../plugin/pipeline.ts";
+import type { CompileResult } from "../../../plugin/compileResult.ts";
+import { compileProject } from "../../../plugin/pipeline.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 
 const PACKAGE = `

@@ -1,6 +1,7 @@
 /** Typed arrays, quoted names, stored peers and emitters. The corpus has the simulated cases. */
 import { helpOf, isError, labelOf } from "../../../plugin/diagnostics/diagnostic.ts";
-import { compileProject, type CompileResult } from "../../../plugin/pipeline.ts";
+import type { CompileResult } from "../../../plugin/compileResult.ts";
+import { compileProject } from "../../../plugin/pipeline.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 
 interface Case {

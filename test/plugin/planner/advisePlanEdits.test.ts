@@ -1,5 +1,6 @@
 import { helpOf, labelOf, type Diagnostic } from "../../../plugin/diagnostics/diagnostic.ts";
-import { compileProject, type CompileResult } from "../../../plugin/pipeline.ts";
+import type { CompileResult } from "../../../plugin/compileResult.ts";
+import { compileProject } from "../../../plugin/pipeline.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 
 function checkRole(members: string, components: string): CompileResult {

@@ -1,6 +1,7 @@
 /** A decorator from outside Riven is ignored, inlined or opaque, and no emitted code loses one. */
 import { openInMemory } from "../../support/openInMemory.ts";
-import { type CompileOptions, type CompileResult } from "../../../plugin/pipeline.ts";
+import type { CompileOptions } from "../../../plugin/compileOptions.ts";
+import type { CompileResult } from "../../../plugin/compileResult.ts";
 import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
 import { describeDiagnostic } from "../../support/expectedDiagnostics.ts";
 

@@ -1,7 +1,8 @@
 import { serverFixture } from "../../support/serverFixture.ts";
 import { withPlanMarks } from "../../../plugin/editor/engine/planMarks.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
-import { compileProject, type CompileResult } from "../../../plugin/pipeline.ts";
+import type { CompileResult } from "../../../plugin/compileResult.ts";
+import { compileProject } from "../../../plugin/pipeline.ts";
 
 function check(members: string, components: string): CompileResult {
   const protocol = `import { journal, On, Role, type Ref } from "riven";

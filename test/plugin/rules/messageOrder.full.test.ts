@@ -1,7 +1,8 @@
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
 import { isAutomatic, isError } from "../../../plugin/diagnostics/diagnostic.ts";
 import { UNORDERED } from "../../../plugin/model/requestedPlan.ts";
-import { compileProject, type CompileOptions } from "../../../plugin/pipeline.ts";
+import type { CompileOptions } from "../../../plugin/compileOptions.ts";
+import { compileProject } from "../../../plugin/pipeline.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 
 /** `Server` has the plan. */

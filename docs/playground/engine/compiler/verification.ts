@@ -1,6 +1,7 @@
 /** The compiler's work before and after a run in the sandbox. */
 import { isError, type Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
-import { compileProject, type CompileResult } from "../../../../plugin/pipeline.ts";
+import type { CompileResult } from "../../../../plugin/compileResult.ts";
+import { compileProject } from "../../../../plugin/pipeline.ts";
 import { diagnoseReport } from "../../../../tools/build/diagnoseReport.ts";
 import { jobForOutput } from "../../../../tools/build/verificationJob.ts";
 import { renderGaps } from "../../../../tools/cli/verify/renderReach.ts";

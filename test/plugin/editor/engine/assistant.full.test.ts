@@ -1,7 +1,8 @@
 /** Editor results while the code has unrelated errors or an incomplete line. */
 import { Assistant } from "../../../../plugin/editor/engine/assistant.ts";
 import { UNORDERED } from "../../../../plugin/model/requestedPlan.ts";
-import { compile, PASSES } from "../../../../plugin/pipeline.ts";
+import { PASSES } from "../../../../plugin/compileOptions.ts";
+import { compile } from "../../../../plugin/pipeline.ts";
 import { Workspace } from "../lsp/editor.ts";
 import type { Note } from "../../../../plugin/editor/engine/notes.ts";
 import { PLAN, VOTING } from "./voting.ts";

@@ -1,5 +1,6 @@
 import { openInMemory } from "../../../support/openInMemory.ts";
-import { compileProject, type CompileResult } from "../../../../plugin/pipeline.ts";
+import type { CompileResult } from "../../../../plugin/compileResult.ts";
+import { compileProject } from "../../../../plugin/pipeline.ts";
 
 function compileGateway(body: string, from = "", options = ""): CompileResult {
   const source = `import { On, peer, Role, type Ref } from "riven";

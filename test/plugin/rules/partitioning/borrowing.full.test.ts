@@ -1,6 +1,6 @@
 /** Rewrites the accepted fixtures of borrowing in other styles, and into twins that break one condition each. */
 import { describePlan } from "../../../../plugin/describe/describePlan.ts";
-import { type CompileOptions } from "../../../../plugin/pipeline.ts";
+import type { CompileOptions } from "../../../../plugin/compileOptions.ts";
 import { compileInAnyOrder } from "../../../support/compileInAnyOrder.ts";
 import { readFixture, removeScratchFolder, toChecked } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";

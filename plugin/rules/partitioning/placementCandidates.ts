@@ -1,0 +1,105 @@
+import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
+import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";
+import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
+import { divisionsOf, type StatePlacement } from "../../analysis/replication/divideState.ts";
+import { checkReplicated, type ReplicationCheck } from "../../analysis/replication/replicatedHandler.ts";
+import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import { memoise } from "../../model/term.ts";
+import type { PartitioningStep } from "../rule.ts";
+
+/** A handler, with what would happen if every partition ran it. */
+export interface CheckedHandler extends ReplicationCheck {
+  readonly handler: Handler;
+}
+
+/** A placement of the state, with the facts about it that do not depend on the requested key. */
+export interface Candidate {
+  readonly division: StatePlacement;
+  /** The handlers that write a replica or use a whole collection. */
+  readonly checks: readonly CheckedHandler[];
+  /** Those of them that no access ties to one partition. */
+  readonly everywhere: readonly CheckedHandler[];
+  /** The code that the partitions run under a key. */
+  readonly keyed: Pick<PartitioningStep, "role" | "handlers">;
+  readonly scope: KeyScope;
+  /** Finds the legal keys of that code. This is expensive, and most candidates never need it. */
+  readonly keyAnalysis: () => KeyAnalysis;
+}
+
+type LazyCandidates = readonly (() => Candidate | undefined)[];
+
+const caches = memoise((_: Protocol) => memoise((__: Role) => new Map<string, LazyCandidates>()));
+
+/** Yields the candidates, starting with the fewest replicated fields. */
+export function* candidatesOf(step: PartitioningStep): Generator<Candidate> {
+  for (const prepare of lazyCandidatesOf(step)) {
+    const candidate = prepare();
+    if (candidate !== undefined) yield candidate;
+  }
+}
+
+/** Prepares each candidate at most once for a component, because a search tries many keys with the same code. */
+function lazyCandidatesOf(step: PartitioningStep): LazyCandidates {
+  const known = caches(step.protocol)(step.role);
+  const isAnyOrder = step.order !== undefined;
+  const id = JSON.stringify([isAnyOrder, step.handlers, step.fragments.map(({ name, handler }) => [name, handler])]);
+  const prepared = memoise((division: StatePlacement) =>
+    prepareCandidate(step, { ...division, state: { ...division.state, isAnyOrder } }),
+  );
+  const found = known.get(id) ?? divisionsOf(step.role, step.handlers).map((division) => () => prepared(division));
+  known.set(id, found);
+  return found;
+}
+
+function prepareCandidate(step: PartitioningStep, division: StatePlacement): Candidate | undefined {
+  const checks = checkHandlers(division);
+  const everywhere = checks.filter((check) => !isTiedToKey(check));
+  // Check a keyed handler that writes a replica as if it did not, to learn whether that write is the only problem.
+  const keyed = [...division.others, ...checks.filter(isTiedToKey).map(({ handler }) => handler)];
+  if (everywhere.length === 0 || !hasKeyedState(division, keyed)) return undefined;
+  const { role, handlers } = withoutReplicas(step, division, keyed);
+  const scope = keyScopeOf(step);
+  let analysis: KeyAnalysis | undefined;
+  const keyAnalysis = (): KeyAnalysis => (analysis ??= inferKeys(role, handlers, scope));
+  return { division, checks, everywhere, keyed: { role, handlers }, scope, keyAnalysis };
+}
+
+export function checkHandlers({ replicated, state }: StatePlacement): readonly CheckedHandler[] {
+  return replicated.map((handler) => ({ handler, ...checkReplicated(handler, state) }));
+}
+
+/** Tests whether a handler must run on every partition and cannot, so that no routing key makes the candidate legal. */
+export function hasBlockedHandler({ checks }: Candidate): boolean {
+  return checks.some(({ blockers }) => blockers.length > 0);
+}
+
+/** Tests whether a handler uses the entry of one key, which lives on one partition. */
+export function isTiedToKey({ blockers }: ReplicationCheck): boolean {
+  return blockers.some(({ reason }) => reason.kind === "keyed");
+}
+
+/** Replicas are constant between two replicated activations, so keyed handlers can treat them as configuration. */
+export function withoutReplicas(
+  step: PartitioningStep,
+  { replicas }: StatePlacement,
+  handlers: readonly Handler[],
+): PartitioningStep {
+  const selected = new Set(handlers.map(({ name }) => name));
+  const fields = step.role.fields.map((field) =>
+    replicas.has(field.name) ? { ...field, is: { kind: "configuration" } as const } : field,
+  );
+  return {
+    ...step,
+    role: { ...step.role, fields },
+    handlers: step.handlers.filter((name) => selected.has(name)),
+  };
+}
+
+/** Tests whether any keyed message uses partitioned state. If none does, partitioning gains nothing. */
+function hasKeyedState({ state }: StatePlacement, handlers: readonly Handler[]): boolean {
+  return handlers.some(
+    (handler) =>
+      handler.trigger.kind === "message" &&
+      inferFootprint(state.role, handler).accesses.some(({ cell }) => state.fields.has(cell.field)),
+  );
+}

@@ -3,6 +3,7 @@
  * handled it, and a new connection resumes where the stream was cut, so messages arrive exactly once and in order.
  */
 import { randomUUID } from "node:crypto";
+import type { Socket } from "node:net";
 import { FrameBuffer, FrameError, LENGTH_BYTES, readFrame } from "./frame.ts";
 import type { Outgoing } from "../../kernel/wire/message.ts";
 import { resumptionOf } from "../../kernel/wire/reservedHandlers.ts";
@@ -95,6 +96,28 @@ export class Streams {
   }
 }
 
+/**
+ * - `disconnected`: there is no connection, and the peer may come back. A link begins in this state.
+ * - `resuming`: there is a connection, but the peer's first status has yet to tell where the stream continues.
+ * - `connected`: the peer's status is known, and the stream flows as far as that permits.
+ * - `peerLeaving`: the peer has said goodbye, and its connection is about to close.
+ * - `peerLeft`: that connection has closed, and the peer will not reconnect.
+ * - `stopped`: this process has said goodbye.
+ */
+type LinkState = "disconnected" | "resuming" | "connected" | "peerLeaving" | "peerLeft" | "stopped";
+
+/** The permitted transitions. Only a new connection leads out of a state that has none. */
+const NEXT_STATES: { readonly [State in LinkState]: readonly LinkState[] } = {
+  disconnected: ["resuming"],
+  resuming: ["connected", "peerLeaving", "disconnected", "stopped"],
+  connected: ["peerLeaving", "disconnected", "stopped"],
+  peerLeaving: ["peerLeft"],
+  peerLeft: ["resuming"],
+  stopped: ["resuming"],
+};
+
+const STATES_WITH_CONNECTION: readonly LinkState[] = ["resuming", "connected", "peerLeaving"];
+
 export class Link {
   readonly peer: Peer;
   readonly counters = { dropped: 0, retransmittedBytes: 0 };
@@ -116,18 +139,22 @@ export class Link {
   silentTicks = 0;
   idleTicks = STALLED_TICKS;
   readonly #owner: LinkOwner;
+  /** Only `#enter` changes these two. */
+  #state: LinkState = "disconnected";
   #connection: Connection | undefined;
   readonly #awaitingCredit = new FairQueue();
+  /** The latest status that this end has written to the current connection. */
   #sent: Status | undefined;
   #ticksSinceSent = 0;
   #ticksSinceStatus = 0;
   #ticksWithoutProgress = 0;
   /** From the latest drain of the peer. */
   #suspending: readonly string[] = [];
+  /** True from the log line about a full queue until that queue has drained. */
   #isDropping = false;
+  /** True if the peer has rejected a message since the last tick. */
   #hasPeerDropped = false;
-  #saidGoodbye = false;
-  /** Messages may be on their way when this end is suspended. */
+  /** True once this end has invited messages. They may still be on their way when it is suspended. */
   #hasServed = false;
 
   constructor(peer: Peer, owner: LinkOwner) {
@@ -218,7 +245,7 @@ export class Link {
     this.streams.hasEnded = this.peer.kind !== "sibling";
     this.streams = new Streams(this.#owner.numbering, this.peer);
     this.#ticksWithoutProgress = 0;
-    if (lost === 0 || (this.#saidGoodbye && this.peer.kind === "client")) return;
+    if (lost === 0 || (this.hasLeft && this.peer.kind === "client")) return;
     this.counters.dropped += lost;
     this.#owner.counters.dropped += lost;
     this.#owner.log(`${this.peer.name} ${reason}; up to ${String(lost)} messages to it are lost.`);
@@ -227,8 +254,7 @@ export class Link {
   /** Replaces the connection. Nothing is written until the peer's first status tells where to resume. */
   attach(connection: Connection): void {
     this.disconnect();
-    this.#connection = connection;
-    this.#saidGoodbye = false;
+    this.#enter("resuming", connection);
     this.silentTicks = 0;
     let { received } = this.streams;
     void connection.closed.then((reason) => {
@@ -251,14 +277,15 @@ export class Link {
   disconnect(reason?: string): void {
     const connection = this.#connection;
     if (connection === undefined) return;
-    [this.#connection, this.status, this.#sent] = [undefined, undefined, undefined];
+    [this.status, this.#sent] = [undefined, undefined];
+    this.#enter(this.hasLeft ? "peerLeft" : "disconnected", undefined);
     connection.close(reason ?? "replaced");
-    this.#owner.onDisconnected(this, this.#saidGoodbye ? undefined : reason);
+    this.#owner.onDisconnected(this, this.hasLeft ? undefined : reason);
   }
 
   /** True if the peer has announced that it will not reconnect. */
   get hasLeft(): boolean {
-    return this.#saidGoodbye;
+    return this.#state === "peerLeaving" || this.#state === "peerLeft";
   }
 
   /** Sends what is queued, says goodbye, and resolves when the connection has closed. */
@@ -266,10 +293,33 @@ export class Link {
     const connection = this.#connection;
     if (connection === undefined) return;
     this.flush(undefined);
-    this.#connection = undefined;
+    this.#enter(this.hasLeft ? "peerLeft" : "stopped", undefined);
     connection.socket.write(frameOf({ kind: "goodbye" }));
     connection.end("this process is stopping");
     await connection.closed;
+  }
+
+  #enter(next: LinkState, connection: Connection | undefined): void {
+    this.#assert(NEXT_STATES[this.#state].includes(next), `it cannot become ${next}`);
+    this.#state = next;
+    this.#connection = connection;
+    this.#assertInvariants();
+  }
+
+  /** Runs at each transition and each tick, so that it costs nothing for a message. No input can make it fail. */
+  #assertInvariants(): void {
+    const state = this.#state;
+    this.#assert(this.isConnected === STATES_WITH_CONNECTION.includes(state), "its connection does not fit its state");
+    if (state === "connected") this.#assert(this.status !== undefined, "it has no status");
+    if (state === "disconnected") this.#assert((this.status ?? this.#sent) === undefined, "it has kept a status");
+    const { queue, furthest, handled, received } = this.streams;
+    this.#assert(queue.acknowledged <= queue.written, "it has released data that it has not written");
+    this.#assert(queue.written <= furthest && furthest <= queue.end, "it has written beyond its stream");
+    this.#assert(handled <= received, "it has handled data that it has not received");
+  }
+
+  #assert(holds: boolean, violation: string): void {
+    if (!holds) throw new Error(`Internal error: the link to ${this.peer.name} is ${this.#state}, and ${violation}.`);
   }
 
   /** Tests whether the peer must hear a status now, although no tick is due. */
@@ -285,6 +335,7 @@ export class Link {
 
   /** Advances the timeouts, and returns true if a heartbeat or an acknowledgement is due. */
   tick(): boolean {
+    this.#assertInvariants();
     const connection = this.#connection;
     const { queue, handled, received } = this.streams;
     if (this.#hasPeerDropped) this.#owner.onDropped?.(this.peer);
@@ -307,29 +358,51 @@ export class Link {
   /** Writes a status, if one is given, and the unwritten part of the stream, in one system call. */
   flush(status: Status | undefined): void {
     const socket = this.#connection?.socket;
+    if (socket === undefined) return;
+    const { queue } = this.streams;
+    const hasData = queue.written < queue.end && this.#mayTransmit();
+    const hasStatus = status !== undefined;
+    if (!hasData && !hasStatus) return;
+    const clock = this.#clockToTell(socket, hasStatus);
+    // Corking has a cost, and most turns write only one piece.
+    const hasSeveralPieces = hasData && (hasStatus || !queue.isInOnePiece);
+    const isCorked = clock !== undefined || hasSeveralPieces;
+    if (isCorked) socket.cork();
+    if (clock !== undefined) this.#writeClock(socket, clock);
+    if (hasStatus) this.#writeStatus(socket, status);
+    if (hasData) this.#writeData(socket);
+    if (isCorked) socket.uncork();
+  }
+
+  /** A sibling hears the time before each status and, once a handler has read the clock, before all data. */
+  #clockToTell(socket: Socket, hasStatus: boolean): NodeClock | undefined {
+    const clock = this.peer.kind === "sibling" ? this.#owner.nodeClock : undefined;
+    if (clock === undefined) return undefined;
+    if (hasStatus) return socket.writableLength < MAX_QUEUE_BYTES ? clock : undefined;
+    return clock.isUsed && socket.writableLength < MAX_UNSENT_BYTES ? clock : undefined;
+  }
+
+  #writeClock(socket: Socket, clock: NodeClock): void {
+    socket.write(frameOf(clock.read()));
+  }
+
+  #writeStatus(socket: Socket, status: Status): void {
+    // A peer that does not read must not make statuses accumulate.
+    if (socket.writableLength >= MAX_QUEUE_BYTES) return;
+    socket.write(frameOf(status));
+    this.#sent = status;
+    this.#ticksSinceSent = 0;
+    this.#hasServed ||= status.serving;
+  }
+
+  /** Writes as much of the stream as the socket has room for. Its `drain` event brings the rest. */
+  #writeData(socket: Socket): void {
+    if (socket.writableLength >= MAX_UNSENT_BYTES) return;
     const { streams } = this;
     const { queue } = streams;
-    const hasData = queue.written < queue.end && this.#mayTransmit();
-    if (socket === undefined || (!hasData && status === undefined)) return;
-    const clock = this.peer.kind === "sibling" ? this.#owner.nodeClock : undefined;
-    const tellsTime = status !== undefined || (clock?.isUsed === true && socket.writableLength < MAX_UNSENT_BYTES);
-    const reading = tellsTime && socket.writableLength < MAX_QUEUE_BYTES ? clock?.read() : undefined;
-    // Corking has a cost, and most turns write only one piece.
-    const isCorked = reading !== undefined || (hasData && (status !== undefined || !queue.isInOnePiece));
-    if (isCorked) socket.cork();
-    if (reading !== undefined) socket.write(frameOf(reading));
-    // A peer that does not read must not make statuses accumulate.
-    if (status !== undefined && socket.writableLength < MAX_QUEUE_BYTES) {
-      socket.write(frameOf(status));
-      [this.#sent, this.#ticksSinceSent] = [status, 0];
-      this.#hasServed ||= status.serving;
-    }
-    if (hasData && socket.writableLength < MAX_UNSENT_BYTES) {
-      this.#owner.counters.writes++;
-      while (queue.written < queue.end && socket.writableLength < MAX_UNSENT_BYTES) socket.write(queue.take());
-      streams.furthest = Math.max(streams.furthest, queue.written);
-    }
-    if (isCorked) socket.uncork();
+    this.#owner.counters.writes++;
+    while (queue.written < queue.end && socket.writableLength < MAX_UNSENT_BYTES) socket.write(queue.take());
+    streams.furthest = Math.max(streams.furthest, queue.written);
   }
 
   #mayTransmit(): boolean {
@@ -388,7 +461,8 @@ export class Link {
     if (isClient) return onAdmitted === undefined && this.#awaitingCredit.bytes >= MAX_WAITING_BYTES;
     if (this.peer.kind !== "server" || this.#ticksWithoutProgress <= STALLED_TICKS) return false;
     const isHeard = this.status?.serving === true && this.#ticksSinceStatus <= HEALTHY_TICKS.status;
-    return !(isHeard && this.#ticksWithoutProgress <= HEALTHY_TICKS.progress) && this.queuedBytes >= maxQueueBytes;
+    const isHealthy = isHeard && this.#ticksWithoutProgress <= HEALTHY_TICKS.progress;
+    return !isHealthy && this.queuedBytes >= maxQueueBytes;
   }
 
   #drop(message: Outgoing): void {
@@ -415,7 +489,7 @@ export class Link {
       return this.#owner.nodeClock?.hear(this.peer.name, control);
     }
     if (control?.kind === "goodbye") {
-      this.#saidGoodbye = true;
+      if (this.#state !== "peerLeaving") this.#enter("peerLeaving", this.#connection);
       return;
     }
     const isAllowed = this.peer.kind !== "sibling" || this.#owner.runsWith(this.peer.name);
@@ -458,6 +532,7 @@ export class Link {
     if (handled > queue.acknowledged) queue.acknowledge(handled);
     if (this.queuedBytes < CONGESTED_BYTES) this.#isDropping = false;
     [this.status, this.#ticksSinceStatus] = [status, 0];
+    if (this.#state === "resuming") this.#enter("connected", this.#connection);
     this.#suspending = status.drain?.suspending ?? this.#suspending;
     const admitted = this.#takeAdmitted(status);
     // All are appended first, so that no message that a callback sends overtakes one of them.

@@ -126,7 +126,7 @@ export {
   issuingInstances,
 } from "./kernel/system/deployment.ts";
 export {
-  listStrayEntries,
+  listMisplacedEntries,
   type OwnedEntry,
   type Owner,
   entriesOf,

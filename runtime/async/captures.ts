@@ -17,9 +17,9 @@ export const capturesOf = new WeakMap<object, Captures>();
 
 /** Tests for a function or a promise, through which code may reach objects that no search finds. */
 export function mayHideLocals(value: unknown): boolean {
-  return (
-    typeof value === "function" || (isObject(value) && !isView(value) && OPAQUE in value && value[OPAQUE] !== "timer")
-  );
+  if (typeof value === "function") return true;
+  if (!isObject(value) || isView(value)) return false;
+  return OPAQUE in value && value[OPAQUE] !== "timer";
 }
 
 /** Tests whether a callback knows no more of the state than a new handler of `instance` could. */
@@ -27,7 +27,8 @@ export function holdsNothing(captures: Captures, instance: object | undefined): 
   const isHarmless = ([value, name, ...rest]: Capture): boolean => {
     if (mayHideLocals(value)) return false;
     if (!isObject(value)) return true;
-    if (value === instance || isView(value) || isBound(value) || OPAQUE in value) return true;
+    const isKnownToHandlers = value === instance || isView(value) || isBound(value);
+    if (isKnownToHandlers || OPAQUE in value) return true;
     // Even a frozen object has an identity, so only its primitive parts qualify.
     const property = name === undefined ? undefined : Object.getOwnPropertyDescriptor(value, name);
     return property?.writable === false && property.configurable === false && isHarmless([property.value, ...rest]);

@@ -38,10 +38,10 @@ export class OriginActivation implements SuspendedActivation {
 
   constructor(
     readonly handler: string,
-    readonly bornIn: number,
+    readonly createdIn: number,
     readonly inherited: Inherited,
   ) {
-    this.visitedIn = bornIn;
+    this.visitedIn = createdIn;
   }
 
   get mayRevive(): boolean {
@@ -50,7 +50,7 @@ export class OriginActivation implements SuspendedActivation {
 
   /** Creates an origin for one pending callback, with the same scope and key but without locals. */
   fork(isTemplate: boolean): OriginActivation {
-    const fork = new OriginActivation(this.handler, this.bornIn, this.inherited);
+    const fork = new OriginActivation(this.handler, this.createdIn, this.inherited);
     return Object.assign(fork, { restore: this.restore, pending: 1, isTemplate });
   }
 }
@@ -146,7 +146,7 @@ export class Continuations {
       origin.visitedIn = this.#scope.activation;
       this.#report(origin);
     }
-    return origin.bornIn !== this.#scope.activation;
+    return origin.createdIn !== this.#scope.activation;
   }
 
   /** Counts a reaction or an alarm that will run the code of `origin`. */
@@ -241,13 +241,14 @@ export class Continuations {
 
   abandon(): void {
     this.drain();
-    for (const alarm of this.#alarms.values()) if (alarm.origin.bornIn === this.#scope.activation) this.disarm(alarm);
+    for (const alarm of this.#alarms.values())
+      if (alarm.origin.createdIn === this.#scope.activation) this.disarm(alarm);
   }
 
   conclude(): void {
     if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
     for (const origin of this.#ran)
-      if (origin.pending > 1 && origin.bornIn === this.#scope.activation) this.#report(origin);
+      if (origin.pending > 1 && origin.createdIn === this.#scope.activation) this.#report(origin);
   }
 
   commit(): readonly unknown[] {
@@ -293,7 +294,7 @@ export class Continuations {
 
   #noteIfOpen(origin: OriginActivation): void {
     if (origin.hasEnded === undefined) return;
-    const isNew = origin.bornIn === this.#scope.activation;
+    const isNew = origin.createdIn === this.#scope.activation;
     if (origin.hasEnded()) {
       origin.hasEnded = undefined;
       if (!isNew) this.#options.open?.delete(origin);
@@ -336,7 +337,7 @@ export class Continuations {
     this.#origin = origin;
     this.#scope.resume(origin.inherited);
     origin.restore?.();
-    this.#options.observer?.onResume?.(origin.bornIn === this.#scope.activation ? undefined : origin.handler);
+    this.#options.observer?.onResume?.(origin.createdIn === this.#scope.activation ? undefined : origin.handler);
     const resumes = origin.ranIn !== this.#scope.activation;
     if (resumes) {
       this.hasResumed = true;

@@ -22,7 +22,7 @@ export interface Idle {
   shown: KeysAndValues;
   /** True for a record without accessors. */
   readonly isPlain: boolean;
-  /** It is open in an activation that runs its holder, and stale once it has been lent. */
+  /** It is open in an activation that runs its holder, and stale once it has been exposed. */
   status: "open" | "closed" | "stale";
 }
 
@@ -76,10 +76,12 @@ export function leaderOf(holder: SuspendedActivation): SuspendedActivation {
 export const FEW_SHARED = 256;
 
 /** Makes two holders count as one, which holds whatever either of them does. That is always safe. */
-export function merge(one: SuspendedActivation, other: SuspendedActivation): void {
-  const [a, b] = [leaderOf(one), leaderOf(other)];
+export function merge(holder: SuspendedActivation, other: SuspendedActivation): void {
+  const [a, b] = [leaderOf(holder), leaderOf(other)];
   const [leader, follower] = a.followers === undefined ? [b, a] : [a, b];
-  leader.followers = [...new Set([one, other, a, b, ...(a.followers ?? []), ...(b.followers ?? [])])].filter(willRun);
+  leader.followers = [...new Set([holder, other, a, b, ...(a.followers ?? []), ...(b.followers ?? [])])].filter(
+    willRun,
+  );
   if (a === b) return;
   leader.held = [...a.held, ...b.held];
   if ((a.idle ?? b.idle) !== undefined) leader.idle = [...(a.idle ?? []), ...(b.idle ?? [])];
@@ -90,7 +92,7 @@ export function merge(one: SuspendedActivation, other: SuspendedActivation): voi
 /** Tests for an object whose content the membrane tracks, as opposed to its view. */
 export function isContainer(value: unknown): value is object {
   if (!isObject(value) || rawOf(value) !== undefined || isEntry(value)) return false;
-  return (
-    !isBound(value) && (kindOf(value) !== "other" || isInstance(value) || ArrayBuffer.isView(value) || isDate(value))
-  );
+  if (isBound(value)) return false;
+  if (kindOf(value) !== "other") return true;
+  return isInstance(value) || ArrayBuffer.isView(value) || isDate(value);
 }

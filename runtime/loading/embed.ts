@@ -84,7 +84,7 @@ export interface ServersOptions {
   readonly onFailure: (error: Error) => void;
 }
 
-/** A place where servers run. */
+/** The way in which the servers run: on the calling thread, or on workers. */
 export interface Hosting {
   /** Starts the servers. If it rejects, no log is written any more. */
   readonly open: (options: ServersOptions) => Promise<Servers>;

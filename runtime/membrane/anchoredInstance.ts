@@ -41,7 +41,8 @@ function hasFunction(value: object): boolean {
 
 /** Rejects an instance that is too rigid to be anchored, unless it holds nothing that its functions could change. */
 export function refuseUnanchorable(value: object): void {
-  if (Object.isExtensible(value) || !isOfClass(value) || OPAQUE in value || rawOf(value) !== undefined) return;
+  const isRigidInstance = !Object.isExtensible(value) && isOfClass(value);
+  if (!isRigidInstance || OPAQUE in value || rawOf(value) !== undefined) return;
   if (!hasFunction(value) || constants.has(value)) return;
   if (!reachesMutable(value)) return void constants.add(value);
   throw new TypeError(
@@ -57,7 +58,8 @@ export function isConsole(value: object): boolean {
 
 function canAnchor(value: object): boolean {
   const isAnchored = anchors.has(value) || originals.has(value);
-  return !isConsole(value) && Object.isExtensible(value) && rawOf(value) === undefined && !isAnchored;
+  if (isAnchored || isConsole(value)) return false;
+  return Object.isExtensible(value) && rawOf(value) === undefined;
 }
 
 /** Anchors an instance, and returns the copy that must replace it in the state. */
@@ -95,10 +97,10 @@ export function anchor(instance: object, tracker: ViewTracker, isInitial = false
   return raw;
 }
 
-/** Makes the view of an anchored instance report to a place. Any other view is left alone. */
-export function restrictAnchored(view: object, place: RestrictedLocation): void {
+/** Makes the view of an anchored instance report to a location. Any other view is left alone. */
+export function restrictAnchored(view: object, location: RestrictedLocation): void {
   const traps = anchors.get(view)?.traps;
-  if (traps !== undefined) traps.place = place;
+  if (traps !== undefined) traps.location = location;
 }
 
 /**
@@ -108,8 +110,8 @@ export function restrictAnchored(view: object, place: RestrictedLocation): void 
 export function anchorInitial(slots: readonly { readonly name: string; value: unknown }[], tracker: ViewTracker): void {
   const seen = new Set<object>();
   const take = (value: unknown, holder: object, key: CellStep): unknown => {
-    if (typeof value !== "object" || value === null || isBound(value) || ArrayBuffer.isView(value)) return value;
-    if (isConsole(value)) return value;
+    if (typeof value !== "object" || value === null) return value;
+    if (isBound(value) || ArrayBuffer.isView(value) || isConsole(value)) return value;
     refuseUnanchorable(value);
     const known = anchors.get(value);
     if (known !== undefined && known.tracker !== tracker) {

@@ -134,9 +134,10 @@ function trackAllFields(
 ): StateMembrane {
   for (const [name, { value, writable, enumerable, configurable }] of Object.entries(
     Object.getOwnPropertyDescriptors(instance),
-  ))
-    if (writable === true && (enumerable === true || isPrivateField(name)) && configurable === true)
-      installDormantField(instance, name, value, tracker);
+  )) {
+    const isField = enumerable === true || isPrivateField(name);
+    if (isField && writable === true && configurable === true) installDormantField(instance, name, value, tracker);
+  }
   if (isolated.length > 0) {
     const slots = isolated.flatMap((name) => tracker.slots.get(name) ?? []);
     tracker.entries = new IsolatedEntries(slots, (container) => durable?.state.has(container) === true);
@@ -185,9 +186,9 @@ function holdsFunction(root: unknown): boolean {
   return found;
 }
 
-/** A closure reaches a helper object without passing its field, so the helper must know its place from the start. */
-function restrictHelpers(value: unknown, place: RestrictedLocation | undefined): void {
-  if (typeof value !== "object" || value === null || place?.parts === undefined) return;
-  restrictAnchored(viewOf(value) ?? value, place);
-  for (const [name, part] of place.parts) restrictHelpers(Reflect.get(value, String(name)), part);
+/** A closure reaches a helper object without passing its field, so the helper must know its location from the start. */
+function restrictHelpers(value: unknown, location: RestrictedLocation | undefined): void {
+  if (typeof value !== "object" || value === null || location?.parts === undefined) return;
+  restrictAnchored(viewOf(value) ?? value, location);
+  for (const [name, part] of location.parts) restrictHelpers(Reflect.get(value, String(name)), part);
 }

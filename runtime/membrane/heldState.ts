@@ -29,18 +29,18 @@ import { isCollection, isObject } from "../kernel/wire/codec/plainData.ts";
 
 /** The containers of a holder with more than these count as idle. */
 export const FEW_HELD = 32;
-/** Comparing a lent container takes about as long as comparing this many idle ones. */
+/** Comparing an exposed container takes about as long as comparing this many idle ones. */
 const IDLE_PER_LENT = 20;
 
 export class HeldState implements HeldValues {
-  /** The most work of an activation since this was reset, in lent containers that it has compared. */
+  /** The most work of an activation since this was reset, in exposed containers that it has compared. */
   work = 0;
   readonly #tracker: StateTracker;
   readonly #pins = new WeakMap<object, Pin>();
   /** The containers that the running activation may change unseen, with their earlier content. */
   readonly #watched = new Map<object, Content>();
-  /** Those of them whose children have not been lent yet. A list may be too deep for recursion. */
-  readonly #unlent: object[] = [];
+  /** Those of them whose children have not been exposed yet. A list may be too deep for recursion. */
+  readonly #unexposed: object[] = [];
   /** The holder whose code is running, if it has revived. */
   #revived: SuspendedActivation | undefined;
   /** True if the running activation has run the code of any such holder. */
@@ -49,10 +49,10 @@ export class HeldState implements HeldValues {
   readonly #needsChanges: boolean;
   readonly #shared = new SharedValues({
     isState: (container) => this.#isState(container),
-    lend: (container) => this.#lendDetached(container, []),
+    expose: (container) => this.#exposeDetached(container, []),
   });
 
-  readonly #idle = new IdleContainers((child, container, key) => this.#lendChild(child, container, key));
+  readonly #idle = new IdleContainers((child, container, key) => this.#exposeChild(child, container, key));
   #hasIdle = false;
   /** Defined from the first switch of an activation, which can then only commit. */
   #turns: Turns | undefined;
@@ -65,12 +65,15 @@ export class HeldState implements HeldValues {
   }
 
   /** Returns the object by which a continuation knows a container, if one may hold it. */
-  lend(container: object): object | undefined {
-    if (this.#turns !== undefined && this.#tracker.lent.get(container) === container) this.#turns.noteUse(container);
+  expose(container: object): object | undefined {
+    if (this.#turns !== undefined && this.#tracker.exposed.get(container) === container) this.#turns.noteUse(container);
     const pin = this.#pins.get(container);
     if (pin === undefined) return undefined;
     if (pin.owner !== undefined) this.#disown(container);
-    if (this.#revived !== undefined && [this.#revived, leaderOf(this.#revived)].some((one) => pin.dormant?.has(one))) {
+    if (
+      this.#revived !== undefined &&
+      [this.#revived, leaderOf(this.#revived)].some((holder) => pin.dormant?.has(holder))
+    ) {
       this.#watch(container);
       return container;
     }
@@ -101,10 +104,11 @@ export class HeldState implements HeldValues {
       const owner = this.#pins.get(container)?.owner;
       return (owner === undefined || leaderOf(owner) !== leader) && seen.add(container);
     });
-    const { observer, lent, fresh } = this.#tracker;
-    if ((leader.idle !== undefined || seen.size > FEW_HELD) && observer === undefined && !this.#hasRevived) {
+    const { observer, exposed, fresh } = this.#tracker;
+    const holdsMany = leader.idle !== undefined || seen.size > FEW_HELD;
+    if (holdsMany && observer === undefined && !this.#hasRevived) {
       this.#hasIdle = true;
-      const unused = [...seen].filter((container) => lent.get(container) === undefined && !fresh.has(container));
+      const unused = [...seen].filter((container) => exposed.get(container) === undefined && !fresh.has(container));
       leader.held = [];
       for (const container of this.#idle.add(leader, unused).keys()) seen.delete(container);
       for (const container of seen) list(container, this.#pins.get(container), [leader]);
@@ -113,7 +117,7 @@ export class HeldState implements HeldValues {
   }
 
   /**
-   * Merges a holder with those that have opened many of its containers, which would otherwise be lent whenever both
+   * Merges a holder with those that have opened many of its containers, which would otherwise be exposed whenever both
    * run.
    */
   #joinOpeners(holder: SuspendedActivation, turns: Turns): void {
@@ -131,10 +135,10 @@ export class HeldState implements HeldValues {
     return (tracker.turns = turns);
   }
 
-  /** Lists the containers that the activation has stored, or has been lent without a view. */
+  /** Lists the containers that the activation has stored, or has received without a view. */
   #listOpen(): readonly object[] {
     const open = [...this.#tracker.fresh].filter(isContainer);
-    this.#tracker.lent.forEach((container, view) => view === container && open.push(container));
+    this.#tracker.exposed.forEach((container, view) => view === container && open.push(container));
     return open;
   }
 
@@ -161,7 +165,7 @@ export class HeldState implements HeldValues {
    */
   receive(value: object, giver: SuspendedActivation, receiver: SuspendedActivation): unknown {
     if ((giver === receiver && giver.revival === undefined) || !isContainer(value)) return value;
-    if (giver.isInitial === true || this.#isState(value)) return this.#lendDetached(value, [giver]);
+    if (giver.isInitial === true || this.#isState(value)) return this.#exposeDetached(value, [giver]);
     return this.#shared.pass(value, giver, receiver);
   }
 
@@ -196,18 +200,18 @@ export class HeldState implements HeldValues {
   }
 
   /**
-   * An idle container that the log does not know, and that has one holder, needs no comparison until it is lent or
+   * An idle container that the log does not know, and that has one holder, needs no comparison until it is exposed or
    * logged.
    */
   #closeIdle(): void {
-    this.#lendUsed();
+    this.#exposeUsed();
     const pairs = new Map<SuspendedActivation, number>();
     const handOver = (container: object): boolean => {
       if (this.#log?.has(container) === true) return false;
       const pin = this.#pins.get(container);
       const owner = pin?.holders.find(isAlive);
       if (pin === undefined || owner === undefined) return false;
-      const other = pin.holders.findLast((one) => isAlive(one) && leaderOf(one) !== leaderOf(owner));
+      const other = pin.holders.findLast((holder) => isAlive(holder) && leaderOf(holder) !== leaderOf(owner));
       if (other === undefined) pin.owner = owner;
       else if (pairs.set(other, (pairs.get(other) ?? 0) + 1).get(other) === FEW_SHARED) merge(owner, other);
       return other === undefined;
@@ -218,10 +222,10 @@ export class HeldState implements HeldValues {
   }
 
   /**
-   * Lends the idle containers that have been changed or stored again, so that the commit does not take them for new
+   * Exposes the idle containers that have been changed or stored again, so that the commit does not take them for new
    * ones.
    */
-  #lendUsed(): void {
+  #exposeUsed(): void {
     const { fresh } = this.#tracker;
     const found = new Set([...this.#listOpen(), ...(this.#turns?.passed ?? []), ...this.#idle.listChanged()]);
     for (const container of found) for (const child of childrenOf(container)) if (isContainer(child)) found.add(child);
@@ -240,7 +244,7 @@ export class HeldState implements HeldValues {
    * Lets the activations that have just run keep everything that they received or stored. Call it before the commit.
    */
   keepFor(ran: readonly SuspendedActivation[]): void {
-    const holders = ran.some((one) => one.leader !== undefined) ? [...new Set(ran.map(leaderOf))] : ran;
+    const holders = ran.some((holder) => holder.leader !== undefined) ? [...new Set(ran.map(leaderOf))] : ran;
     const tracker = this.#tracker;
     const turns = this.#turns;
     this.#turns = tracker.turns = undefined;
@@ -248,18 +252,20 @@ export class HeldState implements HeldValues {
     // A worker that requests only wake would otherwise collect all of their entries.
     const worker = tracker.bytes.size === 0 ? alive.find(({ idle }) => idle !== undefined) : undefined;
     const ofWorker = worker && turns?.knownTo(worker);
-    const others = alive.filter((one) => one !== worker);
+    const others = alive.filter((holder) => holder !== worker);
     // A dead holder must not keep its idle containers in memory.
-    for (const one of holders) if (!isAlive(one)) this.#idle.resume(one, true);
-    const dormant = holders.filter((one) => !isAlive(one) && one.mayRevive === true);
+    for (const holder of holders) if (!isAlive(holder)) this.#idle.resume(holder, true);
+    const dormant = holders.filter((holder) => !isAlive(holder) && holder.mayRevive === true);
     const hasRevived = this.#hasRevived;
     [this.#revived, this.#hasRevived] = [undefined, false];
     const stored = new Set(tracker.fresh);
-    if (turns !== undefined) for (const one of turns.passed) if (tracker.lent.get(one) === undefined) stored.add(one);
+    if (turns !== undefined)
+      for (const passed of turns.passed) if (tracker.exposed.get(passed) === undefined) stored.add(passed);
     const pin = (container: object, view: object): void => {
       const known = this.#pins.get(container);
       // Other continuations know the view, and the revived holder has listed the container already.
-      if (hasRevived && view === container && known !== undefined && known.view !== view) return;
+      const isKnownByView = known !== undefined && known.view !== view;
+      if (hasRevived && view === container && isKnownByView) return;
       const current = known ?? this.#createPin(container, view);
       if (current.view !== view) retire(current, current.holders.splice(0));
       current.view = view;
@@ -270,7 +276,7 @@ export class HeldState implements HeldValues {
       retire(current, dormant);
       const isOwned =
         owner !== undefined &&
-        current.holders.every((one) => leaderOf(one) === owner || !isAlive(one)) &&
+        current.holders.every((holder) => leaderOf(holder) === owner || !isAlive(holder)) &&
         !this.#holdsViews(container);
       current.owner = isOwned ? owner : undefined;
       list(container, current, dormant);
@@ -284,20 +290,20 @@ export class HeldState implements HeldValues {
       tracker.hasStoredCode ||= mayCapture(container);
       for (const [key, value] of contentOf(container)) {
         tracker.hasStoredCode ||= mayHideLocals(key) || mayHideLocals(value);
-        if (isContainer(key) && tracker.lent.get(key) === undefined) stored.add(key);
-        if (!isContainer(value) || tracker.lent.get(value) !== undefined || tracker.isFrozenData(value)) continue;
+        if (isContainer(key) && tracker.exposed.get(key) === undefined) stored.add(key);
+        if (!isContainer(value) || tracker.exposed.get(value) !== undefined || tracker.isFrozenData(value)) continue;
         tracker.noteHolder(value, container, key as CellStep);
         stored.add(value);
       }
     }
     if (this.#log !== undefined && this.#hasIdle && alive.length > 0) this.#log.charged += stored.size;
     this.#hasIdle = false;
-    tracker.lent.forEach(pin);
+    tracker.exposed.forEach(pin);
     for (const bytes of tracker.bytes.keys()) pin(bytes, bytes);
     // A timer of an entry changes it without passing its Map. A fault there is fatal anyway, so only an observer cares.
     if (tracker.entries !== undefined && tracker.observer !== undefined)
       for (const holder of ran) holder.entries = [...tracker.entries.used];
-    if (tracker.hasStoredCode) for (const one of ran) one.storesCode = true;
+    if (tracker.hasStoredCode) for (const holder of ran) holder.storesCode = true;
     tracker.hasStoredCode = false;
   }
 
@@ -309,24 +315,26 @@ export class HeldState implements HeldValues {
 
   /** Tests whether code must receive some child of a container in another form than the state holds. */
   #holdsViews(container: object): boolean {
-    for (const child of childrenOf(container))
-      if (isObject(child) && (rawOf(child) !== undefined || this.#hasView(child) || needsAnchor(child))) return true;
+    for (const child of childrenOf(container)) {
+      if (!isObject(child)) continue;
+      if (rawOf(child) !== undefined || this.#hasView(child) || needsAnchor(child)) return true;
+    }
     return false;
   }
 
   #hasView(container: object): boolean {
-    const form = this.#tracker.lent.get(container) ?? viewOf(container) ?? this.#pins.get(container)?.view;
+    const form = this.#tracker.exposed.get(container) ?? viewOf(container) ?? this.#pins.get(container)?.view;
     return form !== undefined && form !== container;
   }
 
   #isState(container: object): boolean {
-    return (this.#pins.get(container) ?? this.#tracker.lent.get(container) ?? viewOf(container)) !== undefined;
+    return (this.#pins.get(container) ?? this.#tracker.exposed.get(container) ?? viewOf(container)) !== undefined;
   }
 
-  /** Lends a container that the running code has not reached through a field. */
-  #lendDetached(container: object, holders: readonly SuspendedActivation[]): unknown {
+  /** Exposes a container that the running code has not reached through a field. */
+  #exposeDetached(container: object, holders: readonly SuspendedActivation[]): unknown {
     this.#claim(container, holders);
-    return this.#tracker.lendAgain(container);
+    return this.#tracker.exposeAgain(container);
   }
 
   /** The first holders of a container are those to which promises have passed it. */
@@ -345,7 +353,7 @@ export class HeldState implements HeldValues {
     for (const container of found) {
       const known = this.#pins.get(container);
       if (known === undefined) {
-        if (tracker.lent.get(container) !== undefined || viewOf(container) !== undefined) continue;
+        if (tracker.exposed.get(container) !== undefined || viewOf(container) !== undefined) continue;
         if (!needsAnchor(container)) this.#createPin(container, container).holders.push(...holders);
       } else if (container === root && known.owner !== undefined) {
         if (this.#turns?.hasRun(known.owner) === true) this.#turns.noteUse(container, known.owner);
@@ -360,36 +368,36 @@ export class HeldState implements HeldValues {
   #watch(container: object): void {
     const tracker = this.#tracker;
     this.#turns?.noteUse(container);
-    if (ArrayBuffer.isView(container)) return void tracker.lendBytes(container);
-    if (tracker.lent.get(container) !== undefined || tracker.fresh.has(container)) return;
-    tracker.lent.remember(container, container);
-    if (this.#unlent.push(container) > 1) return;
+    if (ArrayBuffer.isView(container)) return void tracker.exposeBytes(container);
+    if (tracker.exposed.get(container) !== undefined || tracker.fresh.has(container)) return;
+    tracker.exposed.remember(container, container);
+    if (this.#unexposed.push(container) > 1) return;
     try {
-      for (const next of this.#unlent) this.#lendChildren(next);
+      for (const next of this.#unexposed) this.#exposeChildren(next);
     } finally {
-      this.#unlent.length = 0;
+      this.#unexposed.length = 0;
     }
   }
 
-  #lendChild(child: unknown, container: object, key: unknown): unknown {
-    return isContainer(child) ? this.#tracker.lend(child, container, key as CellStep) : child;
+  #exposeChild(child: unknown, container: object, key: unknown): unknown {
+    return isContainer(child) ? this.#tracker.expose(child, container, key as CellStep) : child;
   }
 
-  #lendChildren(container: object): void {
-    const lend = (child: unknown, key?: unknown): unknown => this.#lendChild(child, container, key);
+  #exposeChildren(container: object): void {
+    const expose = (child: unknown, key?: unknown): unknown => this.#exposeChild(child, container, key);
     const [holder, earlier] = this.#idle.remove(container) ?? [];
     if (earlier !== undefined) {
       // The container has its views already, and its holder may have changed it.
       this.#watched.set(container, earlier);
-      earlier.forEach(lend);
+      earlier.forEach(expose);
       return this.#turns?.noteUse(container, holder);
     }
     // A view stays a key afterwards, because each replacement restarts the suspended loops over the collection.
-    if (isCollection(container) && !isFrozenCollection(container)) replaceKeys(container, (key) => lend(keyOf(key)));
+    if (isCollection(container) && !isFrozenCollection(container)) replaceKeys(container, (key) => expose(keyOf(key)));
     const content = contentOf(container);
     this.#watched.set(container, content);
     for (const [key, value] of content) {
-      const view = lend(value, key);
+      const view = expose(value, key);
       if (!Object.is(view, value)) put(container, key, view);
     }
   }

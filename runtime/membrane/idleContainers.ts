@@ -1,6 +1,6 @@
 /**
  * A worker or an interval holds every entry that it has ever stored, and rarely uses one again. Such *idle* containers
- * keep a copy of their content between activations, and are compared without being lent. That is much cheaper, and
+ * keep a copy of their content between activations, and are compared without being exposed. That is much cheaper, and
  * keeps the other handlers of the activation from holding them too.
  */
 import { isImmutable, isPlainRecord } from "../kernel/state/membraneViews.ts";
@@ -13,8 +13,8 @@ export class IdleContainers {
   readonly #latest = new WeakMap<object, Idle>();
   readonly #open: Idle[] = [];
 
-  /** @param lend Returns what a handler would receive for a child. */
-  constructor(private readonly lend: (child: object, container: object, key: unknown) => unknown) {}
+  /** @param expose Returns what a handler would receive for a child. */
+  constructor(private readonly expose: (child: object, container: object, key: unknown) => unknown) {}
 
   /**
    * Opens the idle containers of a holder. Those that other code has used become ordinary held containers again.
@@ -24,7 +24,7 @@ export class IdleContainers {
   resume(holder: SuspendedActivation, areStale: boolean): void {
     holder.idle &&= holder.idle.filter((idle) => {
       if (idle.status === "open") return true;
-      // A stored function may have changed a volatile container without being lent it. The views would overwrite that
+      // A stored function may have changed a volatile container without having received it from the membrane. The views would overwrite that
       // change.
       const isOutdated = idle.shown !== idle.stored && !hasEntries(idle, idle.stored);
       if (areStale || idle.status === "stale" || isOutdated) {
@@ -59,7 +59,7 @@ export class IdleContainers {
       const { stored } = idle;
       const shown = stored.map((child, at) =>
         isObject(child) && !added.has(child) && !isImmutable(child)
-          ? this.lend(child, container, stored[at - 1])
+          ? this.expose(child, container, stored[at - 1])
           : child,
       );
       if (!areSame(shown, stored)) putAll(container, (idle.shown = shown));

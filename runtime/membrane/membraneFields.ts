@@ -55,16 +55,16 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
   const { name } = slot;
   tracker.slots.set(name, slot);
   const { observer, dependencies } = tracker;
-  const place = tracker.guard?.field(name);
-  const restricted = place?.read === undefined ? undefined : place;
+  const location = tracker.guard?.field(name);
+  const restricted = location?.read === undefined ? undefined : location;
   // Most fields always hold the same collection, so its view is cached.
   let viewed: unknown;
   let view: unknown;
-  const lend = (container: object): unknown => {
-    const lent = tracker.lend(container, slot, undefined, place);
-    const isPermanent = !tracker.isTracked || lent === quickViewOf(container) || isLattice(container);
-    if (tracker.observer === undefined && isPermanent) [viewed, view] = [container, lent];
-    return lent;
+  const expose = (container: object): unknown => {
+    const exposed = tracker.expose(container, slot, undefined, location);
+    const isPermanent = !tracker.isTracked || exposed === quickViewOf(container) || isLattice(container);
+    if (tracker.observer === undefined && isPermanent) [viewed, view] = [container, exposed];
+    return exposed;
   };
   return {
     get: () => {
@@ -74,10 +74,10 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
       observer?.onRead({ field: name, keys: [] }, "value", current);
       if (typeof current !== "object" || current === null) return current;
       dependencies?.noteContainerIn(slot);
-      return current === viewed ? view : lend(current);
+      return current === viewed ? view : expose(current);
     },
     set: (next: unknown) => {
-      place?.write(slot.value, next);
+      location?.write(slot.value, next);
       dependencies?.touch(slot);
       refuseForLattice(slot, next);
       viewed = view = undefined;

@@ -4,7 +4,7 @@ import { FieldSlot } from "../kernel/state/changes.ts";
 import type { CellPath, CellStep } from "../kernel/state/stateObserver.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { rawOf, viewOf } from "../kernel/state/membraneViews.ts";
-import { isMap } from "../kernel/wire/codec/plainData.ts";
+import { isMap, isObject } from "../kernel/wire/codec/plainData.ts";
 
 /** A current or former parent of a container. */
 export interface ParentLink {
@@ -60,8 +60,7 @@ export function stillHolds({ holder, key }: ParentLink, container: object): bool
 /** Returns the current key of `container` in `holder`. Only array elements can change their key. */
 function currentKey(holder: object, key: CellStep, container: object): { readonly key: CellStep } | undefined {
   // A holder that a continuation knows has views as its children during an activation.
-  const matches = (child: unknown): boolean =>
-    child === container || (typeof child === "object" && child !== null && rawOf(child) === container);
+  const matches = (child: unknown): boolean => child === container || (isObject(child) && rawOf(child) === container);
   if (Array.isArray(holder)) {
     const found = holder.indexOf(container);
     const index = found < 0 ? holder.findIndex(matches) : found;

@@ -15,7 +15,7 @@ import {
   isImmutable,
   isPlainRecord,
   isView,
-  LentViews,
+  TemporaryViews,
   quickViewOf,
   rawOf,
   rememberLattice,
@@ -52,23 +52,23 @@ export class StateTracker implements TrackedState {
   readonly changes: Change[] = [];
   /** Containers that this activation created and stored. */
   readonly fresh = new SmallSet<object>();
-  /** Those of them that may have to be anchored, with their places. */
+  /** Those of them that may have to be anchored, with their locations. */
   private readonly storedInstances: (ParentLink & { readonly value: object })[] = [];
   /** This activation's views of records and arrays. An open record is its own view. */
-  readonly lent = new LentViews();
+  readonly exposed = new TemporaryViews();
   private readonly opened = new OpenRecords();
   /** Cleared for the rest of an activation to make it use views for all records. */
   opensRecords = true;
   /** True if the initial state has a property that cannot be deleted. Only a view can refuse a deletion beside it. */
   hasFixedProperties = false;
   /** Knows the containers that the locals of continuations may hold, once there are any. */
-  held: { lend(container: object): object | undefined } | undefined = undefined;
+  held: { expose(container: object): object | undefined } | undefined = undefined;
   /** Set when a handler stores a function. Only `held` resets it. */
   hasStoredCode = false;
   /** Learns of the new containers that code stores or receives, once the activation has resumed a continuation. */
   turns: { noteUse(container: object): void } | undefined = undefined;
   /**
-   * If false, only the durable collections and the containers with a place have views. The durable fields must then
+   * If false, only the durable collections and the containers with a location have views. The durable fields must then
    * share no object with the other state.
    */
   isTracked = true;
@@ -108,7 +108,8 @@ export class StateTracker implements TrackedState {
   /** Finds the helper objects in the initial state. Only an observer needs them. */
   findHelpers(): void {
     const add = (value: unknown, holder: object, key: CellStep): void => {
-      if (typeof value !== "object" || value === null || isBound(value) || !isOfClass(value)) return;
+      if (typeof value !== "object" || value === null) return;
+      if (isBound(value) || !isOfClass(value)) return;
       if (!this.helpers.has(value)) this.helpers.set(value, { holder, key });
       this.noteHolder(value, holder, key);
     };
@@ -156,9 +157,9 @@ export class StateTracker implements TrackedState {
     }
   }
 
-  private lendDate(date: Date): object {
+  private exposeDate(date: Date): object {
     this.dates.set(date, date.getTime());
-    return this.lent.remember(date, date);
+    return this.exposed.remember(date, date);
   }
 
   /** Appends a change to the undo log. */
@@ -172,17 +173,17 @@ export class StateTracker implements TrackedState {
   }
 
   /** Returns the handler's view of the value that `holder` stores under `key`. */
-  lend(value: unknown, holder: object, key: CellStep, place?: RestrictedLocation): unknown {
+  expose(value: unknown, holder: object, key: CellStep, location?: RestrictedLocation): unknown {
     if (typeof value !== "object" || value === null) return value;
-    if (!this.isTracked) return this.lendUntracked(value, holder, place);
+    if (!this.isTracked) return this.exposeUntracked(value, holder, location);
     if (this.observer !== undefined) this.noteHolder(value, holder, key);
     if (this.entries?.claim(value, holder) === true) return this.useEntry(value);
-    if (this.fresh.size !== 0 && this.fresh.has(value)) return this.lendFresh(value);
+    if (this.fresh.size !== 0 && this.fresh.has(value)) return this.exposeFresh(value);
     if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
-    const held = this.held?.lend(value);
+    const held = this.held?.expose(value);
     if (held !== undefined) return held;
-    if (place?.holds(value) === true) return this.lendAt(value, holder, place);
-    return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder, key);
+    if (location?.holds(value) === true) return this.exposeAt(value, holder, location);
+    return quickViewOf(value) ?? this.exposed.get(value) ?? this.exposeOther(value, holder, key);
   }
 
   /** Records that the running code may change an isolated entry. */
@@ -193,10 +194,13 @@ export class StateTracker implements TrackedState {
   }
 
   /** Returns the handler's view of a container of the state that it has not reached through a holder. */
-  lendAgain(value: object): unknown {
-    if (this.fresh.has(value)) return this.lendFresh(value);
+  exposeAgain(value: object): unknown {
+    if (this.fresh.has(value)) return this.exposeFresh(value);
     return (
-      this.held?.lend(value) ?? quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, value, undefined)
+      this.held?.expose(value) ??
+      quickViewOf(value) ??
+      this.exposed.get(value) ??
+      this.exposeOther(value, value, undefined)
     );
   }
 
@@ -205,26 +209,26 @@ export class StateTracker implements TrackedState {
     return false;
   }
 
-  private lendUntracked(value: object, holder: object, place: RestrictedLocation | undefined): object {
+  private exposeUntracked(value: object, holder: object, location: RestrictedLocation | undefined): object {
     // A lattice is a holder only while it is being wrapped.
     if (isLattice(holder)) return viewOf(value) ?? this.wrap(value, holder);
     const isPrimitiveField = this.takesOnlyPrimitives(holder);
     if (isPrimitiveField && !(holder instanceof FieldSlot && isCollection(value))) throw new TypeError(ONLY_PRIMITIVES);
-    if (place?.holds(value) === true) return this.lendAt(value, holder, place);
+    if (location?.holds(value) === true) return this.exposeAt(value, holder, location);
     return isPrimitiveField ? (viewOf(value) ?? this.wrap(value, holder)) : value;
   }
 
-  private lendFresh(value: object): object {
+  private exposeFresh(value: object): object {
     this.turns?.noteUse(value);
     return value;
   }
 
-  /** Lends a container whose view reports to `place`. Such a record is never opened, which would hide its reads. */
-  private lendAt(value: object, holder: object, place: RestrictedLocation): object {
-    const view = viewOf(value) ?? this.lent.get(value) ?? this.wrap(value, holder, place);
+  /** Exposes a container whose view reports to `location`. Such a record is never opened, which would hide its reads. */
+  private exposeAt(value: object, holder: object, location: RestrictedLocation): object {
+    const view = viewOf(value) ?? this.exposed.get(value) ?? this.wrap(value, holder, location);
     const inner = isLattice(value) ? viewOf(contentOf(value)) : view;
-    if (inner instanceof TrackedMap || inner instanceof TrackedSet) inner.place = place;
-    else restrictAnchored(view, place);
+    if (inner instanceof TrackedMap || inner instanceof TrackedSet) inner.location = location;
+    else restrictAnchored(view, location);
     return view;
   }
 
@@ -233,22 +237,18 @@ export class StateTracker implements TrackedState {
     return this.observer === undefined && this.frozen?.has(container) === true && !isCollection(container);
   }
 
-  /** Lends a container that has no view in this activation yet. */
-  private lendOther(value: object, holder: object, key: CellStep): unknown {
+  /** Exposes a container that has no view in this activation yet. */
+  private exposeOther(value: object, holder: object, key: CellStep): unknown {
     if (this.isFrozenData(value) || (this.observer === undefined && isImmutable(value))) return value;
     if (isPlainRecord(value)) {
+      const mayOpenRecords = this.opensRecords && !this.hasFixedProperties && this.observer === undefined;
       // A lattice retains the view of its content across activations, so that record cannot be opened.
-      const isOpen =
-        this.opensRecords &&
-        !this.hasFixedProperties &&
-        this.observer === undefined &&
-        !isLattice(holder) &&
-        this.opened.open(value, this);
-      return this.lent.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
+      const isOpen = mayOpenRecords && !isLattice(holder) && this.opened.open(value, this);
+      return this.exposed.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
     }
     // A frozen container keeps the views with which it was created, and a getter returns views.
     const raw = rawOf(value);
-    if (raw !== undefined && isProxy(value)) return this.lend(raw, holder, key);
+    if (raw !== undefined && isProxy(value)) return this.expose(raw, holder, key);
     return viewOf(value) ?? this.wrap(value, holder);
   }
 
@@ -268,8 +268,8 @@ export class StateTracker implements TrackedState {
       return value;
     }
     if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
-    this.noteHolder(value, holder, key); // a continuation may change it without being lent it
-    this.fresh.add(this.lendFresh(value));
+    this.noteHolder(value, holder, key); // a continuation may change it without having received it from the membrane
+    this.fresh.add(this.exposeFresh(value));
     if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
       this.storedInstances.push({ holder, key, value });
     return value;
@@ -299,7 +299,7 @@ export class StateTracker implements TrackedState {
 
   /** Tests whether this activation received the record without a proxy. */
   private isOpen(value: object): boolean {
-    return this.lent.get(value) === value;
+    return this.exposed.get(value) === value;
   }
 
   /**
@@ -314,9 +314,9 @@ export class StateTracker implements TrackedState {
   /** Names a helper object by its shortest path, as the compiler does, whichever reference a handler has followed. */
   private pathsObserved(container: object, used?: ReadonlyMap<ParentLink, number>): readonly CellPath[] {
     return pathsTo(container, this.holders, (all, held) => {
-      const home = this.helpers.get(held);
-      if (home !== undefined && stillHolds(home, held)) return [home];
-      return used === undefined ? all : all.filter((one) => used.has(one));
+      const initialParent = this.helpers.get(held);
+      if (initialParent !== undefined && stillHolds(initialParent, held)) return [initialParent];
+      return used === undefined ? all : all.filter((parent) => used.has(parent));
     });
   }
 
@@ -367,11 +367,11 @@ export class StateTracker implements TrackedState {
   private noteNestedAliases(): void {
     const { dependencies } = this;
     if (dependencies === undefined || dependencies.shared || !dependencies.usesSeveral) return;
-    const isHeld = (value: object): boolean =>
-      rawOf(value) !== undefined ||
-      this.isOpen(value) ||
-      (ArrayBuffer.isView(value) && this.bytes.has(bytesOf(value))) ||
-      mayCapture(value);
+    const isHeld = (value: object): boolean => {
+      if (rawOf(value) !== undefined || this.isOpen(value)) return true;
+      const isReadBytes = ArrayBuffer.isView(value) && this.bytes.has(bytesOf(value));
+      return isReadBytes || mayCapture(value);
+    };
     dependencies.shared = shareContainers(this.fresh, isHeld);
   }
 
@@ -414,7 +414,7 @@ export class StateTracker implements TrackedState {
     while (this.overlaid.length !== 0) this.overlaid.pop();
     if (this.fresh.size !== 0) this.fresh.clear();
     if (this.storedInstances.length !== 0) this.storedInstances.length = 0;
-    this.lent.clear();
+    this.exposed.clear();
     this.entries?.used.clear();
     if (this.usedHolders.size !== 0) this.usedHolders.clear();
     this.opensRecords = true;
@@ -422,24 +422,24 @@ export class StateTracker implements TrackedState {
     if (this.bytes.size !== 0) this.bytes.clear();
   }
 
-  private wrap(value: object, holder: object, place?: RestrictedLocation): object {
+  private wrap(value: object, holder: object, location?: RestrictedLocation): object {
     // The tests for the rarer kinds cost more than the view itself.
     const common = COLLECTION_KINDS.get(Object.getPrototypeOf(value));
-    if (common !== undefined && !isView(value) && !isBound(value)) return this.createView(value, common, place);
-    if (ArrayBuffer.isView(value)) return this.lendBytes(value);
+    if (common !== undefined && !isView(value) && !isBound(value)) return this.createView(value, common, location);
+    if (ArrayBuffer.isView(value)) return this.exposeBytes(value);
     if (value instanceof RegExp && this.patterns?.has(value) !== true)
       (this.patterns ??= new Map()).set(value, Object.assign(new RegExp(value), { lastIndex: value.lastIndex }));
     if (isLattice(value)) return this.wrapLattice(value, holder);
-    if (isBound(value) || OPAQUE in value || rawOf(value) !== undefined || isUnchanging(value)) return value;
-    if (isConsole(value)) return value;
-    if (isDate(value)) return this.lendDate(value);
+    const isOfRuntime = isBound(value) || OPAQUE in value || rawOf(value) !== undefined;
+    if (isOfRuntime || isUnchanging(value) || isConsole(value)) return value;
+    if (isDate(value)) return this.exposeDate(value);
     const kind = isInstance(value) ? "record" : kindOf(value);
     if (kind === "record") refuseUnanchorable(value);
     if (kind === "record" && this.anchorNew(value, holder, undefined) !== undefined) return value;
-    return this.createView(value, kind, place);
+    return this.createView(value, kind, location);
   }
 
-  private createView(value: object, kind: DataKind, place: RestrictedLocation | undefined): object {
+  private createView(value: object, kind: DataKind, location: RestrictedLocation | undefined): object {
     // The commit does not settle what lies inside a frozen container or a key.
     if (kind === "map" || kind === "set") settleKeys(value as RawCollection);
     switch (kind) {
@@ -448,9 +448,9 @@ export class StateTracker implements TrackedState {
       case "set":
         return this.keepView(value, new TrackedSet(value as Set<unknown>, this));
       case "array":
-        return this.lent.remember(value, TrackedArray.proxyFor(value as unknown[], this, place));
+        return this.exposed.remember(value, TrackedArray.proxyFor(value as unknown[], this, location));
       case "record":
-        return this.lent.remember(value, TrackedRecord.proxyFor(value as Record<string, unknown>, this, place));
+        return this.exposed.remember(value, TrackedRecord.proxyFor(value as Record<string, unknown>, this, location));
       case "bytes":
       case "other":
         throw new TypeError(
@@ -470,7 +470,7 @@ export class StateTracker implements TrackedState {
     this.checkPlacement(lattice, holder);
     const content = contentOf(lattice);
     this.latticeContents.add(content);
-    return rememberLattice(lattice, latticeOver(lattice, this.lend(content, lattice, undefined) as LatticeContent));
+    return rememberLattice(lattice, latticeOver(lattice, this.expose(content, lattice, undefined) as LatticeContent));
   }
 
   /** Rejects a misplaced lattice. Recovery must know where lattices are before it restores anything. */
@@ -482,7 +482,7 @@ export class StateTracker implements TrackedState {
   }
 
   /** Saves the content of a typed array, whose writes no view can see. */
-  lendBytes(array: ArrayBufferView): ArrayBufferView {
+  exposeBytes(array: ArrayBufferView): ArrayBufferView {
     if (this.observer !== undefined) this.noteReadOf(array, "value", array);
     const bytes = bytesOf(array);
     if (!this.bytes.has(bytes)) this.bytes.set(bytes, new Uint8Array(bytes)); // `Buffer.slice` would not copy
@@ -521,7 +521,7 @@ export class StateTracker implements TrackedState {
   }
 }
 
-/** The indices of an array can shift, so they name no place. */
+/** The indices of an array can shift, so they name no location. */
 function keyIn(holder: object, step: CellStep): CellStep {
   return Array.isArray(holder) ? undefined : step;
 }

@@ -37,15 +37,16 @@ export class OpenRecords {
     for (const name in record) {
       const value = record[name];
       const isContainer = typeof value === "object" && value !== null;
-      if (content.length === 2 * MAX_PROPERTIES || (isContainer && !isCollection(value) && !isImmutable(value)))
-        return this.#decline(record);
+      if (content.length === 2 * MAX_PROPERTIES) return this.#decline(record);
+      const needsProxy = isContainer && !isCollection(value) && !isImmutable(value);
+      if (needsProxy) return this.#decline(record);
       holdsCollections ||= isContainer && isCollection(value);
       content.push(name, value);
     }
     if (holdsCollections) {
       for (const name in record) {
         const value = record[name];
-        if (isCollection(value)) replace(record, name, value, tracker.lend(value, record, name));
+        if (isCollection(value)) replace(record, name, value, tracker.expose(value, record, name));
       }
     }
     this.#records.push(record);

@@ -94,8 +94,8 @@ class PermissiveTraps<T extends object> implements ProxyHandler<T> {
     const property = Reflect.getOwnPropertyDescriptor(raw, name);
     this.hasCopies = true;
     if (property === undefined) return void Reflect.deleteProperty(target, name);
-    const isLent = "value" in property && typeof name === "string";
-    const shown = isLent ? { ...property, value: tracker.lend(property.value, raw, name) } : property;
+    const isExposed = "value" in property && typeof name === "string";
+    const shown = isExposed ? { ...property, value: tracker.expose(property.value, raw, name) } : property;
     Reflect.defineProperty(target, name, shown);
   }
 

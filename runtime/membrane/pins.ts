@@ -45,8 +45,9 @@ export function retire(pin: Pin, holders: readonly SuspendedActivation[]): void 
 
 /** Makes some holders watch a container when they resume. */
 export function list(container: object, pin: Pin | undefined, holders: readonly SuspendedActivation[]): void {
-  if (holders.length === 0 || (!ArrayBuffer.isView(container) && !isDate(container) && Object.isFrozen(container)))
-    return;
+  if (holders.length === 0) return;
+  const cannotChange = !ArrayBuffer.isView(container) && !isDate(container) && Object.isFrozen(container);
+  if (cannotChange) return;
   const reference = pin === undefined ? new Weak(container) : (pin.reference ??= new Weak(container));
   for (const holder of holders) leaderOf(holder).held.push(reference);
 }

@@ -22,10 +22,10 @@ import {
 import { isCollection } from "../kernel/wire/codec/plainData.ts";
 
 /** The part of `HeldState` that shared values need. */
-export interface ValueLender {
+export interface ValueExposer {
   isState(container: object): boolean;
   /** Returns the form in which the running code must know a container, which counts as state from now on. */
-  lend(container: object): unknown;
+  expose(container: object): unknown;
 }
 
 /** The holders that may know a container, newest first. The parts of a large value share one list. */
@@ -54,7 +54,7 @@ export class SharedValues {
   /** The most containers that each holder has taken back at once, and how often that number has grown. */
   readonly #peaks = new WeakMap<SuspendedActivation, { readonly size: number; readonly growths: number }>();
 
-  constructor(private readonly lender: ValueLender) {}
+  constructor(private readonly exposer: ValueExposer) {}
 
   /** Returns what a reaction receives for a value that is no state. */
   pass(value: object, giver: SuspendedActivation, receiver: SuspendedActivation): unknown {
@@ -115,7 +115,7 @@ export class SharedValues {
     const seen = taker.revival === undefined ? undefined : new Set<object>();
     const visit = (part: unknown, creator: SuspendedActivation): unknown => {
       if (!isContainer(part)) return part;
-      if (this.lender.isState(part) || this.#needsView(part, frozen)) return this.lender.lend(part);
+      if (this.exposer.isState(part) || this.#needsView(part, frozen)) return this.exposer.expose(part);
       let share = this.#shares.get(part);
       const previous = leaderOf(share?.sharers.holder ?? creator);
       if (previous === holder && (seen === undefined || seen.has(part))) return part;
@@ -150,8 +150,8 @@ export class SharedValues {
     const found = new Set([root]);
     for (const container of found) {
       for (const child of [...childrenOf(container)].filter(isContainer)) {
-        if (this.lender.isState(child)) {
-          if (this.lender.lend(child) !== child) return true;
+        if (this.exposer.isState(child)) {
+          if (this.exposer.expose(child) !== child) return true;
         } else if (Object.isFrozen(child) && !current.has(child)) found.add(child);
       }
     }
@@ -163,9 +163,12 @@ export class SharedValues {
 function withHolder(sharers: Sharers | undefined, holder: SuspendedActivation): Sharers {
   const older = findOther(sharers, holder);
   if (older === undefined || older.credit > 0) return { holder, older, credit: (older?.credit ?? MIN_CREDIT) - 1 };
-  const alive = listAlive(older).filter((one) => one !== holder);
+  const alive = listAlive(older).filter((sharer) => sharer !== holder);
   const credit = alive.length + MIN_CREDIT;
-  const rest = alive.reduceRight<Sharers | undefined>((list, one) => ({ holder: one, older: list, credit }), undefined);
+  const rest = alive.reduceRight<Sharers | undefined>(
+    (list, sharer) => ({ holder: sharer, older: list, credit }),
+    undefined,
+  );
   return { holder, older: rest, credit };
 }
 

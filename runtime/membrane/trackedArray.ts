@@ -137,11 +137,11 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   constructor(
     private readonly raw: unknown[],
     private readonly tracker: ViewTracker,
-    private readonly place: RestrictedLocation | undefined,
+    private readonly location: RestrictedLocation | undefined,
   ) {}
 
-  static proxyFor(raw: unknown[], tracker: ViewTracker, place?: RestrictedLocation): unknown[] {
-    const traps = new TrackedArray(raw, tracker, place);
+  static proxyFor(raw: unknown[], tracker: ViewTracker, location?: RestrictedLocation): unknown[] {
+    const traps = new TrackedArray(raw, tracker, location);
     traps.proxy = tracker.isOnlyObserved ? permissiveView(raw, traps, tracker) : new Proxy(STAND_IN, traps);
     return traps.proxy;
   }
@@ -150,10 +150,10 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     const { raw, tracker } = this;
     const index = indexOf(property);
     if (index >= 0) {
-      const place = this.place?.entry(index, false);
+      const location = this.location?.entry(index, false);
       const value = raw[index];
       if (tracker.observer !== undefined) tracker.noteRead(raw, index, value);
-      return tracker.lend(value, raw, index, place);
+      return tracker.expose(value, raw, index, location);
     }
     if (property === VIEWED) return inheritsFrom(view, this.proxy) ? undefined : raw;
     if (property === "length") this.noteLengthRead();
@@ -163,13 +163,13 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (startsLikeNumeral(property) && isNumeral(property)) return this.readNamed(property);
     // A new array may have brought a named property into the state, such as `match.groups`.
     return typeof value === "object" && typeof property === "string" && Object.hasOwn(raw, property)
-      ? tracker.lend(value, raw, property)
+      ? tracker.expose(value, raw, property)
       : value;
   }
 
   has(_target: unknown[], property: string | symbol): boolean {
     const index = indexOf(property);
-    if (index >= 0) this.place?.entry(index, false);
+    if (index >= 0) this.location?.entry(index, false);
     if (index >= 0 && this.tracker.observer !== undefined) this.tracker.noteRead(this.raw, index, this.raw[index]);
     return Reflect.has(this.raw, property);
   }
@@ -193,7 +193,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     const index = indexOf(property);
     if (index < 0) return this.writeNamed(property, value).set({}, property, value);
     const { raw, tracker } = this;
-    this.place?.entry(index, false)?.write(raw[index], value);
+    this.location?.entry(index, false)?.write(raw[index], value);
     const next = tracker.adopt(value, raw, index);
     const before = raw[index];
     const { length } = raw;
@@ -213,7 +213,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   deleteProperty(_target: unknown[], property: string | symbol): boolean {
     const { raw, tracker } = this;
     const index = indexOf(property);
-    if (index >= 0) this.place?.entry(index, false)?.write();
+    if (index >= 0) this.location?.entry(index, false)?.write();
     if (index >= 0 && tracker.observer !== undefined) tracker.noteRead(raw, index, raw[index]);
     if (property === "length" || !Object.hasOwn(raw, property)) return Reflect.deleteProperty(raw, property);
     if (index < 0) return this.writeNamed(property).deleteProperty({}, property);
@@ -229,25 +229,25 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
    */
   splice(offset: number, count: number, values: readonly unknown[]): unknown[] | undefined {
     const { raw, tracker } = this;
-    const isObserved = tracker.observer !== undefined || this.place !== undefined;
+    const isObserved = tracker.observer !== undefined || this.location !== undefined;
     if (isObserved || !canSplice(raw, values) || !canMoveElements(raw)) return undefined;
     const start = spliceStart(raw, offset);
     const removed = raw.slice(start, start + Math.max(0, Math.trunc(count) || 0));
-    const lent = removed.map((value, i) => tracker.lend(value, raw, start + i));
+    const exposed = removed.map((value, i) => tracker.expose(value, raw, start + i));
     const inserted = values.map((value, i) => tracker.adopt(value, raw, start + i));
-    if (removed.length + inserted.length === 0) return lent;
+    if (removed.length + inserted.length === 0) return exposed;
     const change = new Spliced(raw, start, removed, inserted.length);
     raw.splice(start, removed.length, ...inserted);
     tracker.changes.push(change);
-    return lent;
+    return exposed;
   }
 
   private readNamed(name: string): unknown {
     const { raw, tracker } = this;
-    const place = this.place?.entry(Number(name), false);
+    const location = this.location?.entry(Number(name), false);
     const value: unknown = Reflect.get(raw, name);
     if (tracker.observer !== undefined) tracker.noteRead(raw, name, value);
-    return tracker.lend(value, raw, name, place);
+    return tracker.expose(value, raw, name, location);
   }
 
   /**
@@ -256,14 +256,14 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
    */
   private writeNamed(name: string | symbol, value?: unknown): TrackedRecord {
     const { raw, tracker } = this;
-    if (isNumeral(name)) this.place?.entry(Number(name), false)?.write(Reflect.get(raw, name), value);
+    if (isNumeral(name)) this.location?.entry(Number(name), false)?.write(Reflect.get(raw, name), value);
     else if (!tracker.isOnlyObserved) refuseName(name);
     return new TrackedRecord(raw as unknown as RawRecord, tracker, undefined);
   }
 
   private setLength(value: unknown): boolean {
     const { raw, tracker } = this;
-    this.place?.whole();
+    this.location?.whole();
     const before = raw.length;
     if (value === before) {
       this.noteLengthRead();
@@ -287,7 +287,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   }
 
   private noteLengthRead(): void {
-    this.place?.whole();
+    this.location?.whole();
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "size", this.raw.length);
   }
 

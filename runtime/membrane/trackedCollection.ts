@@ -55,7 +55,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   readonly #tracker: ViewTracker;
   readonly #isReceived: boolean;
   #overlay: Overlay<C> | undefined = undefined;
-  #place: RestrictedLocation | undefined = undefined;
+  #location: RestrictedLocation | undefined = undefined;
 
   constructor(raw: C, tracker: ViewTracker) {
     super(raw);
@@ -77,12 +77,12 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   }
 
   /** Defined while accesses to the collection are restricted. */
-  get place(): RestrictedLocation | undefined {
-    return this.#place;
+  get location(): RestrictedLocation | undefined {
+    return this.#location;
   }
 
-  set place(place: RestrictedLocation | undefined) {
-    this.#place = place;
+  set location(location: RestrictedLocation | undefined) {
+    this.#location = location;
   }
 
   /** Reads an entry without notifying the observer. For a Set, it tells whether the key is a member. */
@@ -95,7 +95,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   }
 
   get size(): number {
-    this.place?.whole();
+    this.location?.whole();
     const size = this.currentSize();
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "size", size);
     return size;
@@ -103,7 +103,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   has(given: unknown): boolean {
     const key = keyOf(given);
-    this.place?.entry(key, false);
+    this.location?.entry(key, false);
     const { tracker } = this;
     if (tracker.observer !== undefined) tracker.noteRead(this.raw, key as CellStep, this.peek(key));
     return this.contains(key);
@@ -111,7 +111,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   delete(given: unknown): boolean {
     const key = keyOf(given);
-    this.place?.entry(key, false)?.write();
+    this.location?.entry(key, false)?.write();
     this.refuseIfReceived();
     const { tracker, raw } = this;
     const present = this.contains(key);
@@ -123,7 +123,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   }
 
   clear(): void {
-    this.place?.whole();
+    this.location?.whole();
     this.refuseIfReceived();
     const { tracker, raw } = this;
     const keys = this.currentKeys();
@@ -140,7 +140,8 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     this.#overlay = undefined;
     for (const key of overlay.removed) this.raw.delete(key);
     if (overlay.tail !== NO_TAIL) this.moveTail(overlay.tail);
-    if (overlay.iterators !== undefined) for (const one of overlay.iterators) CollectionIterator.leaveTail(one);
+    if (overlay.iterators !== undefined)
+      for (const iterator of overlay.iterators) CollectionIterator.leaveTail(iterator);
   }
 
   dropOverlay(): void {
@@ -184,17 +185,17 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   /** Iterates live, like Map and Set: entries added during the iteration are visited, and removed ones are skipped. */
   protected iterate<T>(method: IteratingMethod, project: (key: unknown) => T): CollectionIterator<T> {
-    this.place?.whole();
+    this.location?.whole();
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "order", this.currentKeys());
     return new CollectionIterator(this, method, (key) => {
-      this.place?.entry(key, false);
+      this.location?.entry(key, false);
       if (this.tracker.observer !== undefined) this.tracker.noteRead(this.raw, key as CellStep, this.peek(key));
       return project(key);
     });
   }
 
-  protected lendKey(key: unknown): unknown {
-    return this.tracker.lend(key, this.raw, undefined);
+  protected exposeKey(key: unknown): unknown {
+    return this.tracker.expose(key, this.raw, undefined);
   }
 
   private remove(key: unknown): void {

@@ -26,23 +26,26 @@ export class TrackedMap extends TrackedCollection<RawMap> {
   override peek(key: unknown): unknown {
     const { overlay, raw } = this;
     if (overlay === undefined) return raw.get(key);
-    return overlay.tail.has(key) ? overlay.tail.get(key) : overlay.removed.has(key) ? undefined : raw.get(key);
+    if (overlay.tail.has(key)) return overlay.tail.get(key);
+    return overlay.removed.has(key) ? undefined : raw.get(key);
   }
 
   get(given: unknown): unknown {
     const key = keyOf(given);
     const { tracker } = this;
-    const place = this.place?.entry(key, false);
+    const location = this.location?.entry(key, false);
     const value = this.overlay === undefined ? this.raw.get(key) : this.peek(key);
     if (tracker.observer !== undefined) tracker.noteRead(this.raw, key as CellStep, value);
-    return typeof value === "object" && value !== null ? tracker.lend(value, this.raw, key as CellStep, place) : value;
+    return typeof value === "object" && value !== null
+      ? tracker.expose(value, this.raw, key as CellStep, location)
+      : value;
   }
 
   set(given: unknown, value: unknown): this {
     const { tracker, raw } = this;
     const key =
       typeof given === "object" || typeof given === "function" ? keyOf(tracker.adopt(given, raw, undefined)) : given;
-    this.place?.entry(key, false)?.write(this.peek(key), value);
+    this.location?.entry(key, false)?.write(this.peek(key), value);
     this.refuseIfReceived();
     const next =
       typeof value === "object" || typeof value === "function" ? tracker.adopt(value, raw, key as CellStep) : value;
@@ -59,15 +62,15 @@ export class TrackedMap extends TrackedCollection<RawMap> {
   }
 
   keys(): CollectionIterator<unknown> {
-    return this.iterate("keys", (key) => this.lendKey(key));
+    return this.iterate("keys", (key) => this.exposeKey(key));
   }
 
   values(): CollectionIterator<unknown> {
-    return this.iterate("values", (key) => this.lendAt(key));
+    return this.iterate("values", (key) => this.exposeAt(key));
   }
 
   entries(): CollectionIterator<[unknown, unknown]> {
-    return this.iterate("entries", (key) => [this.lendKey(key), this.lendAt(key)]);
+    return this.iterate("entries", (key) => [this.exposeKey(key), this.exposeAt(key)]);
   }
 
   [Symbol.iterator](): CollectionIterator<[unknown, unknown]> {
@@ -82,8 +85,8 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     for (const [key, value] of tail) this.raw.set(key, value);
   }
 
-  private lendAt(key: unknown): unknown {
-    return this.tracker.lend(this.peek(key), this.raw, key as CellStep, this.place?.entry(key, false));
+  private exposeAt(key: unknown): unknown {
+    return this.tracker.expose(this.peek(key), this.raw, key as CellStep, this.location?.entry(key, false));
   }
 
   private setWithOverlay(key: unknown, next: unknown, overlay: Overlay<RawMap>): this {

@@ -30,7 +30,7 @@ export class Overwritten implements Change {
 }
 
 /**
- * The places at which a rollback puts the deleted properties of a record back. Saving the order at each deletion would
+ * The positions at which a rollback puts the deleted properties of a record back. Saving the order at each deletion would
  * take linear time. From its first deletion on, a large record therefore ranks its names in the order of their
  * insertion.
  */
@@ -73,20 +73,20 @@ export function forgetNameLists(): void {
   lists = undefined;
 }
 
-/** Moves the restored properties to their places. The others keep their order, whether or not the list knows them. */
+/** Moves the restored properties to their positions. The others keep their order, whether or not the list knows them. */
 function restoreOrder(record: object, { ranks, listed, restored }: NameList): void {
   lists?.delete(record);
   if (restored.size === 0 || !Object.isExtensible(record)) return; // a `pure` function has frozen its result
   let reached = 0;
   // The engine sorts the indices, whatever their ranks.
   const names = Object.keys(record).filter((name) => indexOf(name) < 0);
-  const places = names.map((name) => {
+  const positions = names.map((name) => {
     // A name without a rank is newer than the listing.
     const rank = ranks.get(name) ?? listed - 0.5;
     return { name, rank: restored.has(name) ? rank : (reached = Math.max(reached, rank)) };
   });
   restored.clear();
-  for (const { name } of places.sort((a, b) => a.rank - b.rank)) {
+  for (const { name } of positions.sort((a, b) => a.rank - b.rank)) {
     const property = Object.getOwnPropertyDescriptor(record, name);
     if (property !== undefined && Reflect.deleteProperty(record, name)) Reflect.defineProperty(record, name, property);
   }
@@ -150,7 +150,7 @@ export class Restructured implements Change {
 /** Replaces a record's properties with `content`, a list of alternating names and values. */
 export function restoreRecord(record: RawRecord, content: readonly unknown[]): void {
   const properties = new Map(Object.entries(Object.getOwnPropertyDescriptors(record)));
-  // The properties that are still in their places stay, because a fixed one could not move with the others.
+  // The properties that are still in their positions stay, because a fixed one could not move with the others.
   const names = Object.keys(record);
   const moved = names.findIndex((name, at) => name !== content[2 * at]);
   if (moved >= 0) for (const name of names.slice(moved)) Reflect.deleteProperty(record, name);
@@ -220,13 +220,13 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   constructor(
     private readonly raw: RawRecord,
     private readonly tracker: ViewTracker,
-    public place: RestrictedLocation | undefined,
+    public location: RestrictedLocation | undefined,
   ) {
     this.members = classOf(raw);
   }
 
-  static proxyFor(raw: RawRecord, tracker: ViewTracker, place?: RestrictedLocation): RawRecord {
-    const traps = new TrackedRecord(raw, tracker, place);
+  static proxyFor(raw: RawRecord, tracker: ViewTracker, location?: RestrictedLocation): RawRecord {
+    const traps = new TrackedRecord(raw, tracker, location);
     traps.proxy = tracker.isOnlyObserved ? permissiveView(raw, traps, tracker) : new Proxy(standInFor(raw), traps);
     return traps.proxy;
   }
@@ -237,17 +237,17 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     if (typeof name === "symbol")
       return name === Symbol.toStringTag && isNativeError(raw) ? "Error" : Reflect.get(raw, name, view);
     if (this.isMember(name)) return Reflect.get(raw, name, view);
-    const place = this.placeToRead(name);
+    const location = this.locationToRead(name);
     const value: unknown = Reflect.get(raw, name, isStack(raw, name) ? raw : view);
     if (tracker.observer === undefined && (typeof value !== "object" || value === null)) return value;
     const isOwn = Object.hasOwn(raw, name);
     if (tracker.observer !== undefined) tracker.noteRead(raw, name, isOwn ? value : undefined);
-    return isOwn ? tracker.lend(value, raw, name, place) : value;
+    return isOwn ? tracker.expose(value, raw, name, location) : value;
   }
 
   has(_target: RawRecord, name: string | symbol): boolean {
     const { raw, tracker } = this;
-    if (typeof name === "string") this.placeToRead(name);
+    if (typeof name === "string") this.locationToRead(name);
     if (typeof name === "string" && tracker.observer !== undefined) {
       tracker.noteRead(raw, name, Object.hasOwn(raw, name) ? raw[name] : undefined);
     }
@@ -256,14 +256,14 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
 
   ownKeys(): (string | symbol)[] {
     const { raw, tracker } = this;
-    this.place?.whole();
+    this.location?.whole();
     if (tracker.observer !== undefined) tracker.noteReadOf(raw, "order", Object.keys(raw));
     return Reflect.ownKeys(raw);
   }
 
   getOwnPropertyDescriptor(target: RawRecord, name: string | symbol): PropertyDescriptor | undefined {
     const { raw } = this;
-    if (typeof name === "string") this.placeToRead(name);
+    if (typeof name === "string") this.locationToRead(name);
     const property = Object.getOwnPropertyDescriptor(raw, name);
     if (property === undefined) return undefined;
     // The target lacks the property, so the engine accepts only a configurable one.
@@ -278,7 +278,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     const { raw, tracker } = this;
     if (this.isMember(name) ? isAccessor(raw, name) : isOwnAccessor(raw, name))
       return Reflect.set(raw, name, value, isStack(raw, name) ? raw : view);
-    this.place?.entry(name, true)?.write(Object.hasOwn(raw, name) ? raw[name] : undefined, value);
+    this.location?.entry(name, true)?.write(Object.hasOwn(raw, name) ? raw[name] : undefined, value);
     const next = tracker.adopt(value, raw, name);
     return Object.hasOwn(raw, name) ? this.overwrite(name, next) : this.insert(name, next);
   }
@@ -286,7 +286,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   deleteProperty(_target: RawRecord, name: string | symbol): boolean {
     const { raw, tracker } = this;
     if (typeof name === "symbol") return Reflect.deleteProperty(raw, name);
-    this.place?.entry(name, true)?.write();
+    this.location?.entry(name, true)?.write();
     // Deleting an absent property changes nothing, but still observes its absence.
     if (tracker.observer !== undefined) tracker.noteRead(raw, name, Object.hasOwn(raw, name) ? raw[name] : undefined);
     if (!Object.hasOwn(raw, name)) return Reflect.deleteProperty(raw, name);
@@ -300,15 +300,16 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   }
 
   private isMember(name: string): boolean {
-    return this.members !== undefined && name !== "__proto__" && !Object.hasOwn(this.raw, name) && name in this.members;
+    if (this.members === undefined || name === "__proto__") return false;
+    return !Object.hasOwn(this.raw, name) && name in this.members;
   }
 
   /** Checks a read. An inherited member, such as `hasOwnProperty`, is not an entry. */
-  private placeToRead(name: string): RestrictedLocation | undefined {
-    if (this.place === undefined || (name in Object.prototype && !Object.hasOwn(this.raw, name))) return undefined;
-    const place = this.place.entry(name, true);
-    place?.read?.(Object.getOwnPropertyDescriptor(this.raw, name)?.value);
-    return place;
+  private locationToRead(name: string): RestrictedLocation | undefined {
+    if (this.location === undefined || (name in Object.prototype && !Object.hasOwn(this.raw, name))) return undefined;
+    const location = this.location.entry(name, true);
+    location?.read?.(Object.getOwnPropertyDescriptor(this.raw, name)?.value);
+    return location;
   }
 
   private insert(name: string, next: unknown): boolean {

@@ -10,7 +10,7 @@ export class TrackedSet extends TrackedCollection<RawSet> {
   add(given: unknown): this {
     const member = keyOf(given);
     const { tracker } = this;
-    this.place?.entry(member, false)?.write();
+    this.location?.entry(member, false)?.write();
     this.refuseIfReceived();
     if (this.contains(member)) {
       // The set is unchanged, but this still conflicts with a removal of the same member.
@@ -38,13 +38,13 @@ export class TrackedSet extends TrackedCollection<RawSet> {
   }
 
   values(): CollectionIterator<unknown> {
-    return this.iterate("values", (member) => this.lendKey(member));
+    return this.iterate("values", (member) => this.exposeKey(member));
   }
 
   entries(): CollectionIterator<[unknown, unknown]> {
     return this.iterate("entries", (member) => {
-      const lent = this.lendKey(member);
-      return [lent, lent];
+      const exposed = this.exposeKey(member);
+      return [exposed, exposed];
     });
   }
 

@@ -47,7 +47,7 @@ export class Turns {
   /**
    * Records that the running code has a container, and so everything inside it.
    *
-   * @param from A holder that may have changed the container without being lent it.
+   * @param from A holder that may have changed the container without having received it from the membrane.
    */
   noteUse(root: object, from?: SuspendedActivation): void {
     const current = this.#usageOf(this.#current);
@@ -73,7 +73,7 @@ export class Turns {
   /** Returns the containers of this activation that a holder may know. */
   knownTo(holder: SuspendedActivation): ReadonlySet<object> {
     const found = new Set(
-      [...this.#usages].flatMap(([one, { known }]) => (leaderOf(one) === holder ? [...known] : [])),
+      [...this.#usages].flatMap(([user, { known }]) => (leaderOf(user) === holder ? [...known] : [])),
     );
     for (const container of found) for (const child of this.#childrenOf(container)) found.add(child);
     return found;

@@ -56,7 +56,7 @@ export class BorrowedState {
       const slot = new FieldSlot(extent.field, value);
       if (storage?.primitives.includes(slot.name) === true)
         this.#views.primitiveSlots = [...this.#views.primitiveSlots, slot];
-      const shown = this.#views.lend(value, slot, undefined, place);
+      const shown = this.#views.expose(value, slot, undefined, place);
       this.#fields.set(extent.field, { extent, slot, lent: value, shown, value: shown });
     }
   }

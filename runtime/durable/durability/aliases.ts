@@ -67,21 +67,23 @@ export function guardAliases(
  */
 function revoke(container: object, field: string, refusesReads: boolean): void {
   if (ArrayBuffer.isView(container)) return;
-  if ((isMap(container) || isSet(container) || isDate(container)) && Object.isExtensible(container)) {
+  const hasMutatingMethods = isMap(container) || isSet(container) || isDate(container);
+  if (hasMutatingMethods && Object.isExtensible(container)) {
     const get = (): never => {
       throw new TypeError(
         `The initial value of the durable field ${field} is used under another name, which bypasses the log. ` +
           `Use this.${field} instead of a captured reference.`,
       );
     };
-    const names = isDate(container)
-      ? (MUTATORS.get("Date") ?? [])
-      : refusesReads
-        ? Reflect.ownKeys(Object.getPrototypeOf(container) as object)
-        : ["add", "set", "delete", "clear"];
-    for (const name of names) {
+    for (const name of methodsToRevoke(container, refusesReads)) {
       if (name !== "constructor" && name !== Symbol.toStringTag) Object.defineProperty(container, name, { get });
     }
   }
   Object.freeze(container);
+}
+
+function methodsToRevoke(container: object, refusesReads: boolean): Iterable<string | symbol> {
+  if (isDate(container)) return MUTATORS.get("Date") ?? [];
+  if (refusesReads) return Reflect.ownKeys(Object.getPrototypeOf(container) as object);
+  return ["add", "set", "delete", "clear"];
 }

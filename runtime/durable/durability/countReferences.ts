@@ -8,27 +8,27 @@ import { CONTAINER, OPERATION } from "./durableRecord.ts";
 export class ReferenceCounts {
   /** True if the log names a record that it has stored as immutable. */
   namesThawed = false;
-  /** Negative numbers have the odd places. */
+  /** Negative numbers have the odd indexes. */
   #counts = new Uint32Array(16);
 
   has(number: number): boolean {
-    const place = placeOf(number);
-    return place < this.#counts.length && this.#counts[place] !== 0;
+    const index = indexOf(number);
+    return index < this.#counts.length && this.#counts[index] !== 0;
   }
 
   add(number: number, change: 1 | -1): void {
-    const place = placeOf(number);
-    if (place >= this.#counts.length) {
-      const grown = new Uint32Array(2 * place);
+    const index = indexOf(number);
+    if (index >= this.#counts.length) {
+      const grown = new Uint32Array(2 * index);
       grown.set(this.#counts);
       this.#counts = grown;
     }
-    this.#counts[place] = (this.#counts[place] ?? 0) + change;
+    this.#counts[index] = (this.#counts[index] ?? 0) + change;
     this.namesThawed ||= number < 0;
   }
 }
 
-function placeOf(number: number): number {
+function indexOf(number: number): number {
   return number < 0 ? -2 * number - 1 : 2 * number;
 }
 

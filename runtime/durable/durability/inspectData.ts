@@ -9,7 +9,7 @@ import { DurableReplay, replayFields } from "./durableReplay.ts";
 import { inspectedLogs, inspectedReplays } from "./inspectedLogs.ts";
 import { ANY_CLASS } from "./storedClasses.ts";
 import { printInstance, type InstanceAddress } from "../../kernel/wire/address.ts";
-import { listStrayEntries } from "../../kernel/system/ownership.ts";
+import { listMisplacedEntries } from "../../kernel/system/ownership.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
 import { isWidening, type ClosedSchema } from "./isWidening.ts";
 import { printMismatch } from "../../kernel/schema/printMismatch.ts";
@@ -66,12 +66,12 @@ export function inspectData(
       for (const [field, value] of fields) {
         const problem =
           inspectType(deployment, stored, expected, instance, field, value) ??
-          inspectPlaces(deployment, instance, field, value);
+          inspectOwners(deployment, instance, field, value);
         if (problem !== undefined) problems.push(problem);
       }
     }
   }
-  problems.push(...compareEach(compareKeyCode)); // after the stray entries, which say more
+  problems.push(...compareEach(compareKeyCode)); // after the misplaced entries, which say more
   problems.push(...inspectDecisions(deployment, stored, fieldsByLog));
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
 }
@@ -183,17 +183,17 @@ function inspectType(
 }
 
 /** Checks the key functions by their results, which also covers what no digest can, such as the environment. */
-function inspectPlaces(
+function inspectOwners(
   { table }: Deployment,
   instance: InstanceAddress,
   field: string,
   value: unknown,
 ): DataProblem | undefined {
-  const [stray] = listStrayEntries(table, instance, field, value);
-  if (stray === undefined) return undefined;
+  const [misplaced] = listMisplacedEntries(table, instance, field, value);
+  if (misplaced === undefined) return undefined;
   const text =
-    `${printInstance(instance)} holds the entry ${stray.keys.map(String).join(", ")} of ${field}, which now belongs to ` +
-    `partition ${stray.partitions.join(" or ")}: a key function, or something that it uses, has changed`;
+    `${printInstance(instance)} holds the entry ${misplaced.keys.map(String).join(", ")} of ${field}, which now belongs to ` +
+    `partition ${misplaced.partitions.join(" or ")}: a key function, or something that it uses, has changed`;
   return { kind: "misplaced", text, component: componentName(instance) };
 }
 

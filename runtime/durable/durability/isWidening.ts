@@ -26,7 +26,7 @@ export function isWidening(before: ClosedSchema, after: ClosedSchema, ignoresUnd
     const left = a.kind === "reference" ? before.definitions[a.name] : a;
     const right = b.kind === "reference" ? after.definitions[b.name] : b;
     if (left === undefined || right === undefined) return false;
-    if (assumed.some(([one, other]) => one === left && other === right)) return true;
+    if (assumed.some(([narrow, wide]) => narrow === left && wide === right)) return true;
     assumed.push([left, right]);
     const holds = widens(left, right);
     assumed.pop();
@@ -36,7 +36,8 @@ export function isWidening(before: ClosedSchema, after: ClosedSchema, ignoresUnd
 }
 
 function declaredIn({ properties, index }: ObjectSchema, written: ObjectSchema): ObjectSchema {
-  const isRead = ({ name }: NamedSchema): boolean => index !== undefined || properties.some((one) => one.name === name);
+  const isRead = ({ name }: NamedSchema): boolean =>
+    index !== undefined || properties.some((declared) => declared.name === name);
   return { ...written, properties: written.properties.filter(isRead) };
 }
 
@@ -63,11 +64,8 @@ function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, wi
     case "template":
       return b.kind === "string" || JSON.stringify(a) === JSON.stringify(b);
     case "typedArray":
-      return (
-        b.kind === a.kind &&
-        (b.length ?? a.length) === a.length &&
-        (a.name === b.name || (a.name === "Buffer" && b.name === "Uint8Array"))
-      );
+      if (b.kind !== a.kind || (b.length ?? a.length) !== a.length) return false;
+      return a.name === b.name || (a.name === "Buffer" && b.name === "Uint8Array");
     case "opaque":
       if (b.kind !== a.kind) return false;
       return a.stored !== undefined && b.stored !== undefined ? widens(a.stored, b.stored) : a.type === b.type;
@@ -89,9 +87,9 @@ function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, wi
 function changesEnumMember({ member, value }: Extract<Schema, { kind: "literal" }>, after: Schema): boolean {
   if (member === undefined) return false;
   const related = (after.kind === "union" ? after.members : [after])
-    .filter((one) => one.kind === "literal")
-    .filter((one) => one.member !== undefined && (one.member === member || one.value === value));
-  return related.length > 0 && !related.some((one) => one.member === member && one.value === value);
+    .filter((option) => option.kind === "literal")
+    .filter((literal) => literal.member !== undefined && (literal.member === member || literal.value === value));
+  return related.length > 0 && !related.some((literal) => literal.member === member && literal.value === value);
 }
 
 function widensTuple(a: TupleSchema, b: TupleSchema, widens: Widens): boolean {
@@ -114,12 +112,15 @@ function widensObject(a: ObjectSchema, b: ObjectSchema, widens: Widens): boolean
   const propertyOf = ({ properties }: ObjectSchema, name: string): NamedSchema | undefined =>
     properties.find((property) => property.name === name);
   const keepsProperties = a.properties.every(({ name }) => propertyOf(b, name) !== undefined);
-  const keepsIndex =
-    a.index === undefined ||
-    (b.index !== undefined && widens(a.index.key, b.index.key) && widens(a.index.value, b.index.value));
+  const keepsIndex = widensIndex(a, b, widens);
   const fitsProperties = b.properties.every((property) => {
     const unlisted = { name: property.name, schema: a.index?.value ?? UNDEFINED, optional: true } as const;
     return widens(typeOf(propertyOf(a, property.name) ?? unlisted), typeOf(property));
   });
   return keepsProperties && keepsIndex && fitsProperties;
+}
+
+function widensIndex({ index: before }: ObjectSchema, { index: after }: ObjectSchema, widens: Widens): boolean {
+  if (before === undefined) return true;
+  return after !== undefined && widens(before.key, after.key) && widens(before.value, after.value);
 }

@@ -82,7 +82,7 @@ export class OutputGate {
   }
 
   #followsHeld(messages: readonly Outgoing[]): boolean {
-    return this.depth > 0 && messages.some((one) => (this.#destinations[pathOf(one)] ?? 0) > 0);
+    return this.depth > 0 && messages.some((message) => (this.#destinations[pathOf(message)] ?? 0) > 0);
   }
 
   #count(messages: readonly Outgoing[], by: 1 | -1): void {

@@ -43,20 +43,20 @@ export class OverlappingBytes {
     if (this.#areSeparate) return;
     const stored = new Set(this.#storedBytes());
     // A new array is logged whole.
-    const older = all.filter((one) => bytes.has(one) || !stored.has(one));
-    const affected = changed.flatMap((one) => {
-      const others = older.filter((other) => other !== one && overlap(one, other));
-      return others.length === 0 ? [] : [one, ...others];
+    const older = all.filter((array) => bytes.has(array) || !stored.has(array));
+    const affected = changed.flatMap((written) => {
+      const others = older.filter((other) => other !== written && overlap(written, other));
+      return others.length === 0 ? [] : [written, ...others];
     });
     if (affected.length === 0) return;
     const kept = new Set(bytesIn(this.durable.map((name) => slots.get(name)?.value)));
-    if (affected.some((one) => kept.has(one)))
+    if (affected.some((array) => kept.has(array)))
       throw new TypeError(
         "A write to two byte arrays that share memory cannot be logged. Store a copy instead: new Uint8Array(part).",
       );
     this.dependencies.shared = true;
     // The log still knows an array that has left a durable field, and would not repeat its content if it returned.
-    for (const one of new Set(affected)) bytes.set(one, contentBefore(one, bytes));
+    for (const array of new Set(affected)) bytes.set(array, contentBefore(array, bytes));
   }
 
   rollback(): void {
@@ -65,8 +65,8 @@ export class OverlappingBytes {
 
   /** Lists the arrays in the containers that the activation has created. */
   #storedBytes(): readonly Uint8Array[] {
-    const { fresh, lent } = this.tracker;
-    const isOld = (value: object): boolean => rawOf(value) !== undefined || lent.get(value) !== undefined;
+    const { fresh, exposed } = this.tracker;
+    const isOld = (value: object): boolean => rawOf(value) !== undefined || exposed.get(value) !== undefined;
     return bytesIn(fresh, isOld);
   }
 }
@@ -76,7 +76,8 @@ function bytesIn(roots: Iterable<unknown>, isSkipped?: (value: object) => boolea
   // The set grows during the iteration.
   const reached = new Set(roots);
   for (const value of reached) {
-    if (typeof value !== "object" || value === null || isBound(value) || isSkipped?.(value) === true) continue;
+    if (typeof value !== "object" || value === null) continue;
+    if (isBound(value) || isSkipped?.(value) === true) continue;
     const raw = rawOf(value) ?? value;
     const view = viewOf(raw);
     for (const child of view instanceof TrackedMap ? view.currentEntries().flat() : childrenOf(raw))

@@ -149,7 +149,7 @@ export class RecordWriter implements ChangeListener {
       if (this.#reordered !== undefined) this.#writeReordered();
       for (const collection of overlaid) this.#overlay(collection);
       if (bytes.size > 0) for (const [raw, before] of bytes) this.#bytes(raw, before);
-      for (const one of own) one.report(this);
+      for (const runtimeState of own) runtimeState.report(this);
       if (this.#arrays !== undefined) for (const [array, indexes] of this.#arrays) this.#writeElements(array, indexes);
       // The iterators of a draft must not see collections whose changes are still in their overlays.
       if (this.#draft === undefined) this.#finish(opened);
@@ -264,7 +264,7 @@ export class RecordWriter implements ChangeListener {
   /** Writes further entries of a container, and returns whether those were the last. */
   #fill(unfilled: Unfilled): boolean {
     const { raw } = unfilled;
-    const content = isMap(raw) ? currentEntries(raw) : isSet(raw) ? raw : undefined;
+    const content = collectionContentOf(raw);
     const keys = (unfilled.keys ??= content?.keys() ?? this.#keysOf(raw));
     const number = this.#numbers.get(raw) ?? FIELDS;
     if (Array.isArray(raw)) {
@@ -507,11 +507,14 @@ export function isStorableRecord(value: object): boolean {
 function storedKindOf(value: object): DataKind {
   const kind = kindOf(value);
   if (kind !== "other") return kind;
-  return typedArrayTag(value) !== undefined
-    ? "bytes"
-    : isInstance(value) && !(value instanceof Error)
-      ? "record"
-      : kind;
+  if (typedArrayTag(value) !== undefined) return "bytes";
+  return isInstance(value) && !(value instanceof Error) ? "record" : kind;
+}
+
+/** Returns the current entries of a Map, or the members of a Set. Any other container has properties instead. */
+function collectionContentOf(raw: object): ReturnType<typeof currentEntries> | Set<unknown> | undefined {
+  if (isMap(raw)) return currentEntries(raw);
+  return isSet(raw) ? raw : undefined;
 }
 
 function isDense(array: readonly unknown[]): boolean {

@@ -126,7 +126,7 @@ function storesState({ components, timers }: DeployedRole, component: DeployedCo
   if (coordinates !== undefined && components[coordinates]?.durable.length !== 0) return false;
   if (components.every((other) => other.durable.length === 0)) return false;
   return [...timers.values()].some(
-    ({ component: place, trigger: { kind } }) => place === name && (kind === "start" || kind === "recover"),
+    ({ component: owner, trigger: { kind } }) => owner === name && (kind === "start" || kind === "recover"),
   );
 }
 
@@ -241,9 +241,9 @@ export function compareComponents(name: string, before: ComponentLayout, now: Co
   const kept = Object.keys(now.owners ?? {});
   const members = [...kept, ...now.replicates].map(memberOf);
   const retired = Object.keys(before.owners ?? {}).filter(
-    (one) =>
-      members.includes(memberOf(one)) &&
-      !kept.some((other) => `${one}.`.startsWith(`${other}.`) || other.startsWith(`${one}.`)),
+    (path) =>
+      members.includes(memberOf(path)) &&
+      !kept.some((other) => `${path}.`.startsWith(`${other}.`) || other.startsWith(`${path}.`)),
   );
   if (retired.length > 0) return `${name} partitioned ${list(retired)}, and no longer does`;
   return undefined;

@@ -34,15 +34,15 @@ export class StoredLog implements Iterable<Uint8Array> {
     const later = present.filter((first) => first > (listed.at(-1)?.first ?? 0));
     const all = [...listed, ...later.map((first) => listSegment(first, new Uint8Array()))];
     let whole = Math.max(0, listed.length - 1);
-    for (const [index, one] of [...all.entries()].reverse()) {
+    for (const [index, expected] of [...all.entries()].reverse()) {
       if (this.#begun !== undefined && !checksAll) break;
-      const segment = this.#readChecked(one);
+      const segment = this.#readChecked(expected);
       if (this.#begun !== undefined) continue;
-      if (segment.bytes.length > one.bytes) whole = Math.min(whole, index);
+      if (segment.bytes.length > expected.bytes) whole = Math.min(whole, index);
       const kind = firstKindOf(segment);
       if (kind === "snapshot" || kind === "last piece") this.#completed ??= index;
       if (kind === "snapshot" || (kind === "first piece" && this.#completed !== undefined)) this.#begun = index;
-      else if (index === 0 && one.first !== 1) {
+      else if (index === 0 && expected.first !== 1) {
         throw new DamagedLogError(
           `${segment.name} is the oldest file of the log, and does not begin with a snapshot: files are missing.`,
         );

@@ -214,7 +214,7 @@ type ResetListener = Parameters<Client<object>["onReset"]>[0];
 type AnyOptions = SendOptions & Partial<CallOptions<string, PropertyKey>>;
 /** The calls that wait for one kind of answer, by the values of the properties `by`. */
 type CallTable = { readonly by: readonly PropertyKey[]; readonly calls: Map<string, PendingCall> };
-type Place = readonly [calls: CallTable["calls"], key: string];
+type AnswerSlot = readonly [calls: CallTable["calls"], key: string];
 
 const DEADLINE_MILLISECONDS = 10_000;
 /** The clock knows the deadline of a call by this name and the call's id. */
@@ -384,8 +384,8 @@ export class ApplicationClient<C> implements Client<C> {
       if (typeof routed === "string") throw notSent(handler, to, routed);
       const ask = completion === "reply" ? routed.handler.ask : undefined;
       if (completion === "reply" && ask === undefined) throw notSent(handler, to, "the handler is not marked @Ask()");
-      const places = completion === "answer" ? this.#placesOf(options, payload) : undefined;
-      if (typeof places === "string") throw notSent(handler, to, places);
+      const slots = completion === "answer" ? this.#answerSlotsOf(options, payload) : undefined;
+      if (typeof slots === "string") throw notSent(handler, to, slots);
 
       const { deadline = ask?.deadline ?? DEADLINE_MILLISECONDS } = options;
       const callId = this.#prefix + (this.#called++).toString(36);
@@ -396,7 +396,7 @@ export class ApplicationClient<C> implements Client<C> {
       if (this.#pending.size === 1) this.#carrier.onBusy?.(true);
       if (deadline !== Infinity) this.#deadlines.set(DEADLINE, callId, deadline);
       if (signal !== undefined) this.#abortOn(signal, call);
-      if (places !== undefined) this.#awaitAnswer(call, places, options.resend);
+      if (slots !== undefined) this.#awaitAnswer(call, slots, options.resend);
       this.#transmit(call);
     });
   }
@@ -420,8 +420,8 @@ export class ApplicationClient<C> implements Client<C> {
     call.onSettled(() => signal.removeEventListener("abort", abort));
   }
 
-  #awaitAnswer(call: PendingCall, places: readonly Place[], resend: number | undefined): void {
-    for (const [calls, key] of places) {
+  #awaitAnswer(call: PendingCall, slots: readonly AnswerSlot[], resend: number | undefined): void {
+    for (const [calls, key] of slots) {
       calls.set(key, call);
       call.onSettled(() => calls.delete(key));
     }
@@ -518,12 +518,12 @@ export class ApplicationClient<C> implements Client<C> {
     if (reply !== undefined && this.#closing === undefined && self === this.#self.node) this.#send(reply);
   }
 
-  /** Finds the entries under which a call waits for each of its answers, or returns the reason why it cannot wait. */
-  #placesOf({ answers = [], by: properties = [] }: AnyOptions, payload: unknown): readonly Place[] | string {
+  /** Finds the entries under which a call waits for its answers, or returns the reason why it cannot wait. */
+  #answerSlotsOf({ answers = [], by: properties = [] }: AnyOptions, payload: unknown): readonly AnswerSlot[] | string {
     const by = [properties].flat();
     const [names, key] = [by.map(String).join(), keyOf(by, payload)];
     if (answers.length === 0) return "the call lists no answers";
-    const places: Place[] = [];
+    const slots: AnswerSlot[] = [];
     for (const kind of answers) {
       if (this.#deployment.roles.get(this.#self.role)?.handlers.has(kind) !== true)
         return `${this.#self.role} has no message ${kind}`;
@@ -531,9 +531,9 @@ export class ApplicationClient<C> implements Client<C> {
       const table = tables.get(names) ?? { by, calls: new Map<string, PendingCall>() };
       this.#tables.set(kind, tables.set(names, table));
       if (table.calls.has(key)) return `another call with the same ${names} is waiting for ${kind}`;
-      places.push([table.calls, key]);
+      slots.push([table.calls, key]);
     }
-    return places;
+    return slots;
   }
 
   #receive(received: Received): void {

@@ -74,7 +74,8 @@ export function isFullyDigested(root: unknown): boolean {
 function isPlain(object: object): boolean {
   const isListed = (key: string | symbol): boolean => {
     const property = Reflect.getOwnPropertyDescriptor(object, key) ?? {};
-    return typeof key === "string" && "value" in property && (property.enumerable === true || key === "length");
+    const isDataProperty = typeof key === "string" && "value" in property;
+    return isDataProperty && (property.enumerable === true || key === "length");
   };
   return PLAIN_PROTOTYPES.has(Object.getPrototypeOf(object)) && Reflect.ownKeys(object).every(isListed);
 }

@@ -38,7 +38,7 @@ export interface LoanViews {
   /** The fields that refuse to store an object. */
   primitiveSlots: readonly FieldSlot[];
   /** Returns a view if the place or the field restricts the value, and otherwise the value itself. */
-  lend(value: unknown, holder: object, key: undefined, place?: RestrictedLocation): unknown;
+  expose(value: unknown, holder: object, key: undefined, location?: RestrictedLocation): unknown;
   /** Checks a value that the handler assigns to a field, and returns it. */
   adopt(value: unknown, field: FieldSlot, key: undefined): unknown;
   /** Applies the removals that the views have deferred. */

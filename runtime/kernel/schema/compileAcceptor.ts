@@ -19,7 +19,8 @@ export function compileAcceptor(schema: Schema): (payload: unknown) => boolean {
 }
 
 function testOfKind(type: Schema, value: string, testOf: TestOf): string | undefined {
-  if (type.kind === "union") return `(${[...type.members.map((one) => testOf(one, value)), "false"].join(" || ")})`;
+  if (type.kind === "union")
+    return `(${[...type.members.map((member) => testOf(member, value)), "false"].join(" || ")})`;
   if (type.kind === "literal")
     return `${value} === ${typeof type.value === "string" ? JSON.stringify(type.value) : String(type.value)}`;
   if (type.kind === "null" || type.kind === "undefined") return `${value} === ${type.kind}`;
@@ -38,7 +39,7 @@ function testOfKind(type: Schema, value: string, testOf: TestOf): string | undef
 
 function testOfProperties({ properties }: ObjectSchema, value: string, testOf: TestOf): string | undefined {
   if (properties.some(({ name }) => name in Object.prototype)) return undefined;
-  const parts = properties.map((one) => ({ ...one, part: `${value}[${JSON.stringify(one.name)}]` }));
+  const parts = properties.map((property) => ({ ...property, part: `${value}[${JSON.stringify(property.name)}]` }));
   const tests = parts.map(({ schema, optional, part }) =>
     optional === true ? `(${part} === undefined || ${testOf(schema, part)})` : testOf(schema, part),
   );

@@ -132,18 +132,15 @@ function compile(schema: Schema, context: Context): Validator {
 
 /** Checks the part of a value that its schema does not declare; see `declaredType` in the compiler. */
 function findUndescribed(schema: Schema, value: unknown, ancestors: readonly unknown[] = []): Mismatch | undefined {
-  const isOpen = schema.kind === "unknown" || (schema.kind === "object" && schema.class === undefined);
-  const isContainer = isOpen || schema.kind === "object" || schema.kind === "array" || schema.kind === "tuple";
-  if (!isContainer || (schema.kind === "object" && isOpaqueRecord(schema)) || ancestors.includes(value))
-    return undefined;
-  const notPlain = (found: unknown): Mismatch => ({ path: [], expected: UNKNOWN, found });
-  if (typeof value !== "object" || value === null)
-    return schema.kind === "object" || typeof value === "function" || typeof value === "symbol"
-      ? notPlain(value)
-      : undefined;
+  if (!mayHaveUndescribedParts(schema) || ancestors.includes(value)) return undefined;
+  if (typeof value !== "object" || value === null) {
+    const isPrimitiveData = typeof value !== "function" && typeof value !== "symbol";
+    return isPrimitiveData && schema.kind !== "object" ? undefined : notPlain(value);
+  }
   const kind = kindOf(value);
   if (schema.kind === "unknown" && (isDate(value) || ArrayBuffer.isView(value))) return undefined;
-  if (isOpen && (kind === "other" || (schema.kind === "object" && kind !== "record"))) return notPlain(value);
+  const fitsOpenType = schema.kind === "object" ? kind === "record" : kind !== "other";
+  if (isOpen(schema) && !fitsOpenType) return notPlain(value);
   // All partitions would share an instance that cannot be copied, even if its class has no methods.
   if (kind === "record" && classOf(value) !== undefined && !isCopyable(value)) return notPlain(value);
   const inside = (inner: unknown): Mismatch | undefined => findUndescribed(UNKNOWN, inner, [...ancestors, value]);
@@ -156,15 +153,11 @@ function findUndescribed(schema: Schema, value: unknown, ancestors: readonly unk
   }
   for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(value))) {
     if (kind === "array" && name === "length") continue;
-    const isDeclared =
-      schema.kind === "object"
-        ? schema.properties.some((one) => one.name === name) ||
-          (schema.index !== undefined && matchesText(schema.index.key, name))
-        : kind === "array" && schema.kind !== "unknown" && /^\d+$/.test(name);
-    const mayBeUndeclared = kind === "array" ? schema.kind === "unknown" && /^\d+$/.test(name) : isOpen;
     // Each partition would call a getter for itself.
     if (property.get !== undefined) return below(name, notPlain(Reflect.get(property, "get")));
-    if (isDeclared) continue;
+    const isElement = kind === "array" && /^\d+$/.test(name);
+    if (declares(schema, name, isElement)) continue;
+    const mayBeUndeclared = kind === "array" ? schema.kind === "unknown" && isElement : isOpen(schema);
     // The compiler takes an undeclared property of a record for data that a message can carry.
     const isAllowed =
       mayBeUndeclared && (schema.kind === "unknown" || isShallow(property.value, MAX_NESTING - HEADROOM));
@@ -174,6 +167,26 @@ function findUndescribed(schema: Schema, value: unknown, ancestors: readonly unk
     if (mismatch !== undefined) return below(name, mismatch);
   }
   return undefined;
+}
+
+function mayHaveUndescribedParts(schema: Schema): boolean {
+  if (schema.kind === "object") return !isOpaqueRecord(schema);
+  return schema.kind === "unknown" || schema.kind === "array" || schema.kind === "tuple";
+}
+
+/** Tests for a type whose values may have any further properties. */
+function isOpen(schema: Schema): boolean {
+  return schema.kind === "unknown" || (schema.kind === "object" && schema.class === undefined);
+}
+
+function declares(schema: Schema, name: string, isElement: boolean): boolean {
+  if (schema.kind !== "object") return isElement && schema.kind !== "unknown";
+  if (schema.properties.some((property) => property.name === name)) return true;
+  return schema.index !== undefined && matchesText(schema.index.key, name);
+}
+
+function notPlain(found: unknown): Mismatch {
+  return { path: [], expected: UNKNOWN, found };
 }
 
 /** Tests whether plain data has at most this many levels, and so no cycle. It runs no getter. */
@@ -226,14 +239,7 @@ function compileDeclared(schema: Schema, context: Context): Validator {
     case "date":
       return where(isDate);
     case "typedArray":
-      return where(
-        (value) =>
-          ArrayBuffer.isView(value) &&
-          (schema.name === "Buffer"
-            ? Buffer.isBuffer(value)
-            : Reflect.get(value, Symbol.toStringTag) === schema.name) &&
-          (schema.length === undefined || Reflect.get(value, "length") === schema.length),
-      );
+      return where((value) => isTypedArrayOf(schema, value));
     case "array":
     case "set": {
       const element = compile(schema.element, context);
@@ -267,6 +273,12 @@ function compileDeclared(schema: Schema, context: Context): Validator {
   }
 }
 
+function isTypedArrayOf({ name, length }: Extract<Schema, { kind: "typedArray" }>, value: unknown): boolean {
+  if (!ArrayBuffer.isView(value)) return false;
+  const isOfClass = name === "Buffer" ? Buffer.isBuffer(value) : Reflect.get(value, Symbol.toStringTag) === name;
+  return isOfClass && (length === undefined || Reflect.get(value, "length") === length);
+}
+
 function lineageOf(value: object): readonly string[] {
   const prototype = classOf(value);
   return prototype === undefined ? [] : [classNameOf(prototype), ...lineageOf(prototype)];
@@ -276,7 +288,8 @@ function lineageOf(value: object): readonly string[] {
 function isCollaborator({ properties, index }: ObjectSchema): boolean {
   const kinds = properties.flatMap(({ schema }) => membersOf(schema)).map(({ kind }) => kind);
   const isFlat = kinds.every((kind) => kind === "opaque" || PRIMITIVES.has(kind));
-  return index === undefined && isFlat && (kinds.length === 0 || kinds.includes("opaque"));
+  const isEmptyOrHasMethod = kinds.length === 0 || kinds.includes("opaque");
+  return index === undefined && isFlat && isEmptyOrHasMethod;
 }
 
 const PRIMITIVES: ReadonlySet<Schema["kind"]> = new Set([
@@ -325,9 +338,10 @@ function compileObject(
   context: Context,
 ): (record: Properties) => Mismatch | undefined {
   // Discriminants come first, so that the wrong member of a union fails there.
-  const declared = [...properties.filter(isDiscriminant), ...properties.filter((one) => !isDiscriminant(one))].map(
-    ({ name, schema, optional }) => ({ name, validate: compile(schema, context), optional: optional === true }),
-  );
+  const declared = [
+    ...properties.filter(isDiscriminant),
+    ...properties.filter((property) => !isDiscriminant(property)),
+  ].map(({ name, schema, optional }) => ({ name, validate: compile(schema, context), optional: optional === true }));
   const names = new Set(properties.map(({ name }) => name));
   const validateIndexed = index && compile(index.value, context);
   const isExact = context.strictness === "message";

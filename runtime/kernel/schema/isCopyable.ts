@@ -13,13 +13,17 @@ export function isCopyable(value: unknown, ancestors: readonly object[] = []): b
   if (typeof value !== "object" || value === null) return typeof value !== "function";
   if (isDate(value) || isBound(value) || ArrayBuffer.isView(value)) return true;
   const kind = kindOf(value);
-  if (ancestors.includes(value) || (kind === "other" && (!isInstance(value) || value instanceof Error))) return false;
+  if (ancestors.includes(value)) return false;
+  const hasHiddenContent = kind === "other" && (!isInstance(value) || value instanceof Error);
+  if (hasHiddenContent) return false;
   const isPart = (part: unknown): boolean => isCopyable(part, [...ancestors, value]);
   if (kind === "map" || kind === "set") return [...(value as Map<unknown, unknown>).entries()].flat().every(isPart);
   return (
     !hasNativePrivates(value) &&
     Object.getOwnPropertySymbols(value).length === 0 &&
-    Object.values(Object.getOwnPropertyDescriptors(value)).every((one) => "value" in one && isPart(one.value))
+    Object.values(Object.getOwnPropertyDescriptors(value)).every(
+      (property) => "value" in property && isPart(property.value),
+    )
   );
 }
 
@@ -28,7 +32,8 @@ export function findInstanceOf(names: readonly string[], root: unknown): string 
   const found = new Set<string>();
   if (names.length > 0)
     walkReferences(root, (value) => {
-      for (let one = classOf(value); one !== undefined; one = classOf(one)) found.add(classNameOf(one));
+      for (let prototype = classOf(value); prototype !== undefined; prototype = classOf(prototype))
+        found.add(classNameOf(prototype));
     });
   return names.find((name) => found.has(name));
 }
@@ -42,10 +47,10 @@ export function isOfPackageAt(schema: Schema, path: readonly PropertyKey[], defi
   const [name, ...rest] = path;
   if (name === undefined)
     return (
-      members.some((one) => one.kind === "opaque" && one.isOfPackage === true) &&
+      members.some((member) => member.kind === "opaque" && member.isOfPackage === true) &&
       !members.some(({ kind }) => kind === "object" || kind === "unknown")
     );
-  const parts = members.flatMap((one) => partsAt(one, name));
+  const parts = members.flatMap((member) => partsAt(member, name));
   return isOfPackageAt({ kind: "union", members: parts }, rest, definitions);
 }
 
@@ -65,7 +70,7 @@ function partsAt(schema: Schema, name: PropertyKey): readonly Schema[] {
       return schema.rest === undefined ? [] : [schema.rest.element, ...schema.rest.trailing];
     }
     case "object": {
-      const part = schema.properties.find((one) => one.name === name)?.schema ?? schema.index?.value;
+      const part = schema.properties.find((property) => property.name === name)?.schema ?? schema.index?.value;
       return part === undefined ? [] : [part];
     }
     default:

@@ -57,7 +57,8 @@ const DIGITS: Pattern = (text, starts) => {
   const ends = new Uint8Array(starts.length);
   for (let at = 0; at < text.length; at++) {
     const unit = text.charCodeAt(at);
-    if (unit >= 0x30 && unit <= 0x39 && (starts[at] === 1 || ends[at] === 1)) ends[at + 1] = 1;
+    const isDigit = unit >= 0x30 && unit <= 0x39;
+    if (isDigit && (starts[at] === 1 || ends[at] === 1)) ends[at + 1] = 1;
   }
   return ends;
 };

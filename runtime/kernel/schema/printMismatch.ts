@@ -1,6 +1,6 @@
 /** Describes mismatches in one line each. The text stays short, because the value may be hostile. */
 import type { Schema } from "../../../decorators/schema.ts";
-import { classOf, kindOf } from "../wire/codec/plainData.ts";
+import { classOf, isObject, kindOf } from "../wire/codec/plainData.ts";
 import type { Mismatch } from "./findMismatch.ts";
 import { isDate } from "../wire/codec/dates.ts";
 
@@ -14,21 +14,26 @@ const IDENTIFIER = /^[A-Za-z_$][\w$]{0,39}$/;
  * @param root the name of the whole value
  */
 export function printMismatch(root: string, { path, expected, found }: Mismatch): string {
-  const place = root + path.map(printStep).join("");
-  if (expected.kind === "union" && expected.members.length === 0) return `${place} is not declared by the type`;
-  const isOther =
-    typeof found === "object" && found !== null && !ArrayBuffer.isView(found) && kindOf(found) === "other";
-  if (isOther && !isDate(found)) {
+  const subject = root + path.map(printStep).join("");
+  if (expected.kind === "union" && expected.members.length === 0) return `${subject} is not declared by the type`;
+  const problem = isObject(found) ? describeInstance(found, expected) : undefined;
+  return `${subject} ${problem ?? `is ${printValue(found)}, but must be ${printSchema(expected)}`}`;
+}
+
+/** Says what is wrong with an instance of a class. Returns undefined for any other object. */
+function describeInstance(found: object, expected: Schema): string | undefined {
+  if (ArrayBuffer.isView(found) || isDate(found)) return undefined;
+  const kind = kindOf(found);
+  if (kind === "other") {
     const { name } = found.constructor;
     const members = expected.kind === "union" ? expected.members : [expected];
     const classes = members.flatMap((member) => (member.kind === "object" ? (member.class ?? []) : []));
-    if (classes.includes(name)) return `${place} cannot be copied, because it holds a function or a cycle`;
-    return `${place} is an instance of ${name}, but must be ${classes.length > 0 ? printSchema(expected) : "plain data"}`;
+    if (classes.includes(name)) return "cannot be copied, because it holds a function or a cycle";
+    return `is an instance of ${name}, but must be ${classes.length > 0 ? printSchema(expected) : "plain data"}`;
   }
-  if (expected.kind === "unknown" && typeof found === "object" && found !== null && kindOf(found) === "record")
-    if (classOf(found) !== undefined)
-      return `${place} is an instance of ${found.constructor.name} that cannot be copied, so it must be an object literal`;
-  return `${place} is ${printValue(found)}, but must be ${printSchema(expected)}`;
+  if (expected.kind === "unknown" && kind === "record" && classOf(found) !== undefined)
+    return `is an instance of ${found.constructor.name} that cannot be copied, so it must be an object literal`;
+  return undefined;
 }
 
 function printStep(step: string | number): string {
@@ -49,7 +54,9 @@ function printValue(value: unknown): string {
   if (Array.isArray(value)) return `an array of length ${String(value.length)}`;
   if (isDate(value)) return "a Date";
   const kind = kindOf(value);
-  return kind === "map" ? "a Map" : kind === "set" ? "a Set" : kind === "bytes" ? "a Uint8Array" : "an object";
+  if (kind === "map") return "a Map";
+  if (kind === "set") return "a Set";
+  return kind === "bytes" ? "a Uint8Array" : "an object";
 }
 
 function printSchema(schema: Schema): string {
@@ -93,8 +100,8 @@ function printSchema(schema: Schema): string {
     case "tuple": {
       const least = schema.required + (schema.rest?.trailing.length ?? 0);
       const most = schema.elements.length;
-      const range = schema.rest !== undefined ? " or more" : most > least ? ` to ${String(most)}` : "";
-      return `an array of length ${String(least)}${range}`;
+      if (schema.rest !== undefined) return `an array of length ${String(least)} or more`;
+      return `an array of length ${String(least)}${most > least ? ` to ${String(most)}` : ""}`;
     }
     case "union": {
       const members = [...new Set(schema.members.map(printSchema))];

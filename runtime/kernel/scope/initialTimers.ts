@@ -27,8 +27,8 @@ export class InitialTimers {
     this.#isOwner = ![...timers.keys()].some(isInitialTimer) || (owner === component && partition === 0);
     // A front never starts its timers.
     const running = components.filter(({ isFront }) => !isFront);
-    const isDivided = running.length > 1 || running.some(({ partitions }) => partitions > 1);
-    this.#limited = isDivided && !timers.has(ALL_INITIAL_TIMERS) ? name : undefined;
+    const hasSeveralInstances = running.length > 1 || running.some(({ partitions }) => partitions > 1);
+    this.#limited = hasSeveralInstances && !timers.has(ALL_INITIAL_TIMERS) ? name : undefined;
   }
 
   /**

@@ -75,9 +75,9 @@ function describeDeclaration({ module, name = "code", package: itsPackage }: Bou
   return `${name} of the module ${module}${itsPackage === undefined ? "" : ` in the package ${itsPackage}`}`;
 }
 
-function missedByLoader(role: string, place: string): Error {
+function missedByLoader(role: string, declaration: string): Error {
   return new Error(
-    `${role} uses promises or timers in ${place}, which was loaded without Riven's loader. Let your bundler, ` +
+    `${role} uses promises or timers in ${declaration}, which was loaded without Riven's loader. Let your bundler, ` +
       "riven/transformer or Jest process that module too, before it is minified. In esbuild, no other plugin may " +
       "load it. A package in node_modules must list riven among its peerDependencies.",
   );

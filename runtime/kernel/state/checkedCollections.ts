@@ -1,6 +1,6 @@
 /**
  * Checks the uses of a Map or a Set of untracked state, on the collection itself. It keeps its entries and its identity,
- * and gets a prototype whose methods ask its place first. Every name for it is therefore checked, such as that of a
+ * and gets a prototype whose methods ask its location first. Every name for it is therefore checked, such as that of a
  * helper object or a closure, and its iterators are the engine's own.
  */
 import { containerOf } from "../../../decorators/lattice.ts";
@@ -11,9 +11,9 @@ import { Existing } from "./membraneViews.ts";
 import { printable } from "./plainView.ts";
 
 interface Check {
-  readonly place: RestrictedLocation;
+  readonly location: RestrictedLocation;
   /**
-   * True while the place has approved each present key for all handlers. Only absent keys then need to be hashed, so
+   * True while the location has approved each present key for all handlers. Only absent keys then need to be hashed, so
    * `for (const key of this.rows.keys()) this.rows.get(key)` costs what it does in a plain class.
    */
   areKeysApproved: boolean;
@@ -45,41 +45,41 @@ export function isCheckable(value: unknown): boolean {
   return CHECKED_PROTOTYPES.has(Object.getPrototypeOf(collection));
 }
 
-/** Makes a collection, or the one inside a lattice, report to a place. Any other value is left alone. */
-export function checkCollection(value: unknown, place: RestrictedLocation): void {
+/** Makes a collection, or the one inside a lattice, report to a location. Any other value is left alone. */
+export function checkCollection(value: unknown, location: RestrictedLocation): void {
   if (!isCheckable(value)) return;
   const collection = containerOf(value) as RawCollection;
   const isChecked = CHECKED in collection;
-  Checked.set(collection, { place, areKeysApproved: !isChecked && collection.size === 0 });
+  Checked.set(collection, { location, areKeysApproved: !isChecked && collection.size === 0 });
   if (!isChecked) Object.setPrototypeOf(collection, CHECKED_PROTOTYPES.get(Object.getPrototypeOf(collection)) ?? null);
 }
 
-/** Ends the check of a collection that has left its place, unless another place has taken it. */
-export function releaseCollection(value: unknown, place: RestrictedLocation): void {
-  if (!isObject(value) || !(CHECKED in value) || Checked.get(value).place !== place) return;
+/** Ends the check of a collection that has left its location, unless another location has taken it. */
+export function releaseCollection(value: unknown, location: RestrictedLocation): void {
+  if (!isObject(value) || !(CHECKED in value) || Checked.get(value).location !== location) return;
   Reflect.setPrototypeOf(value, value instanceof Map ? Map.prototype : Set.prototype);
 }
 
 /** @param value The entry, which needs a check of its own if the routing key is an inner one. */
 function checkRead(collection: object, key: unknown, isPresent: boolean, value?: unknown): void {
-  const { place, areKeysApproved } = Checked.get(collection);
+  const { location, areKeysApproved } = Checked.get(collection);
   if (isPresent && areKeysApproved) return;
-  const inner = place.entry(key, false);
+  const inner = location.entry(key, false);
   if (inner?.restricts === "uses") checkCollection(value, inner);
 }
 
 function checkWrite(collection: object, key: unknown, isPresent: boolean, previous?: unknown, next?: unknown): void {
   const check = Checked.get(collection);
   if (isPresent && check.areKeysApproved) return;
-  const inner = check.place.entry(key, false);
+  const inner = check.location.entry(key, false);
   inner?.write(previous, next);
-  if (inner !== undefined || check.place.permitsAll?.() === true) check.areKeysApproved = false;
+  if (inner !== undefined || check.location.permitsAll?.() === true) check.areKeysApproved = false;
 }
 
 function checkClearing(collection: object): void {
-  const { place } = Checked.get(collection);
-  if (place.restricts === "writes") place.write();
-  else place.whole();
+  const { location } = Checked.get(collection);
+  if (location.restricts === "writes") location.write();
+  else location.whole();
 }
 
 class CheckedMap extends Map<unknown, unknown> {
@@ -142,7 +142,7 @@ function completePrototype(prototype: object, native: MapConstructor | SetConstr
     const member = property.get ?? property.value;
     if (Object.hasOwn(prototype, name) || typeof member !== "function") continue;
     const checked = function (this: object, ...args: unknown[]): unknown {
-      Checked.get(this).place.whole();
+      Checked.get(this).location.whole();
       return Reflect.apply(member, this, args);
     };
     Object.defineProperty(prototype, name, { ...property, ["get" in property ? "get" : "value"]: checked });

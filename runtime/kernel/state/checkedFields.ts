@@ -10,12 +10,12 @@ import { checkCollection, isCheckable, releaseCollection } from "./checkedCollec
 import type { RestrictedLocation } from "./membrane.ts";
 import { isDeletedByClass, isNumeral } from "./properties.ts";
 
-/** @param placeOf Returns undefined for a field that needs no check. */
-export function checkFields(instance: object, placeOf: (name: string) => RestrictedLocation | undefined): void {
+/** @param locationOf Returns undefined for a field that needs no check. */
+export function checkFields(instance: object, locationOf: (name: string) => RestrictedLocation | undefined): void {
   for (const name of Object.getOwnPropertyNames(instance)) {
-    const place = placeOf(name);
+    const location = locationOf(name);
     // Nothing intercepts the deletion of an accessor.
-    if (place !== undefined) checkProperty(instance, name, place, isDeletedByClass(instance, name));
+    if (location !== undefined) checkProperty(instance, name, location, isDeletedByClass(instance, name));
   }
   toFastProperties(instance); // Redefining properties put V8 in dictionary mode, which is five times slower.
 }
@@ -31,65 +31,66 @@ export function hasVisibleKeys(value: unknown): boolean {
   return isCheckable(value) || (isObject(value) && ["record", "array"].includes(kindOf(value)));
 }
 
-function checkProperty(holder: object, name: string, place: RestrictedLocation, configurable: boolean): void {
+function checkProperty(holder: object, name: string, location: RestrictedLocation, configurable: boolean): void {
   const property: TypedPropertyDescriptor<unknown> = Object.getOwnPropertyDescriptor(holder, name) ?? {};
   const slot = { value: property.value };
-  if (!isOrdinaryProperty(holder, name)) return void checkValue(slot.value, place);
-  let view = checkValue(slot.value, place);
+  if (!isOrdinaryProperty(holder, name)) return void checkValue(slot.value, location);
+  let view = checkValue(slot.value, location);
   const get = (): unknown => {
-    place.read?.(slot.value);
-    return view === undefined || place.permitsAll?.() === true ? slot.value : view;
+    location.read?.(slot.value);
+    return view === undefined || location.permitsAll?.() === true ? slot.value : view;
   };
   function set(this: object, next: unknown): void {
     const isHeir = this !== holder && Object.prototype.isPrototypeOf.call(holder, this);
     if (isHeir) return void Object.defineProperty(this, name, { ...property, value: next });
-    place.write(slot.value, next);
+    location.write(slot.value, next);
     if (Object.is(next, slot.value) || (view !== undefined && next === view)) return;
-    releaseCollection(slot.value, place);
+    releaseCollection(slot.value, location);
     slot.value = next;
-    view = checkValue(next, place);
+    view = checkValue(next, location);
   }
   checkedValues.set(get, slot);
   Object.defineProperty(holder, name, { get, set, configurable });
 }
 
 /** Returns the view through which code must use the value, if it cannot be checked in place. */
-function checkValue(value: unknown, place: RestrictedLocation): object | undefined {
+function checkValue(value: unknown, location: RestrictedLocation): object | undefined {
   if (!isObject(value) || isBound(value) || OPAQUE in value) return undefined;
-  if (place.parts !== undefined) {
-    checkHelper(value, place.parts);
+  if (location.parts !== undefined) {
+    checkHelper(value, location.parts);
     return undefined;
   }
-  if (place.restricts === undefined) return undefined;
+  if (location.restricts === undefined) return undefined;
   if (isCheckable(value)) {
-    checkCollection(value, place);
+    checkCollection(value, location);
     return undefined;
   }
-  const isExclusive = place.read !== undefined;
-  return isExclusive || (place.restricts === "uses" && hasVisibleKeys(value)) ? viewFor(value, place) : undefined;
+  const isExclusive = location.read !== undefined;
+  return isExclusive || (location.restricts === "uses" && hasVisibleKeys(value)) ? viewFor(value, location) : undefined;
 }
 
 function checkHelper(helper: object, parts: NonNullable<RestrictedLocation["parts"]>): void {
-  for (const [name, place] of parts) {
-    if (place?.parts !== undefined) checkValue(Object.getOwnPropertyDescriptor(helper, String(name))?.value, place);
-    else if (place?.restricts !== undefined) checkProperty(helper, String(name), place, true);
+  for (const [name, location] of parts) {
+    if (location?.parts !== undefined)
+      checkValue(Object.getOwnPropertyDescriptor(helper, String(name))?.value, location);
+    else if (location?.restricts !== undefined) checkProperty(helper, String(name), location, true);
   }
   toFastProperties(helper);
 }
 
 /** Creates the view of a partitioned record or array, or of any object that the running code must not use. */
-function viewFor(raw: object, place: RestrictedLocation): object {
+function viewFor(raw: object, location: RestrictedLocation): object {
   const isArray = Array.isArray(raw);
   const entry = (name: string): RestrictedLocation | undefined => {
-    if (!isArray) return place.entry(name, true);
-    if (isNumeral(name)) return place.entry(Number(name), false);
-    place.whole();
+    if (!isArray) return location.entry(name, true);
+    if (isNumeral(name)) return location.entry(Number(name), false);
+    location.whole();
     return undefined;
   };
   const read = (name: string | symbol): RestrictedLocation | undefined => {
     if (typeof name === "symbol") return undefined;
     // An inherited member, such as `hasOwnProperty`, is not an entry.
-    const isMember = place.read === undefined && !Object.hasOwn(raw, name) && name in raw;
+    const isMember = location.read === undefined && !Object.hasOwn(raw, name) && name in raw;
     return isMember ? undefined : entry(name);
   };
   const write = (name: string | symbol, next?: unknown): void => {
@@ -98,7 +99,7 @@ function viewFor(raw: object, place: RestrictedLocation): object {
   const view: object = new Proxy(raw, {
     get(_, name, receiver): unknown {
       if (name === VIEWED) return receiver === view ? raw : undefined;
-      if (name === Symbol.iterator) place.whole();
+      if (name === Symbol.iterator) location.whole();
       const inner = read(name);
       const value: unknown = Reflect.get(raw, name, receiver);
       if (inner?.restricts === "uses") checkCollection(value, inner);
@@ -113,7 +114,7 @@ function viewFor(raw: object, place: RestrictedLocation): object {
       return Reflect.getOwnPropertyDescriptor(raw, name);
     },
     ownKeys() {
-      place.whole();
+      location.whole();
       return Reflect.ownKeys(raw);
     },
     set(_, name, value, receiver) {

@@ -17,7 +17,7 @@ export class Journals {
   /** The entries of the running activation; undefined while there are none. */
   #entries: JournalEntry[] | undefined;
   #running = false;
-  readonly #place = new EncodingSite();
+  readonly #site = new EncodingSite();
 
   /** Creates the object that `journal()` returns. */
   create(): object {
@@ -69,6 +69,6 @@ export class Journals {
   #append(journal: object, record: unknown): void {
     const name = this.#names.get(journal) ?? "";
     if (!this.#running) throw new Error(`A record was appended to the journal ${name} outside a handler.`);
-    (this.#entries ??= []).push({ journal: name, record: encodePayload(record, this.#place) });
+    (this.#entries ??= []).push({ journal: name, record: encodePayload(record, this.#site) });
   }
 }

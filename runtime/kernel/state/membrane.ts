@@ -31,7 +31,7 @@ export interface StateMembrane {
   readonly fields: () => Iterable<FieldSlot>;
 }
 
-/** Restricts the accesses of handlers. Its methods, and those of its places, throw to refuse one. */
+/** Restricts the accesses of handlers. Its methods, and those of its locations, throw to refuse one. */
 export interface StateGuard {
   /** Returns undefined for a field without restrictions. */
   field(name: string): RestrictedLocation | undefined;
@@ -46,22 +46,22 @@ export interface StateGuard {
 
 /** A restricted location in the state. The membrane calls it before each access. */
 export interface RestrictedLocation {
-  /** The places of the properties that have rules of their own. */
+  /** The locations of the properties that have rules of their own. */
   readonly parts?: ReadonlyMap<unknown, RestrictedLocation | undefined>;
-  /** What untracked state must report about the container at this place. By default it reports only assignments. */
+  /** What untracked state must report about the container at this location. By default it reports only assignments. */
   readonly restricts?: "writes" | "uses";
   /** Tests whether the running code may use the whole container. */
   permitsAll?(): boolean;
-  /** Absent if any handler may read the place. */
+  /** Absent if any handler may read the location. */
   read?(value?: unknown): void;
   /** Checks an assignment or, without `next`, a deletion. */
   write(previous?: unknown, next?: unknown): void;
-  /** Announces the container at this place, and returns whether its view must report to the methods below. */
+  /** Announces the container at this location, and returns whether its view must report to the methods below. */
   holds(container: object): boolean;
   /** Checks an access to the container's size, its order or all of its entries. */
   whole(): void;
   /**
-   * Checks an access to one entry of the container, and returns the entry's place if it is restricted too.
+   * Checks an access to one entry of the container, and returns the entry's location if it is restricted too.
    *
    * @param isName True if the container has converted the key to a string.
    */
@@ -75,7 +75,7 @@ export interface TrackedState extends StateActivity {
   /** The containers that the running activation has created and stored. */
   readonly fresh: Iterable<object>;
   /** The views that it has received. */
-  readonly lent: { get(container: object): object | undefined };
+  readonly exposed: { get(container: object): object | undefined };
   closeRecords(): void;
 }
 
@@ -93,7 +93,7 @@ export interface ViewTracker {
   readonly deletions: { readonly always: Set<DeletionChecks>; readonly once: Set<DeletionChecks> };
   record(change: Change): void;
   recordOverlay(collection: OverlaidCollection): void;
-  lend(value: unknown, holder: object, key: CellStep, place?: RestrictedLocation): unknown;
+  expose(value: unknown, holder: object, key: CellStep, location?: RestrictedLocation): unknown;
   adopt(value: unknown, holder: object, key: CellStep): unknown;
   putsBack(previous: unknown, next: unknown, holder: object, key: CellStep): boolean;
   noteHolder(value: object, holder: object, key: CellStep): void;

@@ -28,7 +28,7 @@ class Viewed extends Existing {
 const views = new WeakMap<object, object>();
 const lattices = new WeakMap<object, object>();
 
-/** Returns the permanent view of a collection or lattice. Other containers have {@link LentViews temporary views}. */
+/** Returns the permanent view of a collection or lattice. Other containers have {@link TemporaryViews temporary views}. */
 export function viewOf(raw: object): object | undefined {
   return quickViewOf(raw) ?? views.get(raw);
 }
@@ -97,7 +97,7 @@ const MAX_LINEAR_SEARCH = 12;
  * The views of records and arrays for one activation. They cannot outlive it, and most records are short-lived too, so
  * recreating a view costs less than the garbage collector's work for a WeakMap.
  */
-export class LentViews {
+export class TemporaryViews {
   readonly #raws: object[] = [];
   readonly #views: object[] = [];
   #many: Map<object, object> | undefined;
@@ -114,7 +114,7 @@ export class LentViews {
     this.#views.push(view);
     if (this.#many !== undefined) this.#many.set(raw, view);
     else if (this.#raws.length > MAX_LINEAR_SEARCH)
-      this.#many = new Map(this.#raws.map((one, i) => [one, this.#views[i] ?? view]));
+      this.#many = new Map(this.#raws.map((container, i) => [container, this.#views[i] ?? view]));
     return view;
   }
 

@@ -57,14 +57,14 @@ export function clone<T>(value: T, options?: Parameters<typeof structuredClone>[
     if (typeof part !== "object" || part === null) continue;
     const prototype = CLASSES.get((Object.getPrototypeOf(part) as object).constructor.name);
     if (prototype !== undefined) Object.setPrototypeOf(part, prototype);
-    const children = isCollection(part)
-      ? [...part.entries()].flat()
-      : ArrayBuffer.isView(part)
-        ? []
-        : Object.values(part);
-    for (const child of children) parts.add(child);
+    for (const child of clonedChildrenOf(part)) parts.add(child);
   }
   return copy;
+}
+
+function clonedChildrenOf(part: object): readonly unknown[] {
+  if (isCollection(part)) return [...part.entries()].flat();
+  return ArrayBuffer.isView(part) ? [] : Object.values(part);
 }
 
 /** Lets `inspect` print what a view stands for, even in code that no loader has bound. */
@@ -124,7 +124,8 @@ function fillNatively(copy: object): void {
 }
 
 function isCopyable(value: unknown): value is object {
-  if (typeof value !== "object" || value === null || isBound(value) || isLattice(value)) return false;
+  if (typeof value !== "object" || value === null) return false;
+  if (isBound(value) || isLattice(value)) return false;
   const kind = kindOf(value);
   return kind === "other" ? isInstance(value) || isFrozenDate(value) : kind !== "bytes";
 }
@@ -155,7 +156,13 @@ function emptyCopy(raw: object): object {
   if (isMap(raw)) return new Map();
   if (isSet(raw)) return new Set();
   if (isFrozenDate(raw)) return new Date(raw.getTime());
-  const collection = raw instanceof Map ? new Map() : raw instanceof Set ? new Set() : undefined;
-  const copy = collection ?? (Array.isArray(raw) ? [] : types.isNativeError(raw) ? new Error() : {});
-  return Object.setPrototypeOf(copy, Object.getPrototypeOf(raw) as object | null) as object;
+  return Object.setPrototypeOf(emptyBuiltIn(raw), Object.getPrototypeOf(raw) as object | null) as object;
+}
+
+/** Creates an object with the internal slots of the built-in class that `raw` extends. */
+function emptyBuiltIn(raw: object): object {
+  if (raw instanceof Map) return new Map();
+  if (raw instanceof Set) return new Set();
+  if (Array.isArray(raw)) return [];
+  return types.isNativeError(raw) ? new Error() : {};
 }

@@ -20,7 +20,8 @@ export function sinkLoggers(roots: readonly object[]): void {
 }
 
 function mayHoldLogger(value: unknown): value is object {
-  return isObject(value) && !isBound(value) && !ArrayBuffer.isView(value) && value !== console;
+  if (!isObject(value) || value === console) return false;
+  return !isBound(value) && !ArrayBuffer.isView(value);
 }
 
 export function isNestLogger(value: object): boolean {

@@ -60,7 +60,9 @@ export function reachesMutable(root: object): boolean {
 
 export function isMutable(value: object): boolean {
   if (typeof value === "function" || isFrozenConstant(value)) return false;
-  return isMap(value) || isSet(value) || ArrayBuffer.isView(value) || isDate(value) || !Object.isFrozen(value);
+  const isCollection = isMap(value) || isSet(value);
+  const changesEvenIfFrozen = isCollection || ArrayBuffer.isView(value) || isDate(value);
+  return changesEvenIfFrozen || !Object.isFrozen(value);
 }
 
 export function childrenOf(value: object): Iterable<unknown> {

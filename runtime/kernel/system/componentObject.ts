@@ -137,10 +137,13 @@ function copyTree(
   if (kind === "bytes" || typedArrayTag(value) !== undefined) return (value as Uint8Array).slice();
   // A record with properties is presumably a set of options, and an empty one a table.
   const isTable = kind === "record" && Object.keys(value).length === 0;
-  if (kind === "map" || kind === "set" || kind === "array" || isTable) warnIfShared(value, keys, ancestors, copying);
+  const isCollection = kind === "map" || kind === "set" || kind === "array";
+  if (isCollection || isTable) warnIfShared(value, keys, ancestors, copying);
   if (kind === "map")
-    return new Map([...(value as Map<unknown, unknown>)].map(([key, one]) => [inner(key, "key"), inner(one, "value")]));
-  if (kind === "set") return new Set([...(value as Set<unknown>)].map((one) => inner(one, "value")));
+    return new Map(
+      [...(value as Map<unknown, unknown>)].map(([key, entry]) => [inner(key, "key"), inner(entry, "value")]),
+    );
+  if (kind === "set") return new Set([...(value as Set<unknown>)].map((member) => inner(member, "value")));
   if (isDate(value)) return new Date(value);
   const prototype = kind === "array" ? undefined : classOf(value);
   if (prototype !== undefined && (instances === undefined || !isCopyable(value))) return value;
@@ -185,7 +188,7 @@ function warnIfShared(
   ancestors: readonly object[],
   { className, instances, holders }: Copying,
 ): void {
-  const depth = ancestors.findLastIndex((one) => instances?.has(one));
+  const depth = ancestors.findLastIndex((ancestor) => instances?.has(ancestor));
   const owner = ancestors[depth];
   const holder = holders.get(collection) ?? (owner && `${owner.constructor.name}.${String(keys[depth])}`);
   const isShared = holders.has(collection) && holder !== undefined;

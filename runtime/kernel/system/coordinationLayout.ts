@@ -66,7 +66,7 @@ function findLoanProblem(route: HandlerRoute, component: ComponentRoute | undefi
   const { state, owners = {}, merges = {}, replicates = [], lent = [] } = component;
   const keyed = Object.keys(owners).filter((field) => typeof state[field] === "object");
   const lendable = [...keyed, ...Object.keys(merges), ...replicates, ...lent];
-  const field = Object.keys(borrows).find((one) => !lendable.includes(one));
+  const field = Object.keys(borrows).find((borrowed) => !lendable.includes(borrowed));
   return field && `borrow ${field}, which the partitions cannot lend`;
 }
 

@@ -272,9 +272,9 @@ export function issuingInstances({ instances, roles }: Deployment): readonly Dep
 function requireAnalysed(role: RoleClass, rewritten: RewrittenSystem | undefined): void {
   if (rewritten?.roles?.includes(role) !== false || Object.keys(rewritten.components).length === 0) return;
   const { name } = roleOf(role);
-  const problem = rewritten.roles.every((one) => roleOf(one).name !== name)
-    ? `was built without the role ${name}`
-    : `is proven for ${name}, and not for ${role.name === name ? "another class of that name" : `its subclass ${role.name}`}`;
+  const isNameKnown = rewritten.roles.some((analysed) => roleOf(analysed).name === name);
+  const given = role.name === name ? "another class of that name" : `its subclass ${role.name}`;
+  const problem = isNameKnown ? `is proven for ${name}, and not for ${given}` : `was built without the role ${name}`;
   fail(`The rewrite ${problem}. Run a class that has @Role() in the protocol's folder, and build again.`);
 }
 
@@ -542,7 +542,10 @@ function deployHandlers(
       shapes,
     };
   });
-  const handlers = [...written.flatMap((one) => withFront(routes, one)), ...coordinationHandlers(routes, components)];
+  const handlers = [
+    ...written.flatMap((handler) => withFront(routes, handler)),
+    ...coordinationHandlers(routes, components),
+  ];
   return new Map(handlers.map((handler) => [handler.name, handler]));
 }
 

@@ -165,7 +165,8 @@ export function describeError(error: unknown): { readonly name: string; readonly
     (typeof text === "string" ? text : otherwise).slice(0, LONGEST_TEXT);
   const codes = ERROR_CODES.flatMap((key): readonly (readonly [string, unknown])[] => {
     const code = properties[key];
-    return typeof code === "string" ? [[key, textOf(code, "")]] : Number.isFinite(code) ? [[key, code]] : [];
+    if (typeof code === "string") return [[key, textOf(code, "")]];
+    return Number.isFinite(code) ? [[key, code]] : [];
   });
   return {
     name: textOf(name, "Error"),

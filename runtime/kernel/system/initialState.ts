@@ -30,8 +30,10 @@ export function requireSameInitialState(
   const first = firstStates.get(node) ?? new Map<string, readonly StartingValue[]>();
   firstStates.set(node, first);
   // A helper may refer back to its component, and each host has references, timers and promises of its own.
-  const isExempt = (value: unknown): boolean =>
-    hasIdentity(value) && (value === component || isBound(value) || OPAQUE in value);
+  const isExempt = (value: unknown): boolean => {
+    if (!hasIdentity(value)) return false;
+    return value === component || isBound(value) || OPAQUE in value;
+  };
   for (const field of stateKeys(component).filter((name) => !mayDiffer.includes(name))) {
     const nameOf = (path: readonly string[]): string =>
       `the initial value of ${[field, ...path].join(".")} in ${printLogical(node)}`;

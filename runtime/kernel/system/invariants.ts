@@ -23,14 +23,13 @@ export function allInvariants(system: SystemDefinition): readonly (Invariant | S
 /** Lists the invariants that must hold at every moment, whether a role declares them or the system names them. */
 export function snapshotInvariants({ roles, invariants = [] }: SystemDefinition): readonly SnapshotInvariant[] {
   // A system may also name an invariant that a role declares.
-  const declared = new Map(roles.flatMap(({ role }) => invariantsOf(role)).map((one) => [one.name, one]));
-  return [
-    ...declared.values(),
-    ...invariants.flatMap((one) => ("always" in one && !declared.has(one.name) ? [one] : [])),
-  ];
+  const ofRoles = roles.flatMap(({ role }) => invariantsOf(role));
+  const declared = new Map(ofRoles.map((invariant) => [invariant.name, invariant]));
+  const named = invariants.filter((invariant) => "always" in invariant);
+  return [...declared.values(), ...named.filter(({ name }) => !declared.has(name))];
 }
 
 /** Lists the invariants over the history that external nodes observe. */
 export function historyInvariants({ invariants = [] }: SystemDefinition): readonly Invariant[] {
-  return invariants.flatMap((one) => ("holds" in one ? [one] : []));
+  return invariants.filter((invariant) => "holds" in invariant);
 }

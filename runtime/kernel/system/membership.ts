@@ -51,8 +51,8 @@ export interface ClusterRole {
 export function declaredMembership(program: Program): Membership {
   const { system, rewritten = system.rewritten } = program;
   const listed = new Map(
-    externalClientsOf(system).flatMap((one) =>
-      one.nodes === undefined ? [] : [[roleOf(one.driver).name, externalIds(one, 1)]],
+    externalClientsOf(system).flatMap((clients) =>
+      clients.nodes === undefined ? [] : [[roleOf(clients.driver).name, externalIds(clients, 1)]],
     ),
   );
   const externals = externalRoles(program).map(({ driver }) => driver.name);

@@ -50,7 +50,7 @@ export function listEntries(owner: Owner, held: unknown, partitions: number): re
       const asNumbers = [...outerAsNumbers, !keepsKeys && String(Number(key)) === key ? Number(key) : key];
       const found = find(keys);
       if (found === undefined) visit(inner, keys, asNumbers);
-      else if (keys.every((one, index) => Object.is(one, asNumbers[index]))) {
+      else if (keys.every((step, index) => Object.is(step, asNumbers[index]))) {
         entries.push({ container, keys, partitions: found });
       } else entries.push({ container, keys, partitions: [...new Set([...found, ...(find(asNumbers) ?? [])])] });
     }
@@ -60,7 +60,7 @@ export function listEntries(owner: Owner, held: unknown, partitions: number): re
 }
 
 /** Lists the entries that an instance holds in a field although another partition owns them. */
-export function listStrayEntries(
+export function listMisplacedEntries(
   table: RoutingTable,
   { role, component, partition }: InstanceAddress,
   field: string,
@@ -80,7 +80,7 @@ export function ownersWithin({ owners = {} }: ComponentRoute, member: string): r
 
 /**
  * Returns a function that removes the entries of other partitions from a field's initial value, and reports whether
- * there were any. Every partition runs the same initialiser, so without trimming a stray entry would not prove that a
+ * there were any. Every partition runs the same initialiser, so without trimming a misplaced entry would not prove that a
  * key function has changed.
  */
 export function initialTrimmer(
@@ -89,9 +89,9 @@ export function initialTrimmer(
 ): ((field: string, initial: unknown) => boolean) | undefined {
   if (table.roles[instance.role]?.components[instance.component]?.owners === undefined) return undefined;
   return (field, initial) => {
-    const strays = listStrayEntries(table, instance, field, initial);
-    for (const { container, keys } of strays) removeEntry(container, keys.at(-1));
-    return strays.length > 0;
+    const misplaced = listMisplacedEntries(table, instance, field, initial);
+    for (const { container, keys } of misplaced) removeEntry(container, keys.at(-1));
+    return misplaced.length > 0;
   };
 }
 
@@ -101,7 +101,8 @@ export function removeEntry(container: object, key: unknown): void {
 }
 
 export function isContainer(value: unknown): value is object {
-  return typeof value === "object" && value !== null && kindOf(value) !== "bytes" && !isDate(value);
+  if (typeof value !== "object" || value === null) return false;
+  return kindOf(value) !== "bytes" && !isDate(value);
 }
 
 /** Lists keys with their values. A member of a set is its own key; the indexes of an array are property names. */

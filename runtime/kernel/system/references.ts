@@ -225,11 +225,11 @@ function referenceClass(role: DeployedRole): ReferenceClass {
   if (known !== undefined) return known;
   class RoleReference extends NodeReference {}
   const handlers = [...role.handlers.values()].filter(({ internal }) => !internal);
-  for (const handler of new Map(handlers.map((one) => [one.message, one])).values()) {
+  const lastByMessage = new Map(handlers.map((route) => [route.message, route]));
+  for (const handler of lastByMessage.values()) {
     const { message, variant, parameters } = handler;
-    const variants = new Map<unknown, DeployedHandler>(
-      handlers.filter((one) => one.message === message).map((one) => [one.variant?.value, one]),
-    );
+    const routes = handlers.filter((route) => route.message === message);
+    const variants = new Map<unknown, DeployedHandler>(routes.map((route) => [route.variant?.value, route]));
     const send: Send = function (payload) {
       // Any route refuses a payload that is of no variant.
       const own = variant === undefined ? handler : (variants.get(followPath(payload, variant.path)) ?? handler);

@@ -82,9 +82,10 @@ export function advance(state: Agreement, { from, report }: AgreementEvent): Agr
 }
 
 export function reportOf(state: Agreement): SiblingReport {
-  const isConnected = siblingsOf(state).every(({ report }) => report !== null);
   const { view, isRunning, recovers } = state;
-  return { view, phase: isRunning ? "running" : isConnected ? "connected" : "waiting", recovers };
+  if (isRunning) return { view, phase: "running", recovers };
+  const isConnected = siblingsOf(state).every(({ report }) => report !== null);
+  return { view, phase: isConnected ? "connected" : "waiting", recovers };
 }
 
 /** Tests whether a running process may exchange messages with a sibling. */
@@ -112,10 +113,10 @@ function runIfAgreed(state: Agreement): Agreement {
   // A volatile sibling that runs in this view proves that all have reported it, and that no later view is in use.
   // Where all restart alone, any running sibling proves that this process has the build and arguments of all that run.
   const { restartsAlone = false, volatile } = node;
-  const isProven = siblings.some(
-    ({ name, report }) =>
-      (restartsAlone || volatile.includes(name)) && report?.phase === "running" && agrees(state, report),
-  );
+  const isProven = siblings.some(({ name, report }) => {
+    const canProve = restartsAlone || volatile.includes(name);
+    return canProve && report?.phase === "running" && agrees(state, report);
+  });
   const isStateless = volatile.length === 0 && !restartsAlone;
   const mayRunAlone = !node.stopsTogether && (isStateless || isProven);
   const agreeing = siblings.filter(({ report }) => agrees(state, report));
@@ -133,6 +134,6 @@ function siblingsOf({ node, self, reports }: Agreement): readonly { name: string
   return node.processes.flatMap((name, index) => (name === self ? [] : [{ name, report: reports[index] ?? null }]));
 }
 
-function isSameView(one: readonly number[], other: readonly number[]): boolean {
-  return one.every((incarnation, index) => incarnation === other[index]);
+function isSameView(view: readonly number[], other: readonly number[]): boolean {
+  return view.every((incarnation, index) => incarnation === other[index]);
 }

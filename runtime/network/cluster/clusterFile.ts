@@ -188,15 +188,17 @@ export function requireProcess({ name: cluster, processes }: ClusterFile, name: 
   const found = processes.find((process) => process.name === name);
   if (found !== undefined) return found;
   throw new Error(
-    `The cluster ${cluster} has no process ${name}. It has: ${processes.map((one) => one.name).join(", ")}.`,
+    `The cluster ${cluster} has no process ${name}. It has: ${processes.map((process) => process.name).join(", ")}.`,
   );
 }
 
 /** Lays out a cluster for a tool that lacks the servers' environment, and so cannot validate arguments of `run.ts`. */
 export function deployAwayFromServers(program: Program, membership: Membership): Deployment {
   return deployMembership(program, membership, [], ({ role, id }) => {
-    const declared = program.system.roles.find((one) => roleOf(one.role).name === role);
-    const [listed = [], own = []] = [membership.roles[role], declared].map((one) => one && configurationOf(one, id));
+    const declared = program.system.roles.find((entry) => roleOf(entry.role).name === role);
+    const [listed = [], own = []] = [membership.roles[role], declared].map(
+      (source) => source && configurationOf(source, id),
+    );
     return listed.length >= own.length;
   });
 }

@@ -38,21 +38,26 @@ export function conflictOf(
   conflicts: readonly VersionConflict[],
   { from, destination, handler }: Outgoing,
 ): VersionConflict | undefined {
-  return conflicts.find((one) => one.handler === handler && one.from === from.role && one.to === destination.role);
+  return conflicts.find(
+    (conflict) => conflict.handler === handler && conflict.from === from.role && conflict.to === destination.role,
+  );
 }
 
 /** Returns the reason why two versions cannot even address each other's instances, if there is one. */
-export function findLayoutDifference(one: Contract, other: Contract): string | undefined {
-  if (one.wire !== other.wire) return `the wire format has versions ${String(one.wire)} and ${String(other.wire)}`;
-  const [fact, value] = Object.entries(one.layout).find(([name, own]) => (other.layout[name] ?? own) !== own) ?? [];
+export function findLayoutDifference(contract: Contract, other: Contract): string | undefined {
+  if (contract.wire !== other.wire)
+    return `the wire format has versions ${String(contract.wire)} and ${String(other.wire)}`;
+  const [fact, value] =
+    Object.entries(contract.layout).find(([name, own]) => (other.layout[name] ?? own) !== own) ?? [];
   return fact && `${fact} differ: ${String(value)} against ${String(other.layout[fact])}`;
 }
 
 /** Returns the reason why two processes of different nodes must refuse each other, if there is one. */
-export function findIncompatibility(one: Party, other: Party): string | undefined {
+export function findIncompatibility(party: Party, other: Party): string | undefined {
   return (
-    findLayoutDifference(one.contract, other.contract) ??
-    [...findConflicts(one, other), ...findConflicts(other, one)].find(({ breaks }) => breaks === "connection")?.reason
+    findLayoutDifference(party.contract, other.contract) ??
+    [...findConflicts(party, other), ...findConflicts(other, party)].find(({ breaks }) => breaks === "connection")
+      ?.reason
   );
 }
 
@@ -64,7 +69,7 @@ export function findConflicts(sender: Party, receiver: Party): readonly VersionC
 
 function conflictsBetween(sender: Contract, from: string, receiver: Contract, to: string): readonly VersionConflict[] {
   const accepted = new Map(Object.entries(receiver.roles[to]?.handlers ?? {}));
-  const sendable = Object.entries(sender.roles[to]?.handlers ?? {}).filter(([, one]) => one.senders.includes(from));
+  const sendable = Object.entries(sender.roles[to]?.handlers ?? {}).filter(([, sent]) => sent.senders.includes(from));
   const [isFromClient, isToClient] = [sender.roles[from]?.external === true, sender.roles[to]?.external === true];
   const findProblem = (sent: HandlerContract, taken: HandlerContract | undefined): string | undefined => {
     if (taken === undefined) return "the receiver has no such handler";
@@ -83,14 +88,9 @@ function conflictsBetween(sender: Contract, from: string, receiver: Contract, to
     const isMissing = !accepted.has(handler);
     const isIgnored = isToClient && isMissing && sent.reply === undefined;
     const reason = `the versions differ in ${to}.${handler} from ${from}, where ${problem}`;
-    return {
-      from,
-      to,
-      handler,
-      reason,
-      isMissing,
-      breaks: isFromClient ? "call" : isIgnored ? "nothing" : "connection",
-    };
+    const conflict = { from, to, handler, reason, isMissing };
+    if (isFromClient) return { ...conflict, breaks: "call" };
+    return { ...conflict, breaks: isIgnored ? "nothing" : "connection" };
   });
 }
 
@@ -105,9 +105,11 @@ function findMisfit(
   const locate = (path: string, a: Schema, b: Schema): string | undefined => {
     if (fits(a, b)) return undefined;
     if (a.kind !== "object" || b.kind !== "object") return path;
-    const name = [...a.properties, ...b.properties].find((one) => !fits(only(a, one.name), only(b, one.name)))?.name;
+    const name = [...a.properties, ...b.properties].find(
+      (property) => !fits(only(a, property.name), only(b, property.name)),
+    )?.name;
     if (name === undefined) return path;
-    const [left, right] = [a, b].map((one) => only(one, name).properties[0]?.schema);
+    const [left, right] = [a, b].map((side) => only(side, name).properties[0]?.schema);
     return (left && right && locate(`${path}.${name}`, left, right)) ?? `${path}.${name}`;
   };
   const fits = (a: Schema, b: Schema): boolean => {

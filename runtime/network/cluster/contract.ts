@@ -78,7 +78,9 @@ function describeLayout({
   const keys = components.flatMap(({ name, route, partitions }) => {
     if (partitions === 1) return [];
     const codes = new Map(Object.entries(route.messageKeyCode ?? {}));
-    const own = [...handlers.values()].filter((one) => codes.has(one.name) || components[one.component]?.name === name);
+    const own = [...handlers.values()].filter(
+      (handler) => codes.has(handler.name) || components[handler.component]?.name === name,
+    );
     const digests = [
       ...Object.entries({ "its state": route.keyCode, ...sampleOwners(route) }),
       ...own.map((handler) => [`the message ${handler.name}`, codes.get(handler.name)] as const),

@@ -7,7 +7,8 @@ import { nodeOfProcess, type ClusterFile, type ClusterProcess } from "./clusterF
 
 /** Describes which process hosts which instances of a node. */
 export function placementOfNode({ processes }: Pick<ClusterFile, "processes">, node: string): string {
-  return JSON.stringify(processes.filter((one) => nodeOfProcess(one) === node).map((one) => [one.name, one.instances]));
+  const siblings = processes.filter((process) => nodeOfProcess(process) === node);
+  return JSON.stringify(siblings.map(({ name, instances }) => [name, instances]));
 }
 
 /**
@@ -17,7 +18,7 @@ export function placementOfNode({ processes }: Pick<ClusterFile, "processes">, n
 export function siblingDigest(file: ClusterFile, process: ClusterProcess): string {
   const node = nodeOfProcess(process);
   const roles = Object.entries(file.roles).map(([role, described]) => {
-    const id = described.nodes.find((one) => `${role}/${one}` === node);
+    const id = described.nodes.find((candidate) => `${role}/${candidate}` === node);
     return [role, described.nodes, id && [configurationOf(described, id), described.stopsTogether]];
   });
   const own = file.processes.find(({ name }) => name === process.name);
@@ -49,7 +50,10 @@ export function settingsOf(file: ClusterFile, role: string, node: string): reado
 
 /** A plain digest would let anyone who sees it test guesses of a password. */
 export function keyedValues(values: readonly StartingValue[], key: Uint8Array): readonly StartingValue[] {
-  return values.map((one) => ({ ...one, digest: createHmac("sha256", key).update(one.digest).digest("base64url") }));
+  return values.map((value) => ({
+    ...value,
+    digest: createHmac("sha256", key).update(value.digest).digest("base64url"),
+  }));
 }
 
 /** Names a value in which a sibling differs. A peer that omits values must not be answered with their digests. */

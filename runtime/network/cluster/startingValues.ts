@@ -34,9 +34,11 @@ function argumentsOf({ roles, schema }: Deployment, node: DeployedNode): readonl
     const nameOf = (path: readonly string[]): string =>
       `the argument ${[parameter, ...path].join(".")} of ${printLogical(node)}`;
     // A collaborator, such as a logger, is passed by reference and is not analysed.
-    const isCollaborator: IsExempt = (value, path) =>
-      typeof value === "function" ||
-      (hasIdentity(value) && isOfClass(value) && (isSharedAt(index, path) || !isCopyable(value)));
+    const isCollaborator: IsExempt = (value, path) => {
+      if (typeof value === "function") return true;
+      if (!hasIdentity(value) || !isOfClass(value)) return false;
+      return isSharedAt(index, path) || !isCopyable(value);
+    };
     return digestsOf(argument, nameOf, isCollaborator);
   });
   return [...digests, { name: `the number of arguments of ${printLogical(node)}`, digest: String(values.length) }];

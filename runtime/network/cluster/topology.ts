@@ -26,7 +26,7 @@ export function withTopology(file: ClusterFile, { rewritten, processes }: Topolo
   const isDirect = processes.some(({ address }) => address === own.get(dialled));
   const reached = isDirect
     ? processes
-    : processes.map((one) => ({ ...one, address: own.get(one.name) ?? one.address }));
+    : processes.map((process) => ({ ...process, address: own.get(process.name) ?? process.address }));
   return checkClusterFile({ ...file, rewritten, processes: reached }, `of ${dialled}`);
 }
 
@@ -46,8 +46,8 @@ export function deployClients(
   const instances = numbered ?? file.processes.flatMap((process) => process.instances);
   for (const [role, routes] of Object.entries(roles)) {
     const prefix = `${role}/${file.roles[role]?.nodes[0] ?? ""}#`;
-    const placed = instances.flatMap((one) =>
-      one.startsWith(prefix) ? one.slice(prefix.length, one.lastIndexOf(".")) : [],
+    const placed = instances.flatMap((instance) =>
+      instance.startsWith(prefix) ? instance.slice(prefix.length, instance.lastIndexOf(".")) : [],
     );
     const own = Object.keys(routes.components);
     const names = [...new Set(numbered === undefined ? [...own, ...placed] : [...placed, ...own])];
@@ -62,7 +62,7 @@ export function deployClients(
 /** @param placed The component of each instance of one node. */
 function withComponents(routes: RoleRoutes, names: readonly string[], placed: readonly string[]): RoleRoutes {
   const components = names.map((name) => {
-    const partitions = Math.max(1, placed.filter((one) => one === name).length);
+    const partitions = Math.max(1, placed.filter((component) => component === name).length);
     return [name, { partitioned: false, ...routes.components[name], partitions }] as const;
   });
   return { ...routes, components: Object.fromEntries(components) };

@@ -52,16 +52,18 @@ function membersOf({ rewritten, roles, clients, processes }: ClusterFile): strin
 /** Returns the view that fits a server's answer, unless the present one does or none can. */
 export function viewOfServer(view: ClientView, dialled: string, { topology, contract }: Hello): ClientView | undefined {
   if (topology === undefined) return undefined;
-  const fits = (one: ClientView): boolean =>
-    one.file.rewritten === topology.rewritten && findLayoutDifference(one.contract, contract) === undefined;
+  const fits = (candidate: ClientView): boolean =>
+    candidate.file.rewritten === topology.rewritten && findLayoutDifference(candidate.contract, contract) === undefined;
   try {
     if (!fits(view))
       return [createView(view, withTopology(view.file, topology, dialled), topology.instances)].find(fits);
     // A server may not have seen the latest placement of other nodes.
     const node = nodeOfProcess(requireProcess(view.file, dialled));
     if (placementOfNode(topology, node) === placementOfNode(view.file, node)) return undefined;
-    const moved = withTopology(view.file, topology, dialled).processes.filter((one) => nodeOfProcess(one) === node);
-    const others = view.file.processes.filter((one) => nodeOfProcess(one) !== node);
+    const moved = withTopology(view.file, topology, dialled).processes.filter(
+      (process) => nodeOfProcess(process) === node,
+    );
+    const others = view.file.processes.filter((process) => nodeOfProcess(process) !== node);
     return viewOfFile(view, checkClusterFile({ ...view.file, processes: [...others, ...moved] }, `of ${dialled}`));
   } catch {
     return undefined; // the handshake goes on to name the difference

@@ -57,7 +57,7 @@ export async function connect<C extends object>(role: RoleClass<C>, options: Con
 }
 
 function explainWait(neighbours: readonly Neighbour[], instance: DeployedInstance): string | undefined {
-  const { placement, problem } = neighbours.find((one) => one.placement.instances.includes(instance)) ?? {};
+  const { placement, problem } = neighbours.find((neighbour) => neighbour.placement.instances.includes(instance)) ?? {};
   const state = problem instanceof RefusedError ? "refused this client" : "was unreachable";
   return placement && problem && `the node ${state} (${placement.name}: ${problem.message})`;
 }
@@ -66,7 +66,7 @@ function explainWait(neighbours: readonly Neighbour[], instance: DeployedInstanc
 export function certifiedId(role: string, { security }: ClusterAccess): string | undefined {
   if (security === "insecure-loopback") return "local";
   const prefix = `${encodeURIComponent(role)}/`;
-  const identity = security.identities.find((one) => one.startsWith(prefix));
+  const identity = security.identities.find((certified) => certified.startsWith(prefix));
   return identity && decodeURIComponent(identity.slice(prefix.length));
 }
 
@@ -113,7 +113,7 @@ export class Clients {
     this.#view = createView({ program: options, addresses }, file);
     this.#name = addresses.slice(0, 1).map(printLogical).join();
     const forbidden = addresses.find(
-      (one) => security !== "insecure-loopback" && !permitsClient(security.identities, one),
+      (address) => security !== "insecure-loopback" && !permitsClient(security.identities, address),
     );
     if (forbidden === undefined) return;
     const fix = `Use its own id, or add "${SUFFIX_MARK}" and a suffix.`;

@@ -150,8 +150,8 @@ async function askAll(
 }
 
 function requireAnswers(statuses: readonly ProcessStatus[], consequence: string): readonly ProcessReport[] {
-  const lines = statuses.flatMap((one) =>
-    one.state === "unreachable" ? [`${one.name} does not answer: ${one.problem}.`] : [],
+  const lines = statuses.flatMap((status) =>
+    status.state === "unreachable" ? [`${status.name} does not answer: ${status.problem}.`] : [],
   );
   if (lines.length > 0) throw new Error([...lines, consequence].join("\n"));
   return statuses as readonly ProcessReport[];
@@ -232,10 +232,10 @@ export async function replaceProcesses(
     }
   }
   const again = "Run riven admit again.";
-  const generations = statuses.flatMap((one) => (one.state === "unreachable" ? [] : (one.generation ?? [])));
+  const generations = statuses.flatMap((status) => (status.state === "unreachable" ? [] : (status.generation ?? [])));
   const generation = generations.sort().at(-1);
   for (const process of replaced) {
-    const seen = statuses.map((one) => (one.state === "unreachable" ? 0 : (one.seen[process.name] ?? 0)));
+    const seen = statuses.map((status) => (status.state === "unreachable" ? 0 : (status.seen[process.name] ?? 0)));
     requireAnswers([await ask(access, process, { kind: "format", incarnation: Math.max(...seen), generation })], again);
   }
   requireAnswers(await askAll(access, replaced, { kind: "admit" }), again);

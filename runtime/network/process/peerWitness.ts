@@ -68,7 +68,7 @@ export class PeerWitness implements Witness {
    */
   async confirm(serve: () => Promise<void>): Promise<void> {
     const { name, directory, log } = this.#options;
-    const peers = this.file.processes.filter((one) => one.name !== name);
+    const peers = this.file.processes.filter((process) => process.name !== name);
     const signal = AbortSignal.timeout(PATIENCE_MILLISECONDS);
     setMaxListeners(0, signal);
     const answered = await Promise.all(peers.map((peer) => this.#ask(peer, signal)));

@@ -37,7 +37,9 @@ export class SilenceWatch {
   /** @param elapsed The ticks since the last call. */
   observe(elapsed: number, siblings: readonly SiblingState[], logs: readonly LogState[]): void {
     const stalled = logs.filter((log) => this.#waitOf(log, elapsed) >= SILENCE_TICKS);
-    const silent = siblings.filter((one) => this.#absenceOf(one, elapsed) >= SILENCE_TICKS || one.report?.isStalled);
+    const silent = siblings.filter(
+      (sibling) => this.#absenceOf(sibling, elapsed) >= SILENCE_TICKS || sibling.report?.isStalled,
+    );
     const missed = silent.find(({ isBacklogged }) => this.#stopsTogether || isBacklogged);
     this.trouble = { ...(stalled.length > 0 && { isStalled: true }), ...(missed && { misses: missed.name }) };
     this.suspension = stalled.length > 0 ? "its disk is stalled: a sync has taken over 3 s" : explain(missed, siblings);

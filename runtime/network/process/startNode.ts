@@ -76,9 +76,9 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
   const { name } = described;
   if (file.rewritten) requireCurrent(options.rewritten ?? options.system.rewritten);
   const ownNode = nodeOfProcess(described);
-  const deployment = deployMembership(options, file, [], (one) => printLogical(one) === ownNode);
+  const deployment = deployMembership(options, file, [], (address) => printLogical(address) === ownNode);
   const placements = placeProcesses(deployment, file);
-  const { instances } = placements.find((one) => one.name === name) as Placement;
+  const { instances } = placements.find((placement) => placement.name === name) as Placement;
   const { node } = instances[0] as DeployedInstance;
   if (security !== "insecure-loopback") security.require(identityOf(node));
   const { log = jsonLog({ cluster: file.name, process: name }) } = options;
@@ -118,7 +118,6 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
   const report = (): ProcessReport => {
     const { record } = directory;
     const { current, isRunning, suspension } = process;
-    const idle = suspension === undefined ? "waiting" : "suspended";
     const neighbours = current?.transport.neighbours ?? [];
     const inView = process.shape.volatile.map((other, index) => [other, current?.agreement.view[index] ?? 0] as const);
     const seen = new Map(neighbours.map(({ placement, link }) => [placement.name, link.incarnation]));
@@ -127,21 +126,26 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
     );
     for (const [other, incarnation] of [...inView, ...recorded])
       seen.set(other, Math.max(incarnation, seen.get(other) ?? 0));
+    const phase = (): ProcessReport["state"] => {
+      if (record === undefined) return "empty";
+      if (!record.admitted) return "formatted";
+      if (isRunning) return "running";
+      return suspension === undefined ? "waiting" : "suspended";
+    };
+    const awaited = (): readonly string[] => {
+      if (current === undefined) return [record?.refusedBy ?? []].flat();
+      return current.agreement.isRunning ? [] : awaitedSiblings(current.agreement);
+    };
     return {
       name,
-      state: record === undefined ? "empty" : !record.admitted ? "formatted" : isRunning ? "running" : idle,
+      state: phase(),
       suspension,
       usage: usageOf(current?.runtime),
       incarnation: record?.incarnation ?? 0,
       nodeIncarnation: isRunning && current ? nodeIncarnation(current.agreement) : undefined,
       generation: record?.generation,
       build: contract.build,
-      awaits:
-        current === undefined
-          ? [record?.refusedBy ?? []].flat()
-          : current.agreement.isRunning
-            ? []
-            : awaitedSiblings(current.agreement),
+      awaits: awaited(),
       disconnected: neighbours.filter(({ link }) => !link.isConnected).map(({ placement }) => placement.name),
       refusals: neighbours.flatMap(({ placement, problem }) =>
         problem instanceof RefusedError ? `${name} cannot connect to ${placement.name}: ${problem.message}.` : [],
@@ -251,6 +255,6 @@ function sharersOf(
   };
   const groups = new Set(own.flatMap((instance) => groupOf(instance) ?? []));
   return placements
-    .filter(({ instances }) => instances.some((one) => groups.has(groupOf(one) ?? "")))
+    .filter(({ instances }) => instances.some((instance) => groups.has(groupOf(instance) ?? "")))
     .map(({ name }) => name);
 }

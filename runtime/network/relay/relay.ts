@@ -90,7 +90,8 @@ export class Relay {
 
   /** Tells every client that it may have missed messages of a node. */
   readonly onReset = ({ instances: [first], reason }: Reset): void => {
-    for (const one of this.#connections.values()) one.send({ reset: { role: first?.role, id: first?.id }, reason });
+    for (const connection of this.#connections.values())
+      connection.send({ reset: { role: first?.role, id: first?.id }, reason });
   };
 
   /** Tells every client that a node may have dropped its messages. The clients share their links. */

@@ -215,8 +215,9 @@ interface PendingHandshake {
 }
 
 function contenderOf([name, { socket, isCertified }]: [string, PendingHandshake]): Contender & { name: string } {
-  const stage = isCertified === true ? "certified" : socket.bytesWritten > 0 ? "answered" : "silent";
-  return { name, host: socket.remoteAddress, stage };
+  const host = socket.remoteAddress;
+  if (isCertified === true) return { name, host, stage: "certified" };
+  return { name, host, stage: socket.bytesWritten > 0 ? "answered" : "silent" };
 }
 
 /** @throws Error when the port is in use or privileged. */

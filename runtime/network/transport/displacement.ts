@@ -18,7 +18,7 @@ export function chooseDisplaced<T extends Contender>(contenders: readonly T[]): 
 
 function largestGroup<T extends Contender>(contenders: readonly T[], by: keyof Contender): readonly T[] {
   const sizes = new Map<unknown, number>();
-  for (const one of contenders) sizes.set(one[by], (sizes.get(one[by]) ?? 0) + 1);
+  for (const contender of contenders) sizes.set(contender[by], (sizes.get(contender[by]) ?? 0) + 1);
   const most = Math.max(...sizes.values());
-  return contenders.filter((one) => sizes.get(one[by]) === most);
+  return contenders.filter((contender) => sizes.get(contender[by]) === most);
 }

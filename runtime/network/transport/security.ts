@@ -117,7 +117,7 @@ export class Credentials {
     this.#warnOfExpiry(log);
     for (const { expires, authorities, close } of this.#trusted) {
       if (expires < Date.now()) close("its certificate has expired");
-      else if (!authorities.every((one) => this.authorities.includes(one)))
+      else if (!authorities.every((authority) => this.authorities.includes(authority)))
         close(`an authority was removed from ${TLS_FILES.ca}`);
     }
   }

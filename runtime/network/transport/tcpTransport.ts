@@ -171,10 +171,10 @@ export class TcpTransport implements Transport {
    */
   place(placements: readonly Placement[]): void {
     const { name: self, deployment, instances } = this.#options;
-    const wanted = placements.filter((one) => one.name !== self && mayTalk(deployment, instances, one.instances));
+    const wanted = placements.filter((peer) => peer.name !== self && mayTalk(deployment, instances, peer.instances));
     const unsent: (readonly Outgoing[])[] = [];
     for (const [name, { placement, link, dialling }] of this.#neighbours) {
-      if (wanted.some((one) => one.name === name && hasInstances(placement, numbersOf(one)))) continue;
+      if (wanted.some((peer) => peer.name === name && hasInstances(placement, numbersOf(peer)))) continue;
       dialling.abort();
       this.#neighbours.delete(name);
       unsent.push(link.withdrawAll());

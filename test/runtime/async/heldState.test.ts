@@ -4,8 +4,8 @@ import type { StateTracker } from "../../../runtime/membrane/membraneTracker.ts"
 
 /** Creates the state of a node whose activations all receive one record without a view. */
 function holding(record: object): HeldState {
-  const lent = new Map([[record, record]]);
-  return new HeldState({ fresh: new Set(), lent, bytes: new Map() } as unknown as StateTracker);
+  const exposed = new Map([[record, record]]);
+  return new HeldState({ fresh: new Set(), exposed, bytes: new Map() } as unknown as StateTracker);
 }
 
 it("inspects a bounded number of holders per activation, however many timers are pending", () => {
@@ -20,7 +20,7 @@ it("inspects a bounded number of holders per activation, however many timers are
         return 1;
       },
     };
-    state.lend(settings);
+    state.expose(settings);
     state.keepFor([holder]);
   }
   expect(inspections / count).toBeLessThan(10);
@@ -32,7 +32,7 @@ it("holds a record while any holder is alive, also one that a rollback revives",
   const holders = Array.from({ length: 50 }, () => ({ pending: 1, held: [] }));
   for (const holder of holders) state.keepFor([holder]);
   for (const holder of holders) holder.pending = 0;
-  expect(state.lend(settings)).toBeUndefined();
+  expect(state.expose(settings)).toBeUndefined();
   for (const holder of holders.slice(0, 1)) holder.pending = 1;
-  expect(state.lend(settings)).toBe(settings);
+  expect(state.expose(settings)).toBe(settings);
 });

@@ -7,7 +7,7 @@
 import {
   clone,
   isDate,
-  listStrayEntries,
+  listMisplacedEntries,
   memberOf,
   mergeShares,
   partOf,
@@ -45,7 +45,7 @@ export function compareDurableAtQuiescence(
         instances.filter(({ fields }) => fields.has(field)),
       );
       const shares = stored.map(({ instance, fields }) => ({
-        before: treeOf(initial, listStrayEntries(run.deployment.table, instance, field, initial)),
+        before: treeOf(initial, listMisplacedEntries(run.deployment.table, instance, field, initial)),
         now: treeOf(fields.get(field)),
       }));
       const replicas = stored.filter(({ instance }) => isReplicatedField(run.deployment, instance, field));
@@ -112,7 +112,7 @@ type Tree =
  */
 function treeOf(
   value: unknown,
-  omitted: ReturnType<typeof listStrayEntries> = [],
+  omitted: ReturnType<typeof listMisplacedEntries> = [],
   around: readonly unknown[] = [],
 ): Tree {
   if (around.includes(value)) return { text: `the container ${String(around.indexOf(value) + 1)} levels up` };

@@ -52,10 +52,11 @@ export function typedArrayClass(tag: number): TypedArrayClass | undefined {
 
 export function anyOverlap(arrays: Iterable<Uint8Array>): boolean {
   const latest = new Map<ArrayBufferLike, Uint8Array>();
-  for (const one of [...arrays].filter(({ length }) => length > 0).sort((a, b) => a.byteOffset - b.byteOffset)) {
-    const before = latest.get(one.buffer);
-    if (before !== undefined && overlap(before, one)) return true;
-    latest.set(one.buffer, one);
+  const byOffset = [...arrays].filter(({ length }) => length > 0).sort((a, b) => a.byteOffset - b.byteOffset);
+  for (const array of byOffset) {
+    const before = latest.get(array.buffer);
+    if (before !== undefined && overlap(before, array)) return true;
+    latest.set(array.buffer, array);
   }
   return false;
 }

@@ -37,7 +37,7 @@ export interface MembraneOptions {
 export interface LoanViews {
   /** The fields that refuse to store an object. */
   primitiveSlots: readonly FieldSlot[];
-  /** Returns a view if the place or the field restricts the value, and otherwise the value itself. */
+  /** Returns a view if the location or the field restricts the value, and otherwise the value itself. */
   expose(value: unknown, holder: object, key: undefined, location?: RestrictedLocation): unknown;
   /** Checks a value that the handler assigns to a field, and returns it. */
   adopt(value: unknown, field: FieldSlot, key: undefined): unknown;

@@ -24,7 +24,7 @@ import {
   type TimerHandler,
 } from "./interpreter/initialTimers.ts";
 import { reply } from "./interpreter/asynchronous.ts";
-import { durableFieldsInEntries, refuseStrayObjects } from "./interpreter/isolatedEntries.ts";
+import { durableFieldsInEntries, refuseObjectsOutsideEntries } from "./interpreter/isolatedEntries.ts";
 import { resultsOf } from "./interpreter/results.ts";
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
 import type { IrFunction, Instruction } from "./ir/ir.ts";
@@ -497,7 +497,7 @@ function activate(
       "code that is nested more deeply than the analysis can follow",
     );
   }
-  refuseStrayObjects(run);
+  refuseObjectsOutsideEntries(run);
   run.entryLoops = run.loopWatch && describeLoops(run, run.loopWatch);
   for (const { value, span, from, to } of refutedMoves(run))
     share(run, value, { span, source: "move", from, field: to });

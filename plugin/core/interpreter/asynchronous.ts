@@ -1,4 +1,17 @@
-/** Calls of `async` functions and of resolvers, and the replies to requests. */
+/**
+ * Executes calls of `async` functions and of `resolve`, and the reply to a request. It decides whether an `async` call
+ * runs in sequence with its caller, or needs a promise.
+ *
+ * In sequence, because the caller awaits the result at once:
+ *
+ *     private async save(id: string) { this.totals.set(id, 0); }
+ *     @On() async open(m: { id: string }) { await this.save(m.id); }
+ *
+ * Through a promise, which is an object of the heap, because the caller goes on without waiting:
+ *
+ *     private async save(id: string) { this.totals.set(id, 0); }
+ *     @On() async open(m: { id: string }) { const saved = this.save(m.id); this.last = m.id; await saved; }
+ */
 import { ERROR_CODES } from "../../../decorators/schema.ts";
 import type { Reason } from "../../model/reason.ts";
 import { CONTINUATION, REPLY } from "../../model/effect.ts";
@@ -64,7 +77,7 @@ export function resolvedAtOnce(
   const is = (value: Value | undefined, name: string): boolean =>
     value?.kind === "data" &&
     value.bits === 0 &&
-    value.objects.every((one) => one.callee?.kind === "library" && one.callee.name === name);
+    value.objects.every((object) => object.callee?.kind === "library" && object.callee.name === name);
   // The term of a named function must describe its real result.
   const isInHandler = run.phase === "handler" && !run.inFunction && !run.speculates;
   if (!isInHandler || !is(callee, "Promise.resolve") || !is(receiver, "Promise")) return undefined;
@@ -105,7 +118,9 @@ export function callResolver(
 export function noteResolution(run: Activation, callee: Value, args: Given): void {
   if (!run.traces || run.context.isModel) return;
   const functions = objectsOf(run, callee);
-  const promises = functions.flatMap(({ callee: one }) => (one?.kind === "resolver" && !one.rejects ? one.target : []));
+  const promises = functions.flatMap(({ callee: called }) =>
+    called?.kind === "resolver" && !called.rejects ? called.target : [],
+  );
   if (promises.length > 0 && promises.length === functions.length)
     run.record({ kind: "resolve", promises, objects: objectsOf(run, argumentAt(run, args, 0)) });
 }
@@ -155,11 +170,13 @@ export function reply(run: Activation, result: Value): void {
   run.control.exits.unshift(...errors);
   const { events } = run.log;
   // In a loop, a later statement runs before the exception of the next iteration.
-  const isInLoop = events.some((one) => one.kind === "throw" && one.guard.conjuncts.some(({ iteration }) => iteration));
-  const last = isInLoop ? Infinity : events.findLastIndex(({ kind }) => kind === "throw");
-  const rejectionReads = events.flatMap((one, i) =>
-    one.kind === "read" && (i < last || i >= checkpoint.events) ? [one.access] : [],
+  const isInLoop = events.some(
+    (event) => event.kind === "throw" && event.guard.conjuncts.some(({ iteration }) => iteration),
   );
-  const encodingReads = run.log.since(start).flatMap((one) => (one.kind === "read" ? [one.access] : []));
+  const last = isInLoop ? Infinity : events.findLastIndex(({ kind }) => kind === "throw");
+  const rejectionReads = events.flatMap((event, i) =>
+    event.kind === "read" && (i < last || i >= checkpoint.events) ? [event.access] : [],
+  );
+  const encodingReads = run.log.since(start).flatMap((event) => (event.kind === "read" ? [event.access] : []));
   run.reply = { value, span, rejectionReads, encodingReads };
 }

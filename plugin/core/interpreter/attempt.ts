@@ -1,6 +1,17 @@
 /**
- * `try` and `catch`. The handler may begin at any point of the block, so it sees every value that the block has
- * assigned.
+ * Executes `try` and `catch`, and decides whether the block certainly completes. If it may not, the `catch` may begin
+ * at any point of the block, so it sees every value that the block has assigned.
+ *
+ * The block completes, because nothing in it can throw, and its effects keep their order:
+ *
+ *     @On() put(m: { id: string }) { try { this.totals.set(m.id, 1); } catch { this.last = m.id; } }
+ *
+ * Inexact, because `JSON.parse` may throw while `step` is either "parse" or "check":
+ *
+ *     @On() put(m: { text: string }) {
+ *       let step = "parse";
+ *       try { JSON.parse(m.text); step = "check"; BigInt(m.text); } catch { this.last = step; }
+ *     }
  */
 import { TRY } from "../../model/effect.ts";
 import { isSameReason } from "../../model/reason.ts";
@@ -113,8 +124,8 @@ function mayInterrupt(event: Event): boolean {
 }
 
 /**
- * The handler may meet an object or a variable that the block has created and not finished changing. Their descriptions
- * give only the final state, so the heap takes over those that the handler can reach.
+ * The `catch` may meet an object or a variable that the block has created and not finished changing. Their descriptions
+ * give only the final state, so the heap takes over those that the `catch` can reach.
  */
 function forgetUnfinished(
   run: Activation,

@@ -1,4 +1,19 @@
-/** Calls and `new`, by the kind of the callee. */
+/**
+ * Executes a call or a `new`. It decides which functions the callee may be, from the heap and never from declared types,
+ * and passes each one to the code for its kind: a send, a built-in, a `pure` function, or the author's own code.
+ *
+ * Exact, because the callee is one of two known functions:
+ *
+ *     @On() move(m: { id: string; up: boolean }) {
+ *       const round = m.up ? Math.ceil : Math.floor;
+ *       this.totals.set(m.id, round(this.totals.get(m.id) ?? 0));
+ *     }
+ *
+ * Opaque, because the heap holds no function that `hook` could be:
+ *
+ *     private hook: ((id: string) => void) | undefined;
+ *     @On() move(m: { id: string }) { this.hook!(m.id); }
+ */
 import { reasonParts } from "../../model/reason.ts";
 import { isIsolated, type HeapObject } from "../domain/heap.ts";
 import { ARRAY, FUNCTION, NULLISH, PRIMITIVE, primitive, TYPEOF, UNDEFINED } from "../domain/types.ts";
@@ -23,9 +38,9 @@ import { callPackage, createEntry, holdsEntry, isEntryClass, useEntry } from "./
 import { callNamed, callTrusted, isImmutable } from "./namedCalls.ts";
 import { callStored } from "./storedFunctions.ts";
 
-function calleeOf(one: Case): Callee | undefined {
-  if (one.kind === "data") return one.objects[0]?.callee;
-  return one.object.closure && { kind: "closure", closure: one.object.closure };
+function calleeOf(value: Case): Callee | undefined {
+  if (value.kind === "data") return value.objects[0]?.callee;
+  return value.object.closure && { kind: "closure", closure: value.object.closure };
 }
 
 const UNKNOWN_FUNCTION = "a call of a function that is not known";
@@ -36,13 +51,13 @@ function eachCallee(
   value: Value,
   operands: readonly Value[],
   usage: ResultUse,
-  apply: (callee: Callee, one: Case) => Value,
+  apply: (callee: Callee, called: Case) => Value,
 ): Value {
   if ((bitsOf(run.refine(value)) & ~NULLISH) === 0) return unanalysed(run, UNKNOWN_FUNCTION, operands);
   let count = 0;
-  return dispatch(run, required(run, value), (one) => {
-    const [object] = one.kind === "data" ? one.objects : [];
-    if (object !== undefined && isIsolated(object)) return useEntry(run, [...operands, one], usage);
+  return dispatch(run, required(run, value), (called) => {
+    const [object] = called.kind === "data" ? called.objects : [];
+    if (object !== undefined && isIsolated(object)) return useEntry(run, [...operands, called], usage);
     const ofPackage = object?.flags.has("imported") === true ? callPackage(run, object, operands) : undefined;
     if (ofPackage !== undefined) return ofPackage;
     if (object?.escape !== undefined) {
@@ -57,17 +72,17 @@ function eachCallee(
     }
     // A call loads no member, so it names one that nothing replaces.
     if (object !== undefined) inspect(run, [object], "length");
-    const callee = calleeOf(one);
+    const callee = calleeOf(called);
     if (callee !== undefined) {
       // Initialisation describes each object on its own, so the alternatives must not allocate at the same sites.
       const { context } = run;
       if (run.phase !== "handler" && count++ > 0)
         run.context = { ...context, callString: `${context.callString} alternative ${String(count)}` };
-      const result = apply(callee, one);
+      const result = apply(callee, called);
       run.context = context;
       return result;
     }
-    return kindOf(one) === "function"
+    return kindOf(called) === "function"
       ? unanalysed(run, UNKNOWN_FUNCTION, operands)
       : run.fail("the value may not be a function, and then this throws");
   });
@@ -88,22 +103,22 @@ export function call(
   if (!isAnyData && !isMixed) return callOn(run, inline, value, receiver, args, usage);
   // The kind of such a receiver decides which of its methods exist, and the choice of the callee alone has forgotten
   // that kind.
-  return dispatch(run, receiver, (one) =>
+  return dispatch(run, receiver, (alternative) =>
     (bitsOf(run.refine(value)) & ~NULLISH) === 0
       ? run.fail("the value may not be a function, and then this throws")
-      : callOn(run, inline, value, one, args, usage),
+      : callOn(run, inline, value, alternative, args, usage),
   );
 }
 
 function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, args: Given, usage: ResultUse): Value {
-  return eachCallee(run, value, [receiver, ...allArguments(args)], usage, (callee, one) => {
+  return eachCallee(run, value, [receiver, ...allArguments(args)], usage, (callee, called) => {
     const self = run.refine(receiver);
-    const name = one.kind === "data" ? one.objects[0]?.name : undefined;
+    const name = called.kind === "data" ? called.objects[0]?.name : undefined;
     switch (callee.kind) {
       case "send":
         return send(run, callee.message, self, args);
       case "resolver":
-        return one.kind === "data" ? callResolver(run, callee, one, argumentAt(run, args, 0)) : run.never;
+        return called.kind === "data" ? callResolver(run, callee, called, argumentAt(run, args, 0)) : run.never;
       case "stored":
         return callStored(run, callee.cell, args, usage);
       case "library":
@@ -118,7 +133,7 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
           run,
           (given, use) => call(run, inline, callee.inner, run.undefined, given, use),
           callee,
-          name ?? { kind: "anonymousPure", id: one.kind === "data" ? one.objects[0]?.id : undefined },
+          name ?? { kind: "anonymousPure", id: called.kind === "data" ? called.objects[0]?.id : undefined },
           args,
           usage,
         );
@@ -151,19 +166,19 @@ const WRAP_INSIDE =
 
 export function construct(run: Activation, inline: Inline, value: Value, args: Given, target?: Value): Value {
   const received = [...allArguments(args), ...(target === undefined ? [] : [target])];
-  return eachCallee(run, value, received, ANY_USE, (callee, one) => {
-    if (target === undefined && isEntryClass(run, one)) return createEntry(run, [one, ...received]);
+  return eachCallee(run, value, received, ANY_USE, (callee, called) => {
+    if (target === undefined && isEntryClass(run, called)) return createEntry(run, [called, ...received]);
     const role = target?.kind === "data" && target.objects[0] === run.role?.target ? run.role?.class : undefined;
-    const prototype = (): Value => load(run, role ?? target ?? one, run.constant("prototype"));
+    const prototype = (): Value => load(run, role ?? target ?? called, run.constant("prototype"));
     const kind = callee.kind === "closure" ? callee.closure.code().kind : undefined;
     if (callee.kind === "closure" && (kind === "base" || kind === "derived")) {
       const self = kind === "base" ? allocate(run, "record", "instance", prototype()) : run.undefined;
-      return enter(run, inline, callee.closure, self, args, ANY_USE, target ?? one);
+      return enter(run, inline, callee.closure, self, args, ANY_USE, target ?? called);
     }
     const name = callee.kind === "library" ? `new ${callee.name}` : undefined;
     const row = name === undefined ? undefined : findRow(name);
     const isError = row?.class === "memory" && row.primitive === "error";
-    const operands = [one, ...allArguments(args)];
+    const operands = [called, ...allArguments(args)];
     if (name === undefined) return unanalysed(run, "`new` on a function that is not a class", operands);
     if (row === undefined) return unanalysed(run, { kind: "unknown-member", what: `\`${name}\`` }, operands);
     if (target === undefined) return callRow(run, inline, name, row, run.undefined, args, ANY_USE);
@@ -213,10 +228,10 @@ function callRow(
     const rest = "spread" in args ? { spread: restFrom(run, args, 1) } : args.slice(1);
     const result = call(run, inline, receiver, argumentAt(run, args, 0), rest, usage);
     // The term of a method names only the member, so it denotes the receiver's own method.
-    const isBorrowed = objectsOf(run, receiver).some(
+    const isOnOtherReceiver = objectsOf(run, receiver).some(
       ({ callee }) => callee?.kind === "library" && callee.row.class === "pure" && callee.name.includes(".prototype."),
     );
-    if (!isBorrowed || !run.control.reachable) return result;
+    if (!isOnOtherReceiver || !run.control.reachable) return result;
     return isPrimitive(result)
       ? run.data(run.terms.opaque("a borrowed method", [peek(run, result)]), primitive(bitsOf(result)))
       : run.giveUp("a borrowed method that returns an object");
@@ -229,7 +244,8 @@ function callRow(
   // Any other pattern may have a `Symbol.replace` of its own, which receives the function.
   const isOrdinary = ({ kind, escape }: HeapObject): boolean => kind === "regexp" && escape === undefined;
   const hasOwnReplace = name.startsWith("String.") && !objectsOf(run, argumentAt(run, args, 0)).every(isOrdinary);
-  if (row.class === "pure" && row.withCallback !== undefined && hasCallback && !hasOwnReplace)
+  const runsCallback = hasCallback && !hasOwnReplace;
+  if (row.class === "pure" && row.withCallback !== undefined && runsCallback)
     return callModel(run, inline, row.withCallback, { class: "model" }, receiver, args, usage);
   return row.class === "model"
     ? callModel(run, inline, name, row, receiver, args, usage)
@@ -253,10 +269,11 @@ function callModel(
   models.set(name, closure);
   const result = enter(run, inline, closure, receiver, args, usage);
   const operands = [receiver, ...allArguments(args)];
-  // The term names the method of an array, which another receiver may have borrowed.
-  const isOpaque =
+  // The term names the method of an array, so it does not describe a call on any other receiver.
+  const needsTerm =
     bitsOf(receiver) === ARRAY && result.kind === "local" && result.object.log.some(({ kind }) => kind !== "append");
-  if (term !== undefined && isOpaque && !("spread" in args) && operands.every((operand) => isImmutable(run, operand))) {
+  if (term === undefined || !needsTerm || "spread" in args) return result;
+  if (operands.every((operand) => isImmutable(run, operand))) {
     result.object.whole = {
       term: run.terms.pure(
         term,

@@ -1,6 +1,16 @@
 /**
- * Enters functions. A function is inlined at each call. A recursive call, and a function that has been inlined very
- * often, use one generic execution instead, whose arguments cover those of all the calls.
+ * Decides how a call of a function is executed. It is normally inlined. A recursive call, and a function that has been
+ * inlined very often, use one generic execution instead, whose arguments cover those of all the calls.
+ *
+ * Inlined, and so exact:
+ *
+ *     private drop(id: string) { this.totals.delete(id); }
+ *     @On() close(m: { id: string }) { this.drop(m.id); }
+ *
+ * A generic execution, and so inexact, because `drop` calls itself:
+ *
+ *     private drop(id: string, depth: number) { this.totals.delete(id); if (depth > 0) this.drop(id, depth - 1); }
+ *     @On() close(m: { id: string; depth: number }) { this.drop(m.id, m.depth); }
  */
 import { hasKind, type Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
@@ -30,7 +40,7 @@ export type Inline = (
 ) => Value;
 
 /** Tests whether some code has neither observed nor changed anything outside itself. */
-export function isQuiet(events: readonly Event[], { creationTime }: Pick<Checkpoint, "creationTime">): boolean {
+export function isSelfContained(events: readonly Event[], { creationTime }: Pick<Checkpoint, "creationTime">): boolean {
   return events.every((event) => {
     if (event.kind === "assign") return event.binding.creationTime > creationTime;
     if (event.kind === "mutate" || event.kind === "mutateWithoutWrite") return event.object.creationTime > creationTime;
@@ -59,13 +69,13 @@ interface Generic {
   /** It may have used the result of an execution that had not finished. */
   isProvisional: boolean;
   hasGrown: boolean;
-  isQuiet: boolean;
+  isSelfContained: boolean;
   mayThrow: boolean;
   throwsForeign: boolean;
   mayNotEnd: boolean;
   takesInput: boolean;
   /** The last event of the execution. If a loop has taken it back, the execution no longer counts. */
-  witness: Event | undefined;
+  lastEvent: Event | undefined;
   /** The time at which the execution began. */
   creationTime: number;
   /** The top-level code that has started it. Each declaration of a module must create objects of its own. */
@@ -122,7 +132,7 @@ export function enter(
   const isLarge = run.steps > SMALL_ACTIVATION && isPlainCall && isFixed;
   const recurs =
     generics.get(closure)?.isRunning === true ||
-    active.some((one) => one.closure === closure && (isLarge || one.instruction === run.instruction));
+    active.some((caller) => caller.closure === closure && (isLarge || caller.instruction === run.instruction));
   const isCostly = !run.terms.tracksDependences && costly.has(code);
   const isExpensive = isCostly || (count > MAX_INLINED && run.steps > SMALL_ACTIVATION);
   const isCommon = isPlainCall && isExpensive && capturesOnlyConstants(closure);
@@ -132,7 +142,7 @@ export function enter(
   const isOfRole = run.phase === "handler";
   const isInRole = isOfRole && !run.speculates;
   const mayStop = isInRole ? isPlainCall : isOfRole && isLarge;
-  const outer = mayStop ? active.find((one) => one.closure.code() === code) : undefined;
+  const outer = mayStop ? active.find((caller) => caller.closure.code() === code) : undefined;
   const opaque = outer && run.log.events.slice(isInRole ? 0 : outer.events).find((event) => event.kind === "opaque");
   if (opaque?.kind === "opaque") return skip(opaque.construct.why, opaque.construct.span);
   active.push({ closure, instruction: run.instruction, events: run.log.events.length });
@@ -173,12 +183,12 @@ function callGeneric(
         recurs: false,
         isProvisional: false,
         hasGrown: true,
-        isQuiet: true,
+        isSelfContained: true,
         mayThrow: false,
         throwsForeign: false,
         mayNotEnd: false,
         takesInput: false,
-        witness: undefined,
+        lastEvent: undefined,
         creationTime: 0,
         loading: run.heap.loading,
       };
@@ -198,12 +208,11 @@ function callGeneric(
       const values = before instanceof Widened ? before : new Widened();
       const added = before instanceof Widened || before === undefined ? [operand] : [before, operand];
       generic.operands[i] = values;
-      for (const value of added)
-        generic.hasGrown =
-          values.add(run, value, {
-            ...boundary,
-            varies: (key) => key.kind !== "literal" && !inputs.includes(key) && key.kind !== "payload",
-          }) || generic.hasGrown;
+      const varies = (key: Term): boolean => key.kind !== "literal" && !inputs.includes(key) && key.kind !== "payload";
+      for (const value of added) {
+        const hasGrown = values.add(run, value, { ...boundary, varies });
+        generic.hasGrown ||= hasGrown;
+      }
     }
   }
   generic.recurs ||= generic.isRunning;
@@ -218,12 +227,13 @@ function callGeneric(
   // The stack bounds the depth of a recursion, but not its number of calls.
   if (generic.recurs || generic.mayNotEnd) run.endless += 1;
   if (
-    !generic.isQuiet ||
+    !generic.isSelfContained ||
     closure.bindings.size > 0 ||
     operands.some((operand) => operand.kind === "local" && operand.object.closure !== undefined)
   )
     run.inexact(why);
-  if (!generic.isQuiet) run.record({ kind: "inexact", construct: { why, span: run.span }, hidesAccesses: true });
+  if (!generic.isSelfContained)
+    run.record({ kind: "inexact", construct: { why, span: run.span }, hidesAccesses: true });
   const { throwsAt: span } = generic;
   if (span !== undefined) {
     const value = generic.thrown.value(run, unknown, run.scope);
@@ -238,10 +248,10 @@ function callGeneric(
 
 /** Tests whether a finished execution also describes the present call. */
 function stillHolds(run: Activation, generic: Generic, closure: Closure, operands: readonly Value[]): boolean {
-  const end = generic.witness === undefined ? -1 : run.log.events.indexOf(generic.witness);
+  const end = generic.lastEvent === undefined ? -1 : run.log.events.indexOf(generic.lastEvent);
   if (end < 0 || generic.loading !== run.heap.loading) return false;
   // Initialisation describes its variables and objects precisely, so a result holds only until one of them changes.
-  const isCurrent = run.phase === "handler" || isQuiet(run.log.events.slice(end), generic);
+  const isCurrent = run.phase === "handler" || isSelfContained(run.log.events.slice(end), generic);
   return isCurrent && [closure, ...closuresIn(run, operands)].every(capturesOnlyConstants);
 }
 
@@ -260,13 +270,8 @@ function isSame(a: Value, b: Value): boolean {
   if (a.kind === "local") return b.kind === "local" && a.object === b.object;
   const hasSameType = (x: Data, y: Data): boolean =>
     (y.bits & ~x.bits) === 0 && y.objects.every((object) => x.objects.includes(object));
-  return (
-    a.kind === "data" &&
-    b.kind === "data" &&
-    a.term === b.term &&
-    hasSameType(a, b) &&
-    samePath(a.location?.path ?? [], b.location?.path ?? [])
-  );
+  if (a.kind !== "data" || b.kind !== "data") return false;
+  return a.term === b.term && hasSameType(a, b) && samePath(a.location?.path ?? [], b.location?.path ?? []);
 }
 
 /** Runs a function until its operands and its result cover all recursive calls. No fact about the caller is assumed. */
@@ -287,8 +292,8 @@ function execute(
     run.control.guard = ALWAYS;
     run.control.reachable = true;
     run.assume(unknown(), false);
-    const [receiver = run.undefined, ...args] = generic.operands.map((one) =>
-      one instanceof Widened ? one.value(run, unknown, run.scope) : one,
+    const [receiver = run.undefined, ...args] = generic.operands.map((operand) =>
+      operand instanceof Widened ? operand.value(run, unknown, run.scope) : operand,
     );
     const result = inline(run, closure, receiver, args, ANY_USE);
     const boundary = {
@@ -298,9 +303,8 @@ function execute(
       scope: undefined,
     };
     if (generic.result.add(run, result, boundary)) generic.hasGrown ||= generic.recurs;
-    for (const { value, span, guard } of run.control.exits
-      .splice(checkpoint.exits)
-      .filter((exit) => bitsOf(exit.value) !== 0)) {
+    const exits = run.control.exits.splice(checkpoint.exits).filter((exit) => bitsOf(exit.value) !== 0);
+    for (const { value, span, guard } of exits) {
       run.control.guard = guard;
       run.control.reachable = true;
       generic.throwsAt ??= span;
@@ -310,8 +314,8 @@ function execute(
       generic.throwsForeign = true;
       generic.hasGrown ||= generic.recurs;
     }
-    if (generic.isQuiet && !isQuiet(run.log.since(checkpoint), checkpoint)) {
-      generic.isQuiet = false;
+    if (generic.isSelfContained && !isSelfContained(run.log.since(checkpoint), checkpoint)) {
+      generic.isSelfContained = false;
       generic.hasGrown ||= generic.recurs;
     }
     // A function in the same cycle of calls has used the smaller result.
@@ -329,10 +333,10 @@ function execute(
   run.control.reachable = true;
   run.traces = traces;
   generic.isRunning = false;
-  generic.isQuiet &&= isQuiet(events, checkpoint);
+  generic.isSelfContained &&= isSelfContained(events, checkpoint);
   generic.creationTime = checkpoint.creationTime;
   generic.takesInput ||= events.some(({ kind }) => kind === "input" || kind === "opaque");
   generic.mayThrow ||= events.some(({ kind }) => kind === "throw");
   generic.mayNotEnd ||= run.endless > endless;
-  generic.witness = run.record({ kind: "reusedInLoop", location: { path: [], after: 0, scope: undefined } });
+  generic.lastEvent = run.record({ kind: "reusedInLoop", location: { path: [], after: 0, scope: undefined } });
 }

@@ -1,4 +1,16 @@
-/** Executes instructions abstractly. */
+/**
+ * The main loop of the interpreter. It executes the instructions of a function on abstract values, one by one, and
+ * passes each to its operation. It decides when an execution has to give up: at a construct that has no translation to
+ * instructions, or after too many steps.
+ *
+ * Exact, as a load of `totals`, a branch, and a call of `delete` under the guard `m.isDone`:
+ *
+ *     @On() close(m: { id: string; isDone: boolean }) { if (m.isDone) this.totals.delete(m.id); }
+ *
+ * Opaque, because a tagged template has no translation:
+ *
+ *     @On() close(m: { id: string }) { this.totals.delete(String.raw`job-${m.id}`); }
+ */
 import { hasKind } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -150,20 +162,9 @@ const runBody: Inline = (run, closure, receiver, args, { discards, awaits }, tar
   if (code.self !== undefined) own.bindings.set(code.self, run.binding(code.kind === "derived" ? undefined : receiver));
   if (code.target !== undefined) own.bindings.set(code.target, run.binding(target ?? run.undefined));
   let result = block(run, targetOf(own, code.label), () => region(run, own, code.region));
-  if ((code.kind === "base" || code.kind === "derived") && code.self !== undefined && run.control.reachable) {
-    const self = read(run, own, code.self);
-    if (code.kind === "derived" && bitsOf(result) & PRIMITIVE & ~run.undefined.bits)
-      run.mayThrowAnyway("the constructor of a subclass throws if it returns a primitive");
-    result = isPrimitive(result)
-      ? self
-      : bitsOf(result) & PRIMITIVE
-        ? unanalysed(
-            run,
-            { what: "a constructor that may return another object", fix: "let the constructor only initialise `this`" },
-            [self, result],
-          )
-        : result;
-  }
+  const isConstructor = code.kind === "base" || code.kind === "derived";
+  if (isConstructor && code.self !== undefined && run.control.reachable)
+    result = constructedValue(run, code, read(run, own, code.self), result);
   if (run.traces && onlyCallsSink(code.region, own.temps)) noteIfInert(run, checkpoint, code.span);
   run.context = caller;
   run.terms.span = span;
@@ -175,6 +176,19 @@ const runBody: Inline = (run, closure, receiver, args, { discards, awaits }, tar
   return result;
 };
 
+/** Returns the value of `new`, given the constructor's `this` and what it has returned. */
+function constructedValue(run: Activation, code: IrFunction, self: Value, returned: Value): Value {
+  if (code.kind === "derived" && bitsOf(returned) & PRIMITIVE & ~run.undefined.bits)
+    run.mayThrowAnyway("the constructor of a subclass throws if it returns a primitive");
+  if (isPrimitive(returned)) return self;
+  if ((bitsOf(returned) & PRIMITIVE) === 0) return returned;
+  return unanalysed(
+    run,
+    { what: "a constructor that may return another object", fix: "let the constructor only initialise `this`" },
+    [self, returned],
+  );
+}
+
 /** Runs a function that captures nothing, such as the top level of a module. */
 export function runCode(run: Activation, code: IrFunction): Value {
   run.instruction = code;
@@ -185,7 +199,8 @@ function region(run: Activation, frame: CallFrame, code: Block): Value {
   const { body, result } = code;
   run.reached.add(code);
   for (const instruction of body) if (run.control.reachable) step(run, frame, instruction);
-  return !run.control.reachable ? run.never : result === undefined ? run.undefined : use(run, frame, result);
+  if (!run.control.reachable) return run.never;
+  return result === undefined ? run.undefined : use(run, frame, result);
 }
 
 /** Returns undefined if an operand is a closure, because its term omits the variables that it has captured. */
@@ -250,7 +265,7 @@ function abandon(run: Activation, frame: CallFrame, instruction: Instruction, ca
   const operands = all.flatMap(operandsOf).flatMap((temp) => frame.temps[temp] ?? []);
   const variables = all.flatMap(slotsOf).flatMap((slot) => bindingOf(run, frame, slot)?.value ?? []);
   loseTrack(run, [...operands, ...variables], cause);
-  const assigned = all.flatMap((one) => (one.op === "get" || one.op === "declare" ? [] : slotsOf(one)));
+  const assigned = all.flatMap((inner) => (inner.op === "get" || inner.op === "declare" ? [] : slotsOf(inner)));
   for (const slot of run.speculates ? [] : assigned.filter(isAssignable)) {
     const binding = bindingOf(run, frame, slot);
     if (binding !== undefined) binding.escape ??= cause;
@@ -302,8 +317,8 @@ function step(run: Activation, frame: CallFrame, instruction: Instruction): void
   if (run.loopWatch !== undefined && isUser && !isUnused(frame, instruction.to)) noteUse(run, value);
   const isExpression = isUser && instruction.op !== "if" && instruction.op !== "block";
   frame.temps[instruction.to] = isExpression ? at({ site: instruction.span }, value) : value;
-  if (run.traces && run.describesValues && isExpression && instruction.op !== "const" && instruction.consumes !== true)
-    recordValue(run, value, instruction.span);
+  const isComputedValue = isExpression && instruction.op !== "const" && instruction.consumes !== true;
+  if (run.traces && run.describesValues && isComputedValue) recordValue(run, value, instruction.span);
 }
 
 function recordValue(run: Activation, value: Value, span: Span): void {
@@ -342,29 +357,8 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
     case "library":
       if (instruction.name === ENVIRONMENT && run.phase === "module") return readEnvironment(run);
       return libraryValue(run, instruction.name);
-    case "closure": {
-      const reference = run.local("function", run.site("function"));
-      const { site } = reference.object;
-      const created = { guard: run.control.guard, terms: run.terms.count };
-      reference.object.closure = {
-        code: instruction.code,
-        bindings: new Map(frame.bindings),
-        ...(run.traces && { created }),
-      };
-      // The heap takes over any other object whose description goes stale, but it cannot hold a closure.
-      const isStale = site.flags.has("describedTwice") && isWritten(site);
-      if (!isStale) return reference;
-      const why = site.decorated?.why ?? STALE_FUNCTION;
-      escape(run, [reference], [], { why, span: site.decorated?.span ?? run.span, reported: run.phase === "handler" });
-      const unknown = run.meetUnknown(why, run.span, site.decorated?.span);
-      // A decorator may replace its class with any other.
-      if (run.phase !== "module" || site.decorated !== undefined) return unknown;
-      const parts = [site, ...(site.properties.get("prototype")?.objects ?? [])];
-      const causedBy = parts
-        .flatMap((part) => part.escape ?? [])
-        .find((cause) => !hasKind(cause.why, "stale-function"));
-      return run.foreign({ why, span: run.span, reported: false, causedBy });
-    }
+    case "closure":
+      return createClosure(run, frame, instruction.code);
     case "alloc":
       return allocateWith(run, instruction.kind, optional(instruction.prototype));
     case "regexp": {
@@ -372,34 +366,8 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
       const object = run.site("regexp", "", (created) => (created.regexp = { pattern, flags }));
       return run.data(run.terms.pure({ kind: "regexp", pattern, flags }, []), pointerTo(object));
     }
-    case "load": {
-      const [object, receiver] = [value(instruction.object), optional(instruction.receiver)];
-      const key = value(instruction.key);
-      // A model writes `f.call` for a plain call, which a replaced `call` does not affect.
-      if (
-        frame.code.span.file === LIBRARY_FILE &&
-        bitsOf(object) === FUNCTION &&
-        key.kind === "data" &&
-        nameOf(key) === "call"
-      )
-        return libraryValue(run, "Function.prototype.call");
-      // `MiniSearch.loadJSON` belongs to the package as its class does. Any use but a call with an entry is still opaque.
-      const isOfPackage =
-        instruction.isPath === true && objectsOf(run, object).some(({ flags }) => flags.has("imported"));
-      if (isOfPackage && mayUseEntries(run)) return object;
-      const found = load(run, object, key, receiver);
-      const [path] =
-        bitsOf(found) & FUNCTION ? objectsOf(run, found).flatMap((one) => boundByPath(run, one) ?? []) : [];
-      if (
-        path !== undefined &&
-        objectsOf(run, object).some(({ origin }) => origin === "library") &&
-        instruction.isPath !== true
-      )
-        return run.anyOf([nativeAlias(run, path), found], []);
-      if (bitsOf(found) & FUNCTION && !isNode(run, receiver ?? object))
-        for (const { code } of closuresOf(run, found)) run.world.readFromOtherObjects.add(code().span);
-      return found;
-    }
+    case "load":
+      return evaluateLoad(run, frame, instruction);
     case "store":
       return store(run, value(instruction.object), value(instruction.key), value(instruction.value), instruction.hint);
     case "define":
@@ -443,10 +411,7 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
     }
     case "await": {
       const operand = value(instruction.value);
-      const usage = usesOf(frame.code).get(instruction.to);
-      const isReply = usage === "returned" && frame.isAwaited && run.context.stack.length === 1 && !hasTry(frame.code);
-      if (run.phase === "handler")
-        return awaitValue(run, operand, isReply ? "reply" : usage === undefined ? "nowhere" : "anywhere");
+      if (run.phase === "handler") return awaitValue(run, operand, useOfAwaited(run, frame, instruction.to));
       return unanalysed(run, "`await` at the top of a module", [operand]);
     }
     case "yield":
@@ -459,23 +424,8 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
       noteUnanalysedCall(run, instruction, result, run.undefined, args);
       return result;
     }
-    case "opaque": {
-      const cause = { why: instruction.why, span: run.span, reported: run.phase === "handler" };
-      const bindings = instruction.mentions.flatMap((slot) => bindingOf(run, frame, slot) ?? []);
-      escape(run, instruction.values.map(value), bindings, cause);
-      // In a handler, `this` leads to the role, whose methods have just escaped with it.
-      const variables = instruction.mentions.filter(({ global }) => global !== undefined || run.phase === "module");
-      escape(
-        run,
-        [],
-        variables.flatMap((slot) => bindingOf(run, frame, slot) ?? []),
-        { ...cause, createsRoles: true },
-      );
-      noteUnanalysed(run, [instruction]);
-      // A function that is opaque as a whole is reported where it is called.
-      const isWhole = instruction.span.start === frame.code.span.start && run.context.stack.length > 1;
-      return run.giveUp(instruction.why, isWhole ? run.context.stack.at(-1) : run.span);
-    }
+    case "opaque":
+      return evaluateOpaque(run, frame, instruction);
     case "block":
       return block(run, targetOf(frame, instruction.label), () => region(run, frame, instruction.region));
     case "if": {
@@ -489,26 +439,8 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
         options,
       );
     }
-    case "loop": {
-      // Senders may evaluate a module's function to route a message, and must not hang.
-      if (!instruction.terminates && run.inFunction && !run.context.isModel) run.mayThrow("this loop may never end");
-      if (!instruction.terminates) {
-        run.record({ kind: "otherSideEffect", creationTime: 0, objects: [] });
-        if (!run.context.isModel) run.endless += 1;
-      }
-      const { span } = run;
-      return repeatWithCounters(run, { target: targetOf(frame, instruction.label), span }, frame.bindings, () => {
-        const checkpoint = run.checkpoint();
-        region(run, frame, instruction.region);
-        if (
-          instruction.terminates &&
-          run.inFunction &&
-          !run.context.isModel &&
-          growsMeasuredList(run, frame, instruction.region, checkpoint)
-        )
-          withGuard(run, checkpoint.guard, () => run.mayNotEnd(span));
-      });
-    }
+    case "loop":
+      return evaluateLoop(run, frame, instruction);
     case "each":
       return each(run, frame, instruction, value(instruction.iterable));
     case "br":
@@ -548,13 +480,96 @@ function evaluate(run: Activation, frame: CallFrame, instruction: Instruction): 
   }
 }
 
+type InstructionOf<Op extends Instruction["op"]> = Extract<Instruction, { readonly op: Op }>;
+
+function createClosure(run: Activation, frame: CallFrame, code: () => IrFunction): Value {
+  const reference = run.local("function", run.site("function"));
+  const { site } = reference.object;
+  const created = { guard: run.control.guard, terms: run.terms.count };
+  reference.object.closure = { code, bindings: new Map(frame.bindings), ...(run.traces && { created }) };
+  // The heap takes over any other object whose description goes stale, but it cannot hold a closure.
+  const isStale = site.flags.has("describedTwice") && isWritten(site);
+  if (!isStale) return reference;
+  const why = site.decorated?.why ?? STALE_FUNCTION;
+  escape(run, [reference], [], { why, span: site.decorated?.span ?? run.span, reported: run.phase === "handler" });
+  const unknown = run.meetUnknown(why, run.span, site.decorated?.span);
+  // A decorator may replace its class with any other.
+  if (run.phase !== "module" || site.decorated !== undefined) return unknown;
+  const parts = [site, ...(site.properties.get("prototype")?.objects ?? [])];
+  const causedBy = parts.flatMap((part) => part.escape ?? []).find((cause) => !hasKind(cause.why, "stale-function"));
+  return run.foreign({ why, span: run.span, reported: false, causedBy });
+}
+
+function evaluateLoad(run: Activation, frame: CallFrame, instruction: InstructionOf<"load">): Value {
+  const object = use(run, frame, instruction.object);
+  const receiver = instruction.receiver === undefined ? undefined : use(run, frame, instruction.receiver);
+  const key = use(run, frame, instruction.key);
+  // A model writes `f.call` for a plain call, which a replaced `call` does not affect.
+  const isFunctionInModel = frame.code.span.file === LIBRARY_FILE && bitsOf(object) === FUNCTION;
+  if (isFunctionInModel && key.kind === "data" && nameOf(key) === "call")
+    return libraryValue(run, "Function.prototype.call");
+  // `MiniSearch.loadJSON` belongs to the package as its class does. Any use but a call with an entry is still opaque.
+  const isOfPackage = instruction.isPath === true && objectsOf(run, object).some(({ flags }) => flags.has("imported"));
+  if (isOfPackage && mayUseEntries(run)) return object;
+  const found = load(run, object, key, receiver);
+  if ((bitsOf(found) & FUNCTION) === 0) return found;
+  const [path] = objectsOf(run, found).flatMap((member) => boundByPath(run, member) ?? []);
+  const isOfLibrary = path !== undefined && objectsOf(run, object).some(({ origin }) => origin === "library");
+  if (isOfLibrary && instruction.isPath !== true) return run.anyOf([nativeAlias(run, path), found], []);
+  if (!isNode(run, receiver ?? object))
+    for (const { code } of closuresOf(run, found)) run.world.readFromOtherObjects.add(code().span);
+  return found;
+}
+
+/** Says where the result of an `await` goes. */
+function useOfAwaited(run: Activation, frame: CallFrame, result: Temp): "reply" | "nowhere" | "anywhere" {
+  const usage = usesOf(frame.code).get(result);
+  if (usage === undefined) return "nowhere";
+  const isHandlersResult = usage === "returned" && frame.isAwaited && run.context.stack.length === 1;
+  return isHandlersResult && !hasTry(frame.code) ? "reply" : "anywhere";
+}
+
+/** Gives up on a construct without a translation. Whatever it mentions escapes. */
+function evaluateOpaque(run: Activation, frame: CallFrame, instruction: InstructionOf<"opaque">): Value {
+  const cause = { why: instruction.why, span: run.span, reported: run.phase === "handler" };
+  const bindings = instruction.mentions.flatMap((slot) => bindingOf(run, frame, slot) ?? []);
+  const values = instruction.values.map((temp) => use(run, frame, temp));
+  escape(run, values, bindings, cause);
+  // In a handler, `this` leads to the role, whose methods have just escaped with it.
+  const variables = instruction.mentions.filter(({ global }) => global !== undefined || run.phase === "module");
+  const leadingToClasses = variables.flatMap((slot) => bindingOf(run, frame, slot) ?? []);
+  escape(run, [], leadingToClasses, { ...cause, createsRoles: true });
+  noteUnanalysed(run, [instruction]);
+  // A function that is opaque as a whole is reported where it is called.
+  const isWhole = instruction.span.start === frame.code.span.start && run.context.stack.length > 1;
+  return run.giveUp(instruction.why, isWhole ? run.context.stack.at(-1) : run.span);
+}
+
+function evaluateLoop(run: Activation, frame: CallFrame, instruction: InstructionOf<"loop">): void {
+  // Senders may evaluate a module's function to route a message, and must not hang.
+  const mayRunInSender = (): boolean => run.inFunction && !run.context.isModel;
+  if (!instruction.terminates) {
+    if (mayRunInSender()) run.mayThrow("this loop may never end");
+    run.record({ kind: "otherSideEffect", creationTime: 0, objects: [] });
+    if (!run.context.isModel) run.endless += 1;
+  }
+  const { span } = run;
+  repeatWithCounters(run, { target: targetOf(frame, instruction.label), span }, frame.bindings, () => {
+    const checkpoint = run.checkpoint();
+    region(run, frame, instruction.region);
+    if (instruction.terminates && mayRunInSender() && growsMeasuredList(run, frame, instruction.region, checkpoint))
+      withGuard(run, checkpoint.guard, () => run.mayNotEnd(span));
+  });
+}
+
 /**
  * Tests whether returning a promise to a caller that awaits it is the same as awaiting it. The two differ inside `try`:
  * a `catch` misses the rejection of a returned promise, and a `finally` runs before that promise settles. They also
  * differ in a function that a term names, because that term denotes the promise and not its value.
  */
 function passesPromiseOn({ phase, inFunction, speculates }: Activation, { code }: CallFrame): boolean {
-  return phase === "handler" && !inFunction && !speculates && !hasTry(code);
+  const isInHandler = phase === "handler" && !inFunction && !speculates;
+  return isInHandler && !hasTry(code);
 }
 
 /**
@@ -565,11 +580,11 @@ function growsMeasuredList(run: Activation, frame: CallFrame, loop: Block, check
   const all = instructionsOf(loop);
   const header = all.slice(
     0,
-    all.findIndex((one) => one.op === "if" && one.ofLoop === true),
+    all.findIndex((inner) => inner.op === "if" && inner.ofLoop === true),
   );
   const termOf = (temp: Temp): Term => peek(run, frame.temps[temp] ?? run.undefined);
-  const lists = header.flatMap((one) =>
-    one.op === "load" && termOf(one.key) === run.terms.literal("length") ? (frame.temps[one.object] ?? []) : [],
+  const lists = header.flatMap((inner) =>
+    inner.op === "load" && termOf(inner.key) === run.terms.literal("length") ? (frame.temps[inner.object] ?? []) : [],
   );
   const mayBeRecord = lists.some((list) => objectsOf(run, list).some(({ kind }) => kind === "record"));
   return mayBeRecord || mayGrow(run, lists, run.log.since(checkpoint));
@@ -613,12 +628,7 @@ function given(run: Activation, frame: CallFrame, args: Arguments): Given {
   return { spread: array };
 }
 
-function each(
-  run: Activation,
-  frame: CallFrame,
-  instruction: Extract<Instruction, { readonly op: "each" }>,
-  iterable: Value,
-): void {
+function each(run: Activation, frame: CallFrame, instruction: InstructionOf<"each">, iterable: Value): void {
   const target = targetOf(frame, instruction.label);
   const body = (item: Value): Value => {
     frame.temps[instruction.item] = item;

@@ -1,4 +1,12 @@
-/** Describes a role's fields by the values that the heap has found in them, whatever their declared types say. */
+/**
+ * Decides what each field of a role is, by the values that the heap has found in it, whatever its declared type says:
+ * a handle of the runtime, configuration, or state of some shape.
+ *
+ *     private readonly limit = 10; // configuration, because no handler writes it
+ *     private readonly votes = new Map<string, Set<string>>(); // state: a map of sets, whose cells have two keys
+ *     private value: number[] | Set<number> = []; // state of an opaque shape, because it holds objects of two kinds
+ *     @On() vote(m: { id: string }) { this.votes.set(m.id, new Set([m.id])); this.value = new Set([this.limit]); }
+ */
 import type { FieldRole, Lattice, Shape } from "../../model/protocol.ts";
 import { isValueLike, isWritten, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULL, NULLISH, present, STRING, union, type Type } from "../domain/types.ts";
@@ -44,10 +52,8 @@ export function fieldRole(type: Type, isState: boolean, timers: () => readonly s
 }
 
 function listsStrings({ kind, keys }: HeapObject): boolean {
-  return (
-    kind === "record" ||
-    ((kind === "map" || kind === "set") && keys.objects.length === 0 && (keys.bits & ~STRING) === 0)
-  );
+  if (kind !== "map" && kind !== "set") return kind === "record";
+  return keys.objects.length === 0 && (keys.bits & ~STRING) === 0;
 }
 
 export function latticeOf({ prototype }: HeapObject): Lattice | undefined {

@@ -1,4 +1,15 @@
-/** The variables and temporaries of one call. */
+/**
+ * Holds the variables and temporaries of one call, and decides what a read or an assignment of a variable means.
+ *
+ * Exact, because `key` lives only as long as the activation:
+ *
+ *     @On() put(m: { id: string }) { let key = m.id; if (key === "") key = "none"; this.totals.set(key, 1); }
+ *
+ * Opaque, because `next` outlives the activation and is no field:
+ *
+ *     let next = 0;
+ *     @On() put(m: { id: string }) { this.totals.set(m.id, next++); }
+ */
 import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";

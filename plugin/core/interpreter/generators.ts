@@ -1,7 +1,20 @@
 /**
- * Generators. Like a continuation, the body is executed where it is called, which finds all of its accesses in the
- * wrong order. The result is a heap object with the yielded values as `elements`, and the exceptions as `keys`. Only a
- * loop can use it: its methods have no rows.
+ * Executes generator functions, and finds the fields that may hold a generator.
+ *
+ * Inexact, but every access is listed:
+ *
+ *     private *totalsOf(ids: string[]) { for (const id of ids) yield this.totals.get(id) ?? 0; }
+ *     @On() sum(m: { ids: string[] }) { for (const total of this.totalsOf(m.ids)) this.total += total; }
+ *
+ * Opaque, because a field holds the generator, and each later step would be a write that no access shows:
+ *
+ *     private pending: Iterable<string> = [];
+ *     private *each(ids: string[]) { for (const id of ids) yield id; }
+ *     @On() start(m: { ids: string[] }) { this.pending = this.each(m.ids); }
+ *
+ * Like a continuation, the body is executed where it is called, which finds all of its accesses in the wrong order. The
+ * result is a heap object with the yielded values as `elements`, and the exceptions as `keys`. Only a loop can use it:
+ * its methods have no rows in the library table.
  */
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";

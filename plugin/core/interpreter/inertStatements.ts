@@ -1,6 +1,15 @@
 /**
- * Finds the statements that only log or count. The test needs no dependences, so it also holds in an inexact handler:
- * it asks what an execution of the statement can change, not where its values flow.
+ * Finds the inert statements: those that can only log or count, so that a plan may ignore them if nothing else uses
+ * their counters. The test asks what an execution of the statement can change, and not where its values flow, so it
+ * also holds in an inexact handler.
+ *
+ * Both statements are inert, so the shared counter does not prevent partitioning:
+ *
+ *     @On() hit(m: { id: string }) { this.total++; console.log(m.id, this.total); }
+ *
+ * The second statement is not inert, because it sends the count:
+ *
+ *     @On() hit(m: { id: string }, from: Ref<Client>) { this.total++; from.got({ text: String(this.total) }); }
  */
 import type { Span } from "../../model/span.ts";
 import { termsWithin, type Term } from "../../model/term.ts";
@@ -9,7 +18,7 @@ import type { Block } from "../ir/ir.ts";
 import type { Activation, Checkpoint } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 
-/** Records the statement that began at a mark, if it is an `InertStatement`. */
+/** Records the statement that began at a checkpoint, if it is an `InertStatement`. */
 export function noteIfInert(run: Activation, checkpoint: Checkpoint, span: Span): void {
   if (!run.control.reachable || run.control.exits.length > checkpoint.exits) return;
   const events = run.log.since(checkpoint);
@@ -25,11 +34,11 @@ export function noteIfInert(run: Activation, checkpoint: Checkpoint, span: Span)
 /** Makes an activation inexact if anything but a log may depend on the node's time zone or locale. */
 export function noteZones(run: Activation): void {
   const logged = new Set(
-    run.log.events.flatMap((one) =>
-      one.kind === "inert" && one.events.every(({ kind }) => kind !== "effect") ? one.events : [],
+    run.log.events.flatMap((event) =>
+      event.kind === "inert" && event.events.every(({ kind }) => kind !== "effect") ? event.events : [],
     ),
   );
-  for (const event of run.log.events.filter((one) => one.kind === "environmentDependence"))
+  for (const event of run.log.events.filter((event) => event.kind === "environmentDependence"))
     if (event.why !== undefined && !logged.has(event)) run.inexact(event.why, event.span);
 }
 
@@ -40,7 +49,7 @@ export function onlyCallsSink({ body, result }: Block, temps: readonly Value[]):
   return (
     callee?.kind === "data" &&
     callee.objects.length > 0 &&
-    callee.objects.every((one) => one.callee?.kind === "library" && one.callee.row.class === "sink")
+    callee.objects.every((object) => object.callee?.kind === "library" && object.callee.row.class === "sink")
   );
 }
 
@@ -56,7 +65,7 @@ function isContained(event: Event, { creationTime, guard }: Checkpoint): boolean
   // In `log[this.level](this.hits)`, the method may be missing, but no logged value decides that.
   if (event.kind === "throw") {
     const { unless } = event.site;
-    const isUnconditional = event.guard.conjuncts.every((one) => guard.conjuncts.includes(one));
+    const isUnconditional = event.guard.conjuncts.every((condition) => guard.conjuncts.includes(condition));
     return isUnconditional && unless !== undefined && termsWithin(unless).every(({ kind }) => STATELESS.has(kind));
   }
   if (event.kind === "effect") return event.action.kind === "write";

@@ -1,6 +1,15 @@
 /**
- * The timers that a role's constructor starts. Their callbacks become handlers of their own, so the rules treat them
- * like any periodic timer, and only the component that has the handler runs them.
+ * Decides which handlers stand for the timers that a role's constructor starts. The rules then treat them like any
+ * periodic timer, and only the component that has the handler runs them.
+ *
+ * An exact periodic handler, because no handler touches the interval:
+ *
+ *     constructor() { setInterval(() => this.totals.clear(), 1000); }
+ *
+ * One inexact handler for all timers, because `stop` may clear this one:
+ *
+ *     private readonly timer = setInterval(() => this.totals.clear(), 1000);
+ *     @On() stop(m: {}) { clearInterval(this.timer); }
  *
  * - If every timer is an interval that no handler touches, the k-th that a node starts is the periodic handler
  *   `constructor#k`. It can be exact, and so can run on every partition.
@@ -56,7 +65,7 @@ export function collectTimers(run: Activation, keep: (value: Value, op: Operator
 export function findUncounted(run: Activation, timers: readonly InitialTimer[]): OpaqueConstruct | undefined {
   const { events } = run.log;
   const unknown = events.find(({ kind }) => kind === "opaque");
-  // Without known timers no number can shift, and a divided node does not start if the code of a module sets one after
+  // Without known timers no number can shift, and a node with several instances does not start if the code of a module sets one after
   // all.
   if (unknown !== undefined && unanalysedCodeUses(run, startsTimer, timers.length > 0)) {
     const why = {
@@ -133,12 +142,15 @@ export function fireTimers(
 
 /** Tests whether one call of the author's code contains all accesses, so that its regions describe them. */
 function isOneCall(events: readonly Event[]): boolean {
-  let [depth, outside] = [0, 0];
+  let depth = 0;
+  let calls = 0;
   for (const { kind } of events) {
-    if (depth === 0 && (kind === "enter" || kind === "effect" || kind === "read")) outside += kind === "enter" ? 1 : 2;
-    depth += kind === "enter" ? 1 : kind === "leave" ? -1 : 0;
+    if (depth === 0 && (kind === "effect" || kind === "read")) return false;
+    if (depth === 0 && kind === "enter") calls += 1;
+    if (kind === "enter") depth += 1;
+    if (kind === "leave") depth -= 1;
   }
-  return outside <= 1;
+  return calls <= 1;
 }
 
 /**
@@ -146,11 +158,13 @@ function isOneCall(events: readonly Event[]): boolean {
  * accesses. A restart replaces a durable helper, and the timer would keep the one that the constructor created.
  */
 export function findHiddenState(instance: Instance, durable: readonly string[]): OpaqueConstruct | undefined {
-  const isInPlace = (object: HeapObject): boolean =>
+  const isSeenByRuntime = (object: HeapObject): boolean =>
     object === instance.root || (object.helper !== undefined && !durable.includes(memberOfField(object.helper)));
-  const isState = (object: HeapObject): boolean =>
-    object.origin === "constructor" && object.kind !== "timeout" && (object.helper !== undefined || isWritten(object));
-  const found = instance.timers?.find((timer) => capturedByTimer(timer, isInPlace).some(isState));
+  const isState = (object: HeapObject): boolean => {
+    if (object.origin !== "constructor" || object.kind === "timeout") return false;
+    return object.helper !== undefined || isWritten(object);
+  };
+  const found = instance.timers?.find((timer) => capturedByTimer(timer, isSeenByRuntime).some(isState));
   const why = {
     what: "a timer of the constructor that has captured an object that changes, or that a restart replaces",
     fix: "start the timer in the role, and reach the object through `this`",
@@ -178,31 +192,32 @@ export function timersWithDurableState(
   const mayBeSealed = (object: HeapObject): boolean => object.flags.has("frozen") || started.escaped.includes(object);
   const isVolatileInstance = (object: HeapObject): boolean =>
     state.has(object) && typeof object.prototype === "object" && !durable.has(object);
-  const isInPlace = (object: HeapObject): boolean =>
+  const isSeenByRuntime = (object: HeapObject): boolean =>
     object === root || (isVolatileInstance(object) && !mayBeSealed(object));
   const isLost = (object: HeapObject): boolean => {
     const isUnknown = object.escape !== undefined;
     // The heap does not describe what an escaped collection holds.
     if (isUnknown && state.has(object) && ["map", "set", "array"].includes(object.kind)) return true;
-    return replaced.has(object) || (durable.has(object) && (isUnknown || isWritten(object)));
+    const mayChange = isUnknown || isWritten(object);
+    return replaced.has(object) || (durable.has(object) && mayChange);
   };
   const losesState = (timer: InitialTimer): boolean => {
-    const captured = capturedByTimer(timer, isInPlace);
+    const captured = capturedByTimer(timer, isSeenByRuntime);
     // An unknown value, such as a generator, may lead to anything that unanalysed code has received.
     return captured.some(isLost) || (captured.some(({ kind }) => kind === "foreign") && started.escaped.some(isLost));
   };
   return [...new Set(started.timers.filter(losesState).map(({ span }) => span))];
 }
 
-/** Lists the objects that a callback reaches without passing a module, or an object that is in place. */
+/** Lists the objects that a callback reaches without passing a module, or an object whose accesses the runtime sees. */
 function capturedByTimer(
   { operands }: InitialTimer,
-  isInPlace: (object: HeapObject) => boolean,
+  isSeenByRuntime: (object: HeapObject) => boolean,
 ): readonly HeapObject[] {
-  const isCaptured = (object: HeapObject): boolean => !isInPlace(object) && object.origin !== "module";
+  const isCaptured = (object: HeapObject): boolean => !isSeenByRuntime(object) && object.origin !== "module";
   const held = new Set(operands.flatMap((value) => (value.kind === "data" ? value.objects : [])).filter(isCaptured));
   for (const object of held) {
-    const parts = [...reachable([object], (one) => one === object), ...heldWithoutPath(object)];
+    const parts = [...reachable([object], (part) => part === object), ...heldWithoutPath(object)];
     for (const part of parts.filter(isCaptured)) held.add(part);
   }
   return [...held];

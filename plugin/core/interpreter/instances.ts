@@ -1,4 +1,19 @@
-/** Reports on the instances and closures in a role's state, once the heap is complete. */
+/**
+ * Examines the instances and closures in a role's state, once the heap is complete. It finds those that the runtime
+ * could not observe, log or copy into a component, and which therefore make the role opaque.
+ *
+ * Accepted, because the runtime sees every property of a `Job`:
+ *
+ *     class Job { private tries = 0; retry() { this.tries++; } }
+ *     private readonly queue = new Map<string, Job>();
+ *     @On() add(m: { id: string }) { this.queue.set(m.id, new Job()); }
+ *
+ * Opaque, because it cannot see a `#` member:
+ *
+ *     class Job { #tries = 0; retry() { this.#tries++; } }
+ *     private readonly queue = new Map<string, Job>();
+ *     @On() add(m: { id: string }) { this.queue.set(m.id, new Job()); }
+ */
 import type { HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf, chainOf } from "../domain/classes.ts";
@@ -63,13 +78,13 @@ export function objectsByField(instance: Instance): ReadonlyMap<string, readonly
 export function initialAliases({ root }: Instance): ReadonlyMap<string, string> {
   const initial = [...(root?.properties ?? [])].map(
     ([field, { objects }]) =>
-      [field, [...usableFrom(objects, root === undefined ? [] : [root])].filter((one) => one !== root)] as const,
+      [field, [...usableFrom(objects, root === undefined ? [] : [root])].filter((object) => object !== root)] as const,
   );
   const isMutable = ({ kind, origin, flags }: HeapObject): boolean =>
     origin === "constructor" && VIEWED_KINDS.has(kind) && !flags.has("frozen");
   const pairs = initial.flatMap(([field, objects]) => {
     const own = new Set(objects.filter(isMutable));
-    const [other] = initial.find(([name, theirs]) => name !== field && theirs.some((one) => own.has(one))) ?? [];
+    const [other] = initial.find(([name, theirs]) => name !== field && theirs.some((object) => own.has(object))) ?? [];
     return other === undefined ? [] : [[field, other] as const];
   });
   return new Map(pairs);
@@ -151,10 +166,12 @@ export function comparedConstants(
   const isPlain = ({ origin, prototype }: HeapObject): boolean =>
     origin === "constructor" && typeof prototype !== "object";
   const captured = reachable([...usableFrom(held, [])].flatMap(heldWithoutPath), isPlain);
-  const isHeldTwice = (one: HeapObject): boolean =>
-    mayBeConstant(one) || (isPlain(one) && captured.has(one)) || instance.captured?.has(one) === true;
+  const isHeldTwice = (object: HeapObject): boolean => {
+    const isCapturedByConstructor = isPlain(object) && captured.has(object);
+    return mayBeConstant(object) || isCapturedByConstructor || instance.captured?.has(object) === true;
+  };
   return [...new Set(held)]
-    .filter((one) => VIEWED_KINDS.has(one.kind) && isHeldTwice(one))
+    .filter((object) => VIEWED_KINDS.has(object.kind) && isHeldTwice(object))
     .flatMap(({ witnesses: { comparedAt: span }, flags }) =>
       span === undefined ? [] : [{ span, isUndeclared: flags.has("undeclared") }],
     );
@@ -178,11 +195,13 @@ export function closuresWithState(
   return [...(instance.initial ?? [])].flatMap((object) => {
     if (object.callee?.kind !== "closure" || !(held.has(object) || methods.has(object))) return [];
     const captured = capturedBy(object).flatMap(({ value }) => (value?.kind === "data" ? value.objects : []));
-    const isHidden = (one: HeapObject): boolean =>
-      one !== instance.root && one.helper === undefined && !(held.has(object) && isAnchored(one));
+    const isHidden = (part: HeapObject): boolean => {
+      if (part === instance.root || part.helper !== undefined) return false;
+      return !(held.has(object) && isAnchored(part));
+    };
     const hidden = [...reachable(captured, isHidden)].filter(isHidden);
-    const isState = (one: HeapObject): boolean =>
-      one.origin === "constructor" && one.escape === undefined && isWritten(one);
+    const isState = (part: HeapObject): boolean =>
+      part.origin === "constructor" && part.escape === undefined && isWritten(part);
     const { span } = object.callee.closure.code();
     return hidden.some(isState) && hidden.some(mustReach) ? [span.file === LIBRARY_FILE ? role : span] : [];
   });

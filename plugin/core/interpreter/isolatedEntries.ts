@@ -1,11 +1,15 @@
 /**
- * Isolated entries: objects into which the analysis does not look, on the author's word that each shares no mutable
- * state with the others. With `isolated: ["indexes"]`:
+ * Decides which uses of an isolated entry are safe. That is an object into which the analysis does not look, on the
+ * author's word that it shares no mutable state with the other entries. Accepted, with `isolated: ["indexes"]`:
  *
  *     const index = new MiniSearch(OPTIONS); // a heap object with the flag `isolated`, which may be any value
  *     this.indexes.set(m.workspace, index);
  *     index.add(m.doc);                      // writes `indexes[m.workspace]`, may throw, and may keep `m.doc`
  *     return index.search(m.text);           // any value, which belongs to the entry, and has the same flag
+ *
+ * Refused, because the entry could keep and change an object that all keys share:
+ *
+ *     index.add(this.defaults);
  *
  * The word covers the entry's own code. What the role's code passes in and takes out is checked here:
  * - A result is a mutable object that a handler has created, so by the ownership lemma it stays under one key.
@@ -245,7 +249,8 @@ function findRefusal(
 function isAlwaysAllowed(object: HeapObject): boolean {
   const { kind, origin, callee } = object;
   const isPureBuiltIn = callee?.kind === "library" && callee.row.class === "pure";
-  return kind === "foreign" || origin === "module" || isPureBuiltIn || isFunctionOfConstructor(object);
+  const isOfModuleOrUnknown = kind === "foreign" || origin === "module";
+  return isOfModuleOrUnknown || isPureBuiltIn || isFunctionOfConstructor(object);
 }
 
 function durableObjects(instance: Instance): ReadonlySet<HeapObject> {
@@ -376,7 +381,7 @@ function sendForListeners(run: Activation): void {
  * Ends an activation. The author's word does not cover an object of a package that never becomes part of an entry, such
  * as `new Decimal(m.price)`, so its creation is opaque.
  */
-export function refuseStrayObjects(run: Activation): void {
+export function refuseObjectsOutsideEntries(run: Activation): void {
   const { instance, entryUses } = run;
   if (entryUses.created.length === 0) return;
   const { fields, joined } = isolationOf(instance);
@@ -393,8 +398,10 @@ export function refuseStrayObjects(run: Activation): void {
 export function durableFieldsInEntries(instance: Instance): readonly string[] {
   const isolated = (instance.isolation?.fields ?? []).flatMap((field) => instance.root?.properties.get(field) ?? []);
   const inEntries = reachable(isolated.flatMap(({ objects }) => objects));
-  const isShared = (object: HeapObject): boolean =>
-    isIsolated(object) || object.flags.has("passedToEntry") || (inEntries.has(object) && isWritten(object));
+  const isShared = (object: HeapObject): boolean => {
+    const belongsToEntry = isIsolated(object) || object.flags.has("passedToEntry");
+    return belongsToEntry || (inEntries.has(object) && isWritten(object));
+  };
   return isolated.length === 0
     ? []
     : (instance.durable ?? []).filter((field) => heldBy(instance, field).some(isShared));

@@ -1,7 +1,21 @@
 /**
- * The log knows the classes that `@Durable` lists, and those that the durable fields of its component hold when the
- * constructor returns. The heap describes every instance that a constructor may create, so the log may lack the class
- * of one.
+ * Decides whether recovery can restore the class of each instance in a durable field. The log knows the classes that
+ * `@Durable` lists, and those that the durable fields of its component hold when the constructor returns.
+ *
+ * Accepted, because `Job` is listed:
+ *
+ *     class Job { id = ""; }
+ *     @Durable({ classes: [Job] }) private queue = new Map<string, object>();
+ *     @On() add(m: { id: string }) { if (!(this.queue.get(m.id) instanceof Job)) this.queue.set(m.id, new Job()); }
+ *
+ * Opaque, because a restart would turn the instance into a record, and the handler can tell:
+ *
+ *     class Job { id = ""; }
+ *     @Durable() private queue = new Map<string, object>();
+ *     @On() add(m: { id: string }) { if (!(this.queue.get(m.id) instanceof Job)) this.queue.set(m.id, new Job()); }
+ *
+ * The heap also describes the instances that a constructor creates only for some arguments, so an initial instance does
+ * not always prove that the log knows its class.
  */
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
@@ -35,7 +49,7 @@ export class LoggedClasses {
       this.#fields.map(({ name, classes }) => [
         name,
         [
-          ...classes.flatMap((one) => (one === undefined ? [] : onlyPrototype(heap, one))),
+          ...classes.flatMap((listed) => (listed === undefined ? [] : onlyPrototype(heap, listed))),
           ...certainPrototypes(instance.root?.properties.get(name) ?? NOTHING, new Set()),
         ],
       ]),
@@ -65,13 +79,13 @@ export class LoggedClasses {
   lost(span: Span): readonly OpaqueConstruct[] {
     return this.#fields.flatMap(({ name: field }) => {
       const elsewhere = this.#fields.filter(({ name }) => name !== field);
+      const mayLoseClass = (object: HeapObject): boolean => {
+        if (mayBeDataInstance(object) && isClassObserved(object)) return true;
+        if (isDataInstance(object)) return false;
+        return classNamesOf(object).some((name) => elsewhere.some((other) => this.#mayKnow(other, name)));
+      };
       return this.#doubtfulIn(field)
-        .filter(
-          (one) =>
-            (mayBeDataInstance(one) && isClassObserved(one)) ||
-            (!isDataInstance(one) &&
-              classNamesOf(one).some((name) => elsewhere.some((other) => this.#mayKnow(other, name)))),
-        )
+        .filter(mayLoseClass)
         .flatMap(classNamesOf)
         .map((name) => ({
           why: {
@@ -89,7 +103,7 @@ export class LoggedClasses {
       (object) =>
         object.origin !== "restored" &&
         !own.includes(object) &&
-        !prototypesIn(object).every((one) => certain.includes(one)),
+        !prototypesIn(object).every((prototype) => certain.includes(prototype)),
     );
   }
 }
@@ -125,5 +139,5 @@ function certainPrototypes({ bits, objects }: Type, seen: Set<HeapObject>): read
     ...(prototypesIn(object).length === 1 ? prototypesIn(object) : []),
     ...[...object.properties.values()].flatMap((type) => certainPrototypes(type, seen)),
   ]);
-  return first.filter((one) => others.every((other) => other.includes(one)));
+  return first.filter((prototype) => others.every((other) => other.includes(prototype)));
 }

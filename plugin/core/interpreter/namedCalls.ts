@@ -1,5 +1,17 @@
 /**
- * Calls whose results terms name as functions of their arguments: those of a module's functions, and those of `pure`.
+ * Decides whether the result of a call can be described by the name of its function, as in `shard(m.id)`. Such a term is
+ * exact however the function computes, and a sender can evaluate it to route a message. That applies to the functions of
+ * a module, and to those that `pure` wraps.
+ *
+ * The key is `shard(m.id)`, because the function uses nothing but its argument:
+ *
+ *     function shard(id: string) { let sum = 0; for (const c of id) sum += c.charCodeAt(0); return `s${sum % 8}`; }
+ *     @On() open(m: { id: string }) { this.totals.set(shard(m.id), 0); }
+ *
+ * The key has no such name, because the function also reads the clock:
+ *
+ *     function shard(id: string) { return `s${(id.length + Date.now()) % 8}`; }
+ *     @On() open(m: { id: string }) { this.totals.set(shard(m.id), 0); }
  */
 import { operatorLabel, type ProtocolFunction } from "../../model/operator.ts";
 import { printReason, type Reason } from "../../model/reason.ts";
@@ -32,7 +44,7 @@ import { allArguments, type Given, ANY_USE, type ResultUse } from "../operations
 import { noteView } from "../operations/bytes.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { mayHaveStack } from "../operations/properties.ts";
-import { enter, isQuiet, type Inline } from "./enter.ts";
+import { enter, isSelfContained, type Inline } from "./enter.ts";
 import { noteExceptions } from "./pureExceptions.ts";
 import { leadsToRole } from "./roleClass.ts";
 import type { Event } from "../memory/events.ts";
@@ -42,7 +54,7 @@ export function isImmutable(run: Activation, value: Value): boolean {
   if (isPrimitive(value)) return true;
   const { located, objects, locals } = run.probe(() => contentsOf(run, value));
   const isData = ({ kind }: { readonly kind: HeapObject["kind"] }): boolean =>
-    kind !== "function" && kind !== "handle" && kind !== "iterator" && kind !== "foreign";
+    !["function", "handle", "iterator", "foreign"].includes(kind);
   return (
     located.every(({ location }) => !isState(run, location)) &&
     [...objects].every((object) => isData(object) && !isWritten(object) && object !== run.instance.root) &&
@@ -51,7 +63,7 @@ export function isImmutable(run: Activation, value: Value): boolean {
 }
 
 /**
- * Describes the result of a quiet call as an uninterpreted function of its arguments, so that equal calls have equal
+ * Describes the result of a self-contained call as an uninterpreted function of its arguments, so that equal calls have equal
  * terms. However the function computes it, that term is exact.
  */
 function asFunction(
@@ -63,12 +75,13 @@ function asFunction(
   { mayGive = 0, ...known }: Definition,
 ): Value {
   const inner = run.log.events.splice(checkpoint.events);
-  run.log.events.push(
-    ...inner.filter(({ kind }) => kind !== "inexact" && kind !== "accessWithoutPath" && kind !== "pathLost"),
-  );
-  const summary = isPrimitive(result) ? { bits: bitsOf(result), objects: [] } : summarise(run, result);
-  const type = finished(run, summary);
+  run.log.events.push(...inner.filter(({ kind }) => kind !== "inexact" && kind !== "accessWithoutPath" && kind !== "pathLost"));
+  const type = finished(run, typeOfResult(run, result));
   return run.data(callTerm(run, name, args, { ...known, ...resultKind(type, mayGive) }), type);
+}
+
+function typeOfResult(run: Activation, result: Value): Type {
+  return isPrimitive(result) ? { bits: bitsOf(result), objects: [] } : summarise(run, result);
 }
 
 /** Names the primitive type of a result, and notes whether other values of the arguments may give another. */
@@ -93,13 +106,13 @@ type Definition = Pick<Details, "means" | "failsAt" | "partialAt"> & {
   readonly mayGive?: number;
 };
 
-/** Finds the first place where a call throws outside `pure`, or does more than a function of its arguments. */
+/** Finds the first expression at which a call throws outside `pure`, or does more than a function of its arguments. */
 function failureIn(run: Activation, checkpoint: Checkpoint): Span | undefined {
   const fails = (event: Event): boolean => event.kind === "throw" && event.site.isPureCall !== true;
-  return run.log.since(checkpoint).find((event) => fails(event) || !isQuiet([event], checkpoint))?.span;
+  return run.log.since(checkpoint).find((event) => fails(event) || !isSelfContained([event], checkpoint))?.span;
 }
 
-/** Describes a call that began at a mark, and that has assumed nothing. */
+/** Describes a call that began at a checkpoint, and that has assumed nothing. */
 function definitionOf(run: Activation, checkpoint: Checkpoint, result: Value, args: readonly Term[]): Definition {
   const isExact = run.log.since(checkpoint).every(({ kind }) => kind !== "inexact");
   const means = isExact
@@ -151,7 +164,7 @@ function withoutGuard<T>(
 }
 
 /**
- * Describes a call, begun at a mark, that may not end for some arguments. A sender has no guard, and survives an
+ * Describes a call, begun at a checkpoint, that may not end for some arguments. A sender has no guard, and survives an
  * exception but no endless loop. If nothing can have stopped the handler, it makes every call that the senders of its
  * own messages make.
  */
@@ -163,7 +176,7 @@ function partialCall(run: Activation, checkpoint: Checkpoint, terms: readonly Te
   return isProtected ? { failsAt: run.span } : { partialAt: run.span };
 }
 
-/** Tests whether some code, begun at a mark and at a count of endless loops, may not end. */
+/** Tests whether some code, begun at a checkpoint and at a count of endless loops, may not end. */
 function mayHang(run: Activation, checkpoint: Checkpoint, endless: number): boolean {
   return run.endless > endless || run.log.since(checkpoint).some(({ kind }) => kind === "opaque");
 }
@@ -187,8 +200,7 @@ function sendersCall(
     if (isDeclared && isGeneral) return { isPartial: false, mayGive: 0 };
     const result = call(given);
     const isAnalysed = run.log.since(checkpoint).every(({ kind }) => kind !== "opaque");
-    const isPartial =
-      !isDeclared && (mayHang(run, checkpoint, endless) || !isQuiet(run.log.since(checkpoint), checkpoint));
+    const isPartial = !isDeclared && (mayHang(run, checkpoint, endless) || !isSelfContained(run.log.since(checkpoint), checkpoint));
     return { isPartial, mayGive: isAnalysed ? bitsOf(result) : 0 };
   });
 }
@@ -240,7 +252,8 @@ export function callNamed(
   const result = enter(run, inline, closure, run.undefined, args, usage);
   run.inFunction = before;
   const events = run.log.since(checkpoint);
-  if (!isFunction || !run.control.reachable || run.phase === "module" || !isQuiet(events, checkpoint)) return result;
+  const mayBeNamed = isFunction && run.control.reachable && run.phase !== "module";
+  if (!mayBeNamed || !isSelfContained(events, checkpoint)) return result;
   const isExact = events.every(({ kind }) => kind !== "inexact");
   const isNew =
     !isPrimitive(result) &&
@@ -258,7 +271,8 @@ export function callNamed(
         run.variant !== undefined,
     );
   const compares = run.inComparator && args.length > 1;
-  if (isExact && (isDecided || compares || isTransparent(peek(run, result), args, terms))) return result;
+  const saysMoreThanName = (): boolean => isDecided || compares || isTransparent(peek(run, result), args, terms);
+  if (isExact && saysMoreThanName()) return result;
   const failsAt = failureIn(run, checkpoint);
   const describe = (start: Checkpoint, value: Value, count: number): Definition => ({
     ...(run.endless > count && partialCall(run, checkpoint, terms)),
@@ -298,7 +312,8 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
   const form = pureForm(result)?.kind;
   const isWhole = (term: Term, i: number): boolean =>
     args[i]?.kind === "local" || (term.kind === "payload" && term.path.length === 0);
-  return form === "template" || form === "tuple" || result.op === "JSON.stringify" || terms.some(isWhole);
+  const isCompoundKey = form === "template" || form === "tuple" || result.op === "JSON.stringify";
+  return isCompoundKey || terms.some(isWhole);
 }
 
 /**
@@ -339,20 +354,17 @@ export function callTrusted(
   const excused: readonly Event["kind"][] =
     !isAnalysed && hasState ? ["opaque", "read", "accessWithoutPath"] : ["opaque"];
   const seen = events.filter(({ kind }) => !excused.includes(kind));
-  if (!isQuiet(seen, checkpoint) || (isAnalysed && hasState)) return result;
+  if (!isSelfContained(seen, checkpoint) || (isAnalysed && hasState)) return result;
   // The author's word does not cover code that runs after the call, and the summary of the result cannot describe it.
   const thrown = isFollowed
     ? run.control.exits.slice(checkpoint.exits).flatMap((exit) => (exit.target === undefined ? exit.value : []))
     : [];
-  const outcomes = isFollowed && run.phase === "handler" ? [result, ...thrown].filter((one) => !isPrimitive(one)) : [];
-  const code = outcomes.map((one) => codeOf(run, one)).find((one) => one !== undefined);
+  const outcomes =
+    isFollowed && run.phase === "handler" ? [result, ...thrown].filter((outcome) => !isPrimitive(outcome)) : [];
+  const code = outcomes.map((outcome) => codeOf(run, outcome)).find((found) => found !== undefined);
   if (code !== undefined) return unanalysed(run, `${printReason(code)} in the result of a \`pure\` function`, outcomes);
-  const errors = thrown.map((one) => summarise(run, one));
-  const type = !isAnalysed
-    ? declared
-    : isPrimitive(result)
-      ? { bits: bitsOf(result), objects: [] }
-      : summarise(run, result);
+  const errors = thrown.map((error) => summarise(run, error));
+  const type = isAnalysed ? typeOfResult(run, result) : declared;
   const hasLoop = mayHang(run, checkpoint, endless);
   run.rewind(checkpoint);
   // The term of an enclosing function hides this one, so that function learns of the loop from the count.
@@ -411,7 +423,7 @@ function isTypedArray({ kind }: HeapObject): boolean {
 }
 
 /** An unanalysed function may return parts of its arguments, as one that finds an element does. */
-function withAliases(run: Activation, result: Type, lender: Type, args: readonly Value[]): Type {
+function withAliases(run: Activation, result: Type, callee: Type, args: readonly Value[]): Type {
   const own = [...reachable(result.objects)].filter(({ flags }) => flags.has("pureResult"));
   const given = own.length === 0 ? [] : args.filter((arg) => !isPrimitive(arg)).map((arg) => summarise(run, arg));
   const parts = [...reachable(given.flatMap(({ objects }) => objects))];
@@ -423,7 +435,7 @@ function withAliases(run: Activation, result: Type, lender: Type, args: readonly
   // yet.
   const changing = { bits: 0, objects: parts.filter((part) => run.phase !== "handler" || isWritten(part)) };
   for (const object of own) {
-    object.pureSources = [lender, { bits: 0, objects: parts.filter(mayBeConstant) }].reduce(
+    object.pureSources = [callee, { bits: 0, objects: parts.filter(mayBeConstant) }].reduce(
       union,
       object.pureSources ?? NOTHING,
     );

@@ -1,6 +1,19 @@
 /**
- * Compares the objects in durable fields with what the log restores of them. Two allow-lists decide, once the heap is
- * complete.
+ * Decides whether a restart restores the objects in durable fields so well that no handler can tell.
+ *
+ * Restored exactly, because the log stores plain records:
+ *
+ *     @Durable() private limits = new Map<string, { most: number }>();
+ *     @On() set(m: { id: string }) { this.limits.set(m.id, { most: 1 }); }
+ *     @On() raise(m: { id: string }) { const limit = this.limits.get(m.id); if (limit) limit.most++; }
+ *
+ * Opaque, because the write throws before a restart, but may succeed after one:
+ *
+ *     @Durable() private limits = new Map<string, { most: number }>();
+ *     @On() set(m: { id: string }) { this.limits.set(m.id, Object.freeze({ most: 1 })); }
+ *     @On() raise(m: { id: string }) { const limit = this.limits.get(m.id); if (limit) limit.most++; }
+ *
+ * Two allow-lists decide, once the heap is complete.
  *
  * - {@link lostContent}: the heap must still describe an object after a restart. Otherwise the role is opaque.
  * - {@link isRestoredExactly}: the restored object must be indistinguishable from the stored one. Otherwise it is a
@@ -29,7 +42,7 @@ export interface Recovery {
  * @param initial The objects that each field held when the constructor returned.
  * @param isState Tests whether a field, or a property of a helper, may change. A component may construct the others
  * again.
- * @param role Stands for a use whose place is unknown.
+ * @param role Stands for a use whose source position is unknown.
  */
 export function examineRecovery(
   instance: Instance,
@@ -79,7 +92,7 @@ const EXACT_FLAGS: ReadonlySet<Flag> = new Set([
 
 /** The log numbers the mutable containers of a node, and so restores their aliases and cycles too. */
 function isRestoredExactly({ kind, origin, flags }: HeapObject): boolean {
-  const isContainer = kind === "record" || kind === "array" || kind === "map" || kind === "set";
+  const isContainer = ["record", "array", "map", "set"].includes(kind);
   const isOfNode = origin === "constructor" || origin === "handler" || origin === "restored";
   return isContainer && isOfNode && [...flags].every((flag) => EXACT_FLAGS.has(flag));
 }
@@ -89,21 +102,22 @@ export function observationsOf(object: HeapObject, field: string): readonly Rest
   const copy = `an object in ${field}, which a restart replaces by a copy`;
   const clones = [...(object.clones ?? [])].map(([clone, span]) => ({ parts: partsOfClone(clone), span }));
   const revealing = clones.filter(({ parts }) =>
-    parts.some((one) => isWritten(one) || one.witnesses.comparedAt !== undefined),
+    parts.some((part) => isWritten(part) || part.witnesses.comparedAt !== undefined),
   );
   const passed = [object, ...clones.flatMap(({ parts }) => parts)].flatMap(({ witnesses }) => witnesses.passedAt ?? []);
-  return [
-    ...(object.witnesses.comparedAt === undefined
-      ? []
-      : [{ why: `a comparison by identity with ${copy}`, span: object.witnesses.comparedAt }]),
-    ...revealing.map(({ span }) => ({ why: `a clone that keeps the aliases of ${copy}`, span })),
-    ...passed.map((span) => ({ why: `a \`pure\` function that receives ${copy}`, span, isSuspected: true as const })),
-  ];
+  const observations: RestartObservation[] = [];
+  const { comparedAt } = object.witnesses;
+  if (comparedAt !== undefined) observations.push({ why: `a comparison by identity with ${copy}`, span: comparedAt });
+  for (const { span } of revealing) observations.push({ why: `a clone that keeps the aliases of ${copy}`, span });
+  for (const span of passed)
+    observations.push({ why: `a \`pure\` function that receives ${copy}`, span, isSuspected: true });
+  return observations;
 }
 
 function partsOfClone(clone: HeapObject): readonly HeapObject[] {
   const parts = new Set([clone]);
-  for (const part of parts) for (const one of [...reachable([part]), ...(part.clones?.keys() ?? [])]) parts.add(one);
+  for (const part of parts)
+    for (const inner of [...reachable([part]), ...(part.clones?.keys() ?? [])]) parts.add(inner);
   return [...parts];
 }
 
@@ -146,12 +160,9 @@ function keepsProperties(object: HeapObject): boolean {
   const names = [...object.properties.keys()];
   switch (kind) {
     case "record":
+      if (flags.has("nonEnumerable") || names.some((name) => name.startsWith(WELL_KNOWN))) return false;
       // `LoggedClasses` examines the classes.
-      return (
-        !flags.has("nonEnumerable") &&
-        names.every((name) => !name.startsWith(WELL_KNOWN)) &&
-        (typeof prototype !== "object" || prototype.objects.every(isClassPrototype))
-      );
+      return typeof prototype !== "object" || prototype.objects.every(isClassPrototype);
     case "array":
     case "bytes":
     case "map":

@@ -1,4 +1,13 @@
-/** Turns the events of an activation into the model's effects, reads and throw sites, and into a trace. */
+/**
+ * Turns the events that an activation has logged into what the rules read: effects with their guards, reads, throw
+ * sites, and a trace that relates them to statements.
+ *
+ *     @On() put(m: { id: string; n: string }) {
+ *       if (this.totals.has(m.id)) return; // a read of `totals[m.id]`
+ *       const n = BigInt(m.n); // a throw site that no effect precedes
+ *       this.totals.set(m.id, Number(n)); // a write, with the guard that `totals` lacks `m.id`
+ *     }
+ */
 import {
   CONTINUATION,
   printEffect,
@@ -79,16 +88,10 @@ export function resultsOf(run: Activation): Analysed {
     } else if (event.kind === "input") {
       const cell = { field: `${event.input.name}()`, keys: [], aspect: "value" } as const;
       traced.set(event, [{ kind: "read", access: { cell, span: event.span, input: event.input }, ...at }]);
-    } else if (event.kind === "comparison") traced.set(event, [{ kind: "comparison", span: event.span, ...at }]);
-    else if (
-      (event.kind === "assign" && event.isOuter) ||
-      ((event.kind === "mutate" || event.kind === "mutateWithoutWrite") && (event.isOuter || event.existed))
-    )
-      traced.set(event, [{ kind: "mutation", isOuter: event.isOuter, ...at }]);
-    else if (event.kind === "inexact" && event.hidesAccesses !== true)
-      traced.set(event, [{ kind: "inexact", construct: event.construct, ...at }]);
-    else if (event.kind === "resolve" && isAnswer(event)) traced.set(event, [{ kind: "answer", ...at }]);
-    else if (!isUnobservable(event)) traced.set(event, [{ kind: otherKindOf(event), ...at }]);
+    } else {
+      const entry = plainTraceEvent(event, at);
+      if (entry !== undefined) traced.set(event, [entry]);
+    }
   }
   const inputs = events.flatMap((event) =>
     event.kind === "input" ? [{ ...event.input, span: event.span, term: event.term }] : [],
@@ -104,7 +107,8 @@ export function resultsOf(run: Activation): Analysed {
     ...(firstUse && { entryUses: { first: firstUse, misuses, hasListener, listened } }),
     ...(sequence && { sequence }),
     ...(continues && { continues, timedWrites: timedWrites(run) }),
-    ...(continues && events.every((one) => one.kind !== "continuation" || one.stored) && { onlyStoresFunctions: true }),
+    ...(continues &&
+      events.every((event) => event.kind !== "continuation" || event.stored) && { onlyStoresFunctions: true }),
     ...(run.entryLoops && run.budget.left >= 0 && { entryLoops: run.entryLoops }),
     ...(defers(events) && { defers: true }),
     ...(splitWrite && { splitWrite }),
@@ -122,6 +126,18 @@ export function resultsOf(run: Activation): Analysed {
     inexact: constructsOf(events, "inexact"),
     trace: traceOf(events, traced),
   };
+}
+
+/** Describes an event that is no effect, listed read, input or throw site. Returns undefined if no rule can observe it. */
+function plainTraceEvent(event: Event, at: Pick<TraceEvent, "stack" | "index" | "awaits">): TraceEvent | undefined {
+  if (event.kind === "comparison") return { kind: "comparison", span: event.span, ...at };
+  if (event.kind === "assign" && event.isOuter) return { kind: "mutation", isOuter: true, ...at };
+  const changesObject = event.kind === "mutate" || event.kind === "mutateWithoutWrite";
+  if (changesObject && (event.isOuter || event.existed)) return { kind: "mutation", isOuter: event.isOuter, ...at };
+  if (event.kind === "inexact" && event.hidesAccesses !== true)
+    return { kind: "inexact", construct: event.construct, ...at };
+  if (event.kind === "resolve" && isAnswer(event)) return { kind: "answer", ...at };
+  return isUnobservable(event) ? undefined : { kind: otherKindOf(event), ...at };
 }
 
 /** Tests for a promise or an `await`, other than the one by which a reply obtains the handler's result. */
@@ -160,16 +176,18 @@ function sequenceOf(
   { log: { events }, reply }: Activation,
   accesses: ReadonlyMap<Cell, Access>,
 ): HandlerBody["sequence"] {
-  const has = (kind: Sequential): boolean => events.some((one) => one.kind === "inexact" && one.sequential === kind);
+  const has = (kind: Sequential): boolean =>
+    events.some((event) => event.kind === "inexact" && event.sequential === kind);
   const isAsync = has("async");
-  if (!isAsync && !has("timer") && !has("alias") && !has("try") && reply === undefined) return undefined;
+  const hasOtherConstruct = has("timer") || has("alias") || has("try");
+  if (!isAsync && !hasOtherConstruct && reply === undefined) return undefined;
   return {
     inexact: constructsOf(
       events.filter((event) => !("sequential" in event)),
       "inexact",
     ),
     isAsync,
-    certain: events.flatMap((one) => (one.kind === "inexact" ? (one.completes ?? []) : [])),
+    certain: events.flatMap((event) => (event.kind === "inexact" ? (event.completes ?? []) : [])),
     reply: reply && { ...reply, reads: cellsRead(reply.value).flatMap((cell) => accesses.get(cell) ?? []) },
   };
 }
@@ -209,12 +227,12 @@ function untrackedWrites({ log: { events }, instance: { root } }: Activation): r
 /** Tests whether several variants of a handler were analysed, and all have the same effects and reads. */
 export function areAlike(variants: readonly (Analysed | undefined)[]): boolean {
   const signatures = variants.map(
-    (one) =>
-      one &&
+    (variant) =>
+      variant &&
       JSON.stringify([
-        one.effects.map((effect) => [effect.span, printEffect(effect, termSignature)]),
-        one.reads.map(({ span, cell }) => [span, printCell(cell, termSignature)]),
-        one.opaque.map(({ span }) => span),
+        variant.effects.map((effect) => [effect.span, printEffect(effect, termSignature)]),
+        variant.reads.map(({ span, cell }) => [span, printCell(cell, termSignature)]),
+        variant.opaque.map(({ span }) => span),
       ]),
   );
   return signatures[0] !== undefined && new Set(signatures).size === 1;
@@ -222,9 +240,9 @@ export function areAlike(variants: readonly (Analysed | undefined)[]): boolean {
 
 /** Tests whether several variants of a handler write one of these fields in the same statement. */
 export function shareWrite(variants: readonly (Analysed | undefined)[], fields: readonly string[]): boolean {
-  const spans = variants.flatMap((one) => [
+  const spans = variants.flatMap((variant) => [
     ...new Set(
-      one?.effects.flatMap((effect) =>
+      variant?.effects.flatMap((effect) =>
         effect.kind === "write" && fields.includes(effect.cell.field) ? effect.span : [],
       ),
     ),
@@ -271,6 +289,7 @@ export function constructsOf(events: readonly Event[], kind: "opaque" | "inexact
   return [...new Map(constructs.toReversed().map((construct) => [construct.span, construct])).values()].reverse();
 }
 
+/** A statement or a call that has begun, and has not ended. */
 interface Open {
   readonly enter: Extract<Event, { kind: "enter" }>;
   readonly index: number;
@@ -320,7 +339,7 @@ function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly T
       const parent = open.at(-1);
       if (parent === undefined) return trace;
       parent.children.push(trace);
-      for (const one of current.events) parent.events.push(one);
+      for (const inner of current.events) parent.events.push(inner);
       for (const local of mutated) parent.mutated.add(local);
     }
   }
@@ -332,9 +351,8 @@ function timedWrites({ log: { events } }: Activation): NonNullable<HandlerBody["
   const timers: Span[] = [];
   return events.flatMap((event) => {
     if (event.kind === "continuation" && event.stored === undefined) timers.push(event.span);
-    const writes =
-      event.kind === "accessWithoutPath" ? event.writes : event.kind === "effect" && event.action.kind === "write";
-    const timer = writes && timers.find((one) => [...event.stack, event.span].some((span) => contains(one, span)));
+    const writes = event.kind === "accessWithoutPath" ? event.writes : event.kind === "effect" && event.action.kind === "write";
+    const timer = writes && timers.find((start) => [...event.stack, event.span].some((span) => contains(start, span)));
     return timer ? [{ timer, write: event.span }] : [];
   });
 }

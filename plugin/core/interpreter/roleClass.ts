@@ -1,6 +1,15 @@
 /**
- * Limits what a constructor may do with `new.target` and its name. Unlike other unknown values, they differ between a
- * role and its components in every run, so a constructor that depends on them may throw in the components alone.
+ * Decides what a role's constructor may do with `new.target` and its name. Unlike other unknown values, they differ
+ * between a role and its components in every run, so a constructor that depends on them may throw in the components
+ * alone.
+ *
+ * Accepted, because the name is only logged:
+ *
+ *     constructor() { console.log(`${new.target.name} has started`); }
+ *
+ * Opaque, because the constructor branches on it:
+ *
+ *     constructor() { if (new.target.name !== "Server") throw new Error("renamed"); }
  */
 import { leavesOf } from "../domain/choices.ts";
 import type { HeapObject } from "../domain/heap.ts";
@@ -39,18 +48,19 @@ export function useRoleClass(
 
   if (instruction.op === "load") {
     const key = valueOf(instruction.key);
-    if (used.every(isTarget) && key.kind === "data" && isPrimitive(key) && nameOf(key) === "name") return undefined;
+    const readsName = key.kind === "data" && isPrimitive(key) && nameOf(key) === "name";
+    if (readsName && used.every(isTarget)) return undefined;
   }
   if (instruction.op === "call" && isOnly(valueOf(instruction.callee), isLog) && used.every(isRoleName))
     return undefined;
-  const buildsText =
-    instruction.op === "template" || operator === "string" || (instruction.op === "binary" && operator === "+");
+  const concatenates = instruction.op === "binary" && operator === "+";
+  const buildsText = instruction.op === "template" || operator === "string" || concatenates;
   if (buildsText && operands.every((value) => isOnly(value, isRoleName))) return roleName(run);
   if (operator === "===" || operator === "!==") {
     // `new.target === Base` guards an abstract class. Neither the role nor a component is that class.
     const own = objectsOf(run, role.class);
     const isOther = (value: Value): boolean =>
-      bitsOf(value) === FUNCTION && isOnly(value, (one) => one.kind === "function" && !own.includes(one));
+      bitsOf(value) === FUNCTION && isOnly(value, (object) => object.kind === "function" && !own.includes(object));
     const isRole = (value: Value): boolean =>
       value.kind === "data" && value.objects.length === 1 && value.objects.every(isTarget);
     if (operands.some(isOther) && operands.some(isRole))
@@ -58,7 +68,7 @@ export function useRoleClass(
   }
   // An unknown base class receives `new.target` through `super`. The code that has made it unknown is the cause.
   const base = instruction.op === "construct" ? objectsOf(run, valueOf(instruction.callee)) : [];
-  const cause = base.find((one) => one.escape !== undefined && !isTarget(one))?.escape;
+  const cause = base.find((object) => object.escape !== undefined && !isTarget(object))?.escape;
   run.instance.leaked ??= cause ?? { why: used.some(isTarget) ? ROLE_CLASS : ROLE_NAME, span: run.span };
   return undefined;
 }
@@ -77,9 +87,9 @@ export function leadsToRole(run: Activation, given: readonly Value[]): boolean {
     const callees = [...objects].flatMap(({ callee }) => callee ?? []);
     const closures = [
       ...[...locals].flatMap(({ closure }) => closure ?? []),
-      ...callees.flatMap((one) => (one.kind === "closure" ? one.closure : [])),
+      ...callees.flatMap((callee) => (callee.kind === "closure" ? callee.closure : [])),
     ];
-    for (const one of callees) if (one.kind === "trusted") values.add(one.inner);
+    for (const callee of callees) if (callee.kind === "trusted") values.add(callee.inner);
     for (const { code, bindings } of closures)
       for (const captured of code().mentions.flatMap((slot) => bindings.get(slot)?.value ?? [])) values.add(captured);
   }

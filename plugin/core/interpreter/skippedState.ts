@@ -1,7 +1,16 @@
 /**
- * The interpreter skips code for which it finds no values, so a value that a library row or the heap lacks would hide
- * accesses. This check follows the control flow of a role's own functions again, and believes nothing about the results
- * of library calls. A use of the state that it reaches, and that no activation has reached, makes the handler opaque.
+ * Checks that the interpreter has not skipped a use of the state by mistake. It skips code for which it finds no values,
+ * so a value that a library row or the heap lacks would hide accesses. This check follows the control flow of a role's
+ * own functions again, and believes nothing about the results of library calls. A use of the state that it reaches, and
+ * that no activation has reached, makes the handler opaque.
+ *
+ * Accepted, because the validated type of the message shows that the branch is dead:
+ *
+ *     @On() put(m: { id: string }) { if (typeof m.id !== "string") this.totals.clear(); }
+ *
+ * Opaque, because only the library's row for `trim` says so:
+ *
+ *     @On() put(m: { id: string }) { if (typeof m.id.trim() !== "string") this.totals.clear(); }
  */
 import { isSameSpan } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -29,7 +38,7 @@ export function distrustSkippedState(runs: readonly Activation[], suspects: Set<
     for (const call of run.calls) {
       const skipped = skippedUses(call, isReached);
       if (skipped.size === 0) continue;
-      const use = [...suspects, ...possibleCode(call, isReached)].find((one) => skipped.has(one));
+      const use = [...suspects, ...possibleCode(call, isReached)].find((instruction) => skipped.has(instruction));
       if (use === undefined) continue;
       suspects.add(use);
       run.record({ kind: "opaque", construct: { why: SKIPPED, span: use.span } }, use.span);
@@ -48,8 +57,8 @@ function skippedUses({ run, code, bindings }: CoveredCall, isReached: IsReached)
   };
   if (![...bindings.keys()].some(isRole)) return new Set();
   const all = instructionsOf(code.region);
-  const readsSetting = (one: Instruction): boolean => {
-    const key = one.op === "load" ? definitionOf(all, one.key) : undefined;
+  const readsSetting = (instruction: Instruction): boolean => {
+    const key = instruction.op === "load" ? definitionOf(all, instruction.key) : undefined;
     const name = key?.op === "const" ? String(key.value) : "";
     const type = state.has(name) ? undefined : root?.properties.get(name);
     return (
@@ -57,15 +66,20 @@ function skippedUses({ run, code, bindings }: CoveredCall, isReached: IsReached)
       [...reachable(type.objects)].every(({ kind, origin }) => kind === "handle" || origin === "library")
     );
   };
-  const selves = new Set(all.flatMap((one) => (one.op === "get" && isRole(one.slot) ? one.to : [])));
-  const usesRole = (one: Instruction): boolean =>
-    one.op === "closure" || one.op === "opaque"
-      ? slotsOf(one).some(isRole)
-      : operandsOf(one).some((temp) => selves.has(temp));
+  const selves = new Set(
+    all.flatMap((instruction) => (instruction.op === "get" && isRole(instruction.slot) ? instruction.to : [])),
+  );
+  const usesRole = (instruction: Instruction): boolean =>
+    instruction.op === "closure" || instruction.op === "opaque"
+      ? slotsOf(instruction).some(isRole)
+      : operandsOf(instruction).some((temp) => selves.has(temp));
   // Each way out of a `try` has its own copy of the `finally` block.
   const hasRun = ({ op, span }: Instruction): boolean =>
-    all.some((one) => one.op === op && isSameSpan(one.span, span) && isReached(one));
-  return new Set(all.filter((one) => !isReached(one) && usesRole(one) && !readsSetting(one) && !hasRun(one)));
+    all.some((copy) => copy.op === op && isSameSpan(copy.span, span) && isReached(copy));
+  const usesState = (instruction: Instruction): boolean => usesRole(instruction) && !readsSetting(instruction);
+  return new Set(
+    all.filter((instruction) => !isReached(instruction) && usesState(instruction) && !hasRun(instruction)),
+  );
 }
 
 /**
@@ -75,18 +89,24 @@ function possibleCode(call: CoveredCall, isReached: IsReached): readonly Instruc
   const computed = computedIn(call);
   const [found, targets]: [Instruction[], Set<Label>] = [[], new Set()];
   const completes = ({ body }: Block): boolean => body.every(visit);
-  function visit(one: Instruction): boolean {
-    found.push(one);
-    if (one.op === "br") targets.add(one.label);
-    const subject = one.op === "if" ? one.test : one.op === "each" ? one.iterable : undefined;
-    const isBelieved = subject !== undefined && isReached(one) && !computed.has(subject);
-    const ends = regionsOf(one).map((region) => (!isBelieved || isReached(region)) && completes(region));
-    if (one.op === "br" || one.op === "throw" || one.op === "loop") return false;
-    const maySkipEnd = one.op === "each" || (one.op === "block" && targets.has(one.label));
+  function visit(instruction: Instruction): boolean {
+    found.push(instruction);
+    if (instruction.op === "br") targets.add(instruction.label);
+    const subject = decidingOperand(instruction);
+    const isBelieved = subject !== undefined && isReached(instruction) && !computed.has(subject);
+    const ends = regionsOf(instruction).map((region) => (!isBelieved || isReached(region)) && completes(region));
+    if (instruction.op === "br" || instruction.op === "throw" || instruction.op === "loop") return false;
+    const maySkipEnd = instruction.op === "each" || (instruction.op === "block" && targets.has(instruction.label));
     return ends.length === 0 || ends.includes(true) || maySkipEnd;
   }
   completes(call.code.region);
   return found;
+}
+
+/** Returns the condition of a branch, or the collection of a loop. */
+function decidingOperand(instruction: Instruction): Temp | undefined {
+  if (instruction.op === "if") return instruction.test;
+  return instruction.op === "each" ? instruction.iterable : undefined;
 }
 
 /**
@@ -101,20 +121,22 @@ function computedIn({ code, temps, bindings }: CoveredCall): ReadonlySet<Temp | 
     const containers = operandsOf(call).filter((temp) => isContainer(temps[temp]));
     return containers.length > 0 && containers.every((temp) => views.has(temp) || staysEmpty(temps[temp]));
   };
-  const visit = (one: Instruction): void => {
-    if (one.op === "each" && computed.has(one.iterable) && !isStated(temps[one.item])) computed.add(one.item);
-    for (const { body } of regionsOf(one)) body.forEach(visit);
+  const visit = (instruction: Instruction): void => {
+    if (instruction.op === "each" && computed.has(instruction.iterable) && !isStated(temps[instruction.item]))
+      computed.add(instruction.item);
+    for (const { body } of regionsOf(instruction)) body.forEach(visit);
     const inputs = [
-      ...operandsOf(one),
-      ...regionsOf(one).map(({ result }) => result),
-      ...(one.op === "get" ? [one.slot] : []),
+      ...operandsOf(instruction),
+      ...regionsOf(instruction).map(({ result }) => result),
+      ...(instruction.op === "get" ? [instruction.slot] : []),
     ];
     const isDerived = inputs.some((input) => computed.has(input));
-    if (one.op === "set" && isDerived) computed.add(one.slot);
-    if (!("to" in one)) return;
-    const isCall = (one.op === "call" || one.op === "construct") && !isOwnFunction(temps[one.callee]);
-    if (isCall && !isDerived && looksIntoEmpty(one)) views.add(one.to);
-    else if (isDerived || (isCall && !isStated(temps[one.to]))) computed.add(one.to);
+    if (instruction.op === "set" && isDerived) computed.add(instruction.slot);
+    if (!("to" in instruction)) return;
+    const isCall =
+      (instruction.op === "call" || instruction.op === "construct") && !isOwnFunction(temps[instruction.callee]);
+    if (isCall && !isDerived && looksIntoEmpty(instruction)) views.add(instruction.to);
+    else if (isDerived || (isCall && !isStated(temps[instruction.to]))) computed.add(instruction.to);
   };
   code.region.body.forEach(visit);
   return computed;

@@ -1,10 +1,24 @@
 /**
- * Closures that a handler stores. Like any continuation, one is executed as part of its creator, with the arguments of
- * all its calls. A caller has found it in a cell that the creator has written, so the two run on the same instance.
+ * Executes the functions that a handler stores, and decides whether it is safe for another handler to call them.
  *
- * The caller's summary lists none of the closure's accesses, and the runtime sees none of its variables. Everything
- * that passes between the two, and everything that the closure captures, must therefore be immutable, or regain its
- * place as `this` does.
+ * Inexact, but the write counts for `later`, with its key:
+ *
+ *     private readonly undo = new Map<string, () => void>();
+ *     @On() later(m: { id: string }) { this.undo.set(m.id, () => { this.totals.delete(m.id); }); }
+ *     @On() now(m: { id: string }) { this.undo.get(m.id)?.(); }
+ *
+ * Opaque, because the function has captured a variable that changes:
+ *
+ *     private readonly undo = new Map<string, () => void>();
+ *     @On() later(m: { id: string }) { let n = 0; this.undo.set(m.id, () => { this.totals.set(m.id, n++); }); }
+ *     @On() now(m: { id: string }) { this.undo.get(m.id)?.(); }
+ *
+ * Like any continuation, a stored function is executed as part of its creator, with the arguments of all its calls. A
+ * caller has found it in a cell that the creator has written, so the two run on the same instance.
+ *
+ * The caller's effects list none of the function's accesses, and the runtime sees none of its variables. Everything that
+ * passes between the two, and everything that the function captures, must therefore be immutable, or have a fixed path
+ * as `this` does.
  */
 import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -88,8 +102,8 @@ export function runStoredFunctions(run: Activation, fields: readonly Field[]): v
     if (!capturesState(run, object)) continue;
     // The function may keep its arguments in what it has captured, where its creator may change them.
     const kept = ownedBy(run.instance, cell.properties.get(OFFERED)?.objects ?? []);
-    for (const one of kept)
-      if (one.origin === "restored" || one.origin === "handler") run.heap.markWritten(one, undefined);
+    for (const argument of kept)
+      if (argument.origin === "restored" || argument.origin === "handler") run.heap.markWritten(argument, undefined);
     noteFunction(run, object, kept);
     run.giveUp({ what: "a stored function that has captured a variable or an object that may change", fix: HELP });
   }
@@ -202,7 +216,8 @@ function noteKeptWrappers(run: Activation, fields: readonly Field[]): void {
   const others = [...(instance.root?.properties.keys() ?? [])].filter((name) => !ofData.includes(name));
   const stored = new Set(others.flatMap((field) => heldBy(instance, field)));
   for (const { results, operands, span } of wrappers.toReversed())
-    if (results.some((one) => stored.has(one) || instance.captured?.has(one))) noteCaptures(run, operands, span);
+    if (results.some((wrapper) => stored.has(wrapper) || instance.captured?.has(wrapper)))
+      noteCaptures(run, operands, span);
 }
 
 function heapObjectsOf({ terms }: Activation, value: Value): readonly HeapObject[] {
@@ -243,9 +258,6 @@ function noteCaptures(run: Activation, values: readonly Value[], span: Span, kep
   // An initial collection has had its permanent view from the start.
   const hasView = ({ kind, origin }: HeapObject): boolean =>
     origin === "constructor" && (kind === "map" || kind === "set");
-  for (const object of ownedBy(
-    run.instance,
-    found.filter((one) => !hasView(one)),
-  ))
-    (run.instance.captured ??= new Map()).set(object, span);
+  const withoutView = found.filter((object) => !hasView(object));
+  for (const object of ownedBy(run.instance, withoutView)) (run.instance.captured ??= new Map()).set(object, span);
 }

@@ -1,8 +1,20 @@
 /**
- * Decides which results of initialisation are equal in all processes. The rule does not depend on what an operation
- * computes, or on the inputs that its terms list. A few instructions only move a value. If any other one meets an
- * unknown value, as an operand or anywhere in the code that it runs, then its result and all that it has changed are
- * unknown.
+ * Decides which results of the modules and constructors are equal in all processes, so that a handler may rely on them.
+ *
+ * The limit is known, because the literal only stores the reading of the clock beside it:
+ *
+ *     const CONFIG = { startedAt: Date.now(), limit: 5 };
+ *     @On() put(m: { id: string }) { this.totals.set(m.id, CONFIG.limit); }
+ *
+ * Opaque, because the loop that fills the table draws a random number:
+ *
+ *     const TABLE: number[] = [];
+ *     for (const limit of [5, 10]) if (Math.random() < 2) TABLE.push(limit);
+ *     @On() put(m: { id: string }) { this.totals.set(m.id, TABLE.length); }
+ *
+ * The rule does not depend on what an operation computes, or on the inputs that its terms list. A few instructions only
+ * move a value. If any other one meets an unknown value, as an operand or anywhere in the code that it runs, then its
+ * result and all that it has changed are unknown.
  */
 import { cached } from "../../model/lookUp.ts";
 import { dependsOnAnything, termsWithin, type Term } from "../../model/term.ts";
@@ -23,14 +35,14 @@ import { UNSTABLE } from "../memory/state.ts";
 import { useRoleClass } from "./roleClass.ts";
 
 /** The unknown values and conditional exits that an initialisation has encountered so far. */
-interface Met {
+interface Encountered {
   /** The inputs, and the other terms that may depend on anything. */
   readonly unknowns: Term[];
   /** The exits that one process may take and another may not. */
   readonly exits: Exit[];
 }
 
-const met = new WeakMap<Activation, Met>();
+const encountered = new WeakMap<Activation, Encountered>();
 
 /** Executes an instruction of a module or a constructor. */
 export function superviseInstruction(
@@ -48,11 +60,11 @@ export function superviseInstruction(
   const { steps } = run;
   const unknownsIn = (events: readonly Event[]): readonly Term[] => {
     // An operation that writes without running further instructions may have examined its operands to any depth.
-    const writes = events.some((one) => one.kind === "mutate" || (one.kind === "accessWithoutPath" && one.writes));
+    const writes = events.some((event) => event.kind === "mutate" || (event.kind === "accessWithoutPath" && event.writes));
     const isDeep = writes && run.steps === steps && instruction.op !== "spread";
     return [
       ...operands.flatMap((value) => [...unknownsOf(run, value), ...(isDeep ? unknownsInside(run, value) : [])]),
-      ...events.flatMap((one) => unknownOf(run, one)),
+      ...events.flatMap((event) => unknownOf(run, event)),
     ];
   };
   return supervise(run, unknownsIn, execute);
@@ -67,7 +79,7 @@ export function supervise<T extends Value | undefined>(
   unknownsIn: ((events: readonly Event[]) => readonly Term[]) | undefined,
   execute: () => T,
 ): T | Value {
-  const all = cached(met, run, () => ({ unknowns: [], exits: [] }));
+  const all = cached(encountered, run, () => ({ unknowns: [], exits: [] }));
   const [checkpoint, first, firstExit] = [run.checkpoint(), all.unknowns.length, all.exits.length];
   const result = execute();
   all.unknowns.push(
@@ -127,13 +139,16 @@ function passesArguments(object: LocalObject | HeapObject, constructs: boolean):
     const row = constructs ? findRow(`new ${callee.name}`) : callee.row;
     return row?.class === "memory" && WRAPPERS.has(row.primitive);
   }
-  const closure = "log" in object ? object.closure : callee?.kind === "closure" ? callee.closure : undefined;
+  const heapClosure = callee?.kind === "closure" ? callee.closure : undefined;
+  const closure = "log" in object ? object.closure : heapClosure;
   return closure !== undefined && closure.code().isAsync !== true && closure.code().isGenerator !== true;
 }
 
 /** Names the first unanalysed construct, because that is what the author has to change. */
 function causeOf({ span }: Activation, unknowns: readonly Term[]): Escape {
-  const [why = UNSTABLE] = unknowns.flatMap((one) => (one.kind === "opaque" && one.input === undefined ? one.why : []));
+  const [why = UNSTABLE] = unknowns.flatMap((term) =>
+    term.kind === "opaque" && term.input === undefined ? term.why : [],
+  );
   return { why, span, reported: false };
 }
 
@@ -141,19 +156,23 @@ function causeOf({ span }: Activation, unknowns: readonly Term[]): Escape {
 function unknownsOf(run: Activation, value: Value): readonly Term[] {
   const found: Term[] = [];
   const all = new Set([value]);
-  for (const one of all) {
-    if (one.kind === "choice") all.add(one.yes).add(one.no);
-    const objects = one.kind === "local" ? [one.object.site] : one.kind === "data" ? one.objects : [];
+  for (const part of all) {
+    if (part.kind === "choice") {
+      all.add(part.yes).add(part.no);
+      found.push(...unknownParts(part.on));
+      continue;
+    }
+    const objects = part.kind === "local" ? [part.object.site] : part.objects;
     const cause = objects.find(({ escape }) => escape !== undefined)?.escape;
     if (cause !== undefined) return [run.terms.unknown(cause.why)];
-    const term = one.kind === "choice" ? one.on : one.kind === "data" ? one.term : undefined;
-    if (term !== undefined) found.push(...unknownParts(term));
+    if (part.kind === "data") found.push(...unknownParts(part.term));
   }
   return found;
 }
 
 function unknownOf({ terms }: Activation, event: Event): readonly Term[] {
-  return event.kind === "input" ? [event.term] : event.kind === "opaque" ? [terms.unknown(event.construct.why)] : [];
+  if (event.kind === "input") return [event.term];
+  return event.kind === "opaque" ? [terms.unknown(event.construct.why)] : [];
 }
 
 /** Lists the unknown parts of all that a value holds. */
@@ -196,7 +215,7 @@ function distrustChanges(run: Activation, checkpoint: Checkpoint, unknowns: read
       run.mutate(event.object, { kind: "put", key, value: distrusted(run, value, unknowns) });
       continue;
     }
-    for (const subject of subjectsOf(event).filter((one) => !done.has(one))) {
+    for (const subject of subjectsOf(event).filter((changed) => !done.has(changed))) {
       done.add(subject);
       if ("id" in subject) run.heap.abandon(subject, causeOf(run, unknowns));
       else if (subject.creationTime < checkpoint.creationTime && subject.value !== undefined)
@@ -209,5 +228,6 @@ function distrustChanges(run: Activation, checkpoint: Checkpoint, unknowns: read
 function hasAlways({ kind, log }: LocalObject, name: string | undefined): boolean {
   const first = log.find((entry) => entry.kind === "put" && nameOf(entry.key) === name);
   const onlyGrows = log.every((entry) => entry.kind === "put" || entry.kind === "spread");
-  return isRecord({ kind }) && name !== undefined && first?.conjuncts.length === 0 && onlyGrows;
+  const isFromStart = name !== undefined && first?.conjuncts.length === 0;
+  return isRecord({ kind }) && isFromStart && onlyGrows;
 }

@@ -1,4 +1,13 @@
-/** Finds what a function does to the variables around it, as far as its text spells that out. */
+/**
+ * Finds what a function does to the variables around it, as far as its text spells that out. It executes nothing, and
+ * follows no call.
+ *
+ *     function configure(limit: number) {
+ *       LIMITS.plans.free = limit; // found: a write at `LIMITS.plans.free`
+ *       NAMES.push("free"); // found: a call of `push` on `NAMES`
+ *       raise(LIMITS); // not found
+ *     }
+ */
 import type { Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import type { IrFunction, Instruction, Slot, Temp } from "./ir.ts";

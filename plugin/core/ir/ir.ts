@@ -2,6 +2,17 @@
  * The intermediate representation: three-address code in structured regions. `frontend/desugar` translates every
  * supported construct into it exactly once, and everything else into an `opaque` instruction.
  *
+ * The statement `this.total = m.n + 1` becomes these instructions, in the notation of `print.ts`:
+ *
+ *     %0 = get this
+ *     %1 = const "total"
+ *     %2 = get m
+ *     %3 = const "n"
+ *     %4 = load %2[%3]
+ *     %5 = const 1
+ *     %6 = binary %4 + %5
+ *     store %0[%1] %6
+ *
  * An instruction has the semantics of the strict-mode JavaScript in its comment. Any instruction may throw, to the
  * nearest `try` or out of the activation, unless the analysis proves otherwise.
  */
@@ -143,7 +154,7 @@ type Memory =
    */
   | { readonly op: "class"; readonly constructs: Temp; readonly prototype: Temp; readonly base?: Temp };
 
-/** Separates the name of a private member from the place of its class, in its key. */
+/** Separates the name of a private member from the position of its class, in its key. */
 export const PRIVATE_MEMBER = "\ud800";
 
 /** Tests for the key of a `#` field that has no name at run time. The key `#` only marks a class with such methods. */

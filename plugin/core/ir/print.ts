@@ -1,4 +1,11 @@
-/** Prints the IR for contributors. `%3` is a temporary, `L1` is a label, and any other name is a slot. */
+/**
+ * Prints the IR for contributors. `%3` is a temporary, `L1` is a label, and any other name is a slot. The expression
+ * `m.id` prints as:
+ *
+ *     %0 = get m
+ *     %1 = const "id"
+ *     %2 = load %0[%1]
+ */
 import { printReason } from "../../model/reason.ts";
 import type { Arguments, IrFunction, Constant, Instruction, Block, Temp } from "./ir.ts";
 

@@ -1,4 +1,9 @@
-/** Questions about a function that need no execution. */
+/**
+ * Answers questions about a function's instructions that need no execution. For this function, `hasTry` and
+ * `usesReceiver` hold, `librariesOf` lists `JSON`, and `constructedBy` lists `Job`:
+ *
+ *     parse(text: string) { try { return new Job(JSON.parse(text)); } catch { return this.fallback; } }
+ */
 import { memoise } from "../../model/term.ts";
 import {
   PRIVATE_MEMBER,
@@ -13,11 +18,12 @@ import {
 export function regionsOf(instruction: Instruction): readonly Block[] {
   if (instruction.op === "if") return [instruction.then, instruction.otherwise];
   if (instruction.op === "try") return [instruction.handler, instruction.region];
-  return instruction.op === "statement" ? [instruction] : "region" in instruction ? [instruction.region] : [];
+  if (instruction.op === "statement") return [instruction];
+  return "region" in instruction ? [instruction.region] : [];
 }
 
 export const instructionsOf = memoise(({ body }: Block): readonly Instruction[] =>
-  body.flatMap((one) => [one, ...regionsOf(one).flatMap((region) => instructionsOf(region))]),
+  body.flatMap((instruction) => [instruction, ...regionsOf(instruction).flatMap((region) => instructionsOf(region))]),
 );
 
 export const hasTry = memoise(({ region }: IrFunction): boolean =>
@@ -26,9 +32,10 @@ export const hasTry = memoise(({ region }: IrFunction): boolean =>
 
 /** Lists the members of the library that a region names, also in its functions. */
 export function librariesOf(region: Block): readonly string[] {
-  return instructionsOf(region).flatMap((one) => {
-    if (one.op === "closure") return librariesOf(one.code().region);
-    return one.op === "library" ? [one.name] : one.op === "opaque" ? (one.libraries ?? []) : [];
+  return instructionsOf(region).flatMap((instruction) => {
+    if (instruction.op === "closure") return librariesOf(instruction.code().region);
+    if (instruction.op === "library") return [instruction.name];
+    return instruction.op === "opaque" ? (instruction.libraries ?? []) : [];
   });
 }
 
@@ -43,7 +50,8 @@ export function untranslatedUses({ region }: IrFunction): readonly Extract<Instr
 /** Lists the variables that an instruction itself names. */
 export function slotsOf(instruction: Instruction): readonly Slot[] {
   if (instruction.op === "closure") return instruction.code().mentions;
-  return instruction.op === "opaque" ? instruction.mentions : "slot" in instruction ? [instruction.slot] : [];
+  if (instruction.op === "opaque") return instruction.mentions;
+  return "slot" in instruction ? [instruction.slot] : [];
 }
 
 /** Lists, for each statement that may end a function, the variables that the statements after it in its block use. */
@@ -51,11 +59,11 @@ export const usesAfterExits = memoise((code: IrFunction): ReadonlyMap<Instructio
   const found = new Map<Instruction, readonly Slot[]>();
   const exits = ({ body }: Block): boolean => {
     const later = new Set<Slot>();
-    return body.reduceRight((any, one) => {
-      const isExit = one.op === "throw" || (one.op === "br" && one.label === code.label);
-      const mayExit = regionsOf(one).map(exits).includes(true) || isExit;
-      if (mayExit && later.size > 0) found.set(one, [...later]);
-      if (one.op === "statement") for (const slot of one.uses) later.add(slot);
+    return body.reduceRight((any, instruction) => {
+      const isExit = instruction.op === "throw" || (instruction.op === "br" && instruction.label === code.label);
+      const mayExit = regionsOf(instruction).map(exits).includes(true) || isExit;
+      if (mayExit && later.size > 0) found.set(instruction, [...later]);
+      if (instruction.op === "statement") for (const slot of instruction.uses) later.add(slot);
       return any || mayExit;
     }, false);
   };
@@ -79,10 +87,10 @@ export function constructedBy(code: IrFunction): readonly (Slot | undefined)[] {
     if (source?.op === "load") return sourceOf(source.object).map(() => undefined);
     return source?.op === "library" ? [] : [source?.op === "get" ? source.slot : undefined];
   };
-  return all.flatMap((one) => {
-    if (one.op === "closure") return constructedBy(one.code());
-    if (one.op === "opaque") return one.mentions.filter(({ global }) => global !== undefined);
-    return one.op === "construct" && one.target === undefined ? sourceOf(one.callee) : [];
+  return all.flatMap((instruction) => {
+    if (instruction.op === "closure") return constructedBy(instruction.code());
+    if (instruction.op === "opaque") return instruction.mentions.filter(({ global }) => global !== undefined);
+    return instruction.op === "construct" && instruction.target === undefined ? sourceOf(instruction.callee) : [];
   });
 }
 
@@ -98,12 +106,12 @@ export function mayAssignPrivate({ region }: IrFunction): boolean {
 }
 
 export function definitionOf(all: readonly Instruction[], temp: Temp): Instruction | undefined {
-  return all.find((one) => "to" in one && one.to === temp);
+  return all.find((instruction) => "to" in instruction && instruction.to === temp);
 }
 
 /** Tests whether a function, or an arrow function inside it, uses its own `this`. */
 export function usesReceiver({ self, region }: IrFunction): boolean {
-  return self !== undefined && instructionsOf(region).some((one) => slotsOf(one).includes(self));
+  return self !== undefined && instructionsOf(region).some((instruction) => slotsOf(instruction).includes(self));
 }
 
 /** Describes a function whose one statement returns a literal, a variable or a chain of named properties. */
@@ -120,7 +128,8 @@ export function returnedPath({
   }
   // The function consists of the root, a key and a load for each property, and the return.
   if (all.length !== 2 * keys.length + 2) return undefined;
-  return source?.op === "get" ? { slot: source.slot, keys } : source?.op === "const" ? { keys } : undefined;
+  if (source?.op === "get") return { slot: source.slot, keys };
+  return source?.op === "const" ? { keys } : undefined;
 }
 
 export function operandsOf(instruction: Instruction): readonly Temp[] {

@@ -1,4 +1,17 @@
-/** Checks the invariants of the IR that the analysis relies on. */
+/**
+ * Checks the invariants of the IR that the analysis relies on, and so finds faults of the desugaring. Each temporary is
+ * assigned once and before its use, each variable is in scope, and each `br` names a label around it.
+ *
+ * Accepted, for the statement `return m`:
+ *
+ *     %0 = get m
+ *     br L0 %0
+ *
+ * Reported, because nothing has assigned `%1`:
+ *
+ *     %0 = get m
+ *     br L0 %1
+ */
 import { operandsOf } from "./uses.ts";
 import { printPlace, type Span } from "../../model/span.ts";
 import type { IrFunction, Instruction, Label, Block, Slot, Temp } from "./ir.ts";
@@ -45,25 +58,47 @@ export function verify(code: IrFunction): readonly string[] {
       if (!scope.slots.has(slot))
         report(span, `\`${slot.name}\` is neither declared nor among the function's mentions`);
     }
-    if (instruction.op === "declare") scope.slots.add(instruction.slot);
-    else if (instruction.op === "closure") problems.push(...verify(instruction.code()));
-    else if (instruction.op === "statement") for (const inner of instruction.body) check(inner, scope);
-    else if (instruction.op === "block" || instruction.op === "loop") {
-      enter(span, instruction.region, scope, instruction.label);
-    } else if (instruction.op === "each") enter(span, instruction.region, scope, instruction.label, instruction.item);
-    else if (instruction.op === "if") {
-      enter(span, instruction.then, scope);
-      enter(span, instruction.otherwise, scope);
-    } else if (instruction.op === "try") {
-      enter(span, instruction.region, scope);
-      enter(span, instruction.handler, scope, undefined, instruction.caught);
-    } else if (instruction.op === "br" && !scope.labels.includes(instruction.label)) {
-      report(span, `the label ${String(instruction.label)} does not enclose the branch`);
-    } else if (instruction.op === "set") {
-      const { slot, initializes } = instruction;
-      if (!slot.mutable && initializes !== true) report(span, `the constant \`${slot.name}\` is assigned`);
-    }
+    checkByKind(instruction, scope);
     if ("to" in instruction) define(span, instruction.to, scope);
+  }
+
+  function checkByKind(instruction: Instruction, scope: Scope): void {
+    const { span } = instruction;
+    switch (instruction.op) {
+      case "declare":
+        scope.slots.add(instruction.slot);
+        break;
+      case "closure":
+        problems.push(...verify(instruction.code()));
+        break;
+      case "statement":
+        for (const inner of instruction.body) check(inner, scope);
+        break;
+      case "block":
+      case "loop":
+        enter(span, instruction.region, scope, instruction.label);
+        break;
+      case "each":
+        enter(span, instruction.region, scope, instruction.label, instruction.item);
+        break;
+      case "if":
+        enter(span, instruction.then, scope);
+        enter(span, instruction.otherwise, scope);
+        break;
+      case "try":
+        enter(span, instruction.region, scope);
+        enter(span, instruction.handler, scope, undefined, instruction.caught);
+        break;
+      case "br":
+        if (!scope.labels.includes(instruction.label))
+          report(span, `the label ${String(instruction.label)} does not enclose the branch`);
+        break;
+      case "set":
+        if (!instruction.slot.mutable && instruction.initializes !== true)
+          report(span, `the constant \`${instruction.slot.name}\` is assigned`);
+        break;
+      default:
+    }
   }
 
   enter(code.span, code.region, { temps: new Set(), slots: new Set([...code.mentions, ...own]), labels: [code.label] });

@@ -1,7 +1,9 @@
 /**
  * The rows and models of promises and timers. Unlike the other models, these are not equivalent to the built-ins: they
- * call the same callbacks with the same values, but `$either` leaves the time and the order open. Only summaries use
- * them.
+ * call the same callbacks with the same values, but `$either` leaves the time and the order open. A handler that uses
+ * them is therefore inexact. Here, the model of `setTimeout` calls the callback, so its write is listed:
+ *
+ *     @On() open(m: { id: string }) { setTimeout(() => this.totals.delete(m.id), 1000); }
  */
 import { rows, type NamedRows } from "./pureRows.ts";
 import type { Row } from "./row.ts";

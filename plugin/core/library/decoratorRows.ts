@@ -1,4 +1,10 @@
-/** The decorators of packages that only record metadata, and so leave a class and its instances as they are. */
+/**
+ * The decorators of packages that only record metadata, and so leave a class and its instances as they are. The rows
+ * let a role carry one such as `@Injectable()`, although the analysis cannot read its code:
+ *
+ *     import { Injectable } from "@nestjs/common";
+ *     @Injectable() @Service() export class Accounts {}
+ */
 import { rows, type NamedRows } from "./pureRows.ts";
 import type { Row } from "./row.ts";
 

@@ -2,6 +2,10 @@
  * The models: TypeScript source for the members that call back or move references. It is desugared like a user's code,
  * and its free identifiers are names of rows.
  *
+ * Here, the interpreter runs the model of `filter` as a loop, and so finds the guard of each deletion:
+ *
+ *     @On() drop(m: { ids: string[] }) { m.ids.filter((id) => id !== "").forEach((id) => this.totals.delete(id)); }
+ *
  * The analysis derives exact comprehensions from a loop that pushes onto a fresh array or leaves by a single `return`,
  * so the models avoid counters. They leave the check that a callback is a function to their rows.
  */

@@ -1,6 +1,9 @@
 /**
- * The HTTP exceptions of `@nestjs/common`. An exception keeps an argument that is an object, so only primitives are
- * accepted.
+ * The rows for the HTTP exceptions of `@nestjs/common`. An exception keeps an argument that is an object, so only
+ * primitives are accepted:
+ *
+ *     throw new NotFoundException(m.id); // exact
+ *     throw new NotFoundException({ id: m.id }); // opaque
  */
 import { anything, primitive, takesAll } from "./operands.ts";
 import { pure, rows, type NamedRows } from "./pureRows.ts";

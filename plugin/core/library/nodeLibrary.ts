@@ -1,4 +1,9 @@
-/** The rows and models of Node's own modules: `buffer`, `crypto`, `util` and `assert`. */
+/**
+ * The rows and models of Node's own modules: `buffer`, `crypto`, `util` and `assert`. They make this handler exact:
+ *
+ *     import assert from "node:assert";
+ *     @On() put(m: { id: string }) { assert(m.id !== ""); this.totals.set(Buffer.from(m.id).toString("hex"), 0); }
+ */
 import {
   absent,
   anything,

@@ -1,4 +1,12 @@
-/** The conditions on operands from which the table builds its tests. Each is an allow-list of types. */
+/**
+ * The conditions on operands from which the rows of the library table build their tests. Each is an allow-list of types
+ * or constants. The row of `repeat`, for example, says with `between(0, 2 ** 20)` when the call cannot throw:
+ *
+ *     @On() pad(m: { id: string; n: number }) {
+ *       this.last = m.id.repeat(3); // cannot throw
+ *       this.last = m.id.repeat(m.n); // may throw
+ *     }
+ */
 import type { CallOperand, CallTest } from "./row.ts";
 
 export type OperandTest = (operand: CallOperand) => boolean;
@@ -30,18 +38,19 @@ export function either(...conditions: readonly OperandTest[]): OperandTest {
 
 /** Holds if the operand has one of the `outer` types, and everything inside it has one of the `inner` types. */
 export function holding(outer: readonly string[], inner: readonly string[]): OperandTest {
-  return (operand) =>
-    is(...outer)(operand) &&
-    (primitive(operand) || (operand.contents !== undefined && is(...inner)({ types: operand.contents })));
+  return (operand) => {
+    if (!is(...outer)(operand)) return false;
+    return primitive(operand) || (operand.contents !== undefined && is(...inner)({ types: operand.contents }));
+  };
 }
 
 /** Holds for a constant integer from `least` to `most`, inclusive. */
 export function between(least: number, most: number): OperandTest {
-  return ({ constant }) =>
-    typeof constant?.value === "number" &&
-    Number.isInteger(constant.value) &&
-    constant.value >= least &&
-    constant.value <= most;
+  return ({ constant }) => {
+    const value = constant?.value;
+    if (typeof value !== "number") return false;
+    return Number.isInteger(value) && value >= least && value <= most;
+  };
 }
 
 export function oneOf(...values: readonly string[]): OperandTest {
@@ -53,10 +62,14 @@ export function takes(self: OperandTest, ...parameters: readonly OperandTest[]):
   return (receiver, args, each) =>
     self(receiver) &&
     parameters.every((condition, i) =>
-      args === undefined
-        ? condition === anything || (each !== undefined && condition(each) && condition(MISSING))
-        : condition(args[i] ?? MISSING),
+      args === undefined ? holdsInSpread(condition, each) : condition(args[i] ?? MISSING),
     );
+}
+
+/** Tests an argument that a spread supplies. It is any element of the list, or is missing if the list is short. */
+function holdsInSpread(condition: OperandTest, element: CallOperand | undefined): boolean {
+  if (condition === anything) return true;
+  return element !== undefined && condition(element) && condition(MISSING);
 }
 
 /** Tests the receiver and every argument. */

@@ -1,4 +1,12 @@
-/** The members that are deterministic functions of their operands and, for some, of the node's locale and time zone. */
+/**
+ * The rows of the built-ins that are deterministic functions of their operands and, for some, of the node's locale and
+ * time zone. Each row lists every type of result, and says for which operands the call cannot throw:
+ *
+ *     @On() put(m: { id: string }) {
+ *       this.last = m.id.at(0) ?? ""; // a string or undefined, and cannot throw
+ *       this.last = decodeURIComponent(m.id); // a string, and may throw
+ *     }
+ */
 import { holdsBigints, TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import {
   absent,

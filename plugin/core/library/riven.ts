@@ -1,4 +1,10 @@
-/** The rows of Riven's own API. A lattice is a map, a set or a record with the lattice's methods. */
+/**
+ * The rows of Riven's own API. A lattice is a map, a set or a record with the lattice's methods. Here, the rows
+ * `new riven#Tally` and `Tally.prototype.add` describe the write to `votes[m.ballot]`:
+ *
+ *     private readonly votes = new Tally<string>();
+ *     @On() vote(m: { ballot: string }, from: Ref<Client>) { this.votes.add(m.ballot, from.id); }
+ */
 import type { Intrinsic, Row } from "./row.ts";
 
 export const SINK = "$sink";

@@ -1,5 +1,11 @@
 /**
- * The rows of the library table. A member without a row is opaque.
+ * The types of the rows of the library table. A row describes one built-in, and its class says how:
+ *
+ *     @On() put(m: { ids: string[] }) {
+ *       const now = Date.now(); // "input"
+ *       m.ids.forEach((id) => this.totals.set(id.trim(), now)); // "model", "memory" and "pure"
+ *       console.log(now); // "sink"
+ *     }
  *
  * Rows are named `Math`, `Math.floor`, `Map.prototype.get`, `new Map` or `riven#peers`. The prototypes are those of the
  * receiver's actual kind, whatever its declared type says. The helpers of models begin with `$`.

@@ -1,4 +1,14 @@
-/** The library table: an allow-list of the built-ins whose behaviour the analysis knows. */
+/**
+ * The library table: an allow-list of the built-ins whose behaviour the analysis knows, with one row for each.
+ *
+ * Exact, because the table has a row for `Object.keys`:
+ *
+ *     @On() put(m: { tags: Record<string, string> }) { this.last = Object.keys(m.tags).join(); }
+ *
+ * Opaque, because it has none for `Reflect.ownKeys`:
+ *
+ *     @On() put(m: { tags: Record<string, string> }) { this.last = Reflect.ownKeys(m.tags).join(); }
+ */
 import { methodOperator } from "../../model/operator.ts";
 import { isBuiltin } from "node:module";
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";

@@ -1,4 +1,18 @@
-/** Finds an update of durable state that a crash during an `await` leaves half done. */
+/**
+ * Finds an update of durable state that a crash during an `await` leaves half done.
+ *
+ * No warning, because both writes follow the `await`, and so are logged together:
+ *
+ *     @Durable() private cash = 0;
+ *     @Durable() private spent = 0;
+ *     @On() async pay(m: {}) { await new Promise((done) => setTimeout(done, 9)); this.cash--; this.spent++; }
+ *
+ * A warning, because a crash between the writes loses the second one:
+ *
+ *     @Durable() private cash = 0;
+ *     @Durable() private spent = 0;
+ *     @On() async pay(m: {}) { this.cash--; await new Promise((done) => setTimeout(done, 9)); this.spent++; }
+ */
 import type { HandlerBody } from "../../../model/effect.ts";
 import { holds, type Guard } from "../../domain/guard.ts";
 import type { Activation } from "../../memory/activation.ts";
@@ -15,7 +29,7 @@ export function findSplitWrite({ log: { events }, terms, instance }: Activation)
   );
   // An opaque condition separates a `try` block from its `catch`, although one leads to the other.
   const mayLeadTo = ({ conjuncts }: Guard, later: Guard): boolean =>
-    conjuncts.every((one) => one.term.kind === "opaque" || holds(terms, later, one) !== false);
+    conjuncts.every((condition) => condition.term.kind === "opaque" || holds(terms, later, condition) !== false);
   for (const [at, wait] of events.entries()) {
     if (wait.kind !== "wait" || at < start) continue;
     const { until = Infinity } = wait;

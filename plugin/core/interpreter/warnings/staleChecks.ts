@@ -1,4 +1,21 @@
-/** Finds a test of the state that other messages can invalidate before the handler acts on it. */
+/**
+ * Finds a test of the state that other messages can invalidate before the handler acts on it.
+ *
+ * No warning, because the write follows the test at once:
+ *
+ *     @On() async take(m: { id: string }) {
+ *       if (this.last === "") this.last = m.id;
+ *       await new Promise((done) => setTimeout(done, 9));
+ *     }
+ *
+ * A warning, because two activations may both pass the test while they wait:
+ *
+ *     @On() async take(m: { id: string }) {
+ *       if (this.last !== "") return;
+ *       await new Promise((done) => setTimeout(done, 9));
+ *       this.last = m.id;
+ *     }
+ */
 import type { Span } from "../../../model/span.ts";
 import { cellsRead, termsWithin, type Cell } from "../../../model/term.ts";
 import { samePath } from "../../domain/choices.ts";
@@ -31,15 +48,15 @@ export function findStaleCheck({ log: { events }, terms }: Activation): StaleChe
       (event) => event.kind === "read" && event.access.cell.field === field && tested.has(event.access.cell),
     );
     const between = start < 0 ? [] : events.slice(start, end);
-    const wait = between.find(
-      (event) =>
-        event.kind === "wait" &&
-        write.id < (event.until ?? Infinity) &&
-        !event.guard.conjuncts.some(
-          ({ ofLoop, term }) => ofLoop && cellsRead(term).some((one) => one.field === field),
-        ) &&
-        event.guard.conjuncts.every((one) => holds(terms, write.guard, one) !== false),
-    );
+    const delaysWrite = (event: Event): boolean => {
+      if (event.kind !== "wait" || write.id >= (event.until ?? Infinity)) return false;
+      const { conjuncts } = event.guard;
+      const testsAgain = conjuncts.some(
+        ({ ofLoop, term }) => ofLoop && cellsRead(term).some((cell) => cell.field === field),
+      );
+      return !testsAgain && conjuncts.every((condition) => holds(terms, write.guard, condition) !== false);
+    };
+    const wait = between.find(delaysWrite);
     const [read] = between;
     if (read === undefined || wait === undefined || between.some((event) => writes(event, field))) continue;
     if (events.slice(0, start).some((event) => event.kind === "wait" && event.isQueued)) continue;

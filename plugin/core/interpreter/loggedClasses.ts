@@ -5,7 +5,7 @@
  * Accepted, because `Job` is listed:
  *
  *     class Job { id = ""; }
- *     @Durable({ classes: [Job] }) private queue = new Map<string, object>();
+ *     @Durable({ classes: () => [Job] }) private queue = new Map<string, object>();
  *     @On() add(m: { id: string }) { if (!(this.queue.get(m.id) instanceof Job)) this.queue.set(m.id, new Job()); }
  *
  * Opaque, because a restart would turn the instance into a record, and the handler can tell:

@@ -75,7 +75,9 @@ function asFunction(
   { mayGive = 0, ...known }: Definition,
 ): Value {
   const inner = run.log.events.splice(checkpoint.events);
-  run.log.events.push(...inner.filter(({ kind }) => kind !== "inexact" && kind !== "accessWithoutPath" && kind !== "pathLost"));
+  run.log.events.push(
+    ...inner.filter(({ kind }) => kind !== "inexact" && kind !== "accessWithoutPath" && kind !== "pathLost"),
+  );
   const type = finished(run, typeOfResult(run, result));
   return run.data(callTerm(run, name, args, { ...known, ...resultKind(type, mayGive) }), type);
 }
@@ -200,7 +202,8 @@ function sendersCall(
     if (isDeclared && isGeneral) return { isPartial: false, mayGive: 0 };
     const result = call(given);
     const isAnalysed = run.log.since(checkpoint).every(({ kind }) => kind !== "opaque");
-    const isPartial = !isDeclared && (mayHang(run, checkpoint, endless) || !isSelfContained(run.log.since(checkpoint), checkpoint));
+    const isPartial =
+      !isDeclared && (mayHang(run, checkpoint, endless) || !isSelfContained(run.log.since(checkpoint), checkpoint));
     return { isPartial, mayGive: isAnalysed ? bitsOf(result) : 0 };
   });
 }

@@ -351,7 +351,8 @@ function timedWrites({ log: { events } }: Activation): NonNullable<HandlerBody["
   const timers: Span[] = [];
   return events.flatMap((event) => {
     if (event.kind === "continuation" && event.stored === undefined) timers.push(event.span);
-    const writes = event.kind === "accessWithoutPath" ? event.writes : event.kind === "effect" && event.action.kind === "write";
+    const writes =
+      event.kind === "accessWithoutPath" ? event.writes : event.kind === "effect" && event.action.kind === "write";
     const timer = writes && timers.find((start) => [...event.stack, event.span].some((span) => contains(start, span)));
     return timer ? [{ timer, write: event.span }] : [];
   });

@@ -60,7 +60,9 @@ export function superviseInstruction(
   const { steps } = run;
   const unknownsIn = (events: readonly Event[]): readonly Term[] => {
     // An operation that writes without running further instructions may have examined its operands to any depth.
-    const writes = events.some((event) => event.kind === "mutate" || (event.kind === "accessWithoutPath" && event.writes));
+    const writes = events.some(
+      (event) => event.kind === "mutate" || (event.kind === "accessWithoutPath" && event.writes),
+    );
     const isDeep = writes && run.steps === steps && instruction.op !== "spread";
     return [
       ...operands.flatMap((value) => [...unknownsOf(run, value), ...(isDeep ? unknownsInside(run, value) : [])]),

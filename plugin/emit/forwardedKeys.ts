@@ -19,7 +19,9 @@ export function forwardedKeys(handler: Handler, forward: Forward, route: Routing
   const { wakes = [] } = forward;
   const computed = forwardedColumns(handler, forward);
   const columns = computed.map(({ column }) => column);
-  const added = new Map<string, readonly string[]>(computed.map(({ column, place }) => [column.path.join(), place]));
+  const added = new Map<string, readonly string[]>(
+    computed.map(({ column, pathInForward }) => [column.path.join(), pathInForward]),
+  );
   const declared = (handler.payload?.columns ?? []).map(({ path }) => path);
   const used = [...route, ...wakes.flatMap(({ key }) => key)].flatMap(columnsOf);
   const restate = (segment: KeySegment): KeySegment => {

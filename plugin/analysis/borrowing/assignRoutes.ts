@@ -1,12 +1,21 @@
 /**
  * Guesses which handlers have a routing key, and which fields those keys partition, when some accesses fit no key. The
  * guess decides only what is tried: `partitionByKeys` proves the accesses that are taken to fit.
+ *
+ * If `put` is routed by `m.id`, then `rows` is partitioned, and `drop` gets the route `m.key`:
+ *
+ *     @On() put(m: { id: string; n: number }) { this.rows.set(m.id, m.n); }
+ *     @On() drop(m: { key: string }) { this.rows.delete(m.key); }
+ *
+ * This handler gets no route, because it uses `rows` under two keys:
+ *
+ *     @On() copy(m: { from: string; to: string }) { this.rows.set(m.to, this.rows.get(m.from) ?? 0); }
  */
 import { distinct } from "../../model/lists.ts";
 import { findStateField, type Handler } from "../../model/protocol.ts";
 import { sameTerm } from "../../model/term.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
-import { matches, placesFor } from "../keys/keyPlaces.ts";
+import { matches, schemesFor } from "../keys/partitionSchemes.ts";
 import type { KeyProblem } from "../keys/keyProblem.ts";
 import { findRoutingProblem, hasKeysAt, isKeyTerm, type KeyTerm } from "../keys/keyTerms.ts";
 
@@ -56,6 +65,6 @@ export function isOwn({ problem, routes, partitioned }: Routing, access: StateAc
 
 function fits(problem: KeyProblem, access: StateAccess, route: readonly KeyTerm[]): boolean {
   return route.every((key) =>
-    placesFor(problem, [access], key).some((place) => place.position === 0 && matches(problem, access, place, key)),
+    schemesFor(problem, [access], key).some((scheme) => scheme.position === 0 && matches(problem, access, scheme, key)),
   );
 }

@@ -1,4 +1,16 @@
-/** Decides, for given routes, where each field is kept, and which accesses no partition can make alone. */
+/**
+ * Decides, for given routing keys, where each field is kept, and which accesses no partition can make alone. A field is
+ * partitioned, or each partition has a share of it, or it is kept whole.
+ *
+ * With routing by `id`, this handler stays on its partition. `rows` is partitioned, and each partition has a share of
+ * `hits`:
+ *
+ *     @On() put(m: { id: string; n: number }) { this.rows.set(m.id, m.n); this.hits++; }
+ *
+ * This one cannot, because `m.to` may belong to another partition:
+ *
+ *     @On() copy(m: { id: string; to: string }) { this.rows.set(m.to, this.rows.get(m.id) ?? 0); }
+ */
 import type { Merges } from "../../model/component.ts";
 import { findTimer, writesTo, type Handler } from "../../model/protocol.ts";
 import { inferFootprint, usedFields, type StateAccess } from "../footprints/inferFootprints.ts";
@@ -24,9 +36,11 @@ export function classifyState(routing: Routing, handlers: readonly Handler[]): C
   const fields = new Set(usedFields(role, handlers));
   const others = [...fields].filter((field) => !partitioned.has(field) && findTimer(role, field) === undefined);
   const keyed = handlers.filter((handler) => accessesOf(handler).some((access) => isOwn(routing, access)));
-  const merges = new Map(
-    others.flatMap((field) => [findMerges(role, field, keyed) ?? []].flat().map((merge) => [field, merge] as const)),
-  );
+  const merges = new Map<string, Merges>();
+  for (const field of others) {
+    const found = findMerges(role, field, keyed);
+    if (found !== undefined) merges.set(field, found);
+  }
   const isIndex = (field: string): boolean =>
     hasGroups(role, field) &&
     keyed.some((handler) => writesTo(handler, field).length > 0) &&
@@ -34,7 +48,8 @@ export function classifyState(routing: Routing, handlers: readonly Handler[]): C
       if (!keyed.includes(handler)) return usesAsIndex(role, handler, field, undefined);
       const [route, second] = routes.get(handler.name) ?? [];
       const isUsed = accessesOf(handler).some(({ cell }) => cell.field === field);
-      return !isUsed || (route !== undefined && second === undefined && usesAsIndex(role, handler, field, route));
+      if (!isUsed) return true;
+      return route !== undefined && second === undefined && usesAsIndex(role, handler, field, route);
     });
   const indexes = new Set(others.filter(isIndex));
   const undivided = new Set(others.filter((field) => !merges.has(field) && !indexes.has(field)));

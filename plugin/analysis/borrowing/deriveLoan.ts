@@ -1,4 +1,14 @@
-/** Derives what a handler borrows. The list of fields is complete, whereas their extents only affect the cost. */
+/**
+ * Derives what a handler borrows. The list of fields is complete, whereas their extents only affect the cost.
+ *
+ * This handler borrows two entries of `rows`, whose keys the coordinator finds in the message:
+ *
+ *     @On() copy(m: { from: string; to: string }) { this.rows.set(m.to, this.rows.get(m.from) ?? 0); }
+ *
+ * This one borrows all of `rows`, because it visits each entry:
+ *
+ *     @Ask() most(): number { return Math.max(0, ...this.rows.values()); }
+ */
 import type { BorrowingHandler, LoanExtent, LoanKey } from "../../model/component.ts";
 import { findColumn, mayBeMissing, type Handler } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";

@@ -1,4 +1,18 @@
-/** Describes the paths on which a keyed handler makes its stray accesses. */
+/**
+ * Describes when a keyed handler escalates: when it makes an access that its partition cannot make alone, and so has to
+ * start again under a loan.
+ *
+ * This handler escalates only for a new ballot, and does so before it has written anything:
+ *
+ *     @On() vote(m: { id: string; ballot: number }) {
+ *       if (m.ballot > this.promised) this.promised = m.ballot;
+ *       this.rows.set(m.id, this.promised);
+ *     }
+ *
+ * This one always escalates, because each message changes `epoch`:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, ++this.epoch); }
+ */
 import type { Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
 import { isOneOf } from "../../model/operator.ts";
@@ -10,12 +24,12 @@ import { termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 /** Estimates whether a handler does all of its work on paths that escalate. No proof depends on this. */
 export function alwaysEscalates({ effects, sequence }: HandlerBody, strays: readonly StateAccess[]): boolean {
   const readsStray = (term: Term): boolean =>
-    termsWithin(term, evaluatedParts).some((one) => one.kind === "read" && isAmong(one.cell, strays));
+    termsWithin(term, evaluatedParts).some((part) => part.kind === "read" && isAmong(part.cell, strays));
   const changes = strayWrites(effects, strays).filter((write) => !mayKeepValue(write));
   const first = [sequence?.reply?.value, ...effects.map(({ guard }) => guard[0]?.term)];
   if (first.some((term) => term !== undefined && readsStray(term))) return true;
   if (changes.some(({ guard }) => guard.length === 0)) return true;
-  const own = effects.filter((one) => one.kind === "write" && !isAmong(one.cell, strays));
+  const own = effects.filter((effect) => effect.kind === "write" && !isAmong(effect.cell, strays));
   const sends = effects.filter(({ kind }) => kind === "send");
   // Most votes stay on their partition, but a number for each decision still costs one loan per command.
   const isNumbered = (send: Effect): boolean => changes.some((write) => counts(write) && accompanies(write, send));
@@ -39,7 +53,7 @@ export function escalatesBeforeWriting(
   const { body } = handler;
   if (body === undefined || "why" in sequentially(handler) || (body.sinks ?? []).length > 0) return false;
   if (!body.inexact.every(({ why }) => hasKind(why, "reply"))) return false;
-  const writes = body.effects.filter((one) => one.kind === "write");
+  const writes = body.effects.filter((effect) => effect.kind === "write");
   // An assignment to a replica either escalates or changes nothing.
   const isAssignment = ({ cell, operation }: WriteEffect): boolean =>
     cell.keys.length === 0 && operation !== "clear" && isAmong(cell, triggers);
@@ -47,7 +61,7 @@ export function escalatesBeforeWriting(
   const isEarly = (position: number, iterations: readonly number[] = []): boolean =>
     first === undefined || (position <= first.id && iterations.length === 0);
   return triggers.every(({ cell }) => {
-    const write = writes.find((one) => one.cell === cell);
+    const write = writes.find((candidate) => candidate.cell === cell);
     if (write !== undefined)
       return (isAssignment(write) || partitioned.has(cell.field)) && isEarly(write.id, write.iterations);
     // A footprint lists only the first of the equal reads of one expression.
@@ -62,7 +76,7 @@ function isAmong(cell: Cell, accesses: readonly StateAccess[]): boolean {
 }
 
 function strayWrites(effects: readonly Effect[], strays: readonly StateAccess[]): readonly WriteEffect[] {
-  return effects.filter((one) => one.kind === "write").filter(({ cell }) => isAmong(cell, strays));
+  return effects.filter((effect) => effect.kind === "write").filter(({ cell }) => isAmong(cell, strays));
 }
 
 function evaluatedParts(term: Term): readonly Term[] {
@@ -71,19 +85,24 @@ function evaluatedParts(term: Term): readonly Term[] {
 }
 
 function counts({ operation, value }: WriteEffect): boolean {
-  return operation === "increment" || (value?.kind === "pure" && value.op === "+" && value.args[0]?.kind === "read");
+  if (operation === "increment") return true;
+  return value?.kind === "pure" && value.op === "+" && value.args[0]?.kind === "read";
 }
 
 /** Tests whether a write happens whenever an effect does. */
 function accompanies(write: WriteEffect, { guard }: Effect): boolean {
-  return write.guard.every(({ term, negated }) => guard.some((one) => one.term === term && one.negated === negated));
+  return write.guard.every(({ term, negated }) =>
+    guard.some((condition) => condition.term === term && condition.negated === negated),
+  );
 }
 
 /** Recognises `if (b >= this.promised) this.promised = b` and `this.promised = Math.max(this.promised, b)`. */
 function mayKeepValue({ operation, cell, value, guard }: WriteEffect): boolean {
-  if (operation !== "set" || cell.keys.length > 0 || value === undefined || dependsOnAnything(value)) return false;
+  const assignsField = operation === "set" && cell.keys.length === 0;
+  if (!assignsField || value === undefined || dependsOnAnything(value)) return false;
   if (value.kind === "pure" && isOneOf(value.op, ["Math.max", "Math.min", "?:", "??", "||"]))
     return value.args.some((arg) => arg.kind === "read" && arg.cell.field === cell.field);
   const isCompared = guard.some(({ term }) => cellsRead(term).some(({ keys }) => keys.length === 0));
-  return isCompared && (value.kind === "payload" || value.kind === "sender" || value.kind === "literal");
+  const isKnownToSender = value.kind === "payload" || value.kind === "sender" || value.kind === "literal";
+  return isCompared && isKnownToSender;
 }

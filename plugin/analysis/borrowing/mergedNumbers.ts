@@ -1,9 +1,20 @@
-/** Finds the numbers that keyed handlers only add to, raise or lower, so that each partition can keep a share. */
+/**
+ * Finds the numbers that keyed handlers only add to, raise or lower, so that each partition can keep a share.
+ *
+ * Each partition can count its own `hits`, because the keyed handler never looks at the total:
+ *
+ *     @On() put(m: { id: string }) { this.seen.add(m.id); this.hits++; }
+ *     @Ask() stats(): number { return this.hits; }
+ *
+ * Refused, because the handler stores the total, which no share tells it:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, ++this.hits); }
+ */
 import type { Merge, Merges } from "../../model/component.ts";
 import type { Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
 import { findStateField, shapeOf, writesTo, type Handler, type Role, type Shape } from "../../model/protocol.ts";
-import { cellsRead, writtenKey, type Cell, type Term } from "../../model/term.ts";
+import { argumentsOf, cellsRead, writtenKey, type Cell, type Term } from "../../model/term.ts";
 import { isCount, isSmallInteger } from "../replication/integers.ts";
 import { hasOnlyOwnWrites } from "../replication/partitionedState.ts";
 
@@ -87,11 +98,12 @@ function observes({ reads, effects, updates = [] }: HandlerBody, field: string):
     const [read, again] = statement.reads.filter(({ cell }) => cell.field === field);
     const isUpdate = write?.kind === "write" && write.operation === "set" && write.cell.field === field;
     const isFresh = read?.iterations?.length === write?.iterations?.length;
-    return isUpdate && isFresh && second === undefined && again === undefined ? (read ?? []) : [];
+    const accessesOnce = second === undefined && again === undefined;
+    return isUpdate && isFresh && accessesOnce ? (read ?? []) : [];
   });
   // `this.n += (await ok) ? 1 : 0` lists no read, but keeps the old value while it waits.
-  const isSplit = (one: Effect): boolean =>
-    one.kind === "write" && one.cell.field === field && !updates.some(({ writes }) => writes.includes(one.id));
+  const isSplit = (effect: Effect): boolean =>
+    effect.kind === "write" && effect.cell.field === field && !updates.some(({ writes }) => writes.includes(effect.id));
   return effects.some(isSplit) || reads.some((read) => read.cell.field === field && !consumed.includes(read));
 }
 
@@ -106,9 +118,8 @@ function updateOf(handler: Handler, write: WriteEffect): Merge | "if greater" | 
   const mentions = (term: Term): boolean => cellsRead(term).some(({ field }) => field === cell.field);
   const [test, ...moreTests] = guard.filter(({ term }) => mentions(term));
   if (test !== undefined) {
-    if (moreTests.length > 0 || test.negated || test.term.kind !== "pure" || mentions(value)) return undefined;
-    const { op, args } = test.term;
-    const [low, high] = op === "<" ? args : op === ">" ? args.toReversed() : [];
+    if (moreTests.length > 0 || test.negated || mentions(value)) return undefined;
+    const [low, high] = [...argumentsOf(test.term, "<"), ...argumentsOf(test.term, ">").toReversed()];
     return isOld(low) && high === value && !("why" in sequentially(handler)) ? "if greater" : undefined;
   }
   if (value.kind !== "pure" || value.args.length !== 2 || !value.args.some(isOld)) return undefined;

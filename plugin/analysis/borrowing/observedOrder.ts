@@ -1,4 +1,15 @@
-/** Decides whether the outcome of a handler may depend on the order in which it finds the entries of a collection. */
+/**
+ * Decides whether the outcome of a handler may depend on the order in which it finds the entries of a collection. A
+ * loan gathers the entries partition by partition, so their order of insertion is lost.
+ *
+ * Accepted, because a maximum is the same in every order:
+ *
+ *     @Ask() most(): number { return Math.max(0, ...this.rows.values()); }
+ *
+ * Refused, because the first key depends on the order:
+ *
+ *     @Ask() oldest(): string { return [...this.rows.keys()][0] ?? ""; }
+ */
 import { comprehensionOf, loopOf, sortOf, tupleOf, type ComprehensionItem } from "../../model/comprehension.ts";
 import type { Condition, Effect, HandlerBody } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
@@ -53,12 +64,13 @@ export function observesOrder(handler: Handler, scanned: Scanned): boolean {
   const actsInOrder = (effect: Effect): boolean => {
     if (isCopy(effect, scanned)) return effect.guard.some(({ term }) => sees(term));
     const [loop, inner] = effect.guard.filter(isLoop);
-    if (termsOf({ ...effect, guard: effect.guard.filter((one) => !isLoop(one)) }).some(sees)) return true;
+    if (termsOf({ ...effect, guard: effect.guard.filter((condition) => !isLoop(condition)) }).some(sees)) return true;
     return inner !== undefined || (loop !== undefined && !commutes(body, effect, loop.term, scanned));
   };
   // Each draw inside a loop goes to whichever entry is next.
   const draws = body.inputs?.some(({ source }) => source === "random") === true;
-  return draws || throwsInOrder || (reply !== undefined && sees(reply.value)) || body.effects.some(actsInOrder);
+  if (draws || throwsInOrder) return true;
+  return (reply !== undefined && sees(reply.value)) || body.effects.some(actsInOrder);
 }
 
 /** Recognises `this.old = this.young` and `this.old = new Map(this.young)`, if no handler ever scans `old`. */
@@ -71,7 +83,8 @@ function isCopy(effect: Effect, scanned: Scanned): boolean {
   if (isSource(effect.value, scanned)) return true;
   const { kind, items: [item, second] = [] } = comprehensionOf(effect.value) ?? {};
   const [loop, inner] = item?.loops ?? [];
-  if (item === undefined || loop === undefined || (second ?? inner) !== undefined || kind === "array") return false;
+  const hasSingleLoop = loop !== undefined && second === undefined && inner === undefined;
+  if (item === undefined || !hasSingleLoop || kind === "array") return false;
   const [key = item.element] = tupleOf(item.element) ?? [];
   return key === loop && ![item.element, ...item.conditions].some(dependenceOn(scanned));
 }
@@ -85,10 +98,10 @@ function commutes({ reads, effects }: HandlerBody, effect: Effect, source: Term,
   // Whether the receiver can tell is decided by rules/messageOrder.ts.
   if (effect.kind !== "write") return effect.kind === "send";
   const { field, keys } = effect.cell;
-  const isInLoop = (one: { readonly cell: Cell; readonly iterations?: readonly number[] }): boolean =>
-    one.cell.field === field && one.iterations?.some((loop) => effect.iterations?.includes(loop)) === true;
+  const isInLoop = (access: { readonly cell: Cell; readonly iterations?: readonly number[] }): boolean =>
+    access.cell.field === field && access.iterations?.some((loop) => effect.iterations?.includes(loop)) === true;
   const read = reads.filter(isInLoop);
-  const written = effects.filter((one) => one.kind === "write").filter(isInLoop);
+  const written = effects.filter((other) => other.kind === "write").filter(isInLoop);
   const isOwn = ({ cell }: { readonly cell: Cell }): boolean => {
     const key = cell.keys[field === scanned.field ? scanned.depth : 0];
     return key !== undefined && isKeyIn(key, source, scanned);
@@ -181,7 +194,8 @@ function isTotallySorted(term: Term, scanned: Scanned): boolean {
     const [key, property, deeper] =
       column.kind === "read" && column.cell.field === scanned.field ? column.cell.keys : [];
     const name = deeper === undefined ? property && writtenKey(property) : undefined;
-    return key !== undefined && name !== undefined && isKeyIn(key, loop.of, scanned) && isNamedByNumbers(scanned, name);
+    if (key === undefined || name === undefined) return false;
+    return isKeyIn(key, loop.of, scanned) && isNamedByNumbers(scanned, name);
   };
   return sortOrder(scanned.state, sort, isUnique) !== undefined;
 }

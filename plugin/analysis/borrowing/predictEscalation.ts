@@ -1,5 +1,19 @@
 /**
- * Gives the guard of an escalating handler as a *level*, which its senders compute from the payload.
+ * Decides whether a sender can tell from its message that the handler will not escalate, which means start again under
+ * a loan. Such a message needs no fence to keep its place among the sender's others.
+ *
+ * Predictable, because `promised` only grows, so a ballot that it has reached stays harmless:
+ *
+ *     @On() vote(m: { id: string; ballot: number }) {
+ *       if (m.ballot > this.promised) this.promised = m.ballot;
+ *       this.rows.set(m.id, this.promised);
+ *     }
+ *
+ * No longer predictable if the role also has this handler, because the field may fall:
+ *
+ *     @On() reset() { this.promised = 0; }
+ *
+ * The prediction is a *level*, which the senders compute from the payload:
  *
  * | the guard of the writes that escalate   | level                                  | field      |
  * | --------------------------------------- | -------------------------------------- | ---------- |
@@ -163,8 +177,10 @@ function proveGrowth(role: Role, field: string): readonly ComparedColumn[] | Unp
 
 /** Recognises `this.p++`, `this.p += 2` and `this.p = this.p + 2`. */
 function addsConstant({ operation, cell, value }: WriteEffect): boolean {
-  const isStep = (term: Term | undefined): boolean =>
-    term?.kind === "literal" && typeof term.value === "number" && Number.isFinite(term.value) && term.value >= 0;
+  const isStep = (term: Term | undefined): boolean => {
+    const step = term?.kind === "literal" ? term.value : undefined;
+    return typeof step === "number" && Number.isFinite(step) && step >= 0;
+  };
   if (operation === "increment") return isStep(value);
   const operands = operation === "set" ? argumentsOf(value, "+") : [];
   return operands.length === 2 && operands.some(isStep) && operands.some((term) => fieldIn(term) === cell.field);

@@ -2,6 +2,18 @@
  * Recognises a second index, such as `bySession[session][name]` in a component that is partitioned by `name`. Each
  * partition indexes its own keys, so it may lack a *group*, here the set of one session, that the original has. No
  * handler may therefore tell a missing group from an empty one.
+ *
+ * Accepted, because the handler creates the group if it is missing, and then adds its own name:
+ *
+ *     @On() join(m: { name: string; session: string }) {
+ *       this.rows.set(m.name, 1);
+ *       if (!this.bySession.has(m.session)) this.bySession.set(m.session, new Set());
+ *       this.bySession.get(m.session)!.add(m.name);
+ *     }
+ *
+ * With this handler, `bySession` is no second index, because the answer shows whether a group exists:
+ *
+ *     @Ask() isKnown(m: { session: string }): boolean { return this.bySession.has(m.session); }
  */
 import { comprehensionOf, isSingle, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
 import type { Condition, Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
@@ -9,6 +21,7 @@ import { sequentially } from "../../model/exact.ts";
 import type { Operator } from "../../model/operator.ts";
 import { findStateField, shapeOf, writesTo, type Handler, type Role } from "../../model/protocol.ts";
 import {
+  argumentsOf,
   cellsRead,
   literal,
   mapSubterms,
@@ -49,8 +62,10 @@ export function usesAsIndex(role: Role, handler: Handler, field: string, route: 
 
 function staysWithMember(body: HandlerBody, field: string, writes: readonly WriteEffect[], route: Term): boolean {
   const isMember = (key: Term | undefined): boolean => key !== undefined && sameTerm(key, route);
-  const isLocal = ({ field: name, keys, aspect }: Cell): boolean =>
-    name !== field || isMember(keys[1]) || (keys.length === 1 && (aspect === "has" || aspect === "value"));
+  const isLocal = ({ field: name, keys, aspect }: Cell): boolean => {
+    const fetchesGroup = keys.length === 1 && (aspect === "has" || aspect === "value");
+    return name !== field || isMember(keys[1]) || fetchesGroup;
+  };
   const prunings = writes.filter(
     ({ operation, cell, guard }) =>
       operation === "delete" && cell.keys.length === 1 && guard.some((test) => findsEmpty(test, field)),
@@ -60,7 +75,7 @@ function staysWithMember(body: HandlerBody, field: string, writes: readonly Writ
     conditionsOf(guard, inPresent) === undefined || (value !== undefined && inPresent(value) === GROUP);
   const { value: reply, rejectionReads = [] } = body.sequence?.reply ?? {};
   const observed = [
-    ...body.effects.filter((effect) => !prunings.some((one) => one === effect)).flatMap(termsOf),
+    ...body.effects.filter((effect) => !prunings.some((pruning) => pruning === effect)).flatMap(termsOf),
     ...(reply ? [reply] : []),
     ...body.throws.flatMap(({ guard = [], causes = [] }) => [...guard.map(({ term }) => term), ...causes]),
   ];
@@ -72,15 +87,22 @@ function staysWithMember(body: HandlerBody, field: string, writes: readonly Writ
 
 /** Recognises `group.size === 0`, `!group.size` and `group?.size === 0`. */
 function findsEmpty({ term, negated }: Pick<Condition, "term" | "negated">, field: string): boolean {
-  const isSize = (one: Term | undefined): boolean =>
-    one?.kind === "pure" && one.op === "?:"
-      ? isSize(one.args[1]) && one.args[2]?.kind === "literal" && one.args[2].value === undefined && !negated
-      : one?.kind === "read" && one.cell.field === field && one.cell.keys.length === 1 && one.cell.aspect === "size";
+  const isSize = (value: Term | undefined): boolean => {
+    if (value?.kind === "read") {
+      const { cell } = value;
+      return cell.field === field && cell.keys.length === 1 && cell.aspect === "size";
+    }
+    // `group?.size` is a choice between the size and undefined.
+    const [, ifPresent, ifMissing] = argumentsOf(value, "?:");
+    const isOptionalAccess = ifMissing?.kind === "literal" && ifMissing.value === undefined;
+    return isOptionalAccess && !negated && isSize(ifPresent);
+  };
   if (negated) return isSize(term);
   if (term.kind !== "pure") return false;
-  if (term.op === "&&") return term.args.some((one) => findsEmpty({ term: one, negated }, field));
+  if (term.op === "&&") return term.args.some((conjunct) => findsEmpty({ term: conjunct, negated }, field));
   const [size, zero] = term.args;
-  return term.op === "===" && isSize(size) && zero?.kind === "literal" && zero.value === 0;
+  const isZero = zero?.kind === "literal" && zero.value === 0;
+  return term.op === "===" && isSize(size) && isZero;
 }
 
 type Evaluate = (term: Term) => Term;
@@ -139,7 +161,8 @@ function supposing(
     const earlier = fills.filter(({ id }) => id < after);
     if (keys.length === 1 && (aspect === "has" || aspect === "value")) {
       if (!isPresent && earlier.length > 0) return apply("a group that may be new", []);
-      return aspect === "has" ? literal(isPresent) : isPresent ? GROUP : literal(undefined);
+      if (aspect === "has") return literal(isPresent);
+      return isPresent ? GROUP : literal(undefined);
     }
     if (!isEmpty || earlier.length > 0 || keys.length > 2) return term;
     if (keys.length === 2) return literal(aspect === "has" ? false : undefined);
@@ -174,7 +197,7 @@ function fold(term: Term): Term {
       return sameTerm(first, literal(undefined)) ? second : first;
     case "===":
     case "!==": {
-      const valueOf = (one: Term): unknown => (one.kind === "literal" ? one.value : one);
+      const valueOf = (operand: Term): unknown => (operand.kind === "literal" ? operand.value : operand);
       const isEqual = valueOf(first) === valueOf(second);
       return truthOf(second) === undefined ? term : literal(isEqual === (term.op === "==="));
     }

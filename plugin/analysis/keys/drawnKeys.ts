@@ -1,7 +1,16 @@
 /**
- * A handler may create an entry under a random id that it draws. No sender can route by that id, so the handler instead
- * draws again until the id belongs to the partition on which it runs. rules/partitioning/dependencies.ts has the
- * argument.
+ * Decides whether a handler can create an entry under a random id that it draws. No sender can route by that id, so the
+ * handler instead draws again until the id belongs to the partition on which it runs.
+ *
+ * Accepted, because a UUID keeps enough random bits after some are spent on the partition:
+ *
+ *     @Ask() create(): string { const id = randomUUID(); this.rows.set(id, 0); return id; }
+ *
+ * Refused, because ids of four bytes would collide more often than in the original:
+ *
+ *     @Ask() create(): string { const id = randomBytes(4).toString("hex"); this.rows.set(id, 0); return id; }
+ *
+ * rules/partitioning/dependencies.ts has the argument.
  */
 import type { Draw } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -52,14 +61,15 @@ export function placeDraws(problem: KeyProblem, policies: readonly (readonly Key
   const positions = new Map<string, number>();
   const others = allAccesses(problem);
 
-  function place(access: StateAccess): DrawBlocker["reason"] | undefined {
+  /** Records the condition that one access puts on its handler's draws, or returns why it cannot. */
+  function constrain(access: StateAccess): DrawBlocker["reason"] | undefined {
     const { field, keys } = access.cell;
     const position = keys.findIndex(({ kind }) => kind !== "literal");
     const found = withId(keys[position] ?? ID);
     const inputs = leavesOf(keys[position] ?? ID).flatMap((leaf) => (leaf.kind === "opaque" ? (leaf.input ?? []) : []));
     if (found === undefined)
       return inputs.length > 1 && inputs.some(({ bits }) => bits >= MIN_BITS) ? "other-input" : "weak";
-    const [policy, ...more] = policies.flat().filter((one) => lookUp(one.positions, field) !== undefined);
+    const [policy, ...more] = policies.flat().filter((candidate) => lookUp(candidate.positions, field) !== undefined);
     const isFree = policy === undefined && !others.some(({ cell }) => cell.field === field);
     if (isFree && !positions.has(field)) positions.set(field, position);
     const isPlaced = (lookUp(policy?.positions, field) ?? positions.get(field)) === position;
@@ -78,7 +88,7 @@ export function placeDraws(problem: KeyProblem, policies: readonly (readonly Key
   }
 
   const blockers = problem.drawn.flatMap((access): readonly DrawBlocker[] => {
-    const reason = place(access);
+    const reason = constrain(access);
     return reason === undefined ? [] : [{ kind: "drawn", access, reason }];
   });
   return { draws: Object.fromEntries(draws), positions: Object.fromEntries(positions), blockers };
@@ -102,14 +112,16 @@ function withId(key: Term): { readonly key: Term; readonly source: Pick<Draw, "e
   const [draw, ...others] = leavesOf(key).filter((leaf) => leaf.kind === "opaque");
   if (draw?.input === undefined || draw.input.bits < MIN_BITS || others.length > 0) return undefined;
   const bytes: Term = { kind: "payload", path: ["the drawn bytes"] };
-  const replace = (term: Term, by: Term): Term =>
-    term === draw ? by : term.kind === "pure" ? { ...term, args: term.args.map((arg) => replace(arg, by)) } : term;
+  const replace = (term: Term, by: Term): Term => {
+    if (term === draw) return by;
+    return term.kind === "pure" ? { ...term, args: term.args.map((arg) => replace(arg, by)) } : term;
+  };
   if (draw.input.name === "randomUUID") return { key: replace(key, ID), source: {} };
   const encoded = (draw.input.name === "randomBytes" ? ENCODINGS : []).map((encoding) => {
     const text = pure(".toString", bytes, literal(encoding));
     return { key: replaceTerm(replace(key, bytes), text, ID), source: { encoding } };
   });
-  return encoded.find((one) => leavesOf(one.key).includes(ID));
+  return encoded.find((form) => leavesOf(form.key).includes(ID));
 }
 
 /** Tests whether a routing key is an injective function of the id alone, so that new draws reach every partition. */
@@ -118,5 +130,6 @@ function keepsId(term: Term): boolean {
   const form = pureForm(term);
   const joins = form?.kind === "template" || (form?.kind === "binary" && form.operator === "+");
   const variable = term.args.filter(({ kind }) => kind !== "literal");
-  return (joins || term.injective) && isPrintable(term) && variable.length === 1 && variable.every(keepsId);
+  const isInjective = (joins || term.injective) && variable.length === 1;
+  return isInjective && isPrintable(term) && variable.every(keepsId);
 }

@@ -1,4 +1,16 @@
-/** Decides whether the runtime can compute a key from a forward, which carries only a part of its handler's message. */
+/**
+ * Decides whether the runtime can compute a key from a forward, which carries only a part of its handler's message.
+ *
+ * If a plan moves the send to a component that is partitioned by `id`, this forward can be routed. It does not use
+ * `m.id`, but `m` is in scope at the moved statement, so the emitter can add the column:
+ *
+ *     @On() put(m: { id: string; n: number }, from: Ref<Client>) { this.epoch++; from.counted({ n: m.n }); }
+ *
+ * This one cannot, because the moved statement lies in a helper that never receives `m.id`:
+ *
+ *     @On() put(m: { id: string; n: number }, from: Ref<Client>) { this.answer(from, m.n); }
+ *     private answer(to: Ref<Client>, n: number) { this.epoch++; to.counted({ n }); }
+ */
 import { isDeepStrictEqual } from "node:util";
 import { columnsOf, type Forward, type KeySegment } from "../../model/component.ts";
 import { tupleOf } from "../../model/comprehension.ts";
@@ -20,7 +32,7 @@ export interface CapturedPrimitive {
 /**
  * Tests whether a forward can be routed by a key over its handler's message. Each column of the key must be captured,
  * alone or within an enclosing object, or else the payload must be in scope at the moved statement, so that the emitter
- * can add the column. A part of the key that has a holder needs none of its columns.
+ * can add the column. A part of the key whose value is captured needs none of its columns.
  */
 export function keyReachesForward(handler: Handler, forward: Captures, key: RouteTerm): boolean {
   const reaches = (term: Term): boolean => {
@@ -75,8 +87,8 @@ function isCarried({ columns, value }: LocalUse, [column]: readonly string[]): b
 
 function columnReaches(handler: Handler, forward: Captures, path: readonly string[]): boolean {
   const isCaptured = forward.live.some(({ binding, term }) => {
-    const prefix = term?.kind === "payload" ? term.path : binding === "payload" ? [] : undefined;
-    return prefix?.every((segment, i) => segment === path[i]) ?? false;
+    if (term?.kind === "payload") return term.path.every((segment, i) => segment === path[i]);
+    return binding === "payload";
   });
   // A forward also has a column for each computed value that it carries.
   const isAdded =

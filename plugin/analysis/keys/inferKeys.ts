@@ -2,6 +2,14 @@
  * Finds the routing keys by which a component can be partitioned and, for every other key, the expression that rules it
  * out.
  *
+ * Routing `add` by `m.id` is legal, because both accesses use it:
+ *
+ *     @On() add(m: { id: string }) { this.totals.set(m.id, (this.totals.get(m.id) ?? 0) + 1); }
+ *
+ * No key is legal for `copy`, because `m.id` and `m.to` may belong to different partitions:
+ *
+ *     @On() copy(m: { id: string; to: string }) { this.totals.set(m.to, this.totals.get(m.id) ?? 0); }
+ *
  * A *policy* assigns each handler a routing key (a column, the sender, or a function of these), and each field a key
  * position and an ownership (dependencies/ownership.ts). It is legal if, in every access, the ownership maps the key at
  * that position to the handler's routing key. The condition applies to each segment of a tuple separately, so the
@@ -15,7 +23,14 @@ import { stateFields, type StateAccess } from "../footprints/inferFootprints.ts"
 import { findRoutingProblem, printKey, routableKeys, type KeyTerm } from "./keyTerms.ts";
 import { allAccesses, keyProblem, type KeyProblem } from "./keyProblem.ts";
 import { explainMismatch, keylessBlocker, severalKeysBlocker, type KeyBlocker } from "./keyBlockers.ts";
-import { functionKeys, isSamePlace, matches, placesFor, routesFor, type KeyPlace } from "./keyPlaces.ts";
+import {
+  functionKeys,
+  isSameScheme,
+  matches,
+  schemesFor,
+  routesFor,
+  type PartitionScheme,
+} from "./partitionSchemes.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";
 import { isIdentity, ownershipId, type Ownership } from "../dependencies/ownership.ts";
 
@@ -70,11 +85,12 @@ export function inferKeys(role: Role, handlers: readonly string[], scope?: KeySc
   const all = [...problem.handlers.values()].filter((handler) => !isRecovering(handler));
   const groups = sharingGroups(problem, all);
   const isKeyed = (group: readonly string[]): boolean => group.some((name) => isMessage(problem.handlers.get(name)));
+  const withoutState = all.filter(({ name }) => fieldsOf(problem, name).length === 0);
   return {
     groups: groups.filter(isKeyed).map((group) => analyseGroup(problem, group)),
-    stateless: all.filter((h) => isMessage(h) && fieldsOf(problem, h.name).length === 0).map(({ name }) => name),
+    stateless: withoutState.filter(isMessage).map(({ name }) => name),
     pinned: [
-      ...all.filter((h) => !isMessage(h) && fieldsOf(problem, h.name).length === 0).map(({ name }) => name),
+      ...withoutState.filter((handler) => !isMessage(handler)).map(({ name }) => name),
       ...groups.filter((group) => !isKeyed(group)).flat(),
     ],
     recovering: [...problem.handlers.values()].filter(isRecovering).map(({ name }) => name),
@@ -87,15 +103,11 @@ export function inferKeys(role: Role, handlers: readonly string[], scope?: KeySc
 /** Analyses the routing keys of every internal role, before any plan is applied. */
 export function inferKeysOfRoles(protocol: Protocol): ReadonlyMap<string, KeyAnalysis> {
   const inside = protocol.roles.filter((role) => !role.external);
-  return new Map(
-    inside.map((role) => [
-      role.name,
-      inferKeys(
-        role,
-        role.handlers.map(({ name }) => name),
-      ),
-    ]),
-  );
+  const analyse = (role: Role): KeyAnalysis => {
+    const handlers = role.handlers.map(({ name }) => name);
+    return inferKeys(role, handlers);
+  };
+  return new Map(inside.map((role) => [role.name, analyse(role)]));
 }
 
 /**
@@ -127,68 +139,68 @@ export function solveKeys(
 /**
  * Extends a partial policy by one choice, recursively, until it is complete or contradicts an access.
  *
- * @param checked The number of leading `keys` whose handlers have a place for each field, and match it. No later choice
- * changes that.
+ * @param checked The number of leading `keys` whose handlers have a scheme for each field, and match it. No later
+ * choice changes that.
  */
 function extend(
   problem: KeyProblem,
   group: readonly string[],
   keys: ReadonlyMap<string, KeyTerm>,
-  places: ReadonlyMap<string, KeyPlace>,
+  schemes: ReadonlyMap<string, PartitionScheme>,
   checked: number,
 ): KeySolution {
   for (const [i, [handler, key]] of [...keys].slice(checked).entries()) {
     for (const field of fieldsOf(problem, handler)) {
       const accesses = accessesTo(problem, handler, field);
-      const chosen = places.get(field);
+      const chosen = schemes.get(field);
       const candidates = chosen === undefined ? candidatesFor(problem, keys, handler, field) : [chosen];
-      const legal = candidates.filter((place) => accesses.every((access) => matches(problem, access, place, key)));
+      const legal = candidates.filter((scheme) => accesses.every((access) => matches(problem, access, scheme, key)));
       if (legal.length === 0) {
         const elsewhere = group.flatMap((name) => accessesTo(problem, name, field));
         return {
           policies: [],
-          blocker: explainMismatch(problem, { handler, key, accesses, elsewhere, place: chosen }),
+          blocker: explainMismatch(problem, { handler, key, accesses, elsewhere, scheme: chosen }),
         };
       }
       if (chosen === undefined) {
         return firstLegal(
-          legal.map((place) => extend(problem, group, keys, new Map([...places, [field, place]]), checked + i)),
+          legal.map((scheme) => extend(problem, group, keys, new Map([...schemes, [field, scheme]]), checked + i)),
         );
       }
     }
   }
   for (const handler of group) {
     if (keys.has(handler)) continue;
-    for (const [field, place] of places) {
+    for (const [field, scheme] of schemes) {
       const [access] = accessesTo(problem, handler, field);
       if (access === undefined) continue;
-      return assignKey(problem, group, keys, places, access, place);
+      return assignKey(problem, group, keys, schemes, access, scheme);
     }
   }
-  return { policies: [policyOf(keys, places)] };
+  return { policies: [policyOf(keys, schemes)] };
 }
 
 /**
- * Returns the places that a handler's accesses suggest for a field. Other handlers contribute too, because this one may
- * see a compound key only as a whole.
+ * Returns the schemes that a handler's accesses suggest for a field. Other handlers contribute too, because this one
+ * may see a compound key only as a whole.
  */
 function candidatesFor(
   problem: KeyProblem,
   keys: ReadonlyMap<string, KeyTerm>,
   handler: string,
   field: string,
-): readonly KeyPlace[] {
+): readonly PartitionScheme[] {
   const others = problem.scope === undefined ? [] : [...keys.keys()].filter((name) => name !== handler);
-  const places = [handler, ...others].flatMap((name) => {
+  const schemes = [handler, ...others].flatMap((name) => {
     const accesses = accessesTo(problem, name, field);
     const key = keys.get(name);
-    return accesses.length === 0 || key === undefined ? [] : placesFor(problem, accesses, key);
+    return accesses.length === 0 || key === undefined ? [] : schemesFor(problem, accesses, key);
   });
-  return distinct(places, isSamePlace);
+  return distinct(schemes, isSameScheme);
 }
 
-function policyOf(keys: ReadonlyMap<string, KeyTerm>, places: ReadonlyMap<string, KeyPlace>): KeyPolicy {
-  const all = [...places];
+function policyOf(keys: ReadonlyMap<string, KeyTerm>, schemes: ReadonlyMap<string, PartitionScheme>): KeyPolicy {
+  const all = [...schemes];
   return {
     keys: Object.fromEntries(keys),
     positions: Object.fromEntries(all.map(([field, { position }]) => [field, position])),
@@ -203,18 +215,18 @@ function assignKey(
   problem: KeyProblem,
   group: readonly string[],
   keys: ReadonlyMap<string, KeyTerm>,
-  places: ReadonlyMap<string, KeyPlace>,
+  schemes: ReadonlyMap<string, PartitionScheme>,
   access: StateAccess,
-  place: KeyPlace,
+  scheme: PartitionScheme,
 ): KeySolution {
   const field = access.cell.field;
   const elsewhere = (): readonly StateAccess[] => [...keys.keys()].flatMap((name) => accessesTo(problem, name, field));
   const handler = problem.handlers.get(access.handler);
   if (!hasKey(handler)) return { policies: [], blocker: { kind: "timer", access, other: elsewhere()[0] } };
-  const routes = handler === undefined ? [] : routesFor(problem, access, place);
+  const routes = handler === undefined ? [] : routesFor(problem, access, scheme);
   const found = routes.find((route) => handler !== undefined && findRoutingProblem(handler, route) === undefined);
   if (found !== undefined)
-    return extend(problem, group, new Map([...keys, [access.handler, found]]), places, keys.size);
+    return extend(problem, group, new Map([...keys, [access.handler, found]]), schemes, keys.size);
   const [key] = routes;
   const reason = key === undefined || handler === undefined ? undefined : findRoutingProblem(handler, key);
   if (key !== undefined && reason !== undefined) {
@@ -228,7 +240,7 @@ function assignKey(
       key: undefined,
       accesses,
       elsewhere: elsewhere(),
-      place,
+      scheme,
     }),
   };
 }
@@ -277,11 +289,11 @@ function sharingGroups(problem: KeyProblem, handlers: readonly Handler[]): reado
 /** Prints a policy canonically, so that equal policies give equal strings. */
 export function printPolicy({ keys, positions, through }: KeyPolicy): string {
   const routes = Object.entries(keys).map(([handler, key]) => `${handler} by ${printKey(key)}`);
-  const places = Object.entries(positions).map(([field, position]) => {
+  const schemes = Object.entries(positions).map(([field, position]) => {
     const ownership = lookUp(through, field);
     return `${field} at ${String(position)}${ownership === undefined ? "" : ` (${ownershipId(ownership)})`}`;
   });
-  return [...routes.toSorted(), ...places.toSorted()].join(", ");
+  return [...routes.toSorted(), ...schemes.toSorted()].join(", ");
 }
 
 function fieldsOf(problem: KeyProblem, handler: string): readonly string[] {

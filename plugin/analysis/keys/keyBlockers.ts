@@ -1,6 +1,14 @@
 /**
- * The reasons why a routing key is illegal. `route` is the routing key that was tried, and `key` is the key that
- * `access` uses instead.
+ * Explains why a routing key is illegal: chooses the access to blame, and classifies it. In a blocker, `route` is the
+ * routing key that was tried, and `key` is the key that `access` uses instead.
+ *
+ * With routing by `id`, the blocker of this handler is `two-keys`, because it uses a second column as a key:
+ *
+ *     @On() copy(m: { id: string; to: string }) { this.rows.set(m.to, this.rows.get(m.id) ?? 0); }
+ *
+ * That of this one is `from-state`, because no sender knows the stored name:
+ *
+ *     @On() greet(m: { id: string }) { this.seen.add(this.users.get(m.id)?.name ?? ""); }
  */
 import { comprehensionOf } from "../../model/comprehension.ts";
 import { memoise, sameTerm, subterms, termsWithin, type Term } from "../../model/term.ts";
@@ -10,7 +18,7 @@ import type { UnreliableEquation } from "../dependencies/keyScope.ts";
 import { IDENTITY, isIdentity } from "../dependencies/ownership.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
-import { equationsOf, matches, placesFor, type KeyPlace } from "./keyPlaces.ts";
+import { equationsOf, matches, schemesFor, type PartitionScheme } from "./partitionSchemes.ts";
 import { isColumn, isKeyTerm, type RoutingProblem, type KeyTerm } from "./keyTerms.ts";
 
 export type KeyBlocker =
@@ -86,30 +94,30 @@ export interface KeyMismatch {
   readonly accesses: readonly StateAccess[];
   /** The accesses of the whole group to the field. */
   readonly elsewhere: readonly StateAccess[];
-  /** The place that other handlers have already fixed, if any. */
-  readonly place: KeyPlace | undefined;
+  /** The scheme that other handlers have already fixed, if any. */
+  readonly scheme: PartitionScheme | undefined;
 }
 
 /** Finds the offending access and classifies the mismatch. */
 export function explainMismatch(problem: KeyProblem, mismatch: KeyMismatch): KeyBlocker {
   const { key, accesses, elsewhere } = mismatch;
-  const place = mismatch.place ?? likelyPlace(problem, accesses, key);
-  const { position } = place;
-  const fits = (access: StateAccess): boolean => key !== undefined && matches(problem, access, place, key);
+  const scheme = mismatch.scheme ?? likelyScheme(problem, accesses, key);
+  const { position } = scheme;
+  const fits = (access: StateAccess): boolean => key !== undefined && matches(problem, access, scheme, key);
   const misfits = accesses.filter((access) => !fits(access));
   const first = misfits.find(({ isAliased }) => isAliased !== true) ?? misfits[0];
   if (first === undefined) throw new Error("A mismatch must contain an access that does not match.");
   // An object becomes aliased when it is stored again, so a store under a key that is no column is the likely cause.
-  const isStrayStore = ({ write, cell: { keys } }: StateAccess): boolean =>
-    write === "set" && keys.length === 1 && keys.every((one) => kindOfKey(one) !== "exact");
-  const cause = (first.isAliased === true ? elsewhere.find(isStrayStore) : undefined) ?? first;
+  const isStoreUnderOtherKey = ({ write, cell: { keys } }: StateAccess): boolean =>
+    write === "set" && keys.length === 1 && keys.every((part) => kindOfKey(part) !== "exact");
+  const cause = (first.isAliased === true ? elsewhere.find(isStoreUnderOtherKey) : undefined) ?? first;
   const keyless = keylessBlocker(misfits, [...accesses, ...elsewhere]);
   if (cause.cell.keys.length === 0) return keyless ?? { kind: "keyless", access: first };
   // The language reads some fixed names, such as `then`, from a record that is used as a whole.
   if (keyless?.kind === "whole" && cause.cell.keys.every(({ kind }) => kind === "literal")) return keyless;
   // The code names the key where it accesses the entry, and not where it uses a part of that entry.
   const isEntry = ({ cell: { keys } }: StateAccess): boolean =>
-    keys.length === position + 1 && keys.every((one, i) => one === cause.cell.keys[i]);
+    keys.length === position + 1 && keys.every((part, i) => part === cause.cell.keys[i]);
   const bad = misfits.find(isEntry) ?? cause;
   const term = bad.cell.keys[position] ?? bad.cell.keys[0];
   if (term === undefined) throw new Error("Accesses without keys must have been handled above.");
@@ -119,7 +127,7 @@ export function explainMismatch(problem: KeyProblem, mismatch: KeyMismatch): Key
   // The result of a finished loop depends on its elements, but is one key.
   const { reads = [], effects = [] } = problem.handlers.get(bad.handler)?.body ?? {};
   const isOnce = [...reads, ...effects].some(
-    (one) => "cell" in one && one.cell === bad.cell && !one.iterations?.length,
+    (use) => "cell" in use && use.cell === bad.cell && !use.iterations?.length,
   );
   const kind = origin === "per-element" && term.kind !== "element" && isOnce ? "derived" : origin;
   if (kind !== "exact") return { kind, access: bad, key: term, route: key };
@@ -129,7 +137,7 @@ export function explainMismatch(problem: KeyProblem, mismatch: KeyMismatch): Key
   }
   // An access under the routing key does have a key if another handler routes by a function of it. That case is
   // reported below.
-  if (key === undefined || (sameTerm(term, key) && isIdentity(place.ownership)))
+  if (key === undefined || (sameTerm(term, key) && isIdentity(scheme.ownership)))
     return { kind: "keyless", access: bad };
   const sameHandler = accessesWith(problem, mismatch.handler, key, term);
   if (sameHandler !== undefined) return { kind: "two-keys", access: bad, key: term, other: sameHandler };
@@ -137,17 +145,21 @@ export function explainMismatch(problem: KeyProblem, mismatch: KeyMismatch): Key
   return { kind: "other-key", access: bad, key: term, route: key, other };
 }
 
-/** Returns the place at which the most accesses use the key, or position 0 if none does. */
-function likelyPlace(problem: KeyProblem, accesses: readonly StateAccess[], key: KeyTerm | undefined): KeyPlace {
-  const placeAt = (position: number): KeyPlace => ({ position, ownership: IDENTITY });
-  if (key === undefined) return placeAt(0);
+/** Returns the scheme under which the most accesses use the key, or position 0 if none does. */
+function likelyScheme(
+  problem: KeyProblem,
+  accesses: readonly StateAccess[],
+  key: KeyTerm | undefined,
+): PartitionScheme {
+  const schemeAt = (position: number): PartitionScheme => ({ position, ownership: IDENTITY });
+  if (key === undefined) return schemeAt(0);
   const depth = Math.max(1, ...accesses.map(({ cell }) => cell.keys.length));
-  const places = [
-    ...Array.from({ length: depth }, (_, position) => placeAt(position)),
-    ...placesFor(problem, accesses, key),
+  const schemes = [
+    ...Array.from({ length: depth }, (_, position) => schemeAt(position)),
+    ...schemesFor(problem, accesses, key),
   ];
-  const counts = places.map((place) => accesses.filter((access) => matches(problem, access, place, key)).length);
-  return places[counts.indexOf(Math.max(...counts))] ?? placeAt(0);
+  const counts = schemes.map((scheme) => accesses.filter((access) => matches(problem, access, scheme, key)).length);
+  return schemes[counts.indexOf(Math.max(...counts))] ?? schemeAt(0);
 }
 
 /** Classifies a mismatch that involves a function of columns. Returns undefined for other mismatches. */
@@ -159,17 +171,17 @@ function explainFunction(
 ): KeyBlocker | undefined {
   if (route === undefined) return undefined;
   const equations = equationsOf(problem, access.handler);
-  const equation = (problem.scope?.unreliable.get(access.handler) ?? []).find((one) => {
-    const more = withEquation(problem, access.handler, one);
-    const places = placesFor(more, accesses, route);
-    return places.some((place) => accesses.every((each) => matches(more, each, place, route)));
+  const equation = (problem.scope?.unreliable.get(access.handler) ?? []).find((candidate) => {
+    const more = withEquation(problem, access.handler, candidate);
+    const schemes = schemesFor(more, accesses, route);
+    return schemes.some((scheme) => accesses.every((each) => matches(more, each, scheme, route)));
   });
   if (equation !== undefined) return { kind: "unreliable", access, key: term, route, equation };
   const handler = problem.handlers.get(access.handler);
-  const segment = compoundOf(handler, term)?.segments.find((one) => areEqual(one.term, route, equations));
+  const segment = compoundOf(handler, term)?.segments.find((candidate) => areEqual(candidate.term, route, equations));
   if (segment?.reason !== undefined) return { kind: "composite", access, key: term, route, reason: segment.reason };
   if (isColumn(term) || isColumn(route) || !isKeyTerm(term)) return undefined;
-  const other = elsewhere.find((one) => one.handler !== access.handler);
+  const other = elsewhere.find((candidate) => candidate.handler !== access.handler);
   return { kind: "other-function", access, key: term, route, other };
 }
 
@@ -197,12 +209,11 @@ export function keylessBlocker(
   const access = bare.find(({ write }) => write !== undefined) ?? bare[0];
   if (access === undefined) return undefined;
   // The index of an append is no key that the author has chosen.
-  const keyed = elsewhere.find(
-    ({ cell, write }) =>
-      cell.field === access.cell.field &&
-      (write !== "append" || access.isAliased === true) &&
-      cell.keys.some(({ kind }) => kind !== "literal" && kind !== "element"),
-  );
+  const hasChosenKey = ({ cell, write }: StateAccess): boolean => {
+    if (write === "append" && access.isAliased !== true) return false;
+    return cell.keys.some(({ kind }) => kind !== "literal" && kind !== "element");
+  };
+  const keyed = elsewhere.find((other) => other.cell.field === access.cell.field && hasChosenKey(other));
   if (keyed === undefined) return { kind: "keyless", access };
   return { kind: "whole", access, keyed };
 }
@@ -216,11 +227,12 @@ export function severalKeysBlocker(accesses: readonly StateAccess[]): KeyBlocker
     const columns = columnsOf(access);
     if (columns.length === 0 && kindOfKey(key) === "per-element")
       return { kind: "per-element", access, key, route: undefined };
-    const isElsewhere = (one: StateAccess): boolean =>
-      one.cell.field === access.cell.field &&
-      one.cell.keys[0] !== undefined &&
-      isColumn(one.cell.keys[0]) &&
-      !columnsOf(one).some((column) => columns.some((own) => sameTerm(own, column)));
+    const isElsewhere = (second: StateAccess): boolean => {
+      const [secondKey] = second.cell.keys;
+      if (second.cell.field !== access.cell.field || secondKey === undefined) return false;
+      const sharesColumn = columnsOf(second).some((column) => columns.some((own) => sameTerm(own, column)));
+      return isColumn(secondKey) && !sharesColumn;
+    };
     const other = isColumn(key) ? accesses.find(isElsewhere) : undefined;
     if (other !== undefined) return { kind: "two-keys", access, key, other };
   }
@@ -245,10 +257,10 @@ export const kindOfKey = memoise((term): KeyKind => {
     case "record": {
       // The variables of a comprehension stand for its sources, not for the iterations of an enclosing loop.
       const bound = new Set(comprehensionOf(term)?.items.flatMap(({ loops }) => loops.map(({ loop }) => loop)));
-      const isInner = (one: Term): boolean =>
-        one.kind === "element" ? bound.has(one.loop) : one.kind === "pure" || one.kind === "record";
-      const inside = termsWithin(term, (one) => (isInner(one) ? subterms(one) : []));
-      return kindOfComputed(bound.size === 0 ? subterms(term) : inside.filter((one) => !isInner(one)));
+      const isInner = (part: Term): boolean =>
+        part.kind === "element" ? bound.has(part.loop) : part.kind === "pure" || part.kind === "record";
+      const inside = termsWithin(term, (part) => (isInner(part) ? subterms(part) : []));
+      return kindOfComputed(bound.size === 0 ? subterms(term) : inside.filter((part) => !isInner(part)));
     }
     case "opaque":
       return term.inputs === undefined ? "unknown" : kindOfComputed(term.inputs);

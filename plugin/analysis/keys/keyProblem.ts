@@ -1,3 +1,14 @@
+/**
+ * Collects the accesses that the search for routing keys must satisfy. It sets aside those under a random id, which no
+ * sender knows. Here the search sees only `rows[m.id]`, and drawnKeys.ts checks `seen[token]`:
+ *
+ *     @Ask() open(m: { id: string }): string {
+ *       const token = randomUUID();
+ *       this.seen.add(token);
+ *       this.rows.set(m.id, 0);
+ *       return token;
+ *     }
+ */
 import type { Handler, Role } from "../../model/protocol.ts";
 import { inferFootprint, type Footprint, type StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";

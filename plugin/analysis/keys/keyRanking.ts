@@ -1,4 +1,12 @@
-/** Ranks routing keys by their number of values, which can only be estimated. */
+/**
+ * Ranks routing keys by their number of values, which can only be estimated. A key with few values would leave
+ * partitions idle.
+ *
+ * `m.id` ranks first, because it selects an entry. `m.epoch` ranks even behind the sender, because all messages that do
+ * any work have the same value in it:
+ *
+ *     @On() put(m: { epoch: number; id: string }) { if (m.epoch === this.epoch) this.seen.add(m.id); }
+ */
 import type { Effect } from "../../model/effect.ts";
 import { isOneOf } from "../../model/operator.ts";
 import { type Handler, effectsIn, findColumn } from "../../model/protocol.ts";

@@ -1,4 +1,13 @@
-/** Routing keys as terms: a column, the sender, or a function of these. */
+/**
+ * Decides whether the senders of a message can compute a routing key, whatever state its handler uses. A key is a term:
+ * a column, the sender, or a function of these.
+ *
+ * This message can be routed by `m.id`, by `m.id.toLowerCase()` or by `from.id`:
+ *
+ *     @On() ping(m: { id: string; zone?: string; tags: string[] }, from: Ref<Client>) { from.got({ text: m.id }); }
+ *
+ * It cannot be routed by `m.zone`, which may be missing, nor by `m.tags`, which is no primitive.
+ */
 import { lookUp } from "../../model/lookUp.ts";
 import { type Field, findColumn, type Handler, mayBeMissing, type Shape } from "../../model/protocol.ts";
 import type { KeySegment } from "../../model/component.ts";
@@ -110,11 +119,12 @@ function checkFunction(handler: Handler, key: Extract<KeyTerm, { kind: "pure" }>
   const reasons = leaves.map((leaf) => {
     if (!isKeyTerm(leaf)) return { kind: "missing" as const };
     const found = findRoutingProblem(handler, leaf);
-    const isNeeded = replaced.some((one) => sameTerm(one, leaf));
+    const isNeeded = replaced.some((required) => sameTerm(required, leaf));
     return found?.kind === "optional" && !isNeeded ? undefined : found;
   });
   // Report a missing column before any other problem.
-  const reason = reasons.find((one) => one?.kind === "missing") ?? reasons.find((one) => one !== undefined);
+  const reason =
+    reasons.find((problem) => problem?.kind === "missing") ?? reasons.find((problem) => problem !== undefined);
   if (reason !== undefined) return reason;
   if (leaves.some(({ kind }) => kind === "timerKey")) return undefined; // no sender evaluates it
   const hidden = unexportedIn(key);

@@ -1,4 +1,14 @@
-/** Decides which columns of a computed key may be missing from a message. */
+/**
+ * Decides which columns of a computed key may be missing from a message.
+ *
+ * Accepted, because the key has a value without `m.zone`:
+ *
+ *     @On() add(m: { zone?: string }) { this.seen.add(m.zone?.trim() ?? "none"); }
+ *
+ * Refused, because a sender that computes the key would throw without it:
+ *
+ *     @On() add(m: { zone?: string }) { if (m.zone) this.seen.add(m.zone.trim()); }
+ */
 import { isOneOf } from "../../model/operator.ts";
 import { findColumn, type Handler } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
@@ -15,12 +25,14 @@ export function withFallbacks(handler: Handler, term: Term): Term {
   const [first, second, third] = term.args;
   if (first === undefined || second === undefined) return withArguments(handler, term);
   const [left, middle, right] = first.kind === "pure" ? first.args : [];
-  if (isFallback(term) && first.kind === "pure" && left !== undefined && middle !== undefined) {
+  const hasOperands = first.kind === "pure" && left !== undefined && middle !== undefined;
+  if (isFallback(term) && hasOperands) {
     if (first.op === term.op) return withFallbacks(handler, pure(term.op, left, pure(term.op, middle, second)));
     if (first.op === "?:" && isUndefined(middle) && right !== undefined)
       return withFallbacks(handler, pure("?:", left, second, pure(term.op, right, second)));
   }
-  if (term.op === "?:" && third !== undefined && left !== undefined && testsAbsence(handler, first))
+  const isChoice = term.op === "?:" && third !== undefined;
+  if (isChoice && left !== undefined && testsAbsence(handler, first))
     return withFallbacks(handler, pure("?:", left, third, second));
   const sample = term.op === "?:" && first.kind === "payload" ? sampleOf(handler, first.path) : undefined;
   if (sample === undefined || third === undefined) return withArguments(handler, term);
@@ -37,8 +49,8 @@ export function withoutOptionalColumns(term: Term): Term {
   const kind = pureForm(term)?.kind;
   const takesAny = kind === "module" || kind === "template" || isOneOf(term.op, ["String", "!", "===", "!=="]);
   const testsFirst = isFallback(term) || term.op === "?:";
-  const isRequired = (arg: Term, i: number): boolean =>
-    arg.kind !== "payload" || !(takesAny || (testsFirst && i === 0));
+  const toleratesAbsence = (position: number): boolean => takesAny || (testsFirst && position === 0);
+  const isRequired = (arg: Term, i: number): boolean => arg.kind !== "payload" || !toleratesAbsence(i);
   return { ...term, args: term.args.filter(isRequired).map(withoutOptionalColumns) };
 }
 
@@ -58,7 +70,8 @@ function isFallback(term: Term): boolean {
 /** Recognises a test that fails only if a column is neither undefined nor null. */
 function testsAbsence(handler: Handler, term: Term): boolean {
   const [column, other] = term.kind === "pure" ? term.args : [];
-  if (term.kind !== "pure" || column?.kind !== "payload" || other === undefined || !isUndefined(other)) return false;
+  const comparesWithUndefined = other !== undefined && isUndefined(other);
+  if (term.kind !== "pure" || column?.kind !== "payload" || !comparesWithUndefined) return false;
   return term.op === "==" || (term.op === "===" && findColumn(handler, column.path)?.orNull !== true);
 }
 

@@ -5,7 +5,7 @@
  *     this.served++; //                 1. the write, in a handler with a key
  *     if (this.served > LIMIT) return; // 2. a read that observes it
  *
- * Only messages use these facts.
+ * Only diagnostics use these facts.
  */
 import { contains } from "../../model/span.ts";
 import type { Role } from "../../model/protocol.ts";
@@ -50,5 +50,6 @@ export function findSharing(
 function isSameLocation({ cell, write }: StateAccess, { cell: other }: StateAccess): boolean {
   const [key, otherKey] = [cell.keys[0], other.keys[0]];
   if (cell.field !== other.field) return false;
-  return key === undefined || otherKey === undefined || write === "append" || sameTerm(key, otherKey);
+  if (key === undefined || otherKey === undefined) return true;
+  return write === "append" || sameTerm(key, otherKey);
 }

@@ -50,13 +50,13 @@ function stepsOfHolder(steps: Provenance, reads: HandlerBody["reads"], cells: re
   return path.some(({ what }) => what.startsWith(PASSES)) ? path : [];
 }
 
-function stepsBefore(nesting: Nesting, place: Span, key: Term): Provenance {
-  return stepsOfVariable(nesting, place, key) ?? stepsOfResult(nesting, key) ?? [];
+function stepsBefore(nesting: Nesting, target: Span, key: Term): Provenance {
+  return stepsOfVariable(nesting, target, key) ?? stepsOfResult(nesting, key) ?? [];
 }
 
-/** Follows a variable in the code at a place to the statement that has given it its value, or to the call. */
-function stepsOfVariable(nesting: Nesting, place: Span, key: Term): Provenance | undefined {
-  const isUsed = (use: LocalUse): boolean => holds(use, key) && use.occurrences.some((at) => contains(place, at));
+/** Follows a variable in the code at a span to the statement that has given it its value, or to the call. */
+function stepsOfVariable(nesting: Nesting, target: Span, key: Term): Provenance | undefined {
+  const isUsed = (use: LocalUse): boolean => holds(use, key) && use.occurrences.some((at) => contains(target, at));
   // In `apply(next, op)`, both may be parts of the key, and the larger one is nearer to it.
   const sizeOf = ({ term }: LocalUse): number => (term === undefined ? 0 : termsWithin(term).length);
   const used = nesting.at(-1)?.uses.filter(isUsed) ?? [];

@@ -1,4 +1,17 @@
-/** A division splits a component's state into replicated and partitioned fields, and its handlers accordingly. */
+/**
+ * Proposes *placements* for a component that no key can partition as a whole. A placement says which fields every
+ * partition replicates, and therefore which handlers run on all partitions. Other files check each proposal.
+ *
+ * The first proposal here replicates `epoch`, partitions `rows`, and runs `raise` everywhere:
+ *
+ *     @On() raise(m: { epoch: number }) { this.epoch = m.epoch; }
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, this.epoch); }
+ *
+ * No proposal partitions `epoch`, which has no keys. This handler would therefore have to run everywhere, and is
+ * refused later for its keyed write:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, ++this.epoch); }
+ */
 import { shapeOf, type Handler, type Role } from "../../model/protocol.ts";
 import { findHandler, findStateField, findTimer } from "../../model/protocol.ts";
 import { accessesBy, usedFields } from "../footprints/inferFootprints.ts";
@@ -74,9 +87,10 @@ function subsets(items: readonly string[], most: number): readonly (readonly str
   let sets: readonly (readonly string[])[] = [[]];
   const found: (readonly string[])[] = [[]];
   for (let size = 1; size <= Math.min(most, items.length); size += 1) {
-    sets = sets.flatMap((set) =>
-      items.slice(set.length === 0 ? 0 : items.indexOf(set.at(-1) ?? "") + 1).map((one) => [...set, one]),
-    );
+    sets = sets.flatMap((set) => {
+      const next = set.length === 0 ? 0 : items.indexOf(set.at(-1) ?? "") + 1;
+      return items.slice(next).map((item) => [...set, item]);
+    });
     found.push(...sets);
   }
   return found;

@@ -1,4 +1,15 @@
-/** The reasons to refuse a division as a whole. replicatedHandler.ts checks individual handlers. */
+/**
+ * Decides whether a choice of replicated and partitioned fields works as a whole: whether its fields survive a crash
+ * alike, start empty where they must, and are partitioned alike. replicatedHandler.ts checks individual handlers.
+ *
+ * Accepted if both fields are durable, or neither is:
+ *
+ *     @On() raise(m: { epoch: number }) { this.epoch = m.epoch; }
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, this.epoch); }
+ *
+ * The same handlers are refused if only `rows` is durable. After a crash, the coordinator replays `raise` on the
+ * partitions that have not logged it, so only those would have the new `epoch`.
+ */
 import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Partitioning } from "../../model/component.ts";
@@ -63,13 +74,9 @@ export function findSweepingTimer(handler: Handler, state: StatePlacement["state
   if (opaque.length > 0 || handler.trigger.kind === "start") return undefined;
   if (handler.name === ALL_INITIAL_TIMERS) return handler.nameSpan;
   if (loopsOverEntries(handler, state)) return undefined;
-  const sweeps = accesses.filter(
-    ({ cell, write }) =>
-      write !== undefined &&
-      state.fields.has(cell.field) &&
-      shapeOf(state.role, cell.field)?.kind !== "opaque" &&
-      !isKeyed(cell, state),
-  );
+  const spansKeys = ({ cell }: StateAccess): boolean =>
+    state.fields.has(cell.field) && shapeOf(state.role, cell.field)?.kind !== "opaque" && !isKeyed(cell, state);
+  const sweeps = accesses.filter((access) => access.write !== undefined && spansKeys(access));
   return handler.body?.timedWrites?.find(({ write }) => sweeps.some(({ span }) => contains(write, span)))?.timer;
 }
 
@@ -108,11 +115,12 @@ export function isNeverRepeated(division: StatePlacement, handler: Handler): boo
   const volatile = volatileFields(division, handler);
   const all = [...fields, ...division.replicas, ...(shares?.keys() ?? [])];
   const hasLog = all.some((name) => findStateField(role, name)?.durable === true);
-  if (body === undefined || trigger.kind === "recover" || volatile.length === 0 || !hasLog) return false;
+  if (body === undefined || trigger.kind === "recover") return false;
+  const mixesDurability = hasLog && volatile.length > 0;
+  if (!mixesDurability) return false;
   const stores = body.entryLoops?.storesAtOnce ?? body.effects.some((effect) => isDurable(role, effect));
-  return (
-    !stores && volatile.every(({ name, copying }) => isDivided(state, name) && copying && copying.blocker === undefined)
-  );
+  const isPlainData = ({ copying }: Field): boolean => copying !== undefined && copying.blocker === undefined;
+  return !stores && volatile.every((field) => isDivided(state, field.name) && isPlainData(field));
 }
 
 /**
@@ -147,15 +155,17 @@ function deeperKeys(
 }
 
 function recovering({ replicas, state, others }: StatePlacement): readonly DivisionBlocker[] {
+  const writesReplica = (effect: Effect): boolean => {
+    const field = inferEffectFootprint(effect).writes?.field;
+    return field !== undefined && replicas.has(field);
+  };
+  const isInLoopOverEntries = ({ guard }: Effect): boolean =>
+    guard.some(({ term, negated }) => !negated && isAllEntries(term, state));
   return others
     .filter(({ trigger }) => trigger.kind === "recover")
     .flatMap((handler) =>
       (handler.body?.effects ?? [])
-        .filter((effect) => {
-          const field = inferEffectFootprint(effect).writes?.field;
-          if (field !== undefined && replicas.has(field)) return true;
-          return !effect.guard.some(({ term, negated }) => !negated && isAllEntries(term, state));
-        })
+        .filter((effect) => writesReplica(effect) || !isInLoopOverEntries(effect))
         .map((effect): DivisionBlocker => ({ kind: "recovery", handler, effect, span: effect.span })),
     );
 }
@@ -169,16 +179,13 @@ export function findStartingEntries({ state, replicated, others }: StatePlacemen
   readonly injected: readonly string[];
 } {
   const concerned = [...replicated, ...others.filter(({ trigger }) => trigger.kind === "recover")];
-  const used = new Set(
-    concerned.flatMap((handler) =>
-      inferFootprint(state.role, handler)
-        .accesses.filter(
-          ({ cell, write }) => write !== "clear" || cell.keys.length > 0 || !replicated.includes(handler),
-        )
-        .map(({ cell }) => cell.field)
-        .filter((field) => state.fields.has(field)),
-    ),
-  );
+  const fieldsSeenBy = (handler: Handler): readonly string[] => {
+    const clearsEverywhere = ({ cell, write }: StateAccess): boolean =>
+      write === "clear" && cell.keys.length === 0 && replicated.includes(handler);
+    const { accesses } = inferFootprint(state.role, handler);
+    return accesses.filter((access) => !clearsEverywhere(access)).map(({ cell }) => cell.field);
+  };
+  const used = new Set(concerned.flatMap(fieldsSeenBy).filter((field) => state.fields.has(field)));
   const unknown = [...used].filter((field) => !startsEmpty(state.role, field));
   const injected = unknown.filter((field) => findStateField(state.role, field)?.mayStartEmpty === true);
   const blockers = unknown

@@ -1,6 +1,14 @@
 /**
  * Recognises lists and loops in which each element derives from a single partitioned entry. Such a list is the union of
  * the partitions' lists.
+ *
+ * Recognised, because each id is selected by its own entry:
+ *
+ *     @Ask() positive() { return [...this.rows].filter(([, n]) => n > 0).map(([id]) => id).sort(); }
+ *
+ * Not recognised, because the selection also depends on the entries of other partitions:
+ *
+ *     @Ask() large() { return [...this.rows].filter(([, n]) => n > this.rows.size).map(([id]) => id).sort(); }
  */
 import { comprehensionOf, loopOf, sortOf, tupleOf, type ComprehensionItem } from "../../model/comprehension.ts";
 import type { Condition } from "../../model/effect.ts";
@@ -27,7 +35,8 @@ export interface EntryItem extends ComprehensionItem {
 export function isAllEntries(term: Term, { role, fields }: PartitionedState): boolean {
   if (term.kind !== "read" || !fields.has(term.cell.field) || !isWhole(term.cell)) return false;
   const { kind } = shapeOf(role, term.cell.field) ?? {};
-  return (term.cell.aspect === "order" || term.cell.aspect === "entries") && (kind === "map" || kind === "set");
+  const listsEntries = term.cell.aspect === "order" || term.cell.aspect === "entries";
+  return listsEntries && (kind === "map" || kind === "set");
 }
 
 /** Returns the items of a collection, or undefined unless each of its elements derives from a single entry. */
@@ -64,15 +73,14 @@ export function entryLoop(
 function entrySource(sources: readonly Term[], terms: readonly Term[], state: PartitionedState): Term | undefined {
   // A map or set merges equal elements of different partitions, so only a list has one element per iteration.
   const overEntries = sources.filter(
-    (one) => isAllEntries(one, state) || (isList(one) && entryItems(one, state) !== undefined),
+    (candidate) => isAllEntries(candidate, state) || (isList(candidate) && entryItems(candidate, state) !== undefined),
   );
   // A sorted list before a source only orders it, provided that it lists that source. Otherwise it is a loop itself.
   const source = overEntries.at(-1);
-  const second = overEntries
-    .slice(0, -1)
-    .find((one) => sortOf(one) === undefined || !entryItems(one, state)?.every((item) => isSame(item.source, source)));
-  if (source === undefined || second !== undefined) return undefined;
-  const rest = [...sources.filter((one) => !overEntries.includes(one)), ...terms];
+  const onlyOrdersSource = (list: Term): boolean =>
+    sortOf(list) !== undefined && entryItems(list, state)?.every((item) => isSame(item.source, source)) === true;
+  if (source === undefined || !overEntries.slice(0, -1).every(onlyOrdersSource)) return undefined;
+  const rest = [...sources.filter((looped) => !overEntries.includes(looped)), ...terms];
   return rest.every((term) => isOfOneEntry(term, [source], state, true)) ? source : undefined;
 }
 
@@ -86,9 +94,9 @@ export function isElementOf(term: Term, source: Term): boolean {
 }
 
 /** Compares the sources of loops. A read is identified by its cell object. */
-function isSame(one: Term, other: Term | undefined): boolean {
-  if (one.kind === "read" && other?.kind === "read") return one.cell === other.cell;
-  return one === other || (other !== undefined && sameTerm(one, other));
+function isSame(first: Term, other: Term | undefined): boolean {
+  if (first.kind === "read" && other?.kind === "read") return first.cell === other.cell;
+  return first === other || (other !== undefined && sameTerm(first, other));
 }
 
 /**
@@ -98,19 +106,20 @@ function isSame(one: Term, other: Term | undefined): boolean {
  *   must not be among its inputs, because there it may also stand for a whole list of entries.
  */
 function isOfOneEntry(term: Term, sources: readonly Term[], state: PartitionedState, admitsOpaque = false): boolean {
-  const isVariable = (one: Term): boolean => sources.some((source) => isElementOf(one, source));
-  const inside = (one: Term): readonly Term[] => {
-    const loop = loopOf(one);
+  const isVariable = (part: Term): boolean => sources.some((source) => isElementOf(part, source));
+  const inside = (part: Term): readonly Term[] => {
+    const loop = loopOf(part);
     if (loop !== undefined) return [loop.of];
-    return isVariable(one) ? [] : subterms(one);
+    return isVariable(part) ? [] : subterms(part);
   };
-  return termsWithin(term, inside).every((one) => {
-    if (one.kind !== "read" || !isDivided(state, one.cell.field))
-      return (
-        one.kind !== "opaque" || isWallClock(one.input) || (admitsOpaque && one.inputs?.some(isVariable) === false)
-      );
-    const [key] = one.cell.keys;
-    if (key === undefined || !state.fields.has(one.cell.field)) return false;
+  return termsWithin(term, inside).every((part) => {
+    if (part.kind === "opaque") {
+      const isOfCells = admitsOpaque && part.inputs?.some(isVariable) === false;
+      return isWallClock(part.input) || isOfCells;
+    }
+    if (part.kind !== "read" || !isDivided(state, part.cell.field)) return true;
+    const [key] = part.cell.keys;
+    if (key === undefined || !state.fields.has(part.cell.field)) return false;
     return sources.some((source) => isOwnKey(key, source, state));
   });
 }
@@ -120,35 +129,37 @@ export function isOwnKey(term: Term, source: Term, state: PartitionedState): boo
   if (term.kind === "element") return isElementOf(term, source) && isAllEntries(source, state);
   if (term.kind !== "read" || !state.fields.has(term.cell.field)) return false;
   const [key, column, deeper] = term.cell.keys;
-  if (key === undefined || column === undefined || deeper !== undefined || term.cell.aspect !== "value") return false;
+  const isColumnOfEntry = key !== undefined && column !== undefined && deeper === undefined;
+  if (!isColumnOfEntry || term.cell.aspect !== "value") return false;
   const isIdentifying = identifyingColumns(state.role, term.cell.field).some((name) => name === writtenKey(column));
   return isIdentifying && isOwnKey(key, source, state);
 }
 
-/** Lists the places in an item's element that always hold the key of its entry, with the term at each. */
-export function keysIn({ element, source }: EntryItem, state: PartitionedState): readonly Place[] {
+/** Lists the parts of an item's element that always hold the key of its entry. */
+export function keysIn({ element, source }: EntryItem, state: PartitionedState): readonly ElementPart[] {
   // An element may hold the result of a failed lookup, which has no identifying column.
   const isPresent = (term: Term): boolean => term.kind !== "read" || isInEveryEntry(state.role, term.cell);
-  return placesIn(element, (term) => isOwnKey(term, source, state) && isPresent(term), state);
+  return partsOf(element, (term) => isOwnKey(term, source, state) && isPresent(term), state);
 }
 
-interface Place {
+/** A value within an element, such as `user.id` at the path `["id"]` of `{ id: user.id }`. */
+interface ElementPart {
   readonly path: readonly string[];
   readonly term: Term;
 }
 
-/** Lists the places in an element that hold a wanted value. */
-export function placesIn(
+/** Lists the parts of an element that hold a wanted value. */
+export function partsOf(
   element: Term,
   isWanted: (term: Term) => boolean,
   { role }: PartitionedState,
-): readonly Place[] {
+): readonly ElementPart[] {
   const columnsOf = (term: Term): readonly string[] => {
     if (term.kind === "record") return [...new Set([...Object.keys(term.fields), ...term.spreads.flatMap(columnsOf)])];
     const shape = term.kind === "read" && term.cell.aspect === "value" ? shapeAt(role, term.cell) : undefined;
     return shape?.kind === "record" ? Object.keys(shape.fields) : [];
   };
-  const search = (given: Term | undefined, path: readonly string[]): readonly Place[] => {
+  const search = (given: Term | undefined, path: readonly string[]): readonly ElementPart[] => {
     if (given === undefined) return [];
     if (given.kind === "pure" && given.op === "structuredClone") return search(given.args[0], path);
     const term = asRead(role, given);

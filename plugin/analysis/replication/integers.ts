@@ -1,6 +1,15 @@
 /**
  * Recognises the integers that can be added in any order. The order of other sums is visible: `(0.1 + 0.2) + 0.3` is not
  * `0.1 + (0.2 + 0.3)`, and integers are rounded too above 2⁵³.
+ *
+ * Each partition can add up its own `rows`, because they only hold counts:
+ *
+ *     @On() hit(m: { id: string }) { this.rows.set(m.id, (this.rows.get(m.id) ?? 0) + 1); }
+ *     @Ask() total(): number { return [...this.rows.values()].reduce((sum, n) => sum + n, 0); }
+ *
+ * With this handler, `total` is refused, because `m.n` may be a fraction:
+ *
+ *     @On() put(m: { id: string; n: number }) { this.rows.set(m.id, m.n); }
  */
 import { comprehensionOf, tupleOf } from "../../model/comprehension.ts";
 import type { WriteEffect } from "../../model/effect.ts";

@@ -1,3 +1,12 @@
+/**
+ * Describes which fields of a component are partitioned, and answers simple questions about them: whether a value
+ * depends on them, and which columns of an entry always equal its key.
+ *
+ * With partitions by `id`, `users` is partitioned, `id` is such a column, and each partition has a share of `hits`:
+ *
+ *     @On() add(m: { id: string; name: string }) { this.users.set(m.id, { id: m.id, name: m.name }); this.hits++; }
+ *     @Ask() stats(): number { return this.hits; }
+ */
 import type { Merges } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { comprehensionOf, tupleOf } from "../../model/comprehension.ts";
@@ -43,7 +52,8 @@ export function isSumOfShares({ shares }: PartitionedState, { field, keys }: Cel
  * @param isKnown Selects the inputs that do not count as unknown values.
  */
 export function dependsOnPartitioned(term: Term, state: PartitionedState, isKnown = isWallClock): boolean {
-  const isUnknown = (one: Term): boolean => one.kind === "opaque" && one.inputs === undefined && !isKnown(one.input);
+  const isUnknown = (part: Term): boolean =>
+    part.kind === "opaque" && part.inputs === undefined && !isKnown(part.input);
   return (
     (dependsOnAnything(term) && termsWithin(term).some(isUnknown)) ||
     cellsRead(term).some(({ field }) => isDivided(state, field))
@@ -76,21 +86,22 @@ export function identifyingColumns(role: Role, field: string): readonly string[]
   if (shape?.kind !== "map" || shape.value.kind !== "record") return [];
   const { is } = findStateField(role, field) ?? {};
   const known = (is?.kind === "state" ? is.keyColumns : undefined) ?? [];
-  return Object.entries(shape.value.fields).flatMap(([column, part]) =>
-    known.includes(column) || (hasOnlyOwnWrites(part) && isIdentifying(role, field, column, !("optional" in part)))
-      ? [column]
-      : [],
-  );
+  const alwaysHoldsKey = (column: string, part: Shape): boolean =>
+    hasOnlyOwnWrites(part) && isIdentifying(role, field, column, !("optional" in part));
+  return Object.entries(shape.value.fields)
+    .filter(([column, part]) => known.includes(column) || alwaysHoldsKey(column, part))
+    .map(([column]) => column);
 }
 
 /** Tests whether every value that a handler stores in a field has its key in `column`, and no handler changes that. */
 function isIdentifying(role: Role, field: string, column: string, isAlwaysPresent: boolean): boolean {
   // By induction over the writes, the column of an existing entry is that entry's key.
   const resolve = (term: Term): Term => {
-    if (!isAlwaysPresent || term.kind !== "read" || term.cell.field !== field || term.cell.aspect !== "value")
-      return term;
+    if (!isAlwaysPresent || term.kind !== "read") return term;
+    if (term.cell.field !== field || term.cell.aspect !== "value") return term;
     const [key, name, deeper] = term.cell.keys;
-    return key !== undefined && name !== undefined && deeper === undefined && writtenKey(name) === column ? key : term;
+    const isColumn = name !== undefined && deeper === undefined && writtenKey(name) === column;
+    return isColumn && key !== undefined ? key : term;
   };
   const writes = role.handlers.flatMap((handler) => writesTo(handler, field));
   return writes.every((effect) => {
@@ -107,7 +118,8 @@ function isIdentifying(role: Role, field: string, column: string, isAlwaysPresen
 /** Tests whether two terms are one function of the same evaluation of an input. */
 function isSameDraw(a: Term, b: Term): boolean {
   return (
-    a === b && termsWithin(a).every((one) => (one.kind === "opaque" ? one.input !== undefined : one.kind !== "read"))
+    a === b &&
+    termsWithin(a).every((part) => (part.kind === "opaque" ? part.input !== undefined : part.kind !== "read"))
   );
 }
 
@@ -131,7 +143,7 @@ export function columnOf(value: Term, column: string): Term | undefined {
       return { kind: "payload", path: [...value.path, column] };
     case "record": {
       if (Object.hasOwn(value.fields, column)) return lookUp(value.fields, column);
-      const [only, ...others] = value.spreads.filter((one) => !lacks(one, column));
+      const [only, ...others] = value.spreads.filter((spread) => !lacks(spread, column));
       return only === undefined || others.length > 0 ? undefined : columnOf(only, column);
     }
     case "read": {

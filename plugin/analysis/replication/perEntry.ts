@@ -1,6 +1,15 @@
 /**
  * Decides whether a recovery or periodic handler is *a handler of each key*: it consists of loops over partitioned
- * fields, and each iteration does what a keyed handler may do under the key of its entry. The handler may be a summary.
+ * fields, and each iteration does what a keyed handler may do under the key of its entry. The handler may be inexact.
+ *
+ * Accepted, because each callback changes only the entry of its own iteration:
+ *
+ *     @Every(1000) sweep() { for (const id of this.rows.keys()) setTimeout(() => this.rows.delete(id), 50); }
+ *
+ * Refused, because an iteration changes the entry of another key, which may be on another partition:
+ *
+ *     @Every(1000) sweep() { for (const id of this.rows.keys()) setTimeout(() => this.rows.delete(`${id}/old`), 50); }
+ *
  * rules/partitioning/partialPartitioning.ts has the argument.
  */
 import type { Effect, EntryLoop, HandlerBody } from "../../model/effect.ts";
@@ -54,7 +63,7 @@ export function* findEntryBlockers({ name, body }: Handler, state: PartitionedSt
     yield* findExceptions(body, loop, state);
   }
   // An activation has one reading of each clock, and the coordinator supplies only the time of day.
-  for (const input of body.inputs?.filter((one) => one.source === "clock" && !isWallClock(one)) ?? [])
+  for (const input of body.inputs?.filter((site) => site.source === "clock" && !isWallClock(site)) ?? [])
     yield { span: input.span, problem: { kind: "input", name: input.name } };
 }
 

@@ -1,6 +1,14 @@
 /**
  * Decides whether each partition can run a recovery handler on its own entries.
  *
+ * Accepted, because each iteration sets the timer of its own entry:
+ *
+ *     @OnRecover() resume() { for (const id of this.rows.keys()) this.timers.due.set(100, id); }
+ *
+ * Refused, because every partition would send the message:
+ *
+ *     @OnRecover() resume() { this.clients.at("admin").got({ text: "restarted" }); }
+ *
  * The handler must consist of loops over whole collections whose iterations are independent. Every effect lies in
  * exactly one such loop, and an iteration accesses only state under the key of its own entry. Nothing passes between
  * iterations: no local variable, no early exit, and no exception, which would skip the later ones.
@@ -70,12 +78,13 @@ export function needsRound(role: Role, handler: Handler): boolean {
   if (body?.entryLoops === undefined) return false;
   const isSummary = "why" in exactlyUntilThrow(handler) || body.continues !== undefined;
   const stores = body.effects.some((effect) => isDurable(role, effect));
-  return isSummary || stores || body.throws.length > 0 || findObservedInput(body) !== undefined;
+  if (isSummary || stores) return true;
+  return body.throws.length > 0 || findObservedInput(body) !== undefined;
 }
 
 function findObservedInput({ effects, inputs }: HandlerBody): InputSite | undefined {
   const used = new Set(effects.flatMap(observedTermsOf).flatMap((term) => termsWithin(term)));
-  return inputs?.find((one) => !isWallClock(one) || used.has(one.term));
+  return inputs?.find((input) => !isWallClock(input) || used.has(input.term));
 }
 
 function checkRecovery(
@@ -95,12 +104,12 @@ function checkRecovery(
   const input = findObservedInput(body);
   if (input !== undefined) return found(input.span, { kind: "input", name: input.name });
   for (const access of inferFootprint(role, handler).accesses) {
-    const places = lookUp(positions, access.cell.field);
-    if (places === undefined) return found(access.span, { kind: "not-partitioned", access });
+    const keyPositions = lookUp(positions, access.cell.field);
+    if (keyPositions === undefined) return found(access.span, { kind: "not-partitioned", access });
     const fits =
       access.write === undefined && isWhole(access.cell)
         ? isLoopable(role, access.cell, positions)
-        : places.every((at) => isOwnKey(access.cell.keys[at]));
+        : keyPositions.every((at) => isOwnKey(access.cell.keys[at]));
     if (!fits) return found(access.span, { kind: "other-entry", access });
   }
   for (const effect of body.effects) {
@@ -162,13 +171,14 @@ function checkEffect(effect: Effect): RecoveryProblem | undefined {
 
 /** Describes each dependency of a term beyond the current entry. A value from an earlier iteration is opaque. */
 function crossIterationReasons(term: Term, own: Cell): readonly string[] {
-  const inside = (one: Term): readonly Term[] => {
-    const loop = loopOf(one);
-    return loop === undefined ? (isOwnKey(one) ? [] : subterms(one)) : [loop.of];
+  const inside = (part: Term): readonly Term[] => {
+    const loop = loopOf(part);
+    if (loop !== undefined) return [loop.of];
+    return isOwnKey(part) ? [] : subterms(part);
   };
-  return termsWithin(term, inside).flatMap((one) => {
-    if (one.kind === "opaque") return [printReason(one.why)];
-    if (isOwnKey(one)) return one.of.cell === own ? [] : ["the entry belongs to another loop"];
-    return one.kind === "read" && isWhole(one.cell) ? [`it reads all of \`${one.cell.field}\``] : [];
+  return termsWithin(term, inside).flatMap((part) => {
+    if (part.kind === "opaque") return [printReason(part.why)];
+    if (isOwnKey(part)) return part.of.cell === own ? [] : ["the entry belongs to another loop"];
+    return part.kind === "read" && isWhole(part.cell) ? [`it reads all of \`${part.cell.field}\``] : [];
   });
 }

@@ -1,6 +1,17 @@
 /**
  * Decides whether every partition can run a handler on its own entries. The handler must update all replicas
  * identically and each entry independently, and each of its sends must be classifiable as a `ReplicatedSend`.
+ *
+ * Accepted, because each partition stores the same `epoch`, and tests each of its entries on its own:
+ *
+ *     @On() raise(m: { epoch: number }) {
+ *       this.epoch = m.epoch;
+ *       for (const [id, n] of this.rows) if (n < m.epoch) this.rows.delete(id);
+ *     }
+ *
+ * Refused, because the partitions have different numbers of entries, so their replicas of `epoch` would differ:
+ *
+ *     @On() raise() { this.epoch = this.rows.size; }
  */
 import type { Reason } from "../../model/reason.ts";
 import { sequentially, type Exact, type Inexact } from "../../model/exact.ts";
@@ -108,7 +119,7 @@ function checkExact(handler: Handler, state: PartitionedState): ReplicationCheck
 function checkCode(handler: Handler, state: PartitionedState): ReplicationCheck {
   const refuse = ({ handler: name, why, span }: Inexact) => blockedBy(name, span, { kind: "opaque", why });
   const blockers = inferFootprint(state.role, handler).opaque.flatMap(
-    (one) => refuse({ ...one, handler: handler.name }).blockers,
+    (construct) => refuse({ ...construct, handler: handler.name }).blockers,
   );
   if (blockers.length > 0) return { sends: {}, sealed: [], blockers };
   const keyed = keyedAccess(handler, state);
@@ -126,11 +137,16 @@ function checkCode(handler: Handler, state: PartitionedState): ReplicationCheck 
  * or removing partitioned entries allows neither, so every object in them belongs to one key, however it is aliased.
  */
 function findHiddenWrite(replicated: Handler, { role, fields }: PartitionedState): Inexact | undefined {
-  const isHarmless = ({ cell, write }: StateAccess): boolean =>
-    fields.has(cell.field) &&
-    (write === undefined || (write === "delete" && cell.keys.length === 1) || (write === "clear" && isWhole(cell)));
+  const isHarmless = ({ cell, write }: StateAccess): boolean => {
+    if (!fields.has(cell.field)) return false;
+    if (write === "delete") return cell.keys.length === 1;
+    if (write === "clear") return isWhole(cell);
+    return write === undefined;
+  };
   const { accesses } = inferFootprint(role, replicated);
-  const members = new Set(accesses.filter((one) => !isHarmless(one)).map(({ cell }) => memberOfField(cell.field)));
+  const members = new Set(
+    accesses.filter((access) => !isHarmless(access)).map(({ cell }) => memberOfField(cell.field)),
+  );
   return role.handlers.flatMap(({ name, body }): readonly Inexact[] => [
     ...(body?.opaque ?? []).map((construct) => ({ ...construct, handler: name })),
     ...(body?.untracked ?? [])
@@ -148,7 +164,7 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
   const found = (span: Span, reason: ReplicationProblem): ReplicationBlocker => ({ handler: name, span, reason });
   const blockers: ReplicationBlocker[] = [];
   if (body === undefined) return { sends: {}, sealed: [], blockers };
-  const input = body.inputs?.find((one) => !isWallClock(one));
+  const input = body.inputs?.find((site) => !isWallClock(site));
   if (input !== undefined) return { sends: {}, sealed: [], blockers: [found(input.span, { kind: "input", input })] };
   const sent: { readonly effect: SendEffect; readonly as: ReplicatedSend }[] = [];
   const sealed: SealedSend[] = [];
@@ -168,15 +184,13 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
       if (reason !== undefined) blockers.push(found(effect.span, reason));
     }
   }
-  const { isAsync = false, certain = [], reply } = body.sequence ?? {};
-  const isReachable = ({ guard = [] }: ThrowSite): boolean =>
-    !guard.some(({ term, negated }) => negated && certain.includes(term));
-  const sites = body.throws.filter((site) => isReachable(site) && !needsOnlyOwnEntry(body, site, state));
+  const { isAsync = false, reply } = body.sequence ?? {};
+  const sites = possibleThrows(body, state);
   const throws = sites.filter(({ isOverflow }) => isOverflow !== true);
   blockers.push(
     ...sentTwoWays(sent).map((reason) => found(reason.effect.span, reason)),
     ...throws
-      .filter((site) => causesOfThrow(site)?.some((term) => dependsOnPartitioned(term, state)) !== false)
+      .filter((site) => mayThrowOnSomePartitions(site, state))
       .map((site) => found(site.span, { kind: "throws", site })),
   );
   const sends = sent
@@ -194,6 +208,18 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
     blockers.push(found(overflow.span, { kind: "throws", site: overflow }));
   // The checks of a request overlap, so that one cause may fail several.
   return { sends: Object.fromEntries(sends), sealed, blockers: body.sequence ? blockers.slice(0, 1) : blockers };
+}
+
+function possibleThrows(body: HandlerBody, state: PartitionedState): readonly ThrowSite[] {
+  const { certain = [] } = body.sequence ?? {};
+  const isReachable = ({ guard = [] }: ThrowSite): boolean =>
+    !guard.some(({ term, negated }) => negated && certain.includes(term));
+  return body.throws.filter((site) => isReachable(site) && !needsOnlyOwnEntry(body, site, state));
+}
+
+function mayThrowOnSomePartitions(site: ThrowSite, state: PartitionedState): boolean {
+  const causes = causesOfThrow(site);
+  return causes === undefined || causes.some((term) => dependsOnPartitioned(term, state));
 }
 
 /** Returns `Role.message` for each possible role of the receiver. */
@@ -228,29 +254,31 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedStat
       const isOwn = loop !== undefined && effect.key !== undefined && isOwnKey(effect.key, loop, state);
       return isOwn ? undefined : { kind: "timer", effect };
     }
-    case "write": {
-      const { field, keys } = effect.cell;
-      if (state.shares?.has(field) === true) {
-        // Each partition performs the write, which only for `this.hits = 0` gives the sum its value.
-        const isReset = effect.operation === "set" && effect.value !== undefined && sameTerm(effect.value, literal(0));
-        const isUniform = isReset && isSumOfShares(state, effect.cell) && !touches(effect, state);
-        return isUniform ? undefined : { kind: "replica-from-entries", effect };
-      }
-      if (!state.fields.has(field)) {
-        return touches(effect, state) ? { kind: "replica-from-entries", effect } : undefined;
-      }
-      if (isWhole(effect.cell)) {
-        if (isMove(effect, state)) return undefined;
-        const empties = effect.value === undefined || isEmpty(effect.value);
-        return empties && !touches(effect, state) ? undefined : { kind: "other-entry", effect };
-      }
-      const loop = loopAround(effect, state);
-      const [key] = keys;
-      const isOwn = loop !== undefined && key !== undefined && isOwnKey(key, loop, state);
-      if (isOwn) return undefined;
-      return (loop === undefined ? findUnclearValue(effect, state) : undefined) ?? { kind: "other-entry", effect };
-    }
+    case "write":
+      return checkWrite(effect, state);
   }
+}
+
+function checkWrite(effect: WriteEffect, state: PartitionedState): ReplicationProblem | undefined {
+  const { field, keys } = effect.cell;
+  if (state.shares?.has(field) === true) {
+    // Each partition performs the write, which only for `this.hits = 0` gives the sum its value.
+    const isReset = effect.operation === "set" && effect.value !== undefined && sameTerm(effect.value, literal(0));
+    const isUniform = isReset && isSumOfShares(state, effect.cell) && !touches(effect, state);
+    return isUniform ? undefined : { kind: "replica-from-entries", effect };
+  }
+  if (!state.fields.has(field)) {
+    return touches(effect, state) ? { kind: "replica-from-entries", effect } : undefined;
+  }
+  if (isWhole(effect.cell)) {
+    if (isMove(effect, state)) return undefined;
+    const empties = effect.value === undefined || isEmpty(effect.value);
+    return empties && !touches(effect, state) ? undefined : { kind: "other-entry", effect };
+  }
+  const loop = loopAround(effect, state);
+  if (loop === undefined) return findUnclearValue(effect, state) ?? { kind: "other-entry", effect };
+  const [key] = keys;
+  return key !== undefined && isOwnKey(key, loop, state) ? undefined : { kind: "other-entry", effect };
 }
 
 /** Finds an over-approximated value that alone keeps an effect from belonging to the current entry of a loop. */
@@ -258,7 +286,9 @@ function findUnclearValue(effect: Effect, state: PartitionedState): ReplicationP
   const loops = effect.guard.filter(({ ofLoop }) => ofLoop === true);
   // An early exit makes an iteration depend on the earlier entries. Its condition has the span of its loop.
   const overEntries = loops.filter((loop) => entryLoop([loop], [], state) !== undefined);
-  const mayStop = effect.guard.some((one) => one.negated && overEntries.some(({ span }) => span === one.span));
+  const mayStop = effect.guard.some(
+    (condition) => condition.negated && overEntries.some(({ span }) => span === condition.span),
+  );
   if (mayStop || entryLoop(loops, [], state) === undefined) return undefined;
   const value = termsOf(effect)
     .flatMap((term) => termsWithin(term))
@@ -322,12 +352,12 @@ function sentTwoWays(
   sent: readonly { readonly effect: SendEffect; readonly as: ReplicatedSend }[],
 ): readonly Extract<ReplicationProblem, { readonly kind: "two-ways" }>[] {
   const first = new Map<string, (typeof sent)[number]>();
-  return sent.flatMap((one) =>
-    messagesOf(one.effect).flatMap((message) => {
+  return sent.flatMap((send) =>
+    messagesOf(send.effect).flatMap((message) => {
       const other = first.get(message);
-      if (other === undefined) first.set(message, one);
-      const isSame = other === undefined || JSON.stringify(other.as) === JSON.stringify(one.as);
-      return isSame ? [] : [{ kind: "two-ways", effect: one.effect } as const];
+      if (other === undefined) first.set(message, send);
+      const isSame = other === undefined || JSON.stringify(other.as) === JSON.stringify(send.as);
+      return isSame ? [] : [{ kind: "two-ways", effect: send.effect } as const];
     }),
   );
 }

@@ -1,6 +1,15 @@
 /**
- * Decides how the partitions that run an `@Ask` handler answer it together. The argument is in
+ * Decides how the partitions that run an `@Ask` handler answer it together. Each computes the reply from its own
+ * entries, and the runtime adds up the numbers and merges the lists. The argument is in
  * `rules/partitioning/sealing.ts`.
+ *
+ * Accepted, because the size is the sum of the partitions' sizes:
+ *
+ *     @Ask() count(): number { return this.rows.size; }
+ *
+ * Refused, because no sum or list of the partitions' answers gives this one:
+ *
+ *     @Ask() isFull(): boolean { return this.rows.size > 100; }
  */
 import type { ReplicatedSend, SealedColumn } from "../../model/component.ts";
 import { comprehensionOf } from "../../model/comprehension.ts";
@@ -39,7 +48,7 @@ interface Blocked {
 
 export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: PartitionedState): ReplicatedSend | Blocked {
   const scans = body.reads.filter(({ cell }) => state.fields.has(cell.field) && isWhole(cell));
-  const placeOf = (term: Term): Span =>
+  const spanOf = (term: Term): Span =>
     (scans.find(({ cell }) => cellsRead(term).includes(cell)) ?? scans[0] ?? reply).span;
   // A reply is sent as the property `value` of its message.
   const columns = columnsOf(withSharesListed(reply.value, state), ["value"]);
@@ -59,7 +68,7 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
       ...found.seals.map((seal): readonly SealedColumn[] | Blocked => {
         const { column, sortBlocker } = withCurrentOrder(body, { ...reply, id: Infinity }, seal);
         return column.order === undefined && column.isConcatenated !== true
-          ? { reason: { kind: "reply-order", sortBlocker }, span: faultyComparator(body, seal) ?? placeOf(seal.term) }
+          ? { reason: { kind: "reply-order", sortBlocker }, span: faultyComparator(body, seal) ?? spanOf(seal.term) }
           : [column];
       }),
     ];
@@ -68,21 +77,21 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
 
   function columnOfSum(term: Term, path: readonly string[]): readonly SealedColumn[] | Blocked {
     const rounded = listsAdded(term).find((list) => !addsIntegers(state.role, list));
-    return rounded === undefined ? [{ path }] : { reason: { kind: "reply-rounds" }, span: placeOf(rounded) };
+    return rounded === undefined ? [{ path }] : { reason: { kind: "reply-rounds" }, span: spanOf(rounded) };
   }
 
   /** All partitions take the same alternative, but the merge does not know which, so one merge must suit them all. */
   function columnsOfChoice(term: Term, path: readonly string[]): readonly SealedColumn[] | Blocked {
-    const refusal = { reason: { kind: "reply-aggregates" }, span: placeOf(term) } as const;
+    const refusal = { reason: { kind: "reply-aggregates" }, span: spanOf(term) } as const;
     const alternatives = alternativesOf(term, state);
     if (alternatives === undefined) return refusal;
-    const constants = alternatives.filter((one) => !dependsOnPartitioned(one, state));
-    const merges = alternatives.filter((one) => !constants.includes(one)).map((one) => columnsOf(one, path));
-    const merge = merges.find((one) => "reason" in one) ?? merges[0] ?? refusal;
+    const constants = alternatives.filter((value) => !dependsOnPartitioned(value, state));
+    const merges = alternatives.filter((value) => !constants.includes(value)).map((value) => columnsOf(value, path));
+    const merge = merges.find((result) => "reason" in result) ?? merges[0] ?? refusal;
     if ("reason" in merge) return merge;
-    const isUniform = new Set(merges.map((one) => JSON.stringify(one))).size === 1;
+    const isUniform = new Set(merges.map((result) => JSON.stringify(result))).size === 1;
     const keepsConstants = merge.every((column) =>
-      constants.every((one) => isNeutral(one, column.path.slice(path.length), state)),
+      constants.every((constant) => isNeutral(constant, column.path.slice(path.length), state)),
     );
     return isUniform && keepsConstants ? merge : refusal;
   }
@@ -105,7 +114,7 @@ function isNeutral(term: Term, path: readonly string[], state: PartitionedState)
     const property = lookUp(term.fields, name);
     return property === undefined || isNeutral(property, rest, state);
   }
-  return alternativesOf(term, state)?.every((one) => isNeutral(one, path, state)) ?? isEmpty(term);
+  return alternativesOf(term, state)?.every((alternative) => isNeutral(alternative, path, state)) ?? isEmpty(term);
 }
 
 /** Tests whether a number equals the sum of its values on the partitions, apart from rounding. */
@@ -115,7 +124,8 @@ function isSum(term: Term, state: PartitionedState): boolean {
     const { cell } = term;
     if (cell.aspect === "value") return isSumOfShares(state, cell);
     const kind = state.fields.has(cell.field) ? shapeOf(state.role, cell.field)?.kind : undefined;
-    return cell.aspect === "size" && isWhole(cell) && (kind === "map" || kind === "set");
+    const isPartitionedCollection = kind === "map" || kind === "set";
+    return isPartitionedCollection && cell.aspect === "size" && isWhole(cell);
   }
   if (term.kind !== "pure") return false;
   // A set or a map would merge equal elements of different partitions.

@@ -1,13 +1,21 @@
 /**
- * Decides whether a receiver can observe the order of a sealed column. The merged list is in partition order, not in
- * insertion order.
+ * Decides whether a receiver can observe the order of a sealed column: a list of which each partition of the sender
+ * supplies a part. The merged list is in partition order, not in insertion order.
+ *
+ * Accepted, because each iteration writes only under its own element:
+ *
+ *     @On() listed(m: { ids: string[] }) { for (const id of m.ids) this.known.add(id); }
+ *
+ * Refused, because the first element of the merged list may not be the oldest:
+ *
+ *     @On() listed(m: { ids: string[] }) { this.oldest = m.ids[0]; }
  *
  * The order is unobservable if every use of the column is a loop with independent iterations. Each iteration writes
  * either under a key that is unique to its element or by a join (a maximum, or insertion into a set), and reads nothing
  * that other iterations write. Sizes, membership tests, `some`, `every` and maxima over the whole column are
  * order-independent too, and so are a lookup by key and a list that is sorted again by a total order. A map or set that
- * such a loop fills inherits the order, as does the place where the handler stores the column or a copy of it. The same
- * condition then applies to every handler of the role that reads that place.
+ * such a loop fills inherits the order, as does the cell where the handler stores the column or a copy of it. The same
+ * condition then applies to every handler of the role that reads that cell.
  *
  * An iteration may throw, if that is decided as independently as its effects, and no effect of such a loop precedes it.
  * The activation then throws if and only if some element does, and has the same effects whichever comes first. The
@@ -65,7 +73,7 @@ interface StoredSource {
   readonly isList: boolean;
 }
 
-/** Finds a place where the receiving role can observe the order of a sealed column. */
+/** Finds code by which the receiving role can observe the order of a sealed column. */
 export function findOrderDependence(
   protocol: Protocol,
   role: Role,
@@ -74,21 +82,21 @@ export function findOrderDependence(
 ): OrderDependence | undefined {
   const stored = new Map<string, StoredSource>();
   const inherit = (source: StoredSource): void => void stored.set(JSON.stringify(source), source);
-  const check = (one: Handler, source: Source): OrderDependence | undefined => {
+  const check = (reader: Handler, source: Source): OrderDependence | undefined => {
     const field = source.kind === "field" ? source.field : undefined;
     // An opaque handler may observe any order.
-    const [opaque] = inferFootprint(role, one).opaque;
-    if (opaque !== undefined) return { handler: one.name, span: opaque.span, field };
-    const [exact, order] = [exactlyUntilThrow(one), orderOf(role, one, source)];
+    const [opaque] = inferFootprint(role, reader).opaque;
+    if (opaque !== undefined) return { handler: reader.name, span: opaque.span, field };
+    const [exact, order] = [exactlyUntilThrow(reader), orderOf(role, reader, source)];
     // A request that reads only single entries shows the order of a field neither in its reply nor in an error.
-    const isRequest = source.kind === "field" && "why" in exact && !("why" in sequentially(one));
+    const isRequest = source.kind === "field" && "why" in exact && !("why" in sequentially(reader));
     if (isRequest) {
-      const read = one.body?.reads.find(({ cell }) => !order.isFree({ kind: "read", cell }));
-      return read && { handler: one.name, span: read.span, field };
+      const read = reader.body?.reads.find(({ cell }) => !order.isFree({ kind: "read", cell }));
+      return read && { handler: reader.name, span: read.span, field };
     }
-    if ("why" in exact) return { handler: one.name, span: exact.span, field, why: exact.why };
+    if ("why" in exact) return { handler: reader.name, span: exact.span, field, why: exact.why };
     const span = findOrderUse(protocol, exact, order, inherit);
-    return span === undefined ? undefined : { handler: one.name, span, field };
+    return span === undefined ? undefined : { handler: reader.name, span, field };
   };
   const first = check(handler, { kind: "column", path, isKey, isList });
   if (first !== undefined) return first;
@@ -102,9 +110,7 @@ export function findOrderDependence(
   return undefined;
 }
 
-/**
- * Finds a place where a handler observes the order. Reports the places that inherit the order to `inherit`.
- */
+/** Finds code by which a handler observes the order. Reports the collections that inherit the order to `inherit`. */
 function findOrderUse(
   protocol: Protocol,
   { body }: Exact<Handler>,
@@ -127,14 +133,7 @@ function findOrderUse(
       for (const { path, isList } of kept ?? [])
         inherit({ kind: "field", field: effect.cell.field, keys: [...keys, ...path], isList });
     }
-    if (!isSafe)
-      return (
-        originOf(
-          body,
-          effect.id,
-          (term) => !order.isOfIteration(term) && !order.isList(term) && order.keptIn(term) === undefined,
-        ) ?? effect.span
-      );
+    if (!isSafe) return originOf(body, effect.id, (term) => revealsOrder(term, order)) ?? effect.span;
     if (loop !== undefined) iterations.push({ effect, loop });
   }
   const written = writtenBy(iterations, order);
@@ -153,6 +152,11 @@ function findOrderUse(
       inherit({ kind: "field", field: writes.field, keys: [], isList: false });
   }
   return undefined;
+}
+
+/** Tests whether a value depends on the order, and is neither the source itself nor one of its elements or copies. */
+function revealsOrder(term: Term, order: Order): boolean {
+  return !order.isOfIteration(term) && !order.isList(term) && order.keptIn(term) === undefined;
 }
 
 /** Tests whether an effect sends to a `@Fifo` handler, which observes the order of sends. */
@@ -220,7 +224,7 @@ function interruptsEffects(
 function throwsInEveryOrder(site: ThrowSite, written: Written, order: Order): boolean {
   const [loop, inner] = loopsOver(site.guard ?? [], order);
   if (loop === undefined) return causesOfThrow(site)?.every(order.isFree) === true;
-  const causes = causesOfThrow({ ...site, guard: (site.guard ?? []).filter((one) => one !== loop) });
+  const causes = causesOfThrow({ ...site, guard: (site.guard ?? []).filter((condition) => condition !== loop) });
   return (
     inner === undefined &&
     causes?.every((term) => isOfElement(term, loop, order)) === true &&
@@ -229,14 +233,14 @@ function throwsInEveryOrder(site: ThrowSite, written: Written, order: Order): bo
 }
 
 /**
- * Finds a place that reveals the order of iterations. No iteration may observe another's write: each write must be
+ * Finds code that reveals the order of iterations. No iteration may observe another's write: each write must be
  * under the key of its own element, or be a join that is not read until the loop ends.
  */
 function checkIterations(iterations: readonly LoopEffect[], written: Written, order: Order): Span | undefined {
   const { joins } = written;
   for (const { effect, loop } of iterations) {
     const { reads, writes } = inferEffectFootprint(effect);
-    const terms = termsOf({ ...effect, guard: effect.guard.filter((one) => one !== loop) });
+    const terms = termsOf({ ...effect, guard: effect.guard.filter((condition) => condition !== loop) });
     // A journal records the order of its appends.
     if (!terms.every((term) => isOfElement(term, loop, order)) || effect.kind === "append") return effect.span;
     const join = joinOf(effect);
@@ -250,7 +254,7 @@ function checkIterations(iterations: readonly LoopEffect[], written: Written, or
 
 /**
  * Finds a read that shows how far a loop has come. Its value may leave the loop in a local collection, or hide in a
- * fold over the source, so the place of the read decides, not its use. A loop may read a field that it writes in only
+ * fold over the source, so the position of the read decides, not its use. A loop may read a field that it writes in only
  * two ways: under the key of the current element, or as the previous value of a join, which nothing else uses.
  */
 function findIntermediateRead(
@@ -258,22 +262,20 @@ function findIntermediateRead(
   iterations: readonly LoopEffect[],
   order: Order,
 ): Access | undefined {
-  const isUsedOnlyBy = (join: Effect, cell: Cell): boolean =>
-    ![...effects.filter((one) => one !== join).flatMap(termsOf), ...throws.flatMap((site) => causesOfThrow(site) ?? [])]
-      .flatMap(cellsRead)
-      .includes(cell);
+  const isUsedOnlyBy = (join: Effect, cell: Cell): boolean => {
+    const ofEffects = effects.filter((effect) => effect !== join).flatMap(termsOf);
+    const ofThrows = throws.flatMap((site) => causesOfThrow(site) ?? []);
+    return ![...ofEffects, ...ofThrows].flatMap(cellsRead).includes(cell);
+  };
   const ownerOf = (cell: Cell): Term | undefined =>
     isOwnCell(cell, order)
       ? cell.keys.flatMap((key) => termsWithin(key)).find(({ kind }) => kind === "element")
       : undefined;
   const isJoined = (cell: Cell): boolean =>
-    iterations.some(
-      ({ effect }) =>
-        joinOf(effect) !== undefined &&
-        inferEffectFootprint(effect).writes?.field === cell.field &&
-        termsOf(effect).flatMap(cellsRead).includes(cell) &&
-        isUsedOnlyBy(effect, cell),
-    );
+    iterations.some(({ effect }) => {
+      const joinsField = joinOf(effect) !== undefined && inferEffectFootprint(effect).writes?.field === cell.field;
+      return joinsField && termsOf(effect).flatMap(cellsRead).includes(cell) && isUsedOnlyBy(effect, cell);
+    });
   return reads.find(({ cell, iterations: around = [] }) =>
     iterations.some(({ effect }) => {
       const { writes } = inferEffectFootprint(effect);
@@ -290,9 +292,9 @@ function findIntermediateRead(
 
 /** Tests whether a term uses an element of the source that another loop selected. */
 function hasOtherElement(term: Term, source: Term, { isFree, isList }: Pick<Order, "isFree" | "isList">): boolean {
-  const isElement = (one: Term): boolean => one.kind === "element" && isList(one.of);
-  return termsWithin(term, (one) => (isFree(one) || isElement(one) ? [] : subterms(one))).some(
-    (one) => isElement(one) && !isElementOf(one, source),
+  const isElement = (part: Term): boolean => part.kind === "element" && isList(part.of);
+  return termsWithin(term, (part) => (isFree(part) || isElement(part) ? [] : subterms(part))).some(
+    (part) => isElement(part) && !isElementOf(part, source),
   );
 }
 
@@ -306,11 +308,10 @@ function joinOf(effect: Effect): string | undefined {
   // A value that was read before the loop, or before another write, would let the last iteration win.
   const isFresh = ({ after, iterations }: Access): boolean =>
     after === effect.id && String(iterations) === String(effect.iterations);
-  const isCurrentValue = (term: Term): boolean =>
-    term.kind === "read" &&
-    term.cell.field === cell.field &&
-    term.cell.keys.length === 0 &&
-    effect.reads.some((read) => read.cell === term.cell && isFresh(read));
+  const isCurrentValue = (term: Term): boolean => {
+    const readsField = term.kind === "read" && term.cell.field === cell.field && term.cell.keys.length === 0;
+    return readsField && effect.reads.some((read) => read.cell === term.cell && isFresh(read));
+  };
   const isExtreme = cell.keys.length === 0 && value?.kind === "pure" && EXTREMES.has(value.op);
   const extreme = isExtreme && value.args.some(isCurrentValue) ? value : undefined;
   const others = termsOf(effect).flatMap((term) =>
@@ -356,19 +357,19 @@ function orderOf(role: Role, handler: Handler, source: Source): Order {
     return (
       list.items.every(({ element, loops, conditions, sorted }) => {
         const sources = loops.map(({ of }) => of);
-        const rest = [element, ...conditions, ...sorted, ...sources.filter((one) => !isList(one))];
+        const rest = [element, ...conditions, ...sorted, ...sources.filter((looped) => !isList(looped))];
         return rest.every(sources.some(isList) ? isOfIteration : isFree);
       }) && mentions(term)
     );
   });
+  /** Tests whether a term adds no dependence on the order to that of its parts, which `holds` tests. */
   const isIndependent = (term: Term, holds: (part: Term) => boolean): boolean => {
     if (!mentions(term)) return true;
     switch (term.kind) {
-      case "read":
-        return (
-          (!touches(term, source) || (["size", "has"].includes(term.cell.aspect) && !isInList(term.cell, source))) &&
-          term.cell.keys.every(holds)
-        );
+      case "read": {
+        const testsMembers = ["size", "has"].includes(term.cell.aspect) && !isInList(term.cell, source);
+        return (!touches(term, source) || testsMembers) && term.cell.keys.every(holds);
+      }
       case "element":
       case "record":
         return subterms(term).every(holds);
@@ -377,15 +378,15 @@ function orderOf(role: Role, handler: Handler, source: Source): Order {
         if (loop !== undefined) return holds(loop.of);
         const [first, ...others] = term.args;
         if (isSortedAgain(term)) return true;
-        if (term.op === "[]" && first !== undefined && isSource(first, source) && !source.isList)
-          return others.every(holds);
+        const isOfKeyedSource = first !== undefined && isSource(first, source) && !source.isList;
+        if (term.op === "[]" && isOfKeyedSource) return others.every(holds);
         if (term.op === "?:" && first !== undefined && isFreeTest(first)) return others.every(holds);
-        if (isPresenceTest(term)) return term.args.every((one) => isFreeTest(one) || holds(one));
+        if (isPresenceTest(term)) return term.args.every((arg) => isFreeTest(arg) || holds(arg));
         // A second argument, as in `includes(value, 1)`, skips elements by position.
         if (FOLDS.has(term.op) && first !== undefined && isList(first))
           return others.length <= 1 && others.every(isOfIteration);
-        const isSpread = (one: Term): boolean => one.kind === "pure" && one.op === "..." && one.args.every(isList);
-        return term.args.every((one) => holds(one) || (EXTREMES.has(term.op) && isSpread(one)));
+        const isSpread = (arg: Term): boolean => arg.kind === "pure" && arg.op === "..." && arg.args.every(isList);
+        return term.args.every((arg) => holds(arg) || (EXTREMES.has(term.op) && isSpread(arg)));
       }
       default:
         return false;
@@ -396,32 +397,33 @@ function orderOf(role: Role, handler: Handler, source: Source): Order {
     const sort = sortOf(term);
     const [item, second] = comprehensionOf(sort?.list ?? term)?.items ?? [];
     const [loop, inner] = item?.loops ?? [];
+    const hasSingleLoop = loop !== undefined && second === undefined && inner === undefined;
     if (sort !== undefined) {
-      const isPlain =
-        isSource(sort.list, source) || (isList(sort.list) && loop !== undefined && (second ?? inner) === undefined);
+      const isPlain = isSource(sort.list, source) || (isList(sort.list) && hasSingleLoop);
       const state = { role, fields: new Set<string>() };
       const order = isPlain ? sortOrder(state, sort, (column) => isUnique(column, [], source), handler) : undefined;
       return order?.every((column) => isOfIteration(column.term)) === true;
     }
     const [sorted, again] = item?.sorted ?? [];
-    if (item === undefined || sorted === undefined || loop === undefined || (second ?? inner ?? again) !== undefined)
-      return false;
-    const isOwn = (one: Term): boolean => isOfIteration(one) && !hasOtherElement(one, loop.of, { isFree, isList });
+    const isSortedOnce = sorted !== undefined && again === undefined;
+    if (item === undefined || !hasSingleLoop || !isSortedOnce) return false;
+    const isOwn = (part: Term): boolean => isOfIteration(part) && !hasOtherElement(part, loop.of, { isFree, isList });
     const listed = sortOf(sorted)?.list ?? sorted;
     const origin = comprehensionOf(listed)?.items[0]?.loops[0]?.of ?? listed;
     return isSortedAgain(sorted) && isElementOf(loop, origin) && [item.element, ...item.conditions].every(isOwn);
   };
-  const isFreeTest = (term: Term): boolean =>
-    (term.kind === "read"
-      ? term.cell.aspect === "value" && !isInList(term.cell, source) && term.cell.keys.every(isFree)
-      : isSource(term, source)) || isFree(term);
+  const isFreeTest = (term: Term): boolean => {
+    if (term.kind !== "read") return isSource(term, source) || isFree(term);
+    const isFoundByKey = term.cell.aspect === "value" && !isInList(term.cell, source) && term.cell.keys.every(isFree);
+    return isFoundByKey || isFree(term);
+  };
   const keptIn: Order["keptIn"] = (value) => {
     if (isFree(value)) return [];
     if (value.kind === "payload" && source.kind === "column" && value.path.length <= source.path.length)
       return [{ path: source.path.slice(value.path.length), isList: source.isList }];
     if (value.kind === "record" && value.spreads.every(isFree)) {
       const parts = Object.entries(value.fields).map(([name, part]) =>
-        keptIn(part)?.map((one) => ({ ...one, path: [name, ...one.path] })),
+        keptIn(part)?.map((kept) => ({ ...kept, path: [name, ...kept.path] })),
       );
       return parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
     }
@@ -429,22 +431,18 @@ function orderOf(role: Role, handler: Handler, source: Source): Order {
     const [only, other] = value.kind === "record" && Object.keys(value.fields).length === 0 ? value.spreads : [];
     if (only !== undefined && other === undefined && isSource(only, source))
       return [{ path: [], isList: source.isList }];
-    // In a map or record, the last of two equal keys wins, so each element must have its own.
+    return isKeyedCopy(value) ? [{ path: [], isList: false }] : undefined;
+  };
+  /** Tests for a set, a map or a record that one loop fills from the source. */
+  const isKeyedCopy = (value: Term): boolean => {
     const { kind, items: [item, second] = [] } = comprehensionOf(value) ?? {};
-    const [loop, inner] = item?.loops ?? [];
-    if (
-      kind === "array" ||
-      item === undefined ||
-      loop === undefined ||
-      (second ?? inner) !== undefined ||
-      !isList(loop.of)
-    )
-      return undefined;
+    if (kind === "array" || item === undefined || second !== undefined) return false;
+    const [loop, inner] = item.loops;
+    if (loop === undefined || inner !== undefined || !isList(loop.of)) return false;
+    // In a map or record, the last of two equal keys wins, so each element must have its own.
     const [key] = tupleOf(item.element) ?? [];
-    const isCopy =
-      (kind === "set" || (key !== undefined && isUnique(key, [], source))) &&
-      [item.element, ...item.conditions, ...item.sorted].every(isOfIteration);
-    return isCopy ? [{ path: [], isList: false }] : undefined;
+    const hasNoCollisions = kind === "set" || (key !== undefined && isUnique(key, [], source));
+    return hasNoCollisions && [item.element, ...item.conditions, ...item.sorted].every(isOfIteration);
   };
   const isFree: Order["isFree"] = memoise((term) => isIndependent(term, isFree));
   const isOfIteration: Order["isOfIteration"] = memoise((term) => {
@@ -457,8 +455,8 @@ function orderOf(role: Role, handler: Handler, source: Source): Order {
 
 function isSource(term: Term, source: Source): boolean {
   if (term.kind === "payload") return source.kind === "column" && samePath(term.path, source.path);
-  if (term.kind !== "read" || source.kind !== "field" || source.isList || term.cell.keys.length !== source.keys.length)
-    return false;
+  if (term.kind !== "read" || source.kind !== "field") return false;
+  if (source.isList || term.cell.keys.length !== source.keys.length) return false;
   return touches(term, source) && ["order", "entries"].includes(term.cell.aspect);
 }
 
@@ -469,7 +467,8 @@ function isPresenceTest({ op, args }: PureTerm): boolean {
 
 /** Tests whether a cell is selected by its position in a stored list. */
 function isInList({ field, keys }: Cell, source: Source): boolean {
-  return source.kind === "field" && source.isList && field === source.field && keys.length > source.keys.length;
+  const isStoredList = source.kind === "field" && source.isList;
+  return isStoredList && field === source.field && keys.length > source.keys.length;
 }
 
 /** Tests whether a term itself, apart from its subterms, involves the source or an object that contains it. */

@@ -1,17 +1,26 @@
 /**
- * A seal is a payload column that lists the entries of a partitioned field. Each partition sends its own entries, and
- * the receiver's runtime merges them: it concatenates lists and takes the union of maps, sets and records.
+ * Finds the *seals* of a message: the columns that list the entries of a partitioned field. Each partition sends its
+ * own entries, and the receiver's runtime merges them: it concatenates lists and takes the union of maps, sets and
+ * records. If the sender sorts the list, this file also writes the comparator by which the merge restores that order.
+ *
+ * `ids` is a seal, because it is the union of the partitions' keys:
+ *
+ *     @On() list(_: {}, from: Ref<Client>) { from.listed({ ids: [...this.rows.keys()].sort() }); }
+ *
+ * This column is none, because the first ten keys of all are not the union of each partition's first ten:
+ *
+ *     @On() list(_: {}, from: Ref<Client>) { from.listed({ ids: [...this.rows.keys()].sort().slice(0, 10) }); }
  */
 import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { SealedColumn } from "../../model/component.ts";
-import type { Access, Effect, HandlerBody, SendEffect, WriteEffect } from "../../model/effect.ts";
+import type { Access, HandlerBody, SendEffect, WriteEffect } from "../../model/effect.ts";
 import { samePath } from "../../model/lists.ts";
 import { findStateField, sendsIn, shapeOf, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, mayOverlap, type Cell, type Term } from "../../model/term.ts";
 import { receiversOf } from "../../model/variants.ts";
 import { comparatorOf } from "../footprints/origins.ts";
-import { entryItems, isOwnKey, keysIn, type EntryItem, placesIn } from "./entryLists.ts";
+import { entryItems, isOwnKey, keysIn, type EntryItem, partsOf } from "./entryLists.ts";
 import { columnOf, dependsOnPartitioned, isWhole, type PartitionedState } from "./partitionedState.ts";
 import { asRead, asValue, dateOf, findTotalOrder, isText, sortOrder } from "./totalOrder.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
@@ -50,7 +59,7 @@ export function findSeals(
   path: readonly string[] = [],
 ): { readonly seals: readonly Seal[]; readonly others: readonly UnsealableColumn[] } {
   const found = sealsIn(payload, path, state);
-  return { seals: found.filter((one) => "column" in one), others: found.filter((one) => "path" in one) };
+  return { seals: found.filter((part) => "column" in part), others: found.filter((part) => "path" in part) };
 }
 
 function sealsIn(term: Term, path: readonly string[], state: PartitionedState): readonly (Seal | UnsealableColumn)[] {
@@ -125,14 +134,10 @@ function onlyItem([item, second]: readonly EntryItem[]): EntryItem | undefined {
 
 function wholeField(cell: Cell, { role, fields }: PartitionedState): Omit<Seal, "column" | "term"> | undefined {
   const shape = fields.has(cell.field) ? shapeOf(role, cell.field) : undefined;
-  if (
-    !isWhole(cell) ||
-    (cell.aspect !== "value" && cell.aspect !== "order") ||
-    shape === undefined ||
-    "lattice" in shape
-  )
-    return undefined;
-  return shape.kind === "set" ? SET : shape.kind === "map" ? MAP : undefined;
+  const readsAllEntries = isWhole(cell) && (cell.aspect === "value" || cell.aspect === "order");
+  if (!readsAllEntries || shape === undefined || "lattice" in shape) return undefined;
+  if (shape.kind === "set") return SET;
+  return shape.kind === "map" ? MAP : undefined;
 }
 
 /**
@@ -159,12 +164,12 @@ function orderOf(
   const columns = order.flatMap((column) => {
     const date = dateOf(column.term);
     const name = nameTerm(date ?? column.term, []);
-    const isSame = (one: Term): boolean => nameTerm(date === undefined ? one : asValue(one), []) === name;
-    const places = isKey(column.term) ? keysIn(item, state) : placesIn(item.element, isSame, state);
-    const place = places.find((one) => isSame(one.term)) ?? places[0];
-    return place === undefined
+    const isSame = (part: Term): boolean => nameTerm(date === undefined ? part : asValue(part), []) === name;
+    const holders = isKey(column.term) ? keysIn(item, state) : partsOf(item.element, isSame, state);
+    const holder = holders.find((candidate) => isSame(candidate.term)) ?? holders[0];
+    return holder === undefined
       ? []
-      : [{ ...column, path: place.path, type: date === undefined ? column.type : "Date" }];
+      : [{ ...column, path: holder.path, type: date === undefined ? column.type : "Date" }];
   });
   if (columns.length < order.length) return "dropped";
   const tests = columns.map(({ path, type, isSubtracted, isDescending }, i) => {
@@ -203,20 +208,17 @@ export function withCurrentOrder(
     const own = accesses.filter(({ cell }) => cell.field === field && !isWhole(cell));
     return own.some(({ after = 0 }) => after <= id) && own.some(({ after = send.id }) => after > id);
   };
-  const isChanged = effects.some(
-    (write) =>
-      write.kind === "write" &&
-      sortedBy.some((cell) => mayOverlap(cell, write.cell)) &&
-      (isBetween(write, write.cell.keys.length > 1 ? [...listed, ...send.reads] : listed) ||
-        write.iterations?.some((loop) => send.iterations?.includes(loop) === true) === true),
-  );
+  const changesComparedValue = (write: WriteEffect): boolean => {
+    if (!sortedBy.some((cell) => mayOverlap(cell, write.cell))) return false;
+    const sharesLoopWithSend = write.iterations?.some((loop) => send.iterations?.includes(loop) === true) === true;
+    return sharesLoopWithSend || isBetween(write, write.cell.keys.length > 1 ? [...listed, ...send.reads] : listed);
+  };
+  const writes = effects.filter((effect) => effect.kind === "write");
+  const isChanged = writes.some(changesComparedValue);
   // An entry that the handler itself inserts comes last in the original, and not last in its fragment.
-  const inserts = (one: Effect): boolean =>
-    one.kind === "write" &&
-    one.cell.keys.length === 1 &&
-    one.operation !== "delete" &&
-    listed.some(({ cell }) => cell.field === one.cell.field);
-  if (column.isConcatenated && effects.some(inserts)) return { ...seal, column: { path: column.path } };
+  const inserts = ({ cell: { field, keys }, operation }: WriteEffect): boolean =>
+    keys.length === 1 && operation !== "delete" && listed.some(({ cell }) => cell.field === field);
+  if (column.isConcatenated && writes.some(inserts)) return { ...seal, column: { path: column.path } };
   return isChanged ? { ...seal, column: { path: column.path }, sortBlocker: "changed" } : seal;
 }
 
@@ -245,7 +247,9 @@ function typeText(columns: readonly { readonly path: readonly string[]; readonly
   const whole = columns.find(({ path }) => path.length === 0);
   if (whole !== undefined) return whole.type;
   const properties = [...new Set(columns.flatMap(({ path }) => path.slice(0, 1)))].map((name) => {
-    const inside = columns.filter(({ path }) => path[0] === name).map((one) => ({ ...one, path: one.path.slice(1) }));
+    const inside = columns
+      .filter(({ path }) => path[0] === name)
+      .map((column) => ({ ...column, path: column.path.slice(1) }));
     return `readonly ${propertyText(name)}: ${typeText(inside)}`;
   });
   return `{ ${properties.join("; ")} }`;

@@ -1,7 +1,19 @@
 /**
- * Decides whether a comparator sorts by a list of columns, each ascending or descending. Authors write this in many
- * ways: subtraction, `?:`, `||` between tie-breakers, early returns. A comparator observes only the relative order of
- * its operands, so it is evaluated for every combination of less, equal and greater.
+ * Decides whether a comparator puts a list in a total order, so that sorting the partitions' lists together gives the
+ * original's list. It must compare columns that are never missing or NaN, each ascending or descending, and the last
+ * must differ between any two elements.
+ *
+ * Accepted, because the key breaks each tie:
+ *
+ *     @Ask() top() { return [...this.rows].sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1)); }
+ *
+ * Refused, because entries with equal counts stay in the order of their insertion, which no partition knows:
+ *
+ *     @Ask() top() { return [...this.rows].sort(([, m], [, n]) => n - m); }
+ *
+ * Authors write comparators in many ways: subtraction, `?:`, `||` between tie-breakers, early returns. A comparator
+ * observes only the relative order of its operands, so it is evaluated for every combination of less, equal and
+ * greater.
  */
 import type { Access, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -56,8 +68,9 @@ export function sortOrder(
     // Without a comparator, `sort` compares the elements as strings.
     const [item, second] = comprehensionOf(list)?.items ?? [];
     const term = list.kind === "payload" ? ({ kind: "element", loop: 0, of: list } as const) : item?.element;
-    const isText = term !== undefined && second === undefined && isUnique(term) && typeOf(term) === "string";
-    return isText ? [{ term, isDescending: false, isSubtracted: false, type: "string" }] : undefined;
+    if (term === undefined || second !== undefined) return undefined;
+    const isUniqueText = isUnique(term) && typeOf(term) === "string";
+    return isUniqueText ? [{ term, isDescending: false, isSubtracted: false, type: "string" }] : undefined;
   }
   const order = findTotalOrder(comparison, (column) => isUnique(asRead(role, column)))?.map((column) => ({
     ...column,
@@ -93,27 +106,28 @@ export function findTotalOrder(
   const unique = columns.filter(([, term]) => isUnique(term)).map(([name]) => name);
   const cases = names
     .reduce<readonly Relations[]>(
-      (all, name) => all.flatMap((one) => [-1, 0, 1].map((sign) => ({ ...one, [name]: sign }))),
+      (all, name) => all.flatMap((known) => [-1, 0, 1].map((sign) => ({ ...known, [name]: sign }))),
       [{}],
     )
     .filter((relations) => unique.every((name) => relations[name] !== 0));
   const order = new Map<string, SortColumn>();
   for (let open = cases; open.length > 0;) {
     const decides = (name: string, direction: number): boolean =>
-      open.some((one) => one[name] !== 0) &&
+      open.some((signs) => signs[name] !== 0) &&
       open.every(
-        (one) => one[name] === 0 || resultsOf(comparison, one).every((sign) => sign === direction * (one[name] ?? 0)),
+        (signs) =>
+          signs[name] === 0 || resultsOf(comparison, signs).every((sign) => sign === direction * (signs[name] ?? 0)),
       );
-    const [name, term] = columns.find(([one]) => decides(one, 1) || decides(one, -1)) ?? [];
+    const [name, term] = columns.find(([column]) => decides(column, 1) || decides(column, -1)) ?? [];
     if (name === undefined || term === undefined) return undefined;
     const isSubtracted = found.some((pair) => pair.name === name && pair.operator === "-");
     order.set(name, { term, isDescending: decides(name, -1), isSubtracted });
-    open = open.filter((one) => one[name] === 0);
+    open = open.filter((signs) => signs[name] === 0);
   }
   // Only the returned columns are checked for NaN and missing values, so the comparator must not evaluate any other.
-  const readsOthers = cases.some((one) =>
-    resultsOf(comparison, Object.fromEntries(Object.entries(one).filter(([name]) => order.has(name)))).includes(NaN),
-  );
+  const ofReturnedColumns = (signs: Relations): Relations =>
+    Object.fromEntries(Object.entries(signs).filter(([name]) => order.has(name)));
+  const readsOthers = cases.some((signs) => resultsOf(comparison, ofReturnedColumns(signs)).includes(NaN));
   return readsOthers ? undefined : [...order.values()];
 }
 
@@ -134,8 +148,9 @@ function pairOf(term: Term): Pair | undefined {
   if (term.kind !== "pure" || left === undefined || right === undefined) return undefined;
   const [[a, moreA], [b, moreB]] = [loopsIn(left), loopsIn(right)];
   const name = nameTerm(left, []);
-  if (a === undefined || b === undefined || a === b || (moreA ?? moreB) !== undefined || name !== nameTerm(right, []))
-    return undefined;
+  if (a === undefined || b === undefined) return undefined;
+  const usesOneArgumentPerSide = a !== b && moreA === undefined && moreB === undefined;
+  if (!usesOneArgumentPerSide || name !== nameTerm(right, [])) return undefined;
   return { operator: term.op, name, first: a < b ? left : right, isSwapped: b < a };
 }
 
@@ -167,7 +182,8 @@ function resultsOf(comparison: Term, relations: Relations): readonly number[] {
       const isTrue = Boolean(value);
       if (term.op === "?:") return evaluate(isTrue ? second : third);
       if (term.op === "||" || term.op === "&&") return isTrue === (term.op === "||") ? [value] : evaluate(second);
-      if (second === undefined) return [term.op === "-" ? -Number(value) : term.op === "!" ? !isTrue : undefined];
+      if (second === undefined && term.op === "-") return [-Number(value)];
+      if (second === undefined) return [term.op === "!" ? !isTrue : undefined];
       // Only the sign of a difference is known, so it can be compared with zero alone.
       const isTest = second.kind === "literal" && second.value === 0 && entryFor(OPERATORS, term.op) !== undefined;
       return [isTest && typeof value === "number" ? entryFor(OPERATORS, term.op)?.(value) : undefined];
@@ -191,9 +207,8 @@ export function isText(state: PartitionedState, element: Term): boolean {
  */
 export function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primitive | undefined {
   const read = column.kind === "element" ? column.of : (dateOf(column) ?? column);
-  const isDate = dateOf(column) !== undefined;
   if (read.kind !== "read" || (column.kind === "element" && read.cell.keys.length > 0)) return undefined;
-  const { field, keys } = read.cell;
+  const { field } = read.cell;
   const writes = role.handlers
     .flatMap((handler) => writesTo(handler, field).map((write) => ({ handler, ...write })))
     .filter(({ operation }) => operation !== "delete" && operation !== "clear");
@@ -201,21 +216,38 @@ export function orderedTypeOf({ role, fields }: PartitionedState, column: Term):
   // `findStartingEntries`.
   const isChecked = fields.has(field) && findStateField(role, field)?.mayStartEmpty === true;
   if (!startsEmpty(role, field) && !isChecked) return undefined;
-  if (column.kind === "element") {
-    const isOwn = (key: Term): boolean => listingOf({ ...read.cell, keys: [key] }) !== undefined;
-    const { is } = findStateField(role, field) ?? {};
-    const written = ORDERED.find((type) =>
-      writes.every(({ handler, cell, value }) => {
-        const [key] = cell.keys;
-        if (key === undefined) return value !== undefined && isEmpty(value);
-        // No validation excludes that a forwarded value is missing.
-        if (termsWithin(key).some((one) => one.kind === "payload" && one.forwarded)) return false;
-        const isTyped = primitiveOfTerm(handler, key) === type || isPresentColumn(handler, key, type);
-        return isOwn(key) || (isTyped && (type === "string" || (isNeverNaN(key) && holdsNumber(handler, key))));
-      }),
-    );
-    return written ?? (is?.kind === "state" && is.hasStringKeys ? "string" : undefined);
-  }
+  if (column.kind === "element") return orderedTypeOfKeys(role, read.cell, writes);
+  return orderedTypeOfValues(role, read, dateOf(column) !== undefined, writes);
+}
+
+/** A write that may store a value, with its handler. */
+type Store = WriteEffect & { readonly handler: Handler };
+
+/** @param listing The read of all entries of the field. */
+function orderedTypeOfKeys(role: Role, listing: Cell, writes: readonly Store[]): Primitive | undefined {
+  const isExistingKey = (key: Term): boolean => listingOf({ ...listing, keys: [key] }) !== undefined;
+  const insertsOnly = (type: Primitive, { handler, cell, value }: Store): boolean => {
+    const [key] = cell.keys;
+    if (key === undefined) return value !== undefined && isEmpty(value);
+    // No validation excludes that a forwarded value is missing.
+    if (termsWithin(key).some((part) => part.kind === "payload" && part.forwarded)) return false;
+    const isTyped = primitiveOfTerm(handler, key) === type || isPresentColumn(handler, key, type);
+    if (isExistingKey(key)) return true;
+    if (!isTyped) return false;
+    return type === "string" || (isNeverNaN(key) && holdsNumber(handler, key));
+  };
+  const written = ORDERED.find((type) => writes.every((write) => insertsOnly(type, write)));
+  const { is } = findStateField(role, listing.field) ?? {};
+  return written ?? (is?.kind === "state" && is.hasStringKeys ? "string" : undefined);
+}
+
+/** @param isDate The comparator calls `getTime()` on the value that it reads. */
+function orderedTypeOfValues(
+  role: Role,
+  read: Extract<Term, { readonly kind: "read" }>,
+  isDate: boolean,
+  writes: readonly Store[],
+): Primitive | undefined {
   if (read.cell.aspect !== "value" || !isInEveryEntry(role, read.cell)) return undefined;
   if (!isDate && read.gives !== "number") return read.gives === "string" ? "string" : undefined;
   if (!hasOnlyOwnWrites(shapeAt(role, read.cell))) return undefined;
@@ -236,7 +268,9 @@ export function orderedTypeOf({ role, fields }: PartitionedState, column: Term):
     const name = path[0] && writtenKey(path[0]);
     if (value.kind === "record" && name !== undefined) {
       const own = lookUp(value.fields, name);
-      return own ? isOrdered(handler, own, path.slice(1)) : value.spreads.every((one) => isOrdered(handler, one, path));
+      return own
+        ? isOrdered(handler, own, path.slice(1))
+        : value.spreads.every((spread) => isOrdered(handler, spread, path));
     }
     if (value.kind === "read")
       return sameLocation(
@@ -244,16 +278,18 @@ export function orderedTypeOf({ role, fields }: PartitionedState, column: Term):
         locationOf(role, read.cell),
       );
     if (value.kind === "pure" && isOneOf(value.op, ["?:", "??", "||"]))
-      return value.args.slice(-2).every((one) => isOrdered(handler, one, path));
+      return value.args.slice(-2).every((alternative) => isOrdered(handler, alternative, path));
     if (value.kind === "payload") return isNeverNaN(value);
     if (!isDate) return isNeverNaN(assumed(value)) && holdsNumber(handler, assumed(value), path);
-    return value.kind === "pure" && value.op === "new Date" && value.args.length === 1 && value.args.every(isClock);
+    const dateArguments = argumentsOf(value, "new Date");
+    return dateArguments.length === 1 && dateArguments.every(isClock);
   };
   const isSafe = writes.every(({ handler, operation, cell, value }) => {
-    if (value === undefined || !mayOverlap(cell, read.cell) || (cell.keys.length === 0 && isEmpty(value))) return true;
-    if (operation === "increment")
-      return !isDate && cell.keys.length > 1 && value.kind === "literal" && Number.isFinite(value.value);
-    return isOrdered(handler, value, keys.slice(cell.keys.length));
+    if (value === undefined || !mayOverlap(cell, read.cell)) return true;
+    if (cell.keys.length === 0 && isEmpty(value)) return true;
+    if (operation !== "increment") return isOrdered(handler, value, read.cell.keys.slice(cell.keys.length));
+    const addsFiniteStep = value.kind === "literal" && Number.isFinite(value.value);
+    return !isDate && cell.keys.length > 1 && addsFiniteStep;
   });
   return isSafe ? "number" : undefined;
 }
@@ -314,13 +350,10 @@ function listingOf({ field, keys: [key] }: Cell): Cell | undefined {
 /** Tests whether a handler may remove an entry after listing its key and before reading its value. */
 function readsRemovedEntry({ reads, effects }: HandlerBody, listed: Cell): boolean {
   const start = reads.find(({ cell }) => cell === listed);
-  const removals = effects.filter(
-    (one): one is WriteEffect =>
-      one.kind === "write" &&
-      one.cell.field === listed.field &&
-      (one.operation === "delete" || one.cell.keys.length === 0) &&
-      one.id >= (start?.after ?? 0),
-  );
+  const removals = effects
+    .filter((effect) => effect.kind === "write")
+    .filter(({ id, cell }) => cell.field === listed.field && id >= (start?.after ?? 0))
+    .filter(({ operation, cell }) => operation === "delete" || cell.keys.length === 0);
   const precedes = (removal: WriteEffect, { after = Infinity, iterations = [] }: Access): boolean => {
     // A shared loop repeats the read after the removal, unless each iteration removes only its own entry.
     const loops = listingOf(removal.cell) === listed ? iterations.slice(0, -1) : iterations;
@@ -329,7 +362,9 @@ function readsRemovedEntry({ reads, effects }: HandlerBody, listed: Cell): boole
   // A read inside a removed entry throws, or finds the object that was listed.
   return reads.some(
     (read) =>
-      read.cell.keys.length === 1 && listingOf(read.cell) === listed && removals.some((one) => precedes(one, read)),
+      read.cell.keys.length === 1 &&
+      listingOf(read.cell) === listed &&
+      removals.some((removal) => precedes(removal, read)),
   );
 }
 

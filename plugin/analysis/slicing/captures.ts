@@ -1,4 +1,18 @@
-/** Decides how a forward carries a variable: plain data by value, and a node by its id. */
+/**
+ * Decides how a forward carries a variable: plain data by value, and a node by its id.
+ *
+ * If the send moves, its forward copies `text`, and carries the id of `client`, from which `this.clients.at(id)`
+ * recovers it:
+ *
+ *     @On() tell(m: { to: string }) {
+ *       const client = this.clients.at(m.to);
+ *       const text = String(++this.epoch);
+ *       this.seen.add(text + client.id);
+ *       client.got({ text });
+ *     }
+ *
+ * It could not carry a variable that holds a function, which has no encoding.
+ */
 import { joinValues, type LocalUse, type ValueFacts } from "../../model/effect.ts";
 import type { Slice } from "./slice.ts";
 

@@ -1,4 +1,20 @@
-/** Chooses the cuts that move the sends of a handler with continuations. See rules/decoupling/handOff.ts. */
+/**
+ * Chooses the *cut* that moves a send out of a handler with continuations: the tail of a method, which runs in another
+ * component with all that it awaits. See rules/decoupling/handOff.ts.
+ *
+ * Accepted, because the code from the request on needs no state, only the value of `n`:
+ *
+ *     @On() async pay(m: { id: string }, from: Ref<Client>) {
+ *       const n = ++this.epoch;
+ *       if (await this.bank.charge({ id: m.id })) from.counted({ n });
+ *     }
+ *
+ * Refused, because the code after the `await` changes state that stays behind:
+ *
+ *     @On() async pay(m: { id: string }, from: Ref<Client>) {
+ *       if (await this.bank.charge({ id: m.id })) from.counted({ n: ++this.epoch });
+ *     }
+ */
 import type { Cut, CutBlocker, HandlerBody, Region } from "../../model/effect.ts";
 import { memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { contains, isSameSpan, type Span } from "../../model/span.ts";
@@ -26,12 +42,13 @@ export function tryCuts(protocol: Protocol, role: Role, { body }: Handler, send:
 function tryCut(protocol: Protocol, role: Role, cut: Cut): TriedCut {
   const running = cut.statements.flatMap((span) => handlersRunning(role, span));
   // Stored and recursive functions have no regions, so a handler that names the method may run it unseen.
-  const callers = role.handlers.filter(
-    ({ name, body, variant }) =>
-      running.includes(name) ||
-      body?.effects.some(({ span }) => contains(cut.span, span)) === true ||
-      (variant === undefined && body?.members.includes(cut.method) === true),
-  );
+  const mayRunCut = ({ name, body, variant }: Handler): boolean => {
+    if (running.includes(name)) return true;
+    const hasEffectInCut = body?.effects.some(({ span }) => contains(cut.span, span)) === true;
+    const namesMethod = variant === undefined && body?.members.includes(cut.method) === true;
+    return hasEffectInCut || namesMethod;
+  };
+  const callers = role.handlers.filter(mayRunCut);
   const taken = new Set(callers.flatMap((handler) => [...visibleNames(protocol, role, handler)]));
   const twins = callers.flatMap((handler) => {
     const { body } = handler;
@@ -41,10 +58,10 @@ function tryCut(protocol: Protocol, role: Role, cut: Cut): TriedCut {
       { handler: handler.name, slice: sliceOf(handler, body, twin, taken), blocker: findBlocker(role, body, twin) },
     ];
   });
-  const isEven = twins.length === callers.length && new Set(twins.map(({ slice }) => textOf(slice))).size === 1;
-  const uneven = isEven ? undefined : ({ kind: "shared", span: cut.span } as const);
+  const isSameForAll = twins.length === callers.length && new Set(twins.map(({ slice }) => textOf(slice))).size === 1;
+  const uneven = isSameForAll ? undefined : ({ kind: "shared", span: cut.span } as const);
   const slices = twins.map(({ handler, slice }) => ({ handler, slice }));
-  return { cut, slices, blocker: twins.find((one) => one.blocker)?.blocker ?? uneven };
+  return { cut, slices, blocker: twins.find((twin) => twin.blocker)?.blocker ?? uneven };
 }
 
 /** Describes all that determines the generated code and its route. */

@@ -1,7 +1,16 @@
 /**
- * In `this.apply(entry)`, the helper reads `log[i].key`, which is upstream state. The forward carries a copy of the
- * entry, and a slice changes no upstream state, so the copy has the same key. Such a read needs no hoisting, and its
- * value can route the forward.
+ * Decides whether a moved statement can read an upstream entry from a copy that its forward carries. A slice changes no
+ * upstream state, so the copy has the same content. Such a read needs no hoisting, and its value can route the forward.
+ *
+ * If `rows` moves and `log` stays, the forward carries `entry`, and can be routed by `entry.key`:
+ *
+ *     @On() commit(m: { slot: number }) {
+ *       const entry = this.log.get(m.slot);
+ *       if (entry !== undefined) this.apply(entry);
+ *     }
+ *     private apply(entry: Entry) { if (!this.rows.has(entry.key)) this.rows.set(entry.key, entry.n); }
+ *
+ * No copy serves a statement that gets two entries of `log`, because they may be different versions of one.
  */
 import type { CopiedRead } from "../../model/component.ts";
 import {
@@ -21,7 +30,7 @@ import type { Slice, SliceContext, Sliced } from "./slice.ts";
 
 /** Lists the downstream cells that a region accesses. */
 export function ownedCells({ body, owned }: SliceContext, { reads, effects }: Region): readonly Cell[] {
-  const writes = body.effects.flatMap((one) => (one.kind === "write" && effects.includes(one.id) ? [one] : []));
+  const writes = body.effects.filter((effect) => effect.kind === "write").filter(({ id }) => effects.includes(id));
   return [...reads.filter(({ onlyLocates }) => onlyLocates !== true), ...writes]
     .map(({ cell }) => cell)
     .filter(({ field }) => owned.has(field));
@@ -37,7 +46,9 @@ export function sliceWithCopy(
   const keys = region.reads.filter(({ cell }) => inKeys.includes(cell) && !context.owned.has(cell.field));
   if (keys.length === 0) return undefined;
   const entries = [...region.uses.map(entryOfVariable), ...operandsIn(region).map(entryOfOperand)];
-  const entry = entries.find((one) => one !== undefined && keys.some(({ cell }) => isInside(one, cell)));
+  const entry = entries.find(
+    (candidate) => candidate !== undefined && keys.some(({ cell }) => isInside(candidate, cell)),
+  );
   if (entry === undefined) return undefined;
   const reads = new Set(region.reads.filter(({ cell }) => isInside(entry, cell)));
   const ifMissing = region.throws.filter(({ unless }) => unless?.kind === "read" && unless.cell === entry);
@@ -54,21 +65,22 @@ export function sliceWithCopy(
   const [carrier, property] = copied[0]?.path ?? [];
   const isFirst = throwsAtOnce(context, region, site) && slice.hoisted.every(({ operand }) => isHarmless(operand));
   if (!isFirst || carrier === undefined || property === undefined) return undefined;
-  const name = freshName("probe", new Set([...context.taken, ...slice.hoisted.map((one) => one.name)]));
+  const name = freshName("probe", new Set([...context.taken, ...slice.hoisted.map((hoisted) => hoisted.name)]));
   return { slice: { ...slice, copied, probe: { name, carrier, property } } };
 }
 
 /** Tests whether a region always reaches a throw site, before any effect or other exception. */
 function throwsAtOnce({ body }: SliceContext, region: Region, site: ThrowSite): boolean {
-  const isIn = (code: Region, span: Span): boolean => spansOf(code).some((one) => contains(one, span));
+  const isIn = (code: Region, span: Span): boolean => spansOf(code).some((covered) => contains(covered, span));
   const isInLoop = ({ kind, throws, children }: Region): boolean =>
     throws.includes(site) && (kind === "loop" || children.some(isInLoop));
   const isCertain = site.guard?.every(({ span }) => isIn(body.root, span) && !isIn(region, span)) === true;
-  return isCertain && !isInLoop(region) && region.throws[0] === site && region.effects.every((id) => id >= site.after);
+  const comesFirst = region.throws[0] === site && region.effects.every((id) => id >= site.after);
+  return isCertain && !isInLoop(region) && comesFirst;
 }
 
 function withoutThrows(region: Region, sites: readonly ThrowSite[]): Region {
-  const rest = (all: readonly ThrowSite[]): readonly ThrowSite[] => all.filter((one) => !sites.includes(one));
+  const rest = (all: readonly ThrowSite[]): readonly ThrowSite[] => all.filter((site) => !sites.includes(site));
   const strip = ({ throwSites, parts, ...operand }: Operand): Operand => ({
     ...operand,
     throws: rest(throwSites)[0],

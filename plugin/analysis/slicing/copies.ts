@@ -1,8 +1,24 @@
 /**
- * A moved statement works on serialized copies. A copy is taken when the forward is sent, arrives frozen, and shares no
- * object with another copy. These checks find the code that could tell it from the original.
+ * Finds the moved code that could tell a forwarded object from the original. A copy is taken when the forward is sent,
+ * arrives frozen, and shares no object with another copy.
+ *
+ * If `users` moves, and some handler changes its entries, this is accepted, because the stored object is made
+ * downstream:
+ *
+ *     @On() add(m: { id: string }) {
+ *       const age = ++this.epoch;
+ *       this.users.set(m.id, { name: m.id, age });
+ *     }
+ *
+ * Refused, because the downstream component would store a frozen copy of `user`:
+ *
+ *     @On() add(m: { id: string }) {
+ *       const user = { name: m.id, age: 0 };
+ *       this.epoch += user.name.length;
+ *       this.users.set(m.id, user);
+ *     }
  */
-import type { LocalUse, Operand, Region, WriteEffect } from "../../model/effect.ts";
+import type { Effect, LocalUse, Operand, Region, WriteEffect } from "../../model/effect.ts";
 import type { Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
@@ -33,11 +49,11 @@ export function findMisusedCopy(
   const reached = new Set(uses.filter(carriesMutable).map(({ name }) => name));
   const objects = hoisted.filter(({ value }) => !value.primitive && !value.received).map(({ span }) => span);
   if (reached.size + objects.length === 0) return undefined;
-  const operandIn = ({ span }: Step): Span | undefined => objects.find((one) => contains(span, one));
-  const mentions = (step: Step): string | undefined => {
+  const operandIn = ({ span }: SimpleStatement): Span | undefined => objects.find((object) => contains(span, object));
+  const mentions = (step: SimpleStatement): string | undefined => {
     const operand = operandIn(step);
     const name = step.uses.find(
-      (use) => reached.has(use.name) && carriedValues(use).some((one) => !one.primitive),
+      (use) => reached.has(use.name) && carriedValues(use).some((value) => !value.primitive),
     )?.name;
     return name ?? (operand === undefined ? undefined : context.quote(operand));
   };
@@ -52,7 +68,7 @@ export function findMisusedCopy(
   // Iterate to a fixed point: in a loop, an earlier statement may use a name that a later one assigns.
   for (let known = -1; known < reached.size;) {
     known = reached.size;
-    for (const step of steps.filter((one) => mentions(one) !== undefined)) {
+    for (const step of steps.filter((candidate) => mentions(candidate) !== undefined)) {
       for (const name of step.names) if (usesOf(region, name).some(({ value }) => !value.primitive)) reached.add(name);
       for (const name of step.changes) if (usesOf(region, name).some(({ value }) => !value.flat)) reached.add(name);
     }
@@ -75,7 +91,7 @@ export function findMisusedCopy(
     if (name !== undefined) return { kind: "stored-copy", name, effect, region };
   }
   for (const step of steps) {
-    const span = step.mutations.find((one) => !hoisted.some((operand) => contains(operand.span, one)));
+    const span = step.mutations.find((mutation) => !hoisted.some((operand) => contains(operand.span, mutation)));
     if (span === undefined) continue;
     // A step that calls a function may mutate the object under the name of a parameter.
     const isChanged = step.changes.some((name) => reached.has(name)) || operandIn(step) !== undefined;
@@ -105,31 +121,22 @@ function mayReach(region: Region, effect: number, hoisted: readonly Span[]): boo
  */
 function isNeverChanged(role: Role, { operation, cell }: WriteEffect): boolean {
   const { field, keys } = cell;
-  return (
-    // An element of a list has no stable key, so its later uses are not relied on.
-    operation !== "append" &&
-    // Every change of a record names a property. A collection can also change as a whole.
-    shapeAt(role, { field, keys })?.kind === "record" &&
-    // An exception only omits writes.
-    !("why" in exactlyUntilThrow(role)) &&
-    role.handlers.every(
-      ({ body }) =>
-        body?.root.comparisons.length === 0 &&
-        body.effects.every(
-          (one) => one.kind !== "write" || one.cell.field !== field || one.cell.keys.length <= keys.length,
-        ),
-    )
-  );
+  // An element of a list has no stable key, so its later uses are not relied on.
+  if (operation === "append") return false;
+  // Every change of a record names a property. A collection can also change as a whole.
+  if (shapeAt(role, { field, keys })?.kind !== "record") return false;
+  // An exception only omits writes.
+  if ("why" in exactlyUntilThrow(role)) return false;
+  const writesInside = (effect: Effect): boolean =>
+    effect.kind === "write" && effect.cell.field === field && effect.cell.keys.length > keys.length;
+  return role.handlers.every(({ body }) => body?.root.comparisons.length === 0 && !body.effects.some(writesInside));
 }
 
 function isLiteralOfPrimitives(role: Role, { cell, value }: WriteEffect): boolean {
   const shape = shapeAt(role, cell);
-  return (
-    value?.kind === "record" &&
-    value.spreads.length === 0 &&
-    shape?.kind === "record" &&
-    Object.values(shape.fields).every((one) => one.kind === "scalar" && one.gives !== undefined)
-  );
+  const isLiteral = value?.kind === "record" && value.spreads.length === 0;
+  if (!isLiteral || shape?.kind !== "record") return false;
+  return Object.values(shape.fields).every((property) => property.kind === "scalar" && property.gives !== undefined);
 }
 
 function carriesMutable(use: LocalUse): boolean {
@@ -137,16 +144,16 @@ function carriesMutable(use: LocalUse): boolean {
 }
 
 /** A simple statement with the functions that it calls, or the header of a compound statement. */
-interface Step extends Pick<Region, "span" | "uses" | "effects" | "changes" | "mutations"> {
+interface SimpleStatement extends Pick<Region, "span" | "uses" | "effects" | "changes" | "mutations"> {
   /** The names that the step declares or assigns. */
   readonly names: readonly string[];
 }
 
-function stepsOf(region: Region): readonly Step[] {
+function stepsOf(region: Region): readonly SimpleStatement[] {
   const statements = region.children.filter(({ position }) => region.kind === "block" || position?.isNested === true);
-  const own = <T>(all: (one: Region) => readonly T[]): readonly T[] => {
+  const own = <T>(all: (statement: Region) => readonly T[]): readonly T[] => {
     const theirs = new Set(statements.flatMap(all));
-    return all(region).filter((one) => !theirs.has(one));
+    return all(region).filter((item) => !theirs.has(item));
   };
   const isOwn = (span: Span): boolean => !statements.some((statement) => contains(statement.span, span));
   const mutations = region.mutations.filter(isOwn);

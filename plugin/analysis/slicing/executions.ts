@@ -2,6 +2,16 @@
  * Finds the ways in which a role reaches a statement. A forward replaces the statement's text, and so affects every
  * execution of it. A statement of a helper that several handlers call can therefore move only if it moves for all of
  * them alike.
+ *
+ * The send can move, because each handler runs it once, and one forward can serve both:
+ *
+ *     @On() add(m: { id: string }, from: Ref<Client>) { this.seen.add(m.id); this.confirm(from); }
+ *     @On() drop(m: { id: string }, from: Ref<Client>) { this.seen.delete(m.id); this.confirm(from); }
+ *     private confirm(to: Ref<Client>) { this.epoch++; to.got({ text: "done" }); }
+ *
+ * It cannot if one handler runs it twice:
+ *
+ *     @On() add(m: { id: string }, from: Ref<Client>) { this.confirm(from); this.seen.add(m.id); this.confirm(from); }
  */
 import type { Region } from "../../model/effect.ts";
 import type { Role } from "../../model/protocol.ts";
@@ -35,13 +45,16 @@ const executionsIn = memoise((role: Role): ReadonlyMap<string, readonly Executio
 export function isReplaceable(role: Role, { position, span }: Region): boolean {
   if (position === undefined) return true;
   const all = executionsIn(role).get(keyOf(span)) ?? [];
-  const isShared = all.every((one) => one.isInSharedHelper) && handlersRunning(role, span).length === all.length;
+  const isShared =
+    all.every((execution) => execution.isInSharedHelper) && handlersRunning(role, span).length === all.length;
   // The statements of a stored function have effects, but no regions.
   const isHidden = role.handlers.some(
     ({ name, body }) =>
-      all.every((one) => one.handler !== name) && body?.effects.some((one) => contains(span, one.span)),
+      all.every((execution) => execution.handler !== name) &&
+      body?.effects.some((effect) => contains(span, effect.span)),
   );
-  return !position.isPinned && !isHidden && all.length > 0 && (all.length === 1 || isShared);
+  if (position.isPinned || isHidden || all.length === 0) return false;
+  return all.length === 1 || isShared;
 }
 
 /**

@@ -1,6 +1,12 @@
 /**
- * A primitive that the upstream component computes and forwards is a column of the forward, like those of the original
- * message. A forward can therefore be routed by it, and can wake the messages that are parked under it.
+ * Finds the columns of a forward. A primitive that the upstream component computes and forwards is a column, like those
+ * of the original message. A forward can therefore be routed by it, and can wake the messages that are parked under it.
+ *
+ * If `log` moves, its forward has the column `slot`, although no message has one:
+ *
+ *     @On() append(m: { text: string }) { const slot = this.next++; this.log.set(slot, m.text); }
+ *
+ * A variable that holds an object or a constant gives no column.
  */
 import type { Forward } from "../../model/component.ts";
 import { isFieldAccess, type Operand, type ValueFacts } from "../../model/effect.ts";
@@ -17,8 +23,8 @@ export interface ForwardedColumn {
   readonly column: Column;
   /** The name under which the forward carries the value. */
   readonly carrier: string;
-  /** The place of the value in the forward, which ends with that name. */
-  readonly place: readonly string[];
+  /** The path of the value in the forward, which ends with that name. */
+  readonly pathInForward: readonly string[];
   /** The value in the original handler. */
   readonly term: Term;
   /** A computed key that names the same entries as the value. */
@@ -36,22 +42,22 @@ export function forwardedColumns(
     term: termOfField(handler, operand),
   }));
   const properties = copied.flatMap(({ access: { cell }, path }) => {
-    const term = termsIn(handler).find((one) => one.kind === "read" && one.cell === cell);
+    const term = termsIn(handler).find((candidate) => candidate.kind === "read" && candidate.cell === cell);
     if (path === undefined || term?.kind !== "read" || term.gives === undefined) return [];
     const value: ValueFacts = { primitive: true, received: true, flat: true };
-    return [{ name: path.at(-1) ?? "", place: path, term, asKey: undefined, value, type: term.gives }];
+    return [{ name: path.at(-1) ?? "", pathInForward: path, term, asKey: undefined, value, type: term.gives }];
   });
-  const variables = [...live, ...fields].map((one) => ({ ...one, place: [one.name] }));
+  const variables = [...live, ...fields].map((variable) => ({ ...variable, pathInForward: [variable.name] }));
   const computed = [...variables, ...properties].filter(({ term, value }) => isComputed(term, value));
   if (computed.length === 0) return [];
   // A payload with an index signature has properties that are not declared as columns.
-  const paths = termsIn(handler).flatMap((one) => (one.kind === "payload" ? [one] : []));
+  const paths = termsIn(handler).filter((part) => part.kind === "payload");
   const taken = new Set([...(handler.payload?.columns ?? []), ...paths].flatMap(({ path }) => path.slice(0, 1)));
   // Each read of a property has a term of its own.
   const names = new Map<string, string>();
-  return computed.flatMap(({ name: carrier, place, term, asKey, value, type }) => {
+  return computed.flatMap(({ name: carrier, pathInForward, term, asKey, value, type }) => {
     if (term === undefined) return [];
-    const name = cached(names, JSON.stringify(place), () => freshName(carrier, taken));
+    const name = cached(names, JSON.stringify(pathInForward), () => freshName(carrier, taken));
     taken.add(name);
     const gives = term.kind === "read" ? (term.gives ?? "unknown") : primitiveOfTerm(handler, withNumericReads(term));
     const typed = gives === "unknown" ? { type } : { type: gives, gives };
@@ -59,7 +65,7 @@ export function forwardedColumns(
       {
         column: { path: [name], keyable: true, optional: value.mayBeMissing === true, ...typed },
         carrier,
-        place,
+        pathInForward,
         term,
         asKey: isComputed(asKey, value) ? asKey : undefined,
       },
@@ -87,7 +93,7 @@ function termOfField(handler: Handler, operand: Operand): Term | undefined {
     reads: [read, second],
   } = operand;
   if (!isFieldAccess(operand) || read === undefined || second !== undefined) return undefined;
-  const old = termsIn(handler).find((one) => one.kind === "read" && one.cell === read.cell);
+  const old = termsIn(handler).find((part) => part.kind === "read" && part.cell === read.cell);
   if (effects.length === 0) return old;
   const write = handler.body?.effects.find(({ id }) => id === effects[0]);
   const stored = effects.length === 1 && write?.kind === "write" && write.operation === "set" ? write.value : undefined;

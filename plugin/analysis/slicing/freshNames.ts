@@ -1,4 +1,11 @@
-/** Chooses readable names for forwards and hoisted values that collide with no name in scope. */
+/**
+ * Chooses readable names for forwards and hoisted values that collide with no name in scope.
+ *
+ * If the send moves, its forward is named `sendCounted`, and carries `this.epoch` as `epoch`. If that name were
+ * taken, the value would be named `n`, after the property that receives it:
+ *
+ *     @On() ask(_: {}, from: Ref<Client>) { this.epoch++; from.counted({ n: this.epoch }); }
+ */
 import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
 import { effectsIn, movedEffects, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Slice, SliceContext } from "./slice.ts";
@@ -46,7 +53,7 @@ export function nameOperands(
   const { handler } = context;
   const taken = new Set(context.taken);
   const senders = region.uses.filter(({ binding }) => binding === "sender");
-  const forwarded = new Set([handler.payload, handler.from, ...senders, ...captured].map((one) => one?.name));
+  const forwarded = new Set([handler.payload, handler.from, ...senders, ...captured].map((variable) => variable?.name));
   return operands.map((operand) => {
     const { form } = operand;
     // An operand that is just a variable keeps its name, which the downstream code does not otherwise bind.

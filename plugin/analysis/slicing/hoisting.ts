@@ -1,9 +1,23 @@
 /**
- * A forward first reads its captured variables, then evaluates its hoisted operands in source order, and only then
- * copies the objects in all of them. These checks find an operand whose effects or exceptions make that order
- * observable.
+ * Decides whether the operands of a moved statement can be *hoisted*, that is, evaluated upstream when the forward is
+ * sent. A forward first reads its captured variables, then evaluates its hoisted operands in source order, and only
+ * then copies the objects in all of them. No effect or exception of an operand may make that order observable.
+ *
+ * The send can move, because the forward carries the number that `this.epoch++` gives:
+ *
+ *     @On() ask(_: {}, from: Ref<Client>) { from.counted({ n: this.epoch++ }); }
+ *
+ * If `seen` moves, this is refused. `BigInt` may throw after the original has added the id, but before the forward is
+ * sent:
+ *
+ *     @On() add(m: { id: string }, from: Ref<Client>) {
+ *       const isNew = !this.seen.has(m.id);
+ *       this.seen.add(m.id);
+ *       from.got({ text: String(isNew) + String(BigInt(m.id)) });
+ *       this.epoch++;
+ *     }
  */
-import type { Effect, LocalUse, Operand, Region, ThrowSite } from "../../model/effect.ts";
+import type { Access, Effect, LocalUse, Operand, Region, ThrowSite, WriteEffect } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import type { SliceBlocker, SliceContext } from "./slice.ts";
 import { carriedValues } from "./captures.ts";
@@ -15,32 +29,34 @@ export function findReordering(
   captured: readonly LocalUse[],
   hoisted: readonly Operand[],
 ): SliceBlocker | undefined {
-  const operand = hoisted.find((one, i) => {
-    const effects = body.effects.filter(({ id }) => one.effects?.includes(id) === true);
-    const mutates = region.mutations.some((span) => contains(one.span, span));
+  const operand = hoisted.find((candidate, i) => {
+    const effects = body.effects.filter(({ id }) => candidate.effects?.includes(id) === true);
+    const mutates = region.mutations.some((span) => contains(candidate.span, span));
     if (effects.length === 0 && !mutates) return false;
     // A callback may run after an operand that stands later in the text.
-    const isOutOfOrder = hoisted.some(({ reads }, j) =>
-      reads.some(({ cell, after }) =>
-        effects.some(
-          (effect) =>
-            i !== j &&
-            effect.kind === "write" &&
-            effect.cell.field === cell.field &&
-            (after === undefined || after > effect.id !== j > i),
-        ),
-      ),
+    const writes = effects.filter((effect) => effect.kind === "write");
+    const isOutOfOrder = hoisted.some(
+      ({ reads }, j) => i !== j && reads.some((read) => writes.some((write) => changesOrder(read, write, j > i))),
     );
     const copiesObject = (variables: readonly LocalUse[]): boolean =>
       [...variables.flatMap(carriedValues), ...hoisted.slice(0, i).map(({ value }) => value)].some(
         ({ primitive, received }) => !primitive && !received,
       );
-    const changesCopy =
-      (effects.some(changesObject) && copiesObject(captured)) ||
-      (mutates && copiesObject(captured.filter((use) => !isEntryOfState(use))));
-    return isOutOfOrder || changesCopy || (mutates && captured.some(({ isReassigned }) => isReassigned));
+    const writesToCopy = effects.some(changesObject) && copiesObject(captured);
+    if (isOutOfOrder || writesToCopy) return true;
+    if (!mutates) return false;
+    const mutatesCopy = copiesObject(captured.filter((use) => !isEntryOfState(use)));
+    return mutatesCopy || captured.some(({ isReassigned }) => isReassigned);
   });
   return operand === undefined ? undefined : { kind: "reordered", operand, region };
+}
+
+/** Tests whether evaluating operands in source order may swap a read and a write of one field. */
+function changesOrder({ cell, after }: Access, write: WriteEffect, isReadLaterInText: boolean): boolean {
+  if (write.cell.field !== cell.field) return false;
+  if (after === undefined) return true;
+  const isReadLaterInOriginal = after > write.id;
+  return isReadLaterInOriginal !== isReadLaterInText;
 }
 
 /**

@@ -2,6 +2,21 @@
  * Slices a handler: finds the statements that move when some of its effects run in another component, and the values
  * that they capture.
  *
+ * If `seen` moves, the slice is the last two statements. It captures `m.id`, and `this.epoch` is evaluated upstream:
+ *
+ *     @On() add(m: { id: string }, from: Ref<Client>) {
+ *       this.epoch++;
+ *       this.seen.add(m.id);
+ *       from.counted({ n: this.seen.size + this.epoch });
+ *     }
+ *
+ * Here no slice exists, because one expression needs both components for each element:
+ *
+ *     @On() add(m: { id: string }, from: Ref<Client>) {
+ *       this.rows.set(m.id, 0);
+ *       from.listed({ ids: [...this.seen].filter((id) => this.rows.has(id)) });
+ *     }
+ *
  * A slice touches only state that moves to the same component. It is the longest run of statements that has only moving
  * effects, and whose reads of other state and throwing expressions can be hoisted, that is, evaluated upstream and
  * forwarded as values. The activation therefore still accesses the upstream state atomically, and no code that runs
@@ -95,7 +110,8 @@ function contextOf(
     moving: new Set(effects),
     owned: new Set(owned),
     taken: visibleNames(protocol, role, handler),
-    quote: ({ file, start, end }) => protocol.modules.find((one) => one.file === file)?.text.slice(start, end) ?? "",
+    quote: ({ file, start, end }) =>
+      protocol.modules.find((source) => source.file === file)?.text.slice(start, end) ?? "",
   };
 }
 
@@ -219,7 +235,10 @@ function sliceSequence(context: SliceContext, sequence: Sequence, isBody: boolea
       const inside = sliceInside(context, region, blockerOf(context, sequence, first, isBody));
       slices.push(...inside.slices);
       refused.push(
-        ...inside.refused.map((one) => ({ ...one, blocker: causeOf(context, sequence, first, one.blocker) })),
+        ...inside.refused.map((refusal) => ({
+          ...refusal,
+          blocker: causeOf(context, sequence, first, refusal.blocker),
+        })),
       );
     }
   }
@@ -266,7 +285,7 @@ function causeOf(context: SliceContext, sequence: Sequence, at: number, blocker:
   }
   if (blocker.kind !== "owned-name") return blocker;
   const isOuter = sequence[at]?.uses.some(({ name }) => name === blocker.name) === true;
-  const first = isOuter ? sequence.findIndex((one) => namesDeclaredAt(one).includes(blocker.name)) : at;
+  const first = isOuter ? sequence.findIndex((statement) => namesDeclaredAt(statement).includes(blocker.name)) : at;
   if (first < 0) return blocker;
   // In `const old = this.store.get(key); if (ok) from.reply({ old, n: ++this.tries })`, no reordering would help.
   const together = blockerOfRun(context, sequence, first, at + 1, false);
@@ -339,11 +358,8 @@ function isTight(context: SliceContext, { regions, isBody }: Run, slice: Slice):
     namesDeclaredAt(first).some(isUsed) &&
     !slice.hoisted.some(({ operand }) => contains(first.span, operand.span)) &&
     slice.copied?.some(({ access }) => first.reads.includes(access)) !== true;
-  const isEnd =
-    mustMove(last) ||
-    slice.region.exits ||
-    slice.yields?.kind === "outcome" ||
-    last.uses.some(({ name }) => declared.includes(name));
+  const endsCode = slice.region.exits || slice.yields?.kind === "outcome";
+  const isEnd = mustMove(last) || endsCode || last.uses.some(({ name }) => declared.includes(name));
   return (mustMove(first) || isPrepared) && isEnd;
 }
 
@@ -360,7 +376,7 @@ function touchesOwned({ owned }: SliceContext, region: Region): boolean {
 }
 
 function refuse({ body }: SliceContext, id: number, blocker: SliceBlocker): RefusedEffect {
-  const effect = body.effects.find((one) => one.id === id);
+  const effect = body.effects.find((candidate) => candidate.id === id);
   if (effect === undefined) throw new Error("The effect does not belong to the handler.");
   return { effect, blocker };
 }

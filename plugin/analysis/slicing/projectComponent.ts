@@ -2,6 +2,11 @@
  * Projects a role onto one component. The result is an ordinary role whose handlers are exactly the code that runs in
  * the component, so that the footprint, key and order analyses apply to it unchanged.
  *
+ * If `rows` moves out of this handler, `main` keeps a handler that only counts. The new component gets one that writes
+ * `rows[m.id]`, and knows `n` only as a column of its forward:
+ *
+ *     @On() put(m: { id: string }) { const n = ++this.epoch; this.rows.set(m.id, n); }
+ *
  * A handler whose message enters at the component loses its moved statements. A forward becomes a separate handler,
  * with the payload of the original handler and the effects of its slice. A value that the upstream component computes
  * and forwards appears in terms as an uninterpreted function of the message.
@@ -39,15 +44,12 @@ export interface ComponentCode {
 export function projectComponent(role: Role, code: ComponentCode): Role {
   const entering = role.handlers
     .filter(({ name }) => code.handlers.includes(name))
-    .map((handler) =>
-      withoutSlices(
-        handler,
-        // A cut takes no access with it, and its sends may still happen here.
-        code.left
-          .filter((left) => left.handler === handler.name && left.slice.handOff === undefined)
-          .map(({ slice }) => slice),
-      ),
-    );
+    .map((handler) => {
+      // A cut takes no access with it, and its sends may still happen here.
+      const moved = code.left.filter((left) => left.handler === handler.name && left.slice.handOff === undefined);
+      const slices = moved.map(({ slice }) => slice);
+      return withoutSlices(handler, slices);
+    });
   const forwarded = code.forwarded.flatMap(({ name, handler, slice }) => {
     const original = findHandler(role, handler);
     return original === undefined ? [] : [asHandler(original, name, slice)];
@@ -68,7 +70,7 @@ function withoutSlices(handler: Handler, slices: readonly PlacedSlice["slice"][]
       effects: body.effects.filter(({ id }) => !movedEffects.has(id)),
       reads: body.reads.filter((read) => !movedReads.some(({ only }) => only.has(read))),
       throws: body.throws.filter(
-        (one) => !slices.some((slice) => contains(slice.region.span, one.span) && throwsDownstream(slice, one)),
+        (site) => !slices.some((slice) => contains(slice.region.span, site.span) && throwsDownstream(slice, site)),
       ),
     },
   };
@@ -82,8 +84,8 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
   const reads = findReads(body, slice);
   const here = (slice.handOff === undefined ? body.reads : []).filter((read) => reads.all.has(read));
   const view = forwardedView(body, slice, here, forwardedColumns(handler, slice));
-  const places = spansOf(region);
-  const isInside = (span: Span): boolean => places.some((place) => contains(place, span));
+  const movedCode = spansOf(region);
+  const isInside = (span: Span): boolean => movedCode.some((code) => contains(code, span));
   const effects = body.effects
     .filter(({ id }) => slice.effects.includes(id))
     .map((effect) => translateEffect(effect, view, isInside));
@@ -124,7 +126,7 @@ function replyOf(
 }
 
 function throwsDownstream({ region, hoisted }: PlacedSlice["slice"], site: ThrowSite): boolean {
-  const count = (sites: readonly ThrowSite[]): number => sites.filter((one) => one === site).length;
+  const count = (sites: readonly ThrowSite[]): number => sites.filter((other) => other === site).length;
   return count(region.throws) > count(hoisted.flatMap(({ operand }) => operand.throwSites));
 }
 
@@ -157,31 +159,33 @@ function forwardedView(
   const cells = new Map<Cell, Cell>();
   const accesses = new Map<Access, Access>();
   const carrierOf = (key: Term): Term =>
-    (columns.find((one) => one.term === key) ?? columns.find(({ asKey }) => asKey === key))?.term ?? key;
-  const cell = (one: Cell): Cell => cached(cells, one, () => mapCell(one, (key) => term(carrierOf(key))));
-  const term = memoise((one): Term => {
+    (columns.find((column) => column.term === key) ?? columns.find(({ asKey }) => asKey === key))?.term ?? key;
+  const cell = (original: Cell): Cell =>
+    cached(cells, original, () => mapCell(original, (key) => term(carrierOf(key))));
+  const term = memoise((original): Term => {
     const carried = columns.find(({ term: value }) =>
-      value.kind === "read" && one.kind === "read" ? value.cell === one.cell : value === one,
+      value.kind === "read" && original.kind === "read" ? value.cell === original.cell : value === original,
     );
     if (carried !== undefined) return { kind: "payload", path: carried.column.path, forwarded: true };
-    if (one.kind === "read") {
-      const position = elsewhere.get(one.cell);
-      if (position !== undefined) return forwardedTerm(one.cell.field, position);
-      const translated = cell(one.cell);
-      return translated === one.cell ? one : { ...one, cell: translated };
+    if (original.kind === "read") {
+      const position = elsewhere.get(original.cell);
+      if (position !== undefined) return forwardedTerm(original.cell.field, position);
+      const translated = cell(original.cell);
+      return translated === original.cell ? original : { ...original, cell: translated };
     }
-    if (one.kind === "opaque" && one.input !== undefined) return forwardedTerm(`${one.input.name}()`, one.id);
-    if (one.kind === "element" && outer.has(one.loop)) return element(one.loop);
+    if (original.kind === "opaque" && original.input !== undefined)
+      return forwardedTerm(`${original.input.name}()`, original.id);
+    if (original.kind === "element" && outer.has(original.loop)) return element(original.loop);
     // A forward is another handler, and shares no opaque term with its original.
-    return mapSubterms(one.kind === "opaque" ? { ...one } : one, term);
+    return mapSubterms(original.kind === "opaque" ? { ...original } : original, term);
   });
   return {
     term,
     cell,
-    access: (one) =>
-      cached(accesses, one, () => {
-        const translated = cell(one.cell);
-        return translated === one.cell ? one : { ...one, cell: translated };
+    access: (original) =>
+      cached(accesses, original, () => {
+        const translated = cell(original.cell);
+        return translated === original.cell ? original : { ...original, cell: translated };
       }),
     isHere: (access) => retained.has(access),
     nodes: new Map(slice.references.map(({ name, field }) => [field, nodeOf(slice, name)])),

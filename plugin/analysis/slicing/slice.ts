@@ -1,4 +1,14 @@
-/** The results of slicing a handler: the statements that move, the values that they capture, and blockers. */
+/**
+ * The results of slicing a handler: the statements that move, the values that they capture, and blockers.
+ *
+ * If a plan moves the send of this handler, the slice's `region` is the last statement, `live` has `m` with its
+ * column `id`, and `hoisted` has `this.epoch`:
+ *
+ *     @On() ask(m: { id: string }, from: Ref<Client>) {
+ *       this.epoch++;
+ *       from.accepted({ id: m.id, epoch: this.epoch });
+ *     }
+ */
 import type { Forward, NodeVariable } from "../../model/component.ts";
 import type {
   Access,

@@ -1,4 +1,13 @@
-/** Chooses the expressions of a moved statement that must be hoisted, that is, evaluated upstream. */
+/**
+ * Chooses the expressions of a moved statement that must be hoisted, that is, evaluated upstream.
+ *
+ * If `seen` moves, `this.epoch` is hoisted, and `this.seen.size` stays in the moved statement:
+ *
+ *     @On() ask(_: {}, from: Ref<Client>) { this.epoch++; from.counted({ n: this.seen.size + this.epoch }); }
+ *
+ * `[...this.seen].filter((id) => this.rows.has(id))` is *mixed*: its read of `rows` must be hoisted, but depends on
+ * `seen`.
+ */
 import type { Operand, Region } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import type { SliceContext } from "./slice.ts";
@@ -35,13 +44,13 @@ export function chooseOperands(
 ): ChosenOperands {
   const own = region.operands.map((operand) => choose(context, operand, mayThrow));
   const hoisted = own
-    .flatMap((one) => one.hoisted)
+    .flatMap((choice) => choice.hoisted)
     .map((operand): FoundOperand => {
       // A loop header is evaluated on every iteration. Evaluating it once is equivalent only for reads.
       const iterations = region.kind === "loop" && operand.onlyReads !== true;
       return { operand, evaluated: iterations && evaluated === "always" ? "per iteration" : evaluated, helper };
     });
-  const mixed = own.flatMap((one) => one.mixed);
+  const mixed = own.flatMap((choice) => choice.mixed);
   let reached = evaluatedInside(region, evaluated);
   for (const child of region.children) {
     const known = hoisted.map(({ operand }) => operand);

@@ -1,7 +1,16 @@
 /**
- * Lets a slice compute a reply. The call of its forward returns a placeholder, which the remaining code returns or
- * passes to a stored resolver, as it did the value. The runtime then adds the asker's address to the forward, and the
- * downstream component replies.
+ * Decides whether a slice can compute the reply of an `@Ask` handler, so that the downstream component answers.
+ *
+ * If `rows` moves, this is accepted, because the handler does nothing with the value but return it:
+ *
+ *     @Ask() get(m: { id: string }): number { this.epoch++; return this.rows.get(m.id) ?? 0; }
+ *
+ * Refused, because the upstream component needs the value itself:
+ *
+ *     @Ask() get(m: { id: string }): number { const n = this.rows.get(m.id) ?? 0; this.epoch += n; return n; }
+ *
+ * The call of the forward returns a placeholder, which the remaining code returns or passes to a stored resolver, as it
+ * did the value. The runtime then adds the asker's address to the forward, and the downstream component replies.
  *
  * Promises and resolvers stay upstream, so the same request is answered, by the same activation, and only once: a
  * rejection that came first still wins. No code observes the placeholder (`Answer`). The reply is therefore one more
@@ -37,14 +46,14 @@ export function sliceWithReply(context: SliceContext, run: Run, later: readonly 
   const answer = between
     .slice(-1)
     .flatMap(answersIn)
-    .find((one) => isOnlyUser(one, region, later));
+    .find((candidate) => isOnlyUser(candidate, region, later));
   if (answer === undefined || region.exits || !mayAdvance(context, answer, region, between))
     return sliceStatements(context, run);
   const joined = { ...joinRegions([...run.regions, answer]), span: region.span, provides: [] };
   const name = freshName(`${provided[0] ?? ""}Reply`, context.taken);
   const sliced = yielding(context, joined, { kind: "later", answer, name }, [answer], between);
   const hoisted = "slice" in sliced ? sliced.slice.hoisted.map(({ operand }) => operand) : [];
-  // The forward reads the answer's operands first, and before any test between the two places.
+  // The forward reads the answer's operands first, and before any test between the region and the answer.
   const mayComeFirst = (operand: Operand): boolean =>
     isFieldAccess(operand) && hoisted.every(({ effects }) => effects === undefined);
   return hoisted.filter(({ span }) => contains(answer.span, span)).every(mayComeFirst)
@@ -69,7 +78,7 @@ function yielding(
   if ("blocker" in sliced) return sliced;
   const { hoisted } = sliced.slice;
   const site = sliced.slice.region.throws.find(
-    (one) => !hoisted.some(({ operand }) => operand.throwSites.includes(one)),
+    (thrown) => !hoisted.some(({ operand }) => operand.throwSites.includes(thrown)),
   );
   // The original might have thrown before it evaluated the operand.
   if (site !== undefined && !hoisted.every(({ operand }) => isHarmless(operand)))
@@ -77,7 +86,7 @@ function yielding(
   const isReturned = answers.every(({ via }) => via === "return");
   const reads = isReturned
     ? (context.body.sequence?.reply?.encodingReads ?? [])
-    : resolving.flatMap((one) => one.reads).filter(isOfThen);
+    : resolving.flatMap((statement) => statement.reads).filter(isOfThen);
   const encodingReads = reads.filter(({ cell }) => context.owned.has(cell.field));
   return { slice: { ...sliced.slice, whole: false, yields, encodingReads } };
 }
@@ -103,9 +112,15 @@ function isEncodedAlike({ body, owned }: SliceContext, { via, value }: ReplyExpr
 /** Tests whether no other code uses the variables that a region declares. */
 function isOnlyUser({ span, uses }: ReplyExpression, region: Region, later: readonly Region[]): boolean {
   return region.provides.every(({ name, extent }) => {
-    const occurrences = later.flatMap((one) => one.uses).flatMap((use) => (use.name === name ? use.occurrences : []));
+    const occurrences = later
+      .flatMap((statement) => statement.uses)
+      .flatMap((use) => (use.name === name ? use.occurrences : []));
     const isBetween = region.span.start <= extent.start && extent.end <= span.end;
-    return isBetween && uses.some((use) => use.name === name) && occurrences.every((one) => contains(span, one));
+    return (
+      isBetween &&
+      uses.some((use) => use.name === name) &&
+      occurrences.every((occurrence) => contains(span, occurrence))
+    );
   });
 }
 
@@ -118,21 +133,28 @@ function mayAdvance(
 ): boolean {
   const { body, owned } = context;
   const fields = new Set([...owned, ...answer.reads.map(({ cell }) => cell.field)]);
-  const writes = body.effects.filter((one) => one.kind === "write" && fields.has(one.cell.field)).map(({ id }) => id);
-  const isPassable = ({ suspends, effects, inexact, changes }: Region): boolean =>
-    suspends !== true &&
-    !effects.some((id) => writes.includes(id)) &&
-    // A summary may change an object unseen. The argument of a resolver is known not to change.
-    (inexact === undefined || answer.via === "resolver" || answer.value.primitive) &&
-    (changes.length === 0 || answer.uses.every(({ value }) => value.primitive));
+  const writes = body.effects
+    .filter((effect) => effect.kind === "write" && fields.has(effect.cell.field))
+    .map(({ id }) => id);
+  const isPassable = ({ suspends, effects, inexact, changes }: Region): boolean => {
+    if (suspends === true || effects.some((id) => writes.includes(id))) return false;
+    // Inexact code may change an object unseen. The argument of a resolver is known not to change.
+    const mayChangeUnseen = inexact !== undefined && answer.via !== "resolver" && !answer.value.primitive;
+    const mayChangeOperand = changes.length > 0 && answer.uses.some(({ value }) => !value.primitive);
+    return !mayChangeUnseen && !mayChangeOperand;
+  };
   const exit = between.findIndex(({ exits }) => exits);
   const unnarrowed = [region, ...(exit < 0 ? between : between.slice(0, exit + 1))].flatMap(({ uses }) => uses);
   const isAvailable = ({ name, isReassigned, columns, binding }: LocalUse): boolean => {
-    if (region.provides.some((one) => one.name === name)) return true;
-    if (isReassigned || binding === "sender" || between.some((one) => namesDeclaredIn(one).has(name))) return false;
+    if (region.provides.some((variable) => variable.name === name)) return true;
+    if (isReassigned || binding === "sender" || between.some((statement) => namesDeclaredIn(statement).has(name)))
+      return false;
     const value = unnarrowed.find((use) => use.name === name)?.value;
-    return value !== undefined && value.unserializable === undefined && !(columns && value.mayBeMissing);
+    if (value === undefined || value.unserializable !== undefined) return false;
+    const readsColumnOfMissing = columns !== undefined && value.mayBeMissing === true;
+    return !readsColumnOfMissing;
   };
   const onlyComputes = answer.effects.length + answer.throws.length === 0;
-  return onlyComputes && isEncodedAlike(context, answer) && between.every(isPassable) && answer.uses.every(isAvailable);
+  if (!onlyComputes || !isEncodedAlike(context, answer)) return false;
+  return between.every(isPassable) && answer.uses.every(isAvailable);
 }

@@ -1,4 +1,14 @@
-/** Decides whether consecutive statements can move out of their handler together, and which values they capture. */
+/**
+ * Decides whether consecutive statements can move out of their handler together, and which values they capture.
+ *
+ * If `seen` moves, the last statement can move, because the upstream component can evaluate `this.epoch++` for it:
+ *
+ *     @On() add() { this.hits++; this.seen.add(String(this.epoch++)); }
+ *
+ * This one cannot, because only the downstream component knows whether `this.epoch++` runs:
+ *
+ *     @On() add() { this.hits++; this.seen.add(this.seen.size > 1 ? String(this.epoch++) : "first"); }
+ */
 import type { Access, LocalUse, Operand, Region } from "../../model/effect.ts";
 import { isFieldAccess, isHarmless, joinValues, UNKNOWN } from "../../model/effect.ts";
 import { memberOfField, shapeOf } from "../../model/protocol.ts";
@@ -32,10 +42,10 @@ export function joinRegions(regions: Run["regions"]): Region {
   ];
   // A `var` may be declared in a nested statement.
   const provided = regions.flatMap(({ provides }) => provides);
-  const isInner = (name: string): boolean => declared.has(name) || provided.some((one) => one.name === name);
+  const isInner = (name: string): boolean => declared.has(name) || provided.some((variable) => variable.name === name);
   const exiting = regions.filter(({ exits }) => exits);
   const span = { ...first.span, end: last.span.end, endLine: last.span.endLine, endColumn: last.span.endColumn };
-  const inexact = regions.find((one) => one.inexact)?.inexact;
+  const inexact = regions.find((region) => region.inexact)?.inexact;
   return {
     kind: "block",
     ...(inexact && { inexact }),
@@ -148,8 +158,8 @@ function hoistAndCapture(context: SliceContext, region: Region, isLast: boolean)
   const guard = region.kind === "branch" ? found.find(({ operand }) => region.operands.includes(operand)) : undefined;
   if (guard !== undefined) return { blocker: { kind: "guard", operand: guard.operand, region } };
   const declared = namesDeclaredIn(region);
-  for (const one of found) {
-    const blocker = operandBlocker(context, one, region, declared);
+  for (const candidate of found) {
+    const blocker = operandBlocker(context, candidate, region, declared);
     if (blocker !== undefined) return { blocker };
   }
   const blocker =
@@ -164,7 +174,7 @@ function hoistAndCapture(context: SliceContext, region: Region, isLast: boolean)
 
 /** Tests whether an effect is selected to move and writes no upstream state. */
 function mayMove({ body, moving, owned }: SliceContext, id: number): boolean {
-  const effect = body.effects.find((one) => one.id === id);
+  const effect = body.effects.find((candidate) => candidate.id === id);
   if (effect === undefined || !moving.has(id)) return false;
   const field = writeOf(effect)?.cell.field;
   return field === undefined || owned.has(field);
@@ -199,7 +209,8 @@ function operandBlocker(
   // cannot.
   const leavesGuard = (inner: Span): boolean => contains(region.span, inner) && !contains(operand.span, inner);
   const isGuarded = !isFieldAccess(operand) && operand.reads.some(({ guardedBy = [] }) => guardedBy.some(leavesGuard));
-  const isConditional = evaluated === "sometimes" || isEarly || isGuarded || operand.conditional;
+  const mayBeSkipped = evaluated === "sometimes" || operand.conditional;
+  const isConditional = mayBeSkipped || isEarly || isGuarded;
   if (isConditional && !isEagerField(context, operand)) return { kind: "conditional", operand, region };
   return operand.value.unserializable === undefined && operand.value.node === undefined
     ? undefined
@@ -219,7 +230,8 @@ function isEagerField({ role, readsEagerly }: SliceContext, operand: Operand): b
     return isOfNode && shape?.kind === "scalar" && shape.gives !== undefined;
   };
   const isPlainRead = isFieldAccess(operand) && isHarmless(operand) && operand.value.primitive;
-  return readsEagerly === true && isPlainRead && operand.reads.length > 0 && operand.reads.every(holdsPrimitive);
+  if (readsEagerly !== true || !isPlainRead) return false;
+  return operand.reads.length > 0 && operand.reads.every(holdsPrimitive);
 }
 
 export function namesDeclaredIn(region: Region): ReadonlySet<string> {
@@ -237,7 +249,7 @@ function unaccountedBlocker(
 ): SliceBlocker | undefined {
   const hoistedReads = operands.flatMap(({ reads }) => reads);
   const read = without(region.reads, hoistedReads).find(
-    (one) => !owned.has(one.cell.field) && copied?.has(one) !== true,
+    (access) => !owned.has(access.cell.field) && copied?.has(access) !== true,
   );
   if (read !== undefined) return { kind: "reads", access: read, region };
   const hoistedSites = operands.flatMap(({ throwSites }) => throwSites);
@@ -248,7 +260,7 @@ function unaccountedBlocker(
 /** Subtracts one multiset from another. A helper that is called twice may report the same event twice. */
 export function without<T>(all: readonly T[], removed: readonly T[]): readonly T[] {
   const rest = [...all];
-  for (const one of removed) if (rest.includes(one)) rest.splice(rest.indexOf(one), 1);
+  for (const item of removed) if (rest.includes(item)) rest.splice(rest.indexOf(item), 1);
   return rest;
 }
 
@@ -257,7 +269,7 @@ function nameBlocker(context: SliceContext, region: Region, hoisted: readonly Op
   const uses = capturedUses(region, hoisted);
   for (const { name, term, value } of uses) {
     const fields = [...(term === undefined ? [] : cellsRead(term).map(({ field }) => field)), ...(value.state ?? [])];
-    const field = fields.find((one) => context.owned.has(one));
+    const field = fields.find((candidate) => context.owned.has(candidate));
     if (field !== undefined) return { kind: "owned-name", name, field, region };
   }
   const [, secondSender] = region.uses.filter(({ binding }) => binding === "sender");
@@ -276,7 +288,7 @@ function nameBlocker(context: SliceContext, region: Region, hoisted: readonly Op
 function capturedUses(region: Region, hoisted: readonly Operand[]): readonly LocalUse[] {
   return region.uses.filter(
     ({ binding, occurrences }) =>
-      binding !== "sender" && occurrences.some((one) => !hoisted.some(({ span }) => contains(span, one))),
+      binding !== "sender" && occurrences.some((occurrence) => !hoisted.some(({ span }) => contains(span, occurrence))),
   );
 }
 

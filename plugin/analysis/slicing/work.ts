@@ -1,4 +1,12 @@
-/** Derives from a rewrite what each handler and forward of a component may do, according to its proof. */
+/**
+ * Derives from a rewrite what each handler and forward of a component may do, according to its proof. The check of the
+ * generated code compares each method with this.
+ *
+ * If `rows` moves out of this handler, the work of `put` is the increment and one forward. That of the forward is the
+ * write to `rows`:
+ *
+ *     @On() put(m: { id: string }) { const n = ++this.epoch; this.rows.set(m.id, n); }
+ */
 import { writeOf } from "../footprints/inferFootprints.ts";
 import { without } from "./sliceStatements.ts";
 import type { Component, Forward, RewrittenRole } from "../../model/component.ts";
@@ -33,14 +41,14 @@ export function workOf(role: Role, { components }: RewrittenRole, component: Com
     const body = findHandler(role, handler)?.body;
     if (body === undefined) return [];
     const forwards = leaving.filter(
-      (one) => one.handler === handler && (slice === undefined || contains(slice.region, one.region)),
+      (forward) => forward.handler === handler && (slice === undefined || contains(slice.region, forward.region)),
     );
     const effects = body.effects.filter(
-      ({ id }) => (slice?.effects.includes(id) ?? true) && !forwards.some((one) => one.effects.includes(id)),
+      ({ id }) => (slice?.effects.includes(id) ?? true) && !forwards.some((forward) => forward.effects.includes(id)),
     );
     const reads = without(
       slice === undefined ? body.root.reads : readsOf(body, slice),
-      forwards.flatMap((one) => readsOf(body, one)),
+      forwards.flatMap((forward) => readsOf(body, forward)),
     );
     const fields = fieldsOf(effects, reads);
     const { sinks = [] } = body;

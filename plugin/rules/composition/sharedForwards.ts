@@ -46,7 +46,7 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
   const handler = findHandler(role, forward.handler);
   const carriers = [
     ...(handler === undefined ? [] : forwardedColumns(handler, forward)).map(
-      ({ column, place }) => [place, column.path] as const,
+      ({ column, pathInForward }) => [pathInForward, column.path] as const,
     ),
     ...live.flatMap((use) => (use.term?.kind === "payload" ? [[[use.name], use.term.path] as const] : [])),
   ];

@@ -5,7 +5,7 @@ import { toOwner } from "../../analysis/dependencies/ownership.ts";
 import { inferKeys, type KeyAnalysis, type KeyPolicy } from "../../analysis/keys/inferKeys.ts";
 import { allAccesses, keyProblem, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import { isRouteTerm, keySegmentOf, toKeySegment, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
-import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
+import { equationsOf } from "../../analysis/keys/partitionSchemes.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { rootCauses } from "../../diagnostics/explainOpaque.ts";
 import { distinct, distinctBy } from "../../model/lists.ts";

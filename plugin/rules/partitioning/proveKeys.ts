@@ -4,7 +4,7 @@ import { compoundOf } from "../../analysis/dependencies/compoundKeys.ts";
 import { formsOf, type Equation } from "../../analysis/dependencies/equations.ts";
 import type { StateAccess } from "../../analysis/footprints/inferFootprints.ts";
 import type { KeyAnalysis, KeyPolicy } from "../../analysis/keys/inferKeys.ts";
-import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
+import { equationsOf } from "../../analysis/keys/partitionSchemes.ts";
 import { allAccesses, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import { isRouteTerm, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../analysis/quote.ts";

@@ -1,4 +1,15 @@
-/** A place locates the routing key in a field's cells: a key position, and the function applied to the key there. */
+/**
+ * Decides whether an access falls in the partition of its handler's routing key. That depends on the *scheme* by which
+ * the field is partitioned: the position of the deciding key, and the function that is applied to that key.
+ *
+ * With routing by `user`, this access matches if `carts` is partitioned by its first key:
+ *
+ *     @On() add(m: { user: string; item: string }) { this.carts.get(m.user)?.add(m.item); }
+ *
+ * This one matches no scheme, because no function of `m.item` gives `m.user`:
+ *
+ *     @On() add(m: { user: string; item: string }) { this.seen.add(m.item); }
+ */
 import { distinct } from "../../model/lists.ts";
 import { sameTerm, termsWithin, type Term } from "../../model/term.ts";
 import { findColumn, findStateField, type Handler } from "../../model/protocol.ts";
@@ -16,22 +27,26 @@ import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
 import { findRoutingProblem, hasKeysAt, isColumn, isKeyTerm, type KeyTerm } from "./keyTerms.ts";
 
-export interface KeyPlace {
+export interface PartitionScheme {
   readonly position: number;
   readonly ownership: Ownership;
 }
 
-export function isSamePlace(a: KeyPlace, b: KeyPlace): boolean {
+export function isSameScheme(a: PartitionScheme, b: PartitionScheme): boolean {
   return a.position === b.position && isSameOwnership(a.ownership, b.ownership);
 }
 
 /**
- * Returns the candidate places (at least one) that the first access suggests. All accesses are of one handler to one
+ * Returns the candidate schemes (at least one) that the first access suggests. All accesses are of one handler to one
  * field.
  */
-export function placesFor(problem: KeyProblem, accesses: readonly StateAccess[], key: KeyTerm): readonly KeyPlace[] {
+export function schemesFor(
+  problem: KeyProblem,
+  accesses: readonly StateAccess[],
+  key: KeyTerm,
+): readonly PartitionScheme[] {
   const depth = Math.max(1, ...accesses.map(({ cell }) => cell.keys.length));
-  return Array.from({ length: depth }, (_, position) => position).flatMap((position): readonly KeyPlace[] => {
+  return Array.from({ length: depth }, (_, position) => position).flatMap((position): readonly PartitionScheme[] => {
     const [access] = accesses;
     const found = access?.cell.keys[position];
     if (problem.scope === undefined || access === undefined || found === undefined)
@@ -43,31 +58,31 @@ export function placesFor(problem: KeyProblem, accesses: readonly StateAccess[],
   });
 }
 
-/** Tests whether an access falls in the partition of `key` when its field is partitioned by `place`. */
-export function matches(problem: KeyProblem, access: StateAccess, place: KeyPlace, key: KeyTerm): boolean {
+/** Tests whether an access falls in the partition of `key` when its field is partitioned by `scheme`. */
+export function matches(problem: KeyProblem, access: StateAccess, scheme: PartitionScheme, key: KeyTerm): boolean {
   const { cell } = access;
-  const found = cell.keys[place.position];
-  if (found === undefined || !hasKeysAt(findStateField(problem.role, cell.field), cell.keys, place.position))
+  const found = cell.keys[scheme.position];
+  if (found === undefined || !hasKeysAt(findStateField(problem.role, cell.field), cell.keys, scheme.position))
     return false;
   if (problem.scope === undefined) return sameTerm(found, key);
   const equations = equationsOf(problem, access.handler);
-  const owners = applyOwnership(place.ownership, problem.handlers.get(access.handler), found, equations);
+  const owners = applyOwnership(scheme.ownership, problem.handlers.get(access.handler), found, equations);
   return formsOf(key, equations).some((form) => owners.some((owner) => sameTerm(owner, form)));
 }
 
-/** Returns the routing keys that `place` implies for the handler of an access, columns first. */
-export function routesFor(problem: KeyProblem, access: StateAccess, place: KeyPlace): readonly KeyTerm[] {
-  const key = access.cell.keys[place.position];
+/** Returns the routing keys that `scheme` implies for the handler of an access, columns first. */
+export function routesFor(problem: KeyProblem, access: StateAccess, scheme: PartitionScheme): readonly KeyTerm[] {
+  const key = access.cell.keys[scheme.position];
   if (key === undefined) return [];
   if (problem.scope === undefined) return isColumn(key) ? [key] : [];
   const equations = equationsOf(problem, access.handler);
-  const ownership = { ...place.ownership, image: inAnyHandler(place.ownership.image) };
+  const ownership = { ...scheme.ownership, image: inAnyHandler(scheme.ownership.image) };
   const handler = problem.handlers.get(access.handler);
   const owners = applyOwnership(ownership, handler, key, equations);
   // A function that the handler calls itself has been analysed for its messages.
   const own = (problem.footprints.get(access.handler)?.accesses ?? []).flatMap(({ cell }) => cell.keys);
   const inHandler = (owner: Term): Term =>
-    own.flatMap((one) => termsWithin(one)).find((one) => sameTerm(one, owner)) ??
+    own.flatMap((ownKey) => termsWithin(ownKey)).find((part) => sameTerm(part, owner)) ??
     forOtherTypes(handler, owner, access.span);
   const routes = owners.map((owner) => (isColumn(owner) ? owner : inHandler(owner))).filter(isKeyTerm);
   return [...routes.filter(isColumn), ...routes.filter((route) => !isColumn(route))];
@@ -89,12 +104,11 @@ export function functionKeys(problem: KeyProblem, handler: Handler): readonly Ke
     const column = findColumn(handler, path);
     return column !== undefined && handler.payload?.columns.includes(column) !== true;
   };
-  const keys = terms
-    .filter(isKeyTerm)
-    .filter((term) =>
-      term.kind === "payload" ? isElement(term.path) : term.kind === "pure" && !findRoutingProblem(handler, term),
-    );
-  return distinct(keys, sameTerm);
+  const isCandidate = (term: KeyTerm): boolean => {
+    if (term.kind === "payload") return isElement(term.path);
+    return term.kind === "pure" && findRoutingProblem(handler, term) === undefined;
+  };
+  return distinct(terms.filter(isKeyTerm).filter(isCandidate), sameTerm);
 }
 
 export function equationsOf({ scope }: KeyProblem, handler: string): readonly Equation[] {

@@ -54,10 +54,10 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
       const events = run.log.since(start);
       foreignThrow = findForeignThrow(run, events);
       for (const event of events) if (isFallible(event)) event.isCaught = true;
-      const summary = run.log.events[position];
+      const tryEvent = run.log.events[position];
       const alwaysCompletes = exits.every(({ target }) => target !== undefined) && !events.some(mayInterrupt);
-      if (summary?.kind === "inexact" && alwaysCompletes)
-        run.log.events[position] = { ...summary, sequential: "try", completes };
+      if (tryEvent?.kind === "inexact" && alwaysCompletes)
+        run.log.events[position] = { ...tryEvent, sequential: "try", completes };
       withGuard(run, guard, () => {
         const values = exits.flatMap(({ target, value }) => (target === undefined ? [value] : []));
         forgetUnfinished(run, start, events, values);

@@ -30,7 +30,7 @@ import { allArguments, argumentAt, restFrom, type Given, ANY_USE, type ResultUse
 import { callLibrary, createError } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
-import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
+import { kindOf, load, escapeInto } from "../operations/properties.ts";
 import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
 import { enter, type Inline } from "./enter.ts";
@@ -67,7 +67,7 @@ function eachCallee(
         run,
         object.kind === "foreign" ? object.escape : { ...object.escape, reported: false },
       );
-      unanalysedQuietly(run, operands, unknown);
+      escapeInto(run, operands, unknown);
       return unknown;
     }
     // A call loads no member, so it names one that nothing replaces.

@@ -32,7 +32,7 @@ export function noteIfInert(run: Activation, checkpoint: Checkpoint, span: Span)
 }
 
 /** Makes an activation inexact if anything but a log may depend on the node's time zone or locale. */
-export function noteZones(run: Activation): void {
+export function noteEnvironmentDependence(run: Activation): void {
   const logged = new Set(
     run.log.events.flatMap((event) =>
       event.kind === "inert" && event.events.every(({ kind }) => kind !== "effect") ? event.events : [],

@@ -13,7 +13,7 @@
  *
  * - If every timer is an interval that no handler touches, the k-th that a node starts is the periodic handler
  *   `constructor#k`. It can be exact, and so can run on every partition.
- * - Otherwise one summary, `constructor#timers`, covers all callbacks. It reads each timer that a handler may clear,
+ * - Otherwise one inexact handler, `constructor#timers`, covers all callbacks. It reads each timer that a handler may clear,
  *   which keeps the two in one component.
  */
 import { ALL_INITIAL_TIMERS, initialInterval } from "../../../decorators/schema.ts";

@@ -56,7 +56,7 @@ const MISUSES = {
     fix: `${COPY}, or make the object a constant of the module, which Riven freezes`,
   },
   durable: { what: "the entry could keep a durable object, and change it without the log", fix: COPY },
-  borrowed: { what: "the entry could change an object that may be shared, as the result of `pure` may", fix: COPY },
+  pureResult: { what: "the entry could change an object that may be shared, as the result of `pure` may", fix: COPY },
   kind: {
     what: "the entry could keep a `Ref`, a promise, a timer, an iterator or a stored function",
     fix: "pass data, or an arrow function that is not `async` and is written here",
@@ -194,8 +194,8 @@ function pass(run: Activation, value: Value, part: HeapObject): void {
   for (const object of kept) if (!withCode.some(({ site }) => site === object)) keep(run, object, part);
   for (const leaf of located) if (leaf.objects.some((object) => owned.includes(object))) changeUnseen(run, leaf);
   detach(run, [value], ({ kind }) => kind !== "function");
-  const isPlacedEntry = located.length > 0 && value.kind === "data" && kept.length === 0;
-  if (owned.length > 0 && !isPlacedEntry) changeUnseen(run, run.data(run.undefined.term, { bits: 0, objects: owned }));
+  const isEntryInState = located.length > 0 && value.kind === "data" && kept.length === 0;
+  if (owned.length > 0 && !isEntryInState) changeUnseen(run, run.data(run.undefined.term, { bits: 0, objects: owned }));
 
   for (const object of locals) if (object.kind === "function") listen(run, { kind: "local", object }, object, part);
   for (const object of objects)
@@ -241,7 +241,7 @@ function findRefusal(
     object.origin === "constructor" || object.origin === "library" || unkeyed.has(object);
   if (candidates.some(isOfAllKeys)) return MISUSES.field;
   return candidates.some(({ flags }) => flags.has("pureResult") || flags.has("undeclared"))
-    ? MISUSES.borrowed
+    ? MISUSES.pureResult
     : undefined;
 }
 

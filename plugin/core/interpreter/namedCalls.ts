@@ -34,7 +34,7 @@ import {
   union,
   type Type,
 } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Closure, type Value, type Callee } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Closure, type LocalObject, type Value, type Callee } from "../domain/values.ts";
 import type { Activation, Checkpoint } from "../memory/activation.ts";
 import { mayHoldAliases } from "../memory/aliases.ts";
 import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
@@ -241,6 +241,7 @@ function meaning(result: Term, [argument, ...others]: readonly Term[]): Term | u
   return argument === undefined || argument.kind === "literal" || others.length > 0 ? undefined : replace(result);
 }
 
+/** Calls a function of a module, and names the result after it if the call is self-contained. */
 export function callNamed(
   run: Activation,
   inline: Inline,
@@ -265,14 +266,7 @@ export function callNamed(
   if (!isPrimitive(result) && !isNew) return result;
   const terms = args.map((arg) => operandTerm(run, arg, false));
   // A type guard, or another function that only looks at the discriminant, is a constant for each variant.
-  const isDecided =
-    peek(run, result).kind === "literal" &&
-    terms.some(
-      (term) =>
-        term.kind === "payload" &&
-        term.path.every((name, i) => name === run.variant?.path[i]) &&
-        run.variant !== undefined,
-    );
+  const isDecided = peek(run, result).kind === "literal" && terms.some((term) => holdsDiscriminant(run, term));
   const compares = run.inComparator && args.length > 1;
   const saysMoreThanName = (): boolean => isDecided || compares || isTransparent(peek(run, result), args, terms);
   if (isExact && saysMoreThanName()) return result;
@@ -283,18 +277,23 @@ export function callNamed(
   });
   const isGuarded = !checkpoint.guard.facts.isEmpty;
   const own = isGuarded ? undefined : describe(checkpoint, result, endless);
-  const general: Definition =
-    run.isUnguarded || !(isGuarded || args.some((arg) => isNarrow(run, arg)))
-      ? {}
-      : withoutGuard(run, args, (any, start) => {
-          const count = run.endless;
-          return describe(start, enter(run, inline, closure, run.undefined, any, ANY_USE), count);
-        });
+  const needsRepetition = !run.isUnguarded && (isGuarded || args.some((arg) => isNarrow(run, arg)));
+  const repeat = (anyValues: readonly Value[], start: Checkpoint): Definition => {
+    const count = run.endless;
+    return describe(start, enter(run, inline, closure, run.undefined, anyValues, ANY_USE), count);
+  };
+  const general = needsRepetition ? withoutGuard(run, args, repeat) : {};
   // The messages of this handler lack the values for which only the repetition fails, but those of another may have
   // them.
   const { failsAt: failure, partialAt = failure, mayGive = 0 } = general;
   const known = own === undefined ? general : { ...own, ...(partialAt && { partialAt }), mayGive };
   return asFunction(run, checkpoint, result, name, terms, { ...known, ...(failsAt && { failsAt }) });
+}
+
+/** Tests for a part of the message that contains the property by which the running variant was chosen. */
+function holdsDiscriminant({ variant }: Activation, term: Term): boolean {
+  if (term.kind !== "payload" || variant === undefined) return false;
+  return term.path.every((name, i) => name === variant.path[i]);
 }
 
 /**
@@ -358,7 +357,7 @@ export function callTrusted(
     !isAnalysed && hasState ? ["opaque", "read", "accessWithoutPath"] : ["opaque"];
   const seen = events.filter(({ kind }) => !excused.includes(kind));
   if (!isSelfContained(seen, checkpoint) || (isAnalysed && hasState)) return result;
-  // The author's word does not cover code that runs after the call, and the summary of the result cannot describe it.
+  // The author's word does not cover code that runs after the call, and the type of the result cannot describe it.
   const thrown = isFollowed
     ? run.control.exits.slice(checkpoint.exits).flatMap((exit) => (exit.target === undefined ? exit.value : []))
     : [];
@@ -384,14 +383,7 @@ export function callTrusted(
     );
   const terms = termsOf();
   noteExceptions(run, inner, events, terms);
-  // A caller may catch the value of a `throw` statement.
-  for (const error of errors) {
-    const unknown = (): Term => run.terms.opaque("an exception of a `pure` function", terms);
-    const [value, { span }] = [run.data(unknown(), error), run];
-    run.supposing(unknown(), false, () =>
-      run.control.exits.push({ target: undefined, guard: run.control.guard, value, span }),
-    );
-  }
+  for (const error of errors) mayThrowValue(run, error, terms);
   const { isPartial, mayGive } = sendersCall(run, declaredAt, args, callInner);
   const limits = isPartial ? partialCall(run, checkpoint, terms) : {};
   // Code that was not analysed may test the class and the identity of any part of its arguments.
@@ -399,9 +391,7 @@ export function callTrusted(
   const parts = inspected.map((arg) => contentsOf(run, arg)).flatMap(({ locals, objects }) => [...locals, ...objects]);
   if (parts.some(mayHaveStack))
     return unanalysed(run, "an error that is passed to a `pure` function, which may read its `stack`", inspected);
-  for (const prototype of parts.flatMap((object) => prototypesOf(object) ?? []))
-    run.heap.flag(prototype, "classTested");
-  for (const part of parts) ("site" in part ? part.site : part).witnesses.passedAt ??= run.span;
+  notePassed(run, parts);
   const compares = mayHoldAliases(run, inspected);
   if (compares) run.record({ kind: "comparison" });
   const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, summarise(run, inner), allArguments(args));
@@ -412,6 +402,25 @@ export function callTrusted(
     compares ? run.terms.opaque("a `pure` function of objects that may be identical", [term]) : term,
     fresh,
   );
+}
+
+/** Adds an exit for the value of a `throw` statement in a `pure` function, which a caller may catch. */
+function mayThrowValue(run: Activation, error: Type, args: readonly Term[]): void {
+  const unknown = (): Term => run.terms.opaque("an exception of a `pure` function", args);
+  const [value, { span }] = [run.data(unknown(), error), run];
+  run.supposing(unknown(), false, () =>
+    run.control.exits.push({ target: undefined, guard: run.control.guard, value, span }),
+  );
+}
+
+/** Notes that unanalysed code has received these objects, and may have tested their classes and identities. */
+function notePassed(run: Activation, objects: readonly (LocalObject | HeapObject)[]): void {
+  for (const prototype of objects.flatMap((object) => prototypesOf(object) ?? []))
+    run.heap.flag(prototype, "classTested");
+  for (const object of objects) {
+    const { witnesses } = "site" in object ? object.site : object;
+    witnesses.passedAt ??= run.span;
+  }
 }
 
 /** Names a local function or iterator that a value holds, also as a getter or a method. */

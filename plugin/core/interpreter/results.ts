@@ -28,7 +28,7 @@ import type { LocalObject } from "../domain/values.ts";
 import { iterationsOf, type Activation } from "../memory/activation.ts";
 import { operandsOf, type Event, type Sequential } from "../memory/events.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
-import { noteZones } from "./inertStatements.ts";
+import { noteEnvironmentDependence } from "./inertStatements.ts";
 import { findSplitWrite } from "./warnings/splitWrites.ts";
 import { findStaleCheck, mayHideStaleCheck, type StaleCheck } from "./warnings/staleChecks.ts";
 import { isWritten, reachable } from "../domain/heap.ts";
@@ -40,12 +40,17 @@ export interface Analysed extends Omit<HandlerBody, "root" | "members"> {
   readonly staleCheck?: StaleCheck;
 }
 
-export function resultsOf(run: Activation): Analysed {
+/** The events of an activation in the terms of the model. */
+interface Translation {
+  readonly effects: readonly Effect[];
+  /** The last read of each cell. */
+  readonly accesses: ReadonlyMap<Cell, Access>;
+  /** What each event contributes to the trace. */
+  readonly traced: ReadonlyMap<Event, readonly TraceEvent[]>;
+}
+
+function translateEvents(run: Activation): Translation {
   const { events } = run.log;
-  if (run.budget.left < 0) run.inexact("more loops and lookups than the analysis can follow exactly", events[0]?.span);
-  noteZones(run);
-  const staleCheck = findStaleCheck(run);
-  const splitWrite = findSplitWrite(run);
   const conditions = memoise(conditionsOf);
   const guardOf = ({ conjuncts }: Guard): readonly Condition[] => conjuncts.flatMap(conditions);
   const reads = events.flatMap((event) => (event.kind === "read" && event.dropped !== true ? [event] : []));
@@ -93,11 +98,20 @@ export function resultsOf(run: Activation): Analysed {
       if (entry !== undefined) traced.set(event, [entry]);
     }
   }
+  return { effects, accesses, traced };
+}
+
+export function resultsOf(run: Activation): Analysed {
+  const { events } = run.log;
+  if (run.budget.left < 0) run.inexact("more loops and lookups than the analysis can follow exactly", events[0]?.span);
+  noteEnvironmentDependence(run);
+  const staleCheck = findStaleCheck(run);
+  const splitWrite = findSplitWrite(run);
+  const { effects, accesses, traced } = translateEvents(run);
   const inputs = events.flatMap((event) =>
     event.kind === "input" ? [{ ...event.input, span: event.span, term: event.term }] : [],
   );
   const untracked = untrackedWrites(run);
-  const continues = events.find(({ kind }) => kind === "continuation")?.span;
   const inert = events.flatMap((event) => (event.kind === "inert" ? [describeInert(event, traced)] : []));
   const sequence = sequenceOf(run, accesses);
   const { first, misuses, listened, listenerSends } = run.entryUses;
@@ -106,9 +120,7 @@ export function resultsOf(run: Activation): Analysed {
   return {
     ...(firstUse && { entryUses: { first: firstUse, misuses, hasListener, listened } }),
     ...(sequence && { sequence }),
-    ...(continues && { continues, timedWrites: timedWrites(run) }),
-    ...(continues &&
-      events.every((event) => event.kind !== "continuation" || event.stored) && { onlyStoresFunctions: true }),
+    ...continuationsOf(run),
     ...(run.entryLoops && run.budget.left >= 0 && { entryLoops: run.entryLoops }),
     ...(defers(events) && { defers: true }),
     ...(splitWrite && { splitWrite }),
@@ -126,6 +138,15 @@ export function resultsOf(run: Activation): Analysed {
     inexact: constructsOf(events, "inexact"),
     trace: traceOf(events, traced),
   };
+}
+
+/** Describes the code that the activation leaves behind for a later message or timer. */
+function continuationsOf(run: Activation): Pick<HandlerBody, "continues" | "timedWrites" | "onlyStoresFunctions"> {
+  const continuations = run.log.events.filter((event) => event.kind === "continuation");
+  const [first] = continuations;
+  if (first === undefined) return {};
+  const found = { continues: first.span, timedWrites: timedWrites(run) };
+  return continuations.every(({ stored }) => stored !== undefined) ? { ...found, onlyStoresFunctions: true } : found;
 }
 
 /** Describes an event that is no effect, listed read, input or throw site. Returns undefined if no rule can observe it. */

@@ -1,5 +1,5 @@
 /**
- * Checks that the interpreter has not skipped a use of the state by mistake. It skips code for which it finds no values,
+ * Checks that the interpreter has not wrongly skipped a use of the state. It skips code for which it finds no values,
  * so a value that a library row or the heap lacks would hide accesses. This check follows the control flow of a role's
  * own functions again, and believes nothing about the results of library calls. A use of the state that it reaches, and
  * that no activation has reached, makes the handler opaque.

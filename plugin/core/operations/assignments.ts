@@ -29,7 +29,7 @@ import {
   access,
   checkBrand,
   arrowOf,
-  withoutPlace,
+  withoutLocation,
   find,
   prototypeOf,
   inherited,
@@ -73,7 +73,7 @@ export function store(run: Activation, object: Value, key: Value, value: Value, 
     return dispatch(run, accessors, (member) => {
       if (!isAccessor(member)) return put(run, target, name, run.refine(value), { hint });
       if (arrowOf(member) !== undefined) return unanalysed(run, "an assignment to an arrow member", [target, value]);
-      const setter = find(run, withoutPlace(member), run.constant("set"));
+      const setter = find(run, withoutLocation(member), run.constant("set"));
       return isPrimitive(setter)
         ? run.fail("the property has no setter")
         : run.world.call(run, setter, target, [value]);
@@ -174,7 +174,8 @@ export function changeInstance(run: Activation, instance: Case, term: Term): Val
 /** Recognises `cell += amount` whose result is unused. The read is then no observation, and is dropped. */
 function incrementOf(run: Activation, term: Term, path: readonly Term[]): Term | undefined {
   const [old, amount] = term.kind === "pure" && (term.op === "+" || term.op === "-") ? term.args : [];
-  if (term.kind !== "pure" || old?.kind !== "read" || amount === undefined || old.gives !== "number") return undefined;
+  if (term.kind !== "pure" || amount === undefined) return undefined;
+  if (old?.kind !== "read" || old.gives !== "number") return undefined;
   const event = run.log.events.findLast((logged) => logged.kind === "read" && logged.term === old);
   if (
     event?.kind !== "read" ||

@@ -186,7 +186,7 @@ export function derivedHandle(run: Activation, of: HeapObject, name: string, han
 /**
  * Returns the field under which terms and effects name a handle, and whether the handle is the `others` of that field.
  */
-export function homeOf({ holdingFields, handle, id }: HeapObject): {
+export function fieldOfHandle({ holdingFields, handle, id }: HeapObject): {
   readonly field: string;
   readonly others: boolean;
 } {
@@ -197,7 +197,7 @@ export function homeOf({ holdingFields, handle, id }: HeapObject): {
 
 /** Returns the term of a property of a set of peers. */
 export function peersTerm(run: Activation, peers: HeapObject, name: "ids" | "size"): Term {
-  const { field, others } = homeOf(peers);
+  const { field, others } = fieldOfHandle(peers);
   const term = run.terms.configuration(field, `${others ? ".others" : ""}.${name}`);
   return name === "size" ? run.terms.typed(term, "number", true) : term;
 }
@@ -245,7 +245,7 @@ export function handleMember(
     case "sender":
     case "only": {
       if (name === "id") {
-        if (handle.kind === "only") return text(terms.configuration(homeOf(object).field, ".id"));
+        if (handle.kind === "only") return text(terms.configuration(fieldOfHandle(object).field, ".id"));
         return text(isSender(object) ? terms.named("sender") : idOf(run, term));
       }
       const roles = handle.kind === "sender" ? handle.roles : [handle.role];

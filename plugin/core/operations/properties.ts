@@ -16,7 +16,7 @@ import { consequence } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { describeBuiltInMethod, hasComputedName, prototypesOf } from "../domain/classes.ts";
-import { INDEX, isIsolated, isWritten, type HeapObject, isUndeclared } from "../domain/heap.ts";
+import { INDEX, isIsolated, isWritten, type Escape, type HeapObject, isUndeclared } from "../domain/heap.ts";
 import {
   ABSENT,
   BIGINT,
@@ -269,23 +269,38 @@ export function access(
       if (outside !== undefined && run.phase === "module" && target.kind === "local")
         run.heap.markEscaped(target.object.site, outside);
       const cause = kindOf(target) === "foreign" && target.kind === "data" ? target.objects[0]?.escape : undefined;
-      if (cause !== undefined && objectsOf(run, target).some((object) => object === run.role?.target)) {
-        const readsName = !writes && key.kind === "data" && nameOf(key) === "name";
-        if (readsName && objectsOf(run, target).length === 1 && hasPlainName(run)) return roleName(run);
-        escape(run, [target], [], { ...cause, span: run.span });
-      }
-      const name = cause === undefined ? propertyKey(run, target, key, writes) : undefined;
-      if (name?.objects.length === 0) return operation(target, name);
-      const result = cause === undefined ? name : useEscaped(run, cause);
-      if (operands.length > 0 || !isPrimitive(key)) unanalysedQuietly(run, [key, ...operands], result);
-      if (cause === undefined || result === undefined) return result ?? run.never;
-      if (writes && run.storesFunctions)
-        for (const owner of objectsOf(run, target)) run.heap.flag(owner, "changedByHandler");
-      return result;
+      if (cause !== undefined) return accessUnknown(run, target, key, operands, writes, cause);
+      const name = propertyKey(run, target, key, writes);
+      if (name.objects.length === 0) return operation(target, name);
+      // The analysis has given up on the key.
+      if (operands.length > 0 || !isPrimitive(key)) escapeInto(run, [key, ...operands], name);
+      return name;
     },
     writes,
     read === undefined ? undefined : ({ properties }) => !properties.has(read),
   );
+}
+
+/** Accesses a property of a value that comes from unanalysed code, which thereby receives the key and the operands. */
+function accessUnknown(
+  run: Activation,
+  target: Case,
+  key: Value,
+  operands: readonly Value[],
+  writes: boolean,
+  cause: Escape,
+): Value {
+  const mayBeRoleClass = objectsOf(run, target).some((object) => object === run.role?.target);
+  if (mayBeRoleClass) {
+    const readsName = !writes && key.kind === "data" && nameOf(key) === "name";
+    if (readsName && objectsOf(run, target).length === 1 && hasPlainName(run)) return roleName(run);
+    escape(run, [target], [], { ...cause, span: run.span });
+  }
+  const result = useEscaped(run, cause);
+  if (operands.length > 0 || !isPrimitive(key)) escapeInto(run, [key, ...operands], result);
+  if (writes && run.storesFunctions)
+    for (const owner of objectsOf(run, target)) run.heap.flag(owner, "changedByHandler");
+  return result;
 }
 
 /** Lists the names that a computed key may have, if it selects a member and not an entry of a dictionary. */
@@ -310,7 +325,7 @@ function forEachName(run: Activation, key: Term, names: readonly string[], use: 
 }
 
 /** Lets values escape into an unknown value that has already been reported. */
-export function unanalysedQuietly(run: Activation, values: readonly Value[], unknown: Data | undefined): void {
+export function escapeInto(run: Activation, values: readonly Value[], unknown: Data | undefined): void {
   const cause = unknown?.objects[0]?.escape;
   if (cause !== undefined) escape(run, values, [], cause);
 }
@@ -406,11 +421,11 @@ function runGetter(run: Activation, member: Case, receiver: Value): Value {
     };
     return bound;
   }
-  const getter = kindOf(member) === "accessor" ? find(run, withoutPlace(member), run.constant("get")) : member;
+  const getter = kindOf(member) === "accessor" ? find(run, withoutLocation(member), run.constant("get")) : member;
   return isPrimitive(getter) ? run.undefined : run.world.call(run, getter, receiver, []);
 }
 
-export function withoutPlace(value: Case): Case {
+export function withoutLocation(value: Case): Case {
   return value.kind === "local" ? value : { kind: "data", term: value.term, bits: value.bits, objects: value.objects };
 }
 

@@ -41,7 +41,7 @@ import {
 } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type LocalObject, type Value } from "../domain/values.ts";
 import { between } from "../library/operands.ts";
-import type { InputRow, CallOperand, PureRow, CallResult } from "../library/row.ts";
+import type { InputRow, CallOperand, CallTest, PureRow, CallResult } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { mayHoldAliases } from "../memory/aliases.ts";
 import { dispatch, required } from "../memory/dispatch.ts";
@@ -51,12 +51,43 @@ import { contentsOf, operandTerm, peek, type Contents } from "../memory/observe.
 import { noteModified } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { clone } from "./clones.ts";
-import { CONVERSIONS, runConversions, withDateText } from "./conversions.ts";
+import { CONVERSIONS, runConversions, withDateText, type Conversion } from "./conversions.ts";
 import { iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { noteComparison, objectsOf, unanalysed } from "./operators.ts";
-import { moveElements, unanalysedQuietly } from "./properties.ts";
+import { moveElements, escapeInto } from "./properties.ts";
 import { changeInstance } from "./assignments.ts";
+
+/** A call of a pure built-in, with what the analysis knows about its operands. */
+interface PureCall {
+  readonly row: PureRow;
+  /** The name of the row, such as `String.prototype.trim`, and the name in diagnostics, such as `trim`. */
+  readonly name: string;
+  readonly short: string;
+  readonly isMethod: boolean;
+  readonly hasSpread: boolean;
+  /** The receiver of a method, followed by the arguments. */
+  readonly operands: readonly Value[];
+  /** The operands that may be objects, and all that each of them holds. */
+  readonly objects: readonly Value[];
+  readonly contents: readonly Contents[];
+  /** The operands in the form that the tests of a row take. */
+  readonly described: Parameters<CallTest>;
+}
+
+function describeCall(run: Activation, name: string, row: PureRow, receiver: Value, args: Given): PureCall {
+  const isMethod = name.includes(".prototype.");
+  const short = isMethod ? name.slice(name.lastIndexOf(".") + 1) : name.slice(name.indexOf("#") + 1);
+  const hasSpread = "spread" in args;
+  const operands = [...(isMethod ? [receiver] : []), ...allArguments(args)].map((value) => run.refine(value));
+  const self = describe(run, isMethod ? receiver : run.undefined);
+  const listed = hasSpread ? undefined : args.map((arg) => describe(run, arg));
+  const each = hasSpread ? { types: describe(run, args.spread).contents ?? new Set<string>() } : undefined;
+  // A spread of unknown length may supply several objects, so it counts twice.
+  const objects = [...operands, ...(hasSpread ? operands.slice(-1) : [])].filter((value) => !isPrimitive(value));
+  const contents = objects.map((value) => contentsOf(run, value));
+  return { row, name, short, isMethod, hasSpread, operands, objects, contents, described: [self, listed, each] };
+}
 
 /** @param finish Builds the result from its possible kinds and its term. */
 export function callPure(
@@ -67,48 +98,21 @@ export function callPure(
   args: Given,
   finish = resultOf,
 ): Value {
-  const { terms } = run;
-  const isMethod = name.includes(".prototype.");
-  const short = isMethod ? name.slice(name.lastIndexOf(".") + 1) : name.slice(name.indexOf("#") + 1);
-  const operands = [...(isMethod ? [receiver] : []), ...allArguments(args)].map((value) => run.refine(value));
-  const self = describe(run, isMethod ? receiver : run.undefined);
-  const listed = "spread" in args ? undefined : args.map((arg) => describe(run, arg));
-  const each = "spread" in args ? { types: describe(run, args.spread).contents ?? new Set<string>() } : undefined;
-  // A spread of unknown length may supply several objects, so it counts twice.
-  const objects = [...operands, ...("spread" in args ? operands.slice(-1) : [])].filter((value) => !isPrimitive(value));
-  const contents = objects.map((value) => contentsOf(run, value));
-  const methods =
-    row.enumerates === true && objects.length === 1 && !isPrimitive(operands[0] ?? run.undefined)
-      ? ["toJSON"]
-      : CONVERSIONS;
-  const conversions = row.compares === true ? [] : contents.map((part) => runConversions(run, part, methods));
-  const code = conversions.find((conversion) => conversion.code !== undefined)?.code;
-  const patterns = contents.flatMap((part) => [...part.objects].filter(({ regexp }) => regexp !== undefined));
-  if (code !== undefined) {
-    const fix = listed?.[1]?.types.has("function") === true ? row.withoutCallback : undefined;
-    return unanalysed(run, withDefaultFix(consequence(`\`${short}\` applied to`, code), fix), operands);
-  }
-  // An unknown replacer or pattern receives the other arguments. Only the methods of strings also pass on their
-  // receiver.
-  const passed = name.startsWith("String.") ? operands : operands.slice(isMethod ? 1 : 0);
-  const unknown = passed
-    .flatMap((value) => objectsOf(run, value))
-    .find((object) => object.escape !== undefined)?.escape;
-  if (unknown !== undefined && row.compares !== true && objects.length > 1)
-    unanalysedQuietly(run, passed, run.foreign(unknown));
-  const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
-  const inspected = readsByName ? contents.flatMap((part) => [...part.locals, ...part.objects]) : [];
-  if (inspected.some(hasAccessor)) return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);
-  if (inspected.some(hasWellKnownMethod))
-    return unanalysed(run, `\`${short}\` applied to an object that may be iterable`, operands);
-  for (const prototype of inspected.flatMap((object) => prototypesOf(object) ?? [])) noteInspected(run, prototype);
+  const call = describeCall(run, name, row, receiver, args);
+  const { short, operands, objects, contents, described } = call;
+  const [self, listed] = described;
+  const conversions = convertOperands(run, call);
+  const unknownCode = refuseUnknownCode(run, call, conversions);
+  if (unknownCode !== undefined) return unknownCode;
+
   const local =
-    row.local?.(self, listed, each) === true ? `\`${short}\`, which depends on the time zone or the locale` : undefined;
+    row.local?.(...described) === true ? `\`${short}\`, which depends on the time zone or the locale` : undefined;
   if (local !== undefined) run.record({ kind: "environmentDependence", why: { kind: "zone", what: local } });
-  if (row.applies?.(self, listed, each) === false) return unanalysed(run, `this call of \`${short}\``, operands);
+  if (row.applies?.(...described) === false) return unanalysed(run, `this call of \`${short}\``, operands);
+  const patterns = contents.flatMap((part) => [...part.objects].filter(({ regexp }) => regexp !== undefined));
   const unknownMatch = usePatterns(run, row, patterns, contents, operands);
   if (unknownMatch !== undefined) return unknownMatch;
-  const isParsed = row.zoned?.(self, listed, each) === true;
+  const isParsed = row.zoned?.(...described) === true;
   const zoned = local ?? (isParsed ? PARSED_DATE : undefined);
   // The constants of a module, and a `pure` function, must be the same for the senders.
   if (local !== undefined && (run.phase !== "handler" || run.speculates))
@@ -119,55 +123,27 @@ export function callPure(
     );
   const unknownDate = isParsed ? noteParsedDate(run, operands) : undefined;
   if (unknownDate !== undefined) return unknownDate;
-  if (row.total?.(self, listed, each) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);
+
+  if (row.total?.(...described) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);
   if ((row.rewinds ?? row.stateful) && patterns.some(({ flags }) => flags.has("frozen")))
     run.mayThrowAnyway("a frozen regular expression may throw when it is used");
   const isOwner = ({ callee }: HeapObject): boolean => callee?.kind === "library" && name.startsWith(`${callee.name}.`);
   if (row.constructs === true && (bitsOf(receiver) !== types.FUNCTION || !objectsOf(run, receiver).every(isOwner)))
     return unanalysed(run, `\`${short}\` on another receiver than its class`, [receiver, ...operands]);
-  const comparesObjects = row.compares === true && objects.length > 1;
-  if (comparesObjects)
-    noteComparison(
-      run,
-      contents.map((part) => [...part.objects, ...[...part.locals].map(({ site }) => site)]),
-    );
-  if (row.seesCycles === true) {
-    const cyclic = contents.flatMap((part) => (part.mayBeCyclic ? [...part.objects].filter(isOnCycle) : []));
-    if (cyclic.length > 0) noteComparison(run, [cyclic, cyclic]);
-  }
-  const observed = operands.map((value, i) => {
-    const term = operandTerm(run, value, true);
-    return "spread" in args && i === operands.length - 1 ? terms.pure("...", [term]) : term;
-  });
-  const [only] = observed;
-  if (name === "Math.trunc" && only?.kind === "literal" && typeof only.value === "number")
-    return run.constant(Math.trunc(only.value));
-  // The rules recognise the key of the current entry by its term, which a needless conversion would hide.
-  const [text = run.undefined] = operands;
-  if (name === "String" && only?.kind === "element" && bitsOf(text) === (bitsOf(text) & types.STRING)) return text;
-  const member = row.getter === true ? propertyOperator(short) : methodOperator(short);
-  const op = isMethod ? member : functionOperator(name.replace("#", "."));
-  // The rules know that `String` is injective, and both spellings must name the same key.
-  const isPrimitiveMethod = isMethod && objects.length === 0;
-  const isText = isPrimitiveMethod && short === "toString" && operands.length === 1;
-  const term = comparesObjects
-    ? terms.opaque("a comparison of objects", observed)
-    : terms.pure(isText ? "String" : op, observed);
+  noteIdentityTests(run, call);
+
+  const observed = operandTerms(run, call);
+  const simplified = simplify(run, call, observed);
+  if (simplified !== undefined) return simplified;
+  const term = termOfCall(run, call, observed);
   const converts = conversions.some((conversion) => conversion.converts);
   const results = (converts ? undefined : row.narrow?.(self, listed)) ?? row.result;
-  const converted = (row.compares ?? row.isUniversal) ? [] : contents.slice(name.startsWith("Date.prototype.") ? 1 : 0);
-  const own = withDateText(
-    run,
-    converted.flatMap((part) => [...part.objects]),
-    zoned !== undefined || converts ? terms.opaque(zoned ?? "a conversion", [term]) : term,
-  );
-  const [original] = name === "structuredClone" && run.phase === "handler" && !("spread" in args) ? objects : [];
-  // A write to one part of a clone shows in the parts that were identical to it.
-  const hasAliases = original !== undefined && mayHoldAliases(run, [original]);
-  if (hasAliases) run.record({ kind: "comparison" });
-  const mayBeCyclic = contents.some((part) => part.mayBeCyclic);
-  const result =
-    original === undefined ? finish(run, results, own) : clone(run, original, own, { hasAliases, mayBeCyclic });
+  const isExpressible = zoned === undefined && !converts;
+  const resultTerm = isExpressible ? term : run.terms.opaque(zoned ?? "a conversion", [term]);
+  const own = withDateText(run, objectsConvertedToText(call), resultTerm);
+  const isClone = name === "structuredClone" && run.phase === "handler" && !call.hasSpread;
+  const [original] = isClone ? objects : [];
+  const result = original === undefined ? finish(run, results, own) : cloneOperand(run, call, original, own);
   if (row.changes === true) {
     // The heap does not relate a part to its whole, which matters only if the two outlive their activation.
     if (run.phase !== "handler" && !isPrimitive(result))
@@ -176,6 +152,98 @@ export function callPure(
     dispatch(run, required(run, receiver), (instance) => changeInstance(run, instance, term), true);
   }
   return result;
+}
+
+/** Runs the `toString`, `valueOf` and `toJSON` methods that the built-in may call on its operands. */
+function convertOperands(run: Activation, { row, operands, objects, contents }: PureCall): readonly Conversion[] {
+  if (row.compares === true) return [];
+  const onlySerialises = row.enumerates === true && objects.length === 1 && !isPrimitive(operands[0] ?? run.undefined);
+  return contents.map((part) => runConversions(run, part, onlySerialises ? ["toJSON"] : CONVERSIONS));
+}
+
+/** Gives up if the built-in may run code in its operands that the analysis has not followed. */
+function refuseUnknownCode(run: Activation, call: PureCall, conversions: readonly Conversion[]): Value | undefined {
+  const { row, name, short, isMethod, operands, objects, contents } = call;
+  const code = conversions.find((conversion) => conversion.code !== undefined)?.code;
+  if (code !== undefined) {
+    const [, listed] = call.described;
+    const fix = listed?.[1]?.types.has("function") === true ? row.withoutCallback : undefined;
+    return unanalysed(run, withDefaultFix(consequence(`\`${short}\` applied to`, code), fix), operands);
+  }
+  // An unknown replacer or pattern receives the other arguments. Only the methods of strings also pass on their
+  // receiver.
+  const passed = name.startsWith("String.") ? operands : operands.slice(isMethod ? 1 : 0);
+  const passedObjects = passed.flatMap((value) => objectsOf(run, value));
+  const unknown = passedObjects.find((object) => object.escape !== undefined)?.escape;
+  if (unknown !== undefined && row.compares !== true && objects.length > 1)
+    escapeInto(run, passed, run.foreign(unknown));
+  const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
+  const inspected = readsByName ? contents.flatMap((part) => [...part.locals, ...part.objects]) : [];
+  if (inspected.some(hasAccessor)) return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);
+  if (inspected.some(hasWellKnownMethod))
+    return unanalysed(run, `\`${short}\` applied to an object that may be iterable`, operands);
+  for (const prototype of inspected.flatMap((object) => prototypesOf(object) ?? [])) noteInspected(run, prototype);
+  return undefined;
+}
+
+function comparesObjects({ row, objects }: PureCall): boolean {
+  return row.compares === true && objects.length > 1;
+}
+
+/** Notes the objects whose identity the result may reveal, as that of `jobs.includes(job)` does. */
+function noteIdentityTests(run: Activation, call: PureCall): void {
+  const { row, contents } = call;
+  if (comparesObjects(call)) {
+    const sides = contents.map((part) => [...part.objects, ...[...part.locals].map(({ site }) => site)]);
+    noteComparison(run, sides);
+  }
+  if (row.seesCycles === true) {
+    const cyclic = contents.flatMap((part) => (part.mayBeCyclic ? [...part.objects].filter(isOnCycle) : []));
+    if (cyclic.length > 0) noteComparison(run, [cyclic, cyclic]);
+  }
+}
+
+/** Reads each operand as a whole. */
+function operandTerms(run: Activation, { operands, hasSpread }: PureCall): readonly Term[] {
+  return operands.map((value, i) => {
+    const term = operandTerm(run, value, true);
+    return hasSpread && i === operands.length - 1 ? run.terms.pure("...", [term]) : term;
+  });
+}
+
+/** Returns the result of a call that needs no term of its own. */
+function simplify(run: Activation, { name, operands }: PureCall, [first]: readonly Term[]): Value | undefined {
+  if (name === "Math.trunc" && first?.kind === "literal" && typeof first.value === "number")
+    return run.constant(Math.trunc(first.value));
+  // The rules recognise the key of the current entry by its term, which a needless conversion would hide.
+  const [text = run.undefined] = operands;
+  const isString = (bitsOf(text) & ~STRING) === 0;
+  return name === "String" && first?.kind === "element" && isString ? text : undefined;
+}
+
+function termOfCall({ terms }: Activation, call: PureCall, observed: readonly Term[]): Term {
+  const { row, name, short, isMethod, operands, objects } = call;
+  if (comparesObjects(call)) return terms.opaque("a comparison of objects", observed);
+  if (!isMethod) return terms.pure(functionOperator(name.replace("#", ".")), observed);
+  // The rules know that `String` is injective, and both spellings must name the same key.
+  const isText = short === "toString" && operands.length === 1 && objects.length === 0;
+  if (isText) return terms.pure("String", observed);
+  return terms.pure(row.getter === true ? propertyOperator(short) : methodOperator(short), observed);
+}
+
+/** Lists the objects whose text may show in the result. A method of a date never converts its receiver. */
+function objectsConvertedToText({ row, name, contents }: PureCall): readonly HeapObject[] {
+  if (row.compares ?? row.isUniversal) return [];
+  const converted = name.startsWith("Date.prototype.") ? contents.slice(1) : contents;
+  return converted.flatMap((part) => [...part.objects]);
+}
+
+function cloneOperand(run: Activation, { contents }: PureCall, original: Value, term: Term): Value {
+  // A write to one part of a clone shows in the parts that were identical to it.
+  const hasAliases = mayHoldAliases(run, [original]);
+  if (hasAliases) run.record({ kind: "comparison" });
+  const mayBeCyclic = contents.some((part) => part.mayBeCyclic);
+  return clone(run, original, term, { hasAliases, mayBeCyclic });
 }
 
 /** Notes that the library can tell the instances of a class from records. `inspect` even prints its name. */

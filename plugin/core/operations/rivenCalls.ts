@@ -37,7 +37,7 @@ import { locationAt, query, update } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { entryKey, get, includes, insert, size } from "./collections.ts";
 import { promise, suspend } from "./continuations.ts";
-import { allocate, handleValue, homeOf, idOf, memberOf } from "./objects.ts";
+import { allocate, handleValue, fieldOfHandle, idOf, memberOf } from "./objects.ts";
 import { objectsOf, operand, unanalysed } from "./operators.ts";
 import { load, writable } from "./properties.ts";
 import { define } from "./assignments.ts";
@@ -97,12 +97,15 @@ function targetOf(
   if (handle.kind === "sender") {
     if (isSender(object)) return { destination: { kind: "reply" }, roles: handle.roles };
     run.inexact("a message to a sender that may be that of another activation");
-    return { destination: { kind: "one", field: homeOf(object).field, id: idOf(run, term) }, roles: handle.roles };
+    return {
+      destination: { kind: "one", field: fieldOfHandle(object).field, id: idOf(run, term) },
+      roles: handle.roles,
+    };
   }
   if (handle.kind === "only")
-    return { destination: { kind: "only", field: homeOf(object).field }, roles: [handle.role] };
+    return { destination: { kind: "only", field: fieldOfHandle(object).field }, roles: [handle.role] };
   if (handle.kind !== "member") return undefined;
-  const { field, others } = homeOf(handle.of);
+  const { field, others } = fieldOfHandle(handle.of);
   const id = idOf(run, term);
   const isLoopVariable = term.kind === "pure" && term.op === "each node";
   const isEach = isLoopVariable && id.kind === "element" && run.terms.scopeOf(id)?.closed === false;
@@ -263,7 +266,7 @@ function callHandle(
   args: Given,
 ): Value | undefined {
   const { handle } = object;
-  const { field } = homeOf(object);
+  const { field } = fieldOfHandle(object);
   if (method === "at")
     return handle?.kind === "peers"
       ? memberOf(run, object, operand(run, argumentAt(run, args, 0)).term, false)

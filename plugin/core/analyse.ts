@@ -40,7 +40,7 @@ export function analyse(program: IrProgram, declarations: Declarations, span: Sp
   const together = (execution = execute(create(), roles, declarations)): Analysis => {
     const { world, escaped } = execution;
     const analysis = analyseTogether(execution, declarations);
-    const changed = escapedIn(world).filter((one) => !escaped.has(one));
+    const changed = escapedIn(world).filter((subject) => !escaped.has(subject));
     return distrustLateChanges(world, world.loading, changed) ? together() : analysis;
   };
   const separate = chosen.flatMap(({ result }) => result ?? []);
@@ -117,7 +117,7 @@ interface Execution {
 function execute(world: LoadedWorld, roles: readonly RoleDeclaration[], { definitions }: Declarations): Execution {
   const escaped = new Set(escapedIn(world));
   const prepared = roles.map((role, i) => prepare(world, role, `${String(i)} ${role.name}`, definitions));
-  const converge = (): readonly AnalysedRole[] => prepared.map((one) => one());
+  const converge = (): readonly AnalysedRole[] => prepared.map((analyseRole) => analyseRole());
   const changes = moduleChanges(world);
   return { world, results: converge(), converge, escaped, changes };
 }
@@ -205,10 +205,10 @@ function typeOf(heap: Heap, { definitions }: Declarations, schema: Schema, name:
  * `catch` allows for an error with arbitrary data anyway.
  */
 function rejectionsOf({ heap, prototypeOf }: ProgramContext, classes: readonly string[]): Type {
-  const hasMembers = ({ properties, prototype, escape }: HeapObject): boolean =>
-    properties.size > 1 ||
-    escape !== undefined ||
-    (typeof prototype === "object" && prototype.objects.some(hasMembers));
+  const hasMembers = ({ properties, prototype, escape }: HeapObject): boolean => {
+    if (properties.size > 1 || escape !== undefined) return true;
+    return typeof prototype === "object" && prototype.objects.some(hasMembers);
+  };
   const objects = classes.flatMap((name) => {
     const prototype = prototypeOf(name);
     if (prototype?.objects.some(hasMembers) !== true) return [];
@@ -285,7 +285,7 @@ function createWorld(
       const admitted = declarations.trustedParameter(site, position);
       const constant = value.kind === "data" && value.term.kind === "literal" ? value.term.value : undefined;
       // Conformance compares only the kind of a literal.
-      const members = admitted.filter((one) => one.kind !== "literal" || one.value === constant);
+      const members = admitted.filter((member) => member.kind !== "literal" || member.value === constant);
       return conforms(run, value, { kind: "union", members }, declarations.definitions());
     },
     conforms: (run, roles, message, payload) =>

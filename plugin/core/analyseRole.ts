@@ -78,6 +78,11 @@ const COMPARED_UNDECLARED = {
   fix: "declare that property in the type of the payload or the result, which may be a union. If only some members of a union have it, give it the optional type `undefined` in the others",
 };
 
+const NO_PRIMITIVE_KEY = {
+  what: "the compiler cannot show that the result is a string, a number, a bigint or a boolean",
+  fix: "use only columns of primitive types, and convert the result with `String`",
+};
+
 const SKIPPED = {
   kind: "too-long",
   what: "a large role that no plan rewrites",
@@ -103,6 +108,7 @@ interface Constructed {
   readonly createsEmpty: (type: Type) => boolean;
 }
 
+/** Runs the constructor of a role. Returns a function that analyses its handlers, and may be called again. */
 export function prepare(
   world: ProgramContext,
   role: RoleDeclaration,
@@ -125,9 +131,8 @@ export function prepare(
   );
   // An object that only a sink can change matters only if the role uses it. `used` reports that case.
   const written = [...heap.all()]
-    .flatMap((object) =>
-      isOfModule(object) && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],
-    )
+    .filter((object) => isOfModule(object) && !escapedBefore.has(object) && object.kind !== "foreign")
+    .flatMap((object) => object.escape ?? [])
     .filter(({ isSink }) => isSink !== true);
   // The heap has no terms, so it cannot tell which of its values depend on an input.
   const input = construction.log.events.find(({ kind }) => kind === "input");
@@ -408,6 +413,7 @@ function withInherited({ terms }: ProgramContext, initial: Term, inherits: boole
     : initial;
 }
 
+/** Returns the arguments of a handler: any payload of the declared type, and its sender. */
 function receive(
   run: Activation,
   key: string,
@@ -445,6 +451,7 @@ function receive(
   return [payload, run.data(terms.pure("node", [terms.named("sender")]), { bits, objects: [sender] })];
 }
 
+/** Executes one handler once, under the current description of the heap. */
 function activate(
   world: ProgramContext,
   instance: Instance,
@@ -520,6 +527,7 @@ function abandon(run: Activation, { slot }: RoleDeclaration, why: Reason, span =
   return run;
 }
 
+/** Executes the function that a plan gives as a routing key, and lists what keeps a sender from evaluating it. */
 export function analyseKey(
   world: ProgramContext,
   code: IrFunction,
@@ -559,17 +567,7 @@ export function analyseKey(
       ...throws
         .filter(({ isPureCall }) => isPureCall !== true)
         .map(({ why, span }) => ({ why: `${why}, and a sender must not fail`, span })),
-      ...(isKey
-        ? []
-        : [
-            {
-              why: {
-                what: "the compiler cannot show that the result is a string, a number, a bigint or a boolean",
-                fix: "use only columns of primitive types, and convert the result with `String`",
-              },
-              span: code.span,
-            },
-          ]),
+      ...(isKey ? [] : [{ why: NO_PRIMITIVE_KEY, span: code.span }]),
     ];
     return { parts, problems };
   }

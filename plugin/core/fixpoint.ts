@@ -45,7 +45,7 @@ type Widening = (hypotheses: Hypotheses, round: Round) => boolean;
 const WIDENINGS: readonly Widening[] = [
   // The key properties of a map only shrink.
   dropKeyProperties,
-  // An object gains each field as a home at most once, and the heap is finite.
+  // An object gains each holding field at most once, and the heap is finite.
   locateRestored,
   // A handler that is whole is never divided again.
   mergeVariants,
@@ -71,19 +71,19 @@ function dropKeyProperties({ heap, instance, keyedMaps }: Hypotheses): boolean {
 }
 
 /**
- * Makes a durable field that no handler writes the home of its restored objects that change. An earlier version may
+ * Lists a durable field that no handler writes as holding its restored objects that change. An earlier version may
  * have stored them, and no cell would list a write through an alias.
  */
 function locateRestored({ instance, role, initialFields }: Hypotheses): boolean {
-  const homeless = initialFields
+  const unlisted = initialFields
     .filter(([name]) => !instance.state.has(name) && instance.helpers?.has(name) !== true)
     .filter(([name]) => role.fields.some((field) => field.isDurable && field.name === memberOfField(name)))
     .flatMap(([name, { objects }]) => [...reachable(objects)].map((object) => ({ name, object })))
     .filter(
       ({ name, object }) => object.origin === "restored" && isWritten(object) && !object.holdingFields.includes(name),
     );
-  for (const { name, object } of homeless) object.holdingFields.push(name);
-  return homeless.length > 0;
+  for (const { name, object } of unlisted) object.holdingFields.push(name);
+  return unlisted.length > 0;
 }
 
 /** Analyses a handler as a whole if its variants do not differ, or share a write that the plan moves. */

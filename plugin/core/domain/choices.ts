@@ -21,7 +21,8 @@ export function samePath(a: readonly Term[], b: readonly Term[]): boolean {
 }
 
 function sameLocation(a: StateLocation | undefined, b: StateLocation | undefined): boolean {
-  return a === b || (a !== undefined && b !== undefined && a.after === b.after && samePath(a.path, b.path));
+  if (a === undefined || b === undefined) return a === b;
+  return a.after === b.after && samePath(a.path, b.path);
 }
 
 /**
@@ -37,6 +38,21 @@ function isOneValue(a: Data, b: Data): boolean {
   );
 }
 
+/** Describes two alternatives with one term as one value, unless they are objects from different locations. */
+function mergeAlternatives(yes: Data, no: Data): Data | undefined {
+  const areObjects = !isPrimitive(yes) && !isPrimitive(no);
+  if (areObjects && !sameLocation(yes.location, no.location)) return undefined;
+  const location = isPrimitive(yes) ? no.location : yes.location;
+  const isPresent = yes.isPresent === true && no.isPresent === true;
+  return {
+    kind: "data",
+    term: yes.term,
+    ...union(yes, no),
+    ...(location && { location }),
+    ...(isPresent && { isPresent }),
+  };
+}
+
 /** Returns `test ? yes : no`. An alternative without any value is dropped. */
 export function choose(terms: Terms, test: Term, ifTrue: Value, ifFalse: Value): Value {
   const { term: on, negated } = terms.positive(test);
@@ -47,20 +63,8 @@ export function choose(terms: Terms, test: Term, ifTrue: Value, ifFalse: Value):
   if (bitsOf(yes) === 0) return no;
   if (yes.kind === "local" && no.kind === "local" && yes.object === no.object) return yes;
   if (yes.kind === "data" && no.kind === "data" && isOneValue(yes, no)) {
-    const location = isPrimitive(yes)
-      ? no.location
-      : isPrimitive(no) || sameLocation(yes.location, no.location)
-        ? yes.location
-        : null;
-    const isPresent = yes.isPresent === true && no.isPresent === true;
-    if (location !== null)
-      return {
-        kind: "data",
-        term: yes.term,
-        ...union(yes, no),
-        ...(location && { location }),
-        ...(isPresent && { isPresent }),
-      };
+    const merged = mergeAlternatives(yes, no);
+    if (merged !== undefined) return merged;
   }
   const size = isPrimitive(yes) && isPrimitive(no) ? 0 : sizeOf(yes) + sizeOf(no);
   return { kind: "choice", on, yes, no, bits: bitsOf(yes) | bitsOf(no), size, identity: {} };
@@ -73,7 +77,7 @@ const LARGE_CHOICE = 16;
 export function under(terms: Terms, conjuncts: readonly Conjunct[], value: Value, otherwise: Value): Value {
   // Nested choices repeat `otherwise` once for each conjunct, so a series of assignments would grow exponentially.
   if (conjuncts.length > 1 && sizeOf(otherwise) >= LARGE_CHOICE) {
-    const all = conjuncts.map((one) => termOfConjunct(terms, one)).reduce((a, b) => terms.pure("&&", [a, b]));
+    const all = conjuncts.map((conjunct) => termOfConjunct(terms, conjunct)).reduce((a, b) => terms.pure("&&", [a, b]));
     return choose(terms, all, value, otherwise);
   }
   const rests = [otherwise];
@@ -85,13 +89,16 @@ export function under(terms: Terms, conjuncts: readonly Conjunct[], value: Value
 }
 
 function restrict(value: Value, on: Term, truth: boolean): Value {
-  return value.kind === "choice" && value.on === on ? (truth ? value.yes : value.no) : value;
+  if (value.kind !== "choice" || value.on !== on) return value;
+  return truth ? value.yes : value.no;
 }
 
 /** Narrows an alternative by the test that selects it. */
 function given(terms: Terms, value: Value, on: Term, truth: boolean): Value {
   if (value.kind !== "data" || value.bits & ABSENT) return value;
-  const implied = terms.implications(on).find((one) => one.subject === value.term && one.given === undefined);
+  const implied = terms
+    .implications(on)
+    .find((implication) => implication.subject === value.term && implication.given === undefined);
   if (implied !== undefined) return narrow(value, truth ? implied.whenTrue : implied.whenFalse);
   return value.term === on ? narrow(value, truth ? TRUTHY : FALSY) : value;
 }
@@ -103,7 +110,7 @@ function sizeOf(value: Value): number {
 /** Describes a primitive value by one term. */
 export function flatten(terms: Terms, value: Data | Choice): Data {
   if (value.kind === "data") return value;
-  const termOf = (one: Value): Term => (one.kind === "local" ? terms.literal(true) : flatten(terms, one).term);
+  const termOf = (side: Value): Term => (side.kind === "local" ? terms.literal(true) : flatten(terms, side).term);
   value.identity.flat ??= {
     kind: "data",
     term: terms.select(testOf(terms, value), termOf(value.yes), termOf(value.no)),
@@ -156,10 +163,15 @@ function refineAfresh(terms: Terms, guard: Guard, value: Value, bits: number, do
       const [yes, no] = [refine(terms, guard, value.yes, known, done), refine(terms, guard, value.no, known, done)];
       if (yes === value.yes && no === value.no) return value;
       const rest = choose(terms, value.on, yes, no);
-      const isSame = rest.kind === "choice" && rest.size > 0 && rest !== yes && rest !== no;
-      return at(value, isSame ? { ...rest, identity: value.identity } : rest);
+      return at(value, withIdentityOf(value, rest, [yes, no]));
     }
   }
+}
+
+/** Lets the facts about a choice hold for one that was rebuilt from its sides, unless that is just one of them. */
+export function withIdentityOf({ identity }: Choice, rebuilt: Value, sides: readonly Value[]): Value {
+  const isNewChoice = rebuilt.kind === "choice" && rebuilt.size > 0 && !sides.includes(rebuilt);
+  return isNewChoice ? { ...rebuilt, identity } : rebuilt;
 }
 
 /** Gives `value` the site of `original`. */
@@ -180,10 +192,10 @@ function narrow(value: Data, bits: number): Data {
 export function leavesOf(terms: Terms, value: Value): readonly (Data | LocalReference)[] {
   const leaves = new Set<Data | LocalReference>();
   const all = new Set([value]);
-  for (const one of all) {
-    if (one.kind !== "choice") leaves.add(one);
-    else if (one.size === 0) leaves.add(flatten(terms, one));
-    else all.add(one.yes).add(one.no);
+  for (const alternative of all) {
+    if (alternative.kind !== "choice") leaves.add(alternative);
+    else if (alternative.size === 0) leaves.add(flatten(terms, alternative));
+    else all.add(alternative.yes).add(alternative.no);
   }
   return [...leaves];
 }

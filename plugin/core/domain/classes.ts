@@ -58,7 +58,7 @@ export function mayBeDataInstance({ prototype }: HeapObject): boolean {
     escape !== undefined || [...properties].every(([name, { bits }]) => name === "constructor" || bits & ABSENT);
   const chain = new Set(typeof prototype === "object" ? prototype.objects.filter(mayBeBare) : []);
   for (const { prototype: base } of chain) {
-    if (typeof base === "object") for (const one of base.objects.filter(mayBeBare)) chain.add(one);
+    if (typeof base === "object") for (const inherited of base.objects.filter(mayBeBare)) chain.add(inherited);
     else if (base === undefined || base === "Object") return true;
   }
   return false;
@@ -82,7 +82,7 @@ export function hasConversion(object: LocalObject | HeapObject): boolean {
   const ordinary = prototypesOf(object);
   if (ordinary !== undefined) return ordinary.some(converts);
   const ofError = prototypesOf(object, (base) => base?.endsWith("Error") === true);
-  return ofError?.some((one) => converts(one) || computesText(one)) !== false;
+  return ofError?.some((prototype) => converts(prototype) || computesText(prototype)) !== false;
 }
 
 /** Tests whether an object may inherit a method such as `[Symbol.iterator]`. */
@@ -130,12 +130,11 @@ export function classNamesOf({ prototype }: HeapObject): readonly string[] {
  */
 export function describeBuiltInMethod(object: LocalObject | HeapObject): Reason | undefined {
   const callee = "log" in object ? undefined : object.callee;
-  const [, name] =
-    (callee?.kind === "library" && /^(?:Array|String)\.prototype\.(?!constructor$)(\w+)$/.exec(callee.name)) || [];
-  return (
-    name && {
-      what: `the method \`${name}\` of an array or a string, which a value of the type \`any\` may be`,
-      fix: "read the property from a copy, such as `{ ...JSON.parse(text) }`",
-    }
-  );
+  if (callee?.kind !== "library") return undefined;
+  const [, name] = /^(?:Array|String)\.prototype\.(?!constructor$)(\w+)$/.exec(callee.name) ?? [];
+  if (name === undefined) return undefined;
+  return {
+    what: `the method \`${name}\` of an array or a string, which a value of the type \`any\` may be`,
+    fix: "read the property from a copy, such as `{ ...JSON.parse(text) }`",
+  };
 }

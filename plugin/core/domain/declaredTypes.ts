@@ -59,13 +59,13 @@ export function bitsOfSchema(schema: Schema): number {
 /** Returns the values of a declared type. */
 export function declaredType(schema: Schema, declaration: Declaration): Type {
   const { heap, key, origin, definitions, span } = declaration;
-  const name = schema.kind === "object" ? schema.class : undefined;
+  const name = classNameOf(schema);
   const prototype = name === undefined ? undefined : declaration.prototypeOf?.(name);
   if (name !== undefined && prototype === undefined) return declaredType({ kind: "opaque", type: name }, declaration);
   if (schema.kind === "object" && name !== undefined && schema.properties.some(isImpossible)) return NOTHING;
   if (schema.kind === "object" && origin === "constructor" && isOpaqueRecord(schema))
     return declaredType(
-      { kind: "opaque", type: `{ ${schema.properties.map((one) => one.name).join(", ")} }` },
+      { kind: "opaque", type: `{ ${schema.properties.map((property) => property.name).join(", ")} }` },
       declaration,
     );
   switch (schema.kind) {
@@ -114,36 +114,10 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     case "set":
     case "map":
     case "object": {
-      const listed = withListedRest(schema, declaration);
       const own = pointerTo(
         heap.object(key, kindOf(schema) ?? "record", origin, (object) => {
           if (prototype !== undefined) object.prototype = prototype;
-          if (schema.kind === "typedArray" && schema.name !== "Uint8Array") setTypedArrayClass(object, schema.name);
-          // Recovery restores only what the program has stored, and the heap knows that already.
-          else if (schema.kind === "typedArray" && (origin !== "restored" || declaration.isUnvalidated === true))
-            object.flags.add("mayBeBuffer");
-          // A structural type also admits instances, methods and null prototypes, which no validation has excluded.
-          if (declaration.isUnvalidated === true) object.flags.add("alteredByCodec");
-          if (origin === "constructor") object.flags.add("injected");
-          if (declaration.isSingle === true) object.flags.add("singleton");
-          if (declaration.isVolatile === true && schema.kind === "map") object.keyProperties = "all";
-          if (
-            declaration.open &&
-            prototype === undefined &&
-            schema.kind === "object" &&
-            schema.index?.key.kind !== "string"
-          )
-            object.flags.add("open");
-          if (listed !== schema && declaration.isVolatile !== true) object.flags.add("open");
-          // A loop over a `{}` counts as dead code, and looks nothing up.
-          if (schema.kind === "object" && schema.properties.length === 0 && !schema.index) assumeClosed(object);
-          if (schema.kind === "object") object.tags = tagsOf(schema.properties);
-          // A recursive type reaches this object again, so its members are added after it exists.
-          for (const member of membersOf(listed, declaration, (one, inner) => declaredType(one, inner))) {
-            if (member.name === KEYS) object.keys = member.type;
-            else if (member.name === undefined) object.elements = union(object.elements, member.type);
-            else object.properties.set(member.name, member.type);
-          }
+          describeContainer(object, schema, declaration);
         }),
       );
       const members = declaration.isUnvalidated === true && schema.kind === "object" ? otherKindsOf(schema) : [];
@@ -151,6 +125,36 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     }
     default:
       return primitive(bitsOfSchema(schema));
+  }
+}
+
+/** Gives a new heap object the flags and the members of its declared type. */
+function describeContainer(object: HeapObject, schema: Schema, declaration: Declaration): void {
+  const { origin, isUnvalidated = false, isVolatile = false } = declaration;
+  if (schema.kind === "typedArray") {
+    if (schema.name !== "Uint8Array") setTypedArrayClass(object, schema.name);
+    // Recovery restores only what the program has stored, and the heap knows that already.
+    else if (origin !== "restored" || isUnvalidated) object.flags.add("mayBeBuffer");
+  }
+  // A structural type also admits instances, methods and null prototypes, which no validation has excluded.
+  if (isUnvalidated) object.flags.add("alteredByCodec");
+  if (origin === "constructor") object.flags.add("injected");
+  if (declaration.isSingle === true) object.flags.add("singleton");
+  if (isVolatile && schema.kind === "map") object.keyProperties = "all";
+  const listed = withListedRest(schema, declaration);
+  if (listed !== schema && !isVolatile) object.flags.add("open");
+  if (schema.kind === "object") {
+    const mayHaveUndeclared = schema.class === undefined && schema.index?.key.kind !== "string";
+    if (declaration.open && mayHaveUndeclared) object.flags.add("open");
+    // A loop over a `{}` counts as dead code, and looks nothing up.
+    if (schema.properties.length === 0 && !schema.index) assumeClosed(object);
+    object.tags = tagsOf(schema.properties);
+  }
+  // A recursive type reaches this object again, so its members are added after it exists.
+  for (const member of membersOf(listed, declaration, declaredType)) {
+    if (member.name === KEYS) object.keys = member.type;
+    else if (member.name === undefined) object.elements = union(object.elements, member.type);
+    else object.properties.set(member.name, member.type);
   }
 }
 
@@ -194,42 +198,40 @@ export function withDeclared(
   const isAlone = only?.origin === "constructor" && others.length === 0;
   const alternatives = alternativesOf(schema, declaration.definitions);
   const classOf = (object: HeapObject): Schema | undefined =>
-    alternatives.find(
-      (one) => one.kind === "object" && one.class !== undefined && classNamesOf(object).includes(one.class),
-    );
+    alternatives.find((alternative) => {
+      const name = classNameOf(alternative);
+      return name !== undefined && classNamesOf(object).includes(name);
+    });
+  const isRecordType = schema.kind === "object" && schema.class === undefined;
   const fits = (object: HeapObject): boolean =>
-    classOf(object) !== undefined ||
-    (schema.kind === "object" && schema.class === undefined && object.kind === "record");
+    classOf(object) !== undefined || (isRecordType && object.kind === "record");
   // The constructor has chosen one of several objects, such as an argument or its default.
-  if (others.length > 0 && type.objects.every((one) => one.origin === "constructor" && fits(one)))
+  if (others.length > 0 && type.objects.every((object) => object.origin === "constructor" && fits(object)))
     return type.objects
-      .map((one) => withDeclared(pointerTo(one), schema, declaration, seen, choices))
+      .map((object) => withDeclared(pointerTo(object), schema, declaration, seen, choices))
       .reduce(union, type);
   const ofClass = only && classOf(only);
-  if (isAlone && ofClass !== undefined && ofClass !== schema && !seen.has(only)) {
+  const isClassInUnion = ofClass !== undefined && ofClass !== schema;
+  if (isAlone && isClassInUnion && !seen.has(only)) {
     const initial = choices.flatMap(classNamesOf);
     const mayReplace = (name: string): boolean => declaration.mayRestore?.(name) === true && !initial.includes(name);
-    const rest = alternatives.filter(
-      (one) => one.kind !== "object" || one.class === undefined || mayReplace(one.class),
-    );
+    const rest = alternatives.filter((alternative) => {
+      const name = classNameOf(alternative);
+      return name === undefined || mayReplace(name);
+    });
     return union(
       withDeclared(type, ofClass, declaration, seen),
       declaredType({ kind: "union", members: rest }, declaration),
     );
   }
-  const fitsClass = schema.kind !== "object" || schema.class === undefined || ofClass !== undefined;
+  const fitsClass = classNameOf(schema) === undefined || ofClass !== undefined;
   const isOwn = isAlone && only.kind === kindOf(schema) && fitsClass;
   if (!isOwn || seen.has(only)) return union(type, declaredType(schema, declaration));
   seen.add(only);
   // The log may hold any discriminant that the type of the field admits.
   if (declaration.isVolatile !== true) delete only.tags;
-  const members = membersOf(schema, declaration, (one, inner, name) =>
-    withDeclared(
-      (name === undefined ? only.elements : name === KEYS ? undefined : only.properties.get(name)) ?? NOTHING,
-      one,
-      inner,
-      seen,
-    ),
+  const members = membersOf(schema, declaration, (member, inner, name) =>
+    withDeclared(valuesUnder(only, name), member, inner, seen),
   );
   for (const { name, type: member } of members) {
     if (name === KEYS) declaration.heap.addKeys(only, member);
@@ -239,6 +241,15 @@ export function withDeclared(
     for (const name of only.properties.keys()) declaration.heap.add(only, name, primitive(ABSENT));
   }
   return type;
+}
+
+function classNameOf(schema: Schema): string | undefined {
+  return schema.kind === "object" ? schema.class : undefined;
+}
+
+function valuesUnder({ elements, properties }: HeapObject, name: Member): Type {
+  if (name === KEYS) return NOTHING;
+  return name === undefined ? elements : (properties.get(name) ?? NOTHING);
 }
 
 function isImpossible({ schema, optional }: NamedSchema): boolean {
@@ -274,8 +285,8 @@ function membersOf(
     const isSingle = declaration.isSingle === true && typeof name === "string";
     const type = typeOf(inner, { ...within(declaration, String(name)), isSingle }, name);
     // Validation takes a missing property for one that is undefined.
-    const mayLack =
-      optional || (schema.kind === "object" && typeof name === "string" && (type.bits & types.UNDEFINED) !== 0);
+    const isProperty = schema.kind === "object" && typeof name === "string";
+    const mayLack = optional || (isProperty && (type.bits & types.UNDEFINED) !== 0);
     return { name, type: mayLack ? union(type, primitive(ABSENT | types.UNDEFINED)) : type };
   };
   switch (schema.kind) {

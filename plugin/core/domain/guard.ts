@@ -1,7 +1,7 @@
 /** Path conditions, and what they imply about values. */
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
-import { constantOf, type Implication, type Iteration, type Terms } from "./terms.ts";
+import { constantOf, isUnique, type Implication, type Iteration, type Terms } from "./terms.ts";
 import { ANY, bitsOfConstant, FALSY, NULLISH, TRUTHY, UNDEFINED } from "./bits.ts";
 
 /** One conjunct of a path condition. */
@@ -86,7 +86,9 @@ export function addFacts(terms: Terms, facts: Facts, added: readonly Conjunct[])
     const holds = value !== negated;
     narrow(term, holds ? TRUTHY : FALSY);
     for (const { subject, whenTrue, whenFalse, given = [] } of terms.implications(term)) {
-      const applies = given.every((one) => decide(terms, { conjuncts: [], facts }, one.term) === !one.negated);
+      const applies = given.every(
+        (premise) => decide(terms, { conjuncts: [], facts }, premise.term) === !premise.negated,
+      );
       if (applies) narrow(subject, holds ? whenTrue : whenFalse);
     }
     if (term.kind === "pure" && term.op === (holds ? "&&" : "||")) for (const arg of term.args) learn(arg, holds);
@@ -137,7 +139,7 @@ export function beyond(terms: Terms, guard: Guard, base: Guard): readonly Conjun
   if (guard.conjuncts === base.conjuncts) return [];
   // The marker of a loop says how the loop runs, which no other loop implies.
   return guard.conjuncts.filter(
-    (one, i) => one !== base.conjuncts[i] && (one.ofLoop === true || holds(terms, base, one) !== true),
+    (test, i) => test !== base.conjuncts[i] && (test.ofLoop === true || holds(terms, base, test) !== true),
   );
 }
 
@@ -151,12 +153,15 @@ export function isExhaustive(cases: readonly (readonly Conjunct[])[]): boolean {
   if (first === undefined) return false;
   // Each case belongs to at most one side, so the recursion is not exponential. The marker of a loop is no condition.
   const side = (negated: boolean): readonly (readonly Conjunct[])[] =>
-    cases.flatMap(([head, ...rest]) =>
-      head?.term === first.term && head.negated === negated && head.iteration === undefined && head.ofLoop !== true
-        ? [rest]
-        : [],
-    );
+    cases.flatMap(([head, ...rest]) => {
+      const isOnSide = head?.term === first.term && head.negated === negated;
+      return isOnSide && !isLoopMarker(head) ? [rest] : [];
+    });
   return isExhaustive(side(false)) && isExhaustive(side(true));
+}
+
+function isLoopMarker({ iteration, ofLoop }: Conjunct): boolean {
+  return iteration !== undefined || ofLoop === true;
 }
 
 export function termOfConjunct(terms: Terms, { term, negated }: Conjunct): Term {
@@ -168,8 +173,7 @@ export function termOfConjunct(terms: Terms, { term, negated }: Conjunct): Term 
  * reads, elements and opaque terms from the id `since` on.
  */
 export function knowsMore(terms: Terms, guard: Guard, base: Guard, since: number): boolean {
-  const isOwn = (leaf: Term): boolean =>
-    (leaf.kind === "read" || leaf.kind === "element" || leaf.kind === "opaque") && terms.idOf(leaf) >= since;
+  const isOwn = (leaf: Term): boolean => isUnique(leaf) && terms.idOf(leaf) >= since;
   return [...guard.facts.all()].some(
     ([subject, bits]) =>
       bits !== base.facts.get(subject) &&

@@ -203,12 +203,8 @@ export class Heap {
   /** Returns the values that a property may have although `properties` does not list it. */
   #undeclared(object: HeapObject, name: Name): Type {
     // The type of a list does not describe its named properties, such as the `groups` of a match.
-    const isUndescribed =
-      object.kind === "array" &&
-      object.flags.has("pureResult") &&
-      name !== undefined &&
-      !INDEX.test(name) &&
-      !hasMember(Array.prototype, name);
+    const isPureList = object.kind === "array" && object.flags.has("pureResult");
+    const isUndescribed = isPureList && name !== undefined && isCustomArrayProperty(name);
     if (name === undefined || !object.properties.has(name)) assumeClosed(object);
     if (!object.flags.has("open") && !isUndescribed) return NOTHING;
     const rest = object.properties.get(REST);
@@ -227,22 +223,27 @@ export class Heap {
     const extra = this.#undeclared(object, name);
     if (name === undefined)
       return [...object.properties.values(), object.elements, extra].reduce(union, primitive(ABSENT));
-    const isIndex =
-      object.kind === "record" ||
-      object.kind === "function" ||
-      object.flags.has("hasNamedProperties") ||
-      INDEX.test(name);
+    const mayBeElement = takesAnyKey(object) || INDEX.test(name);
     const declared = object.properties.get(name) ?? union(primitive(ABSENT), extra);
     // The index signature of a message does not cover its named properties, unless code writes under a computed key.
     const isAsValidated = object.origin === "message" && object.kind === "record" && !object.written.has(EVERY_KEY);
     if (isAsValidated && object.properties.has(name) && !object.written.has(name)) return declared;
     // Removing an element of an array sets ABSENT in its properties, so the elements need not supply that bit.
-    return isIndex ? union(declared, present(object.elements)) : declared;
+    return mayBeElement ? union(declared, present(object.elements)) : declared;
   }
 }
 
 /** Matches names that are certainly indices. The greatest index has ten digits. */
 export const INDEX = /^(?:0|[1-9]\d{0,8})$/;
+
+function isCustomArrayProperty(name: string): boolean {
+  return !INDEX.test(name) && !hasMember(Array.prototype, name);
+}
+
+/** Tests whether a write under a computed key may have set a property that is no index. */
+function takesAnyKey({ kind, flags }: HeapObject): boolean {
+  return kind === "record" || kind === "function" || flags.has("hasNamedProperties");
+}
 
 /** Tests whether a property, or any property if there is no name, may change after construction. */
 export function isWritten({ written }: HeapObject, name?: string): boolean {
@@ -281,8 +282,9 @@ export function isAsReceived(object: HeapObject): boolean {
 
 /** Notes that a result would be wrong if a client added a property to the object. */
 export function assumeClosed({ origin, kind, flags }: HeapObject): void {
-  if (origin === "message" && kind === "record" && !flags.has("open") && !flags.has("untyped"))
-    flags.add("assumedClosed");
+  if (origin !== "message" || kind !== "record") return;
+  const admitsAnyProperty = flags.has("open") || flags.has("untyped");
+  if (!admitsAnyProperty) flags.add("assumedClosed");
 }
 
 /** Tests whether two descriptions may stand for one object. */
@@ -295,7 +297,7 @@ export function mayCoincide(a: HeapObject, b: HeapObject): boolean {
 /** Lists the objects of which another one may be a second description. */
 export function coinciding(objects: readonly HeapObject[]): readonly HeapObject[] {
   const constants = objects.filter(mayBeConstant);
-  return constants.filter((one) => constants.some((other) => other !== one && mayCoincide(one, other)));
+  return constants.filter((object) => constants.some((other) => other !== object && mayCoincide(object, other)));
 }
 
 /** Tests whether no code can tell the object from a copy of it, by changing it or by its identity. */
@@ -309,11 +311,11 @@ export function reachable(
   enters: (object: HeapObject) => boolean = () => true,
 ): ReadonlySet<HeapObject> {
   const found = new Set(start);
-  for (const one of found) {
-    if (!enters(one)) continue;
-    for (const object of one.elements.objects) found.add(object);
-    for (const object of one.keys.objects) found.add(object);
-    for (const { objects } of one.properties.values()) for (const object of objects) found.add(object);
+  for (const holder of found) {
+    if (!enters(holder)) continue;
+    for (const object of holder.elements.objects) found.add(object);
+    for (const object of holder.keys.objects) found.add(object);
+    for (const { objects } of holder.properties.values()) for (const object of objects) found.add(object);
   }
   return found;
 }
@@ -328,8 +330,8 @@ export function isClassPrototype({ flags, properties }: HeapObject): boolean {
 
 /** Tests whether a property holds nothing but functions and prototypes. */
 export function holdsCode({ bits, objects }: Type): boolean {
-  const isCode = (one: HeapObject): boolean =>
-    one.kind === "function" || one.kind === "accessor" || isClassPrototype(one);
+  const isCode = (object: HeapObject): boolean =>
+    object.kind === "function" || object.kind === "accessor" || isClassPrototype(object);
   return bits === 0 && objects.every(isCode);
 }
 
@@ -344,14 +346,13 @@ export function isNode({ handle }: HeapObject): boolean {
 
 /** Tests for a collection to which no code has added anything so far. */
 export function isEmptyCollection({ kind, keys, elements, properties, escape }: HeapObject): boolean {
-  const isCollection = kind === "map" || kind === "set" || kind === "array" || kind === "record";
+  if (!isContainerKind(kind) || escape !== undefined) return false;
   const hasHoles = kind === "array" && (elements.bits & ABSENT) !== 0;
-  return (
-    isCollection &&
-    !escape &&
-    !hasHoles &&
-    [keys, elements, ...properties.values()].every((type) => isEmpty(present(type)))
-  );
+  return !hasHoles && [keys, elements, ...properties.values()].every((type) => isEmpty(present(type)));
+}
+
+export function isContainerKind(kind: ObjectKind): boolean {
+  return ["record", "array", "map", "set"].includes(kind);
 }
 
 /**

@@ -147,7 +147,8 @@ export class Terms {
 
   pure(op: Operator, args: readonly Term[], details: Details = {}): Term {
     const [only, other] = args;
-    if (IDEMPOTENT.has(op) && other === undefined && only?.kind === "pure" && only.op === op) return only;
+    const isAppliedAgain = other === undefined && only?.kind === "pure" && only.op === op;
+    if (isAppliedAgain && IDEMPOTENT.has(op)) return only;
     // The details depend on the types of the arguments, which differ between guards and between handlers.
     const { gives = "", givesOthers, failsAt, partialAt, injective, means } = details;
     const limits = (givesOthers ? 1 : 0) | (failsAt ? 2 : 0) | (partialAt ? 4 : 0) | (injective ? 8 : 0);
@@ -173,9 +174,8 @@ export class Terms {
     }
     if (term.kind === "record" && term.fields[name] !== undefined) return term.fields[name];
     // A name that strings or arrays have too is written as an index, so that it does not look like their member.
-    const isPlain =
-      /^[\p{ID_Continue}$]+$/u.test(name) &&
-      (name === "length" || !(name in String.prototype || name in Array.prototype));
+    const isMethodName = name !== "length" && (name in String.prototype || name in Array.prototype);
+    const isPlain = /^[\p{ID_Continue}$]+$/u.test(name) && !isMethodName;
     return isPlain ? this.pure(propertyOperator(name), [term]) : this.pure("[]", [term, this.literal(name)]);
   }
 
@@ -288,7 +288,7 @@ export class Terms {
     const { term, negated } = this.positive(test);
     const { subject, whenTrue, whenFalse, given } = implication;
     const known = this.#implications.get(term) ?? [];
-    if (known.some((one) => one.subject === subject && one.given === given)) return;
+    if (known.some((other) => other.subject === subject && other.given === given)) return;
     known.push(negated ? { ...implication, whenTrue: whenFalse, whenFalse: whenTrue } : implication);
     this.#implications.set(term, known);
   }
@@ -335,9 +335,8 @@ export class Terms {
     if (term.kind === "read") return term.cell.aspect === "has";
     if (term.kind !== "pure") return false;
     if (methodName(term.op) !== undefined && term.args.length < 2) return false;
-    return (
-      TESTS.has(term.op) || ((term.op === "&&" || term.op === "||") && term.args.every((arg) => this.#isTest(arg)))
-    );
+    if (term.op === "&&" || term.op === "||") return term.args.every((arg) => this.#isTest(arg));
+    return TESTS.has(term.op);
   }
 
   #ids(terms: readonly Term[]): string {
@@ -356,8 +355,8 @@ export class Terms {
   }
 
   #register<T extends Term>(term: T): T {
-    const inner = subterms(term).map((one) => this.#factsOf(one));
-    const isFresh = term.kind === "read" || term.kind === "element" || term.kind === "opaque";
+    const inner = subterms(term).map((subterm) => this.#factsOf(subterm));
+    const isFresh = isUnique(term);
     this.#facts.set(term, {
       id: this.#facts.size,
       size: isFresh && term.kind !== "element" ? 1 : inner.reduce((sum, { size }) => sum + size, 1),
@@ -375,6 +374,11 @@ export class Terms {
 
 export function isWithin(scope: Iteration | undefined, iteration: Iteration): boolean {
   return scope !== undefined && (scope === iteration || isWithin(scope.parent, iteration));
+}
+
+/** Tests for a term that equals only itself: a read, the element of a loop, or an opaque term. */
+export function isUnique({ kind }: Term): boolean {
+  return kind === "read" || kind === "element" || kind === "opaque";
 }
 
 export function constantOf({ value }: Extract<Term, { readonly kind: "literal" }>): Constant {

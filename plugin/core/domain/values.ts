@@ -313,7 +313,8 @@ export function single(...values: readonly Value[]): Additions {
 
 export function bitsOfKind(kind: ObjectKind): number {
   if (kind === "foreign") return ANY;
-  return kind === "array" ? ARRAY : kind === "function" ? FUNCTION : OBJECT;
+  if (kind === "array") return ARRAY;
+  return kind === "function" ? FUNCTION : OBJECT;
 }
 
 /** Returns the bits of a type's primitives and objects. */

@@ -7,7 +7,14 @@ import { ANY_KEY } from "../../../decorators/constants.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import { chainOf } from "../domain/classes.ts";
-import { defaultPrototype, holdsCode, isOfModule, reachable, type HeapObject } from "../domain/heap.ts";
+import {
+  defaultPrototype,
+  holdsCode,
+  isContainerKind,
+  isOfModule,
+  reachable,
+  type HeapObject,
+} from "../domain/heap.ts";
 import type { Binding } from "../domain/values.ts";
 import { PRIVATE_MEMBER, type IrFunction, type Slot } from "../ir/ir.ts";
 import { mayAssignPrivate } from "../ir/uses.ts";
@@ -110,8 +117,7 @@ export function hasPrivateState(object: HeapObject): boolean {
 
 /** Tests for an array, a record, a map or a set that has no class of its own. */
 function isPlainContainer({ kind, prototype }: HeapObject): boolean {
-  const isContainer = ["record", "array", "map", "set"].includes(kind);
-  return isContainer && (prototype === undefined || prototype === defaultPrototype(kind));
+  return isContainerKind(kind) && (prototype === undefined || prototype === defaultPrototype(kind));
 }
 
 function isFreezableData(object: HeapObject): boolean {

@@ -5,7 +5,7 @@ import { isSameReason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import { dependsOnAnything, type Term } from "../../model/term.ts";
 import { declaredType } from "../domain/declaredTypes.ts";
-import { reachable, type HeapObject } from "../domain/heap.ts";
+import { isContainerKind, reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import { NULLISH, pointerTo, primitive, UNDEFINED, union, type Type } from "../domain/types.ts";
 import {
   bitsOf,
@@ -132,14 +132,8 @@ function settle(run: Activation, binding: Binding, op: Operator): void {
   const type = publish(run, value, undefined);
   const term = isPrimitive(value) ? peek(run, value) : undefined;
   const isForeign = type.objects.some(({ kind }) => kind === "foreign");
-  binding.value = run.data(
-    term?.kind === "literal"
-      ? term
-      : isForeign
-        ? run.terms.unknown(operatorId({ op, args: [] }))
-        : run.terms.pure(op, []),
-    type,
-  );
+  const byName = (): Term => (isForeign ? run.terms.unknown(operatorId({ op, args: [] })) : run.terms.pure(op, []));
+  binding.value = run.data(term?.kind === "literal" ? term : byName(), type);
   const [only] = type.objects.length === 1 && type.bits === 0 ? type.objects : [];
   if (only?.kind === "function" && only.origin === "module" && isOfKind(op, "module")) only.name ??= op;
 }
@@ -220,22 +214,14 @@ export function constructRole(
       );
     });
     const rest = own.foreign({ why: "a rest parameter of the constructor", span, reported: false });
-    const args = role.hasRest
-      ? {
-          spread: dispatch(
-            own,
-            arrayOf(own, listed, "arguments"),
-            (array) => (moveElements(own, array, [], single(rest)), array),
-          ),
-        }
-      : listed;
+    const args = role.hasRest ? { spread: withRest(own, listed, rest) } : listed;
     const target = own.foreign({ why: ROLE_CLASS, span, reported: false, ofRole: "class" });
     const constructs = world.globals.get(role.slot)?.value ?? rest;
     own.role = { target: target.objects[0], class: constructs };
     const constructed = supervise(own, undefined, () => construct(own, inline, constructs, args, target));
     spreadEscapes(own);
-    for (const one of own.log.events)
-      if (one.kind === "continuation" && (one.timer ?? one.stored) === undefined) calls.add(one.span);
+    for (const event of own.log.events)
+      if (event.kind === "continuation" && (event.timer ?? event.stored) === undefined) calls.add(event.span);
     const other = own.log.events.find((event) => event.kind === "continuation" && event.timer === undefined);
     instance.starts ??= other && { why: startedBy("constructor"), span: other.span };
     return { run: own, result: constructed };
@@ -260,34 +246,53 @@ export function constructRole(
   instance.starts ??= uncounted;
   instance.timers = uncounted === undefined ? timers : [];
   const escaped = [...heap.all()].filter(
-    (one) => one.origin === "constructor" && one.escape !== undefined && !finished.has(one),
+    (object) => object.origin === "constructor" && object.escape !== undefined && !finished.has(object),
   );
   instance.started = { timers, calls: [...calls], escaped };
-  for (const { site, scope, mustNotChange } of run.created) {
-    const isOnly = site.kind === "record" && run.created.filter((one) => one.site === site).length === 1;
-    if (isOnly && scope === undefined && mustNotChange !== true && !site.flags.has("describedTwice"))
-      site.flags.add("singleton");
-  }
+  markSingletons(run);
   finish(run);
   if (root?.kind === "record" && root.origin === "constructor" && other === undefined) {
     instance.root = root;
-    const held = callbacks.flatMap((one) => (one.kind === "data" ? one.objects : []));
+    const held = callbacks.flatMap((operand) => (operand.kind === "data" ? operand.objects : []));
     root.callbacks = [...timers.map(({ object }) => object), ...held];
     findHelpers(instance, root, role.state ?? []);
     findHoldingFields(run, root);
-  } else {
-    const declared = world.globals.get(role.slot)?.value;
-    // Unanalysed code in a base class makes the instance unknown.
-    const unknown = [root, other].find((one) => one?.escape !== undefined)?.escape;
-    const first = run.log.events.find(
-      (event) => event.kind === "opaque" && isSameReason(unknown?.why, event.construct.why),
-    );
-    const ofClass = declared?.kind === "data" ? declared.objects[0]?.escape : undefined;
-    instance.unconstructed =
-      (ofClass && { ...ofClass, ...ofClass.causedBy }) ??
-      (first?.kind === "opaque" ? { ...first.construct, reported: false } : undefined);
-  }
+  } else instance.unconstructed = whyUnconstructed(run, role, [root, other]);
   return { run, initial };
+}
+
+/** Returns the list of some arguments, followed by any number of further ones. */
+function withRest(run: Activation, listed: readonly Value[], rest: Value): Value {
+  return dispatch(run, arrayOf(run, listed, "arguments"), (array) => {
+    moveElements(run, array, [], single(rest));
+    return array;
+  });
+}
+
+/** Marks the records of which the constructor creates exactly one. Only those can be helpers. */
+function markSingletons({ created }: Activation): void {
+  for (const { site, scope, mustNotChange } of created) {
+    if (site.kind !== "record" || scope !== undefined) continue;
+    const isDescribedTwice = mustNotChange === true || site.flags.has("describedTwice");
+    if (!isDescribedTwice && created.filter((object) => object.site === site).length === 1) site.flags.add("singleton");
+  }
+}
+
+/** Finds the unanalysed code because of which a constructor has returned no single, known record. */
+function whyUnconstructed(
+  run: Activation,
+  role: Construction,
+  results: readonly (HeapObject | undefined)[],
+): Escape | undefined {
+  const declared = run.world.globals.get(role.slot)?.value;
+  const ofClass = declared?.kind === "data" ? declared.objects[0]?.escape : undefined;
+  if (ofClass !== undefined) return { ...ofClass, ...ofClass.causedBy };
+  // Unanalysed code in a base class makes the instance unknown.
+  const unknown = results.find((object) => object?.escape !== undefined)?.escape;
+  const first = run.log.events.find(
+    (event) => event.kind === "opaque" && isSameReason(unknown?.why, event.construct.why),
+  );
+  return first?.kind === "opaque" ? { ...first.construct, reported: false } : undefined;
 }
 
 /** Lists the fields that may hold an input of the constructor, a sink, or a result of unanalysed code. */
@@ -307,13 +312,8 @@ function initialTerm(run: Activation, given: Value | undefined, enclosing: reado
   const unknown = (): Term => run.terms.unknown("an initial value that is not written out");
   const value = given && resolve(run, given);
   if (value?.kind === "data" && value.term.kind === "literal") return value.term;
-  if (
-    value?.kind !== "local" ||
-    enclosing.length > 9 ||
-    enclosing.includes(value.object) ||
-    !["record", "array", "map", "set"].includes(value.object.kind)
-  )
-    return unknown();
+  if (value?.kind !== "local" || !isContainerKind(value.object.kind)) return unknown();
+  if (enclosing.length > 9 || enclosing.includes(value.object)) return unknown();
   const { object } = value;
   const fields = liveEntries(run, object).map((entry, i) => {
     if ((entry.kind !== "put" && entry.kind !== "append") || entry.conjuncts.length > 0) return undefined;
@@ -348,7 +348,7 @@ function findHoldingFields(run: Activation, root: HeapObject): void {
     const parts = object.helper === undefined ? [object.elements, object.keys, ...object.properties.values()] : [];
     for (const type of parts) for (const inner of type.objects) visit(inner, field, shares);
     // A closure reaches its objects without a path.
-    for (const one of heldWithoutPath(object)) visit(one, field, true);
+    for (const held of heldWithoutPath(object)) visit(held, field, true);
   };
   const helpers = [...(instance.helpers ?? [])];
   for (const [field, { objects }] of [...partsOfHelper(undefined, [root]), ...helperFields(instance)])
@@ -362,10 +362,10 @@ function findHoldingFields(run: Activation, root: HeapObject): void {
       seen.add(object);
     }
   instance.initial = seen;
-  // Terms name a handle by its first home, which must be a field that holds this handle and nothing else.
+  // Terms name a handle by its first holding field, which must hold this handle and nothing else.
   const fields = new Map([...root.properties, ...helperFields(instance)]);
   for (const { kind, holdingFields, id } of seen) {
-    const own = holdingFields.find((home) => fields.get(home)?.objects.every((object) => object.id === id));
+    const own = holdingFields.find((field) => fields.get(field)?.objects.every((object) => object.id === id));
     if (kind === "handle" && (own === undefined || own !== holdingFields[0]))
       holdingFields.unshift(own ?? `#${String(id)}`);
   }

@@ -34,13 +34,17 @@ export function describeLoading({ log: { events }, uses, heap, world }: Activati
   return {
     uses,
     changes: changesIn(events),
-    unanalysed: events.filter(({ kind }) => kind === "opaque").map(placeOf),
+    unanalysed: events.filter(({ kind }) => kind === "opaque").map(topLevelCodeOf),
     environment: events.filter(({ kind }) => kind === "input").map(({ span }) => span),
-    escaped: [...heap.all(), ...world.globals.values()].flatMap((one) =>
-      (one.escape ?? ("id" in one ? one.exposure : undefined)) === undefined ? [] : (one.createdAt ?? []),
-    ),
+    escaped: [...heap.all(), ...world.globals.values()]
+      .filter(mayChangeUnseen)
+      .flatMap(({ createdAt }) => createdAt ?? []),
     modules,
   };
+}
+
+function mayChangeUnseen(subject: HeapObject | Binding): boolean {
+  return subject.escape !== undefined || ("id" in subject && subject.exposure !== undefined);
 }
 
 /**
@@ -92,14 +96,14 @@ function usersOf(uses: Loading["uses"], creator: Span): readonly Span[] {
 
 function changesIn(events: readonly Event[]): readonly Change[] {
   return events.flatMap((event) =>
-    subjectsOf(event).map((one) => ({
-      by: placeOf(event),
-      of: one.createdAt,
-      isRecord: "kind" in one && one.kind === "record",
+    subjectsOf(event).map((subject) => ({
+      by: topLevelCodeOf(event),
+      of: subject.createdAt,
+      isRecord: "kind" in subject && subject.kind === "record",
     })),
   );
 }
 
-function placeOf({ stack, span }: Event): Span {
+function topLevelCodeOf({ stack, span }: Event): Span {
   return stack[1] ?? span;
 }

@@ -288,7 +288,7 @@ function whyUnfrozen(object: HeapObject): Reason {
 export function modifiedAt(world: ProgramContext, slot: Slot, property?: string): Span | undefined {
   const objects = objectsIn(world.globals.get(slot));
   const start =
-    property === undefined ? objects : objects.flatMap((one) => one.properties.get(property)?.objects ?? []);
+    property === undefined ? objects : objects.flatMap((object) => object.properties.get(property)?.objects ?? []);
   const binding = property === undefined ? world.globals.get(slot) : undefined;
   return [binding, ...reachable(start)]
     .map((subject) => subject && world.violations.modified.get(subject))

@@ -342,13 +342,11 @@ export class Activation {
   }
 
   data(term: Term, { bits, objects }: Type, location?: StateLocation): Data {
-    if (
-      this.variant !== undefined &&
-      bits !== 0 &&
-      term.kind === "payload" &&
-      term === this.terms.payload(this.variant.path)
-    )
-      return this.constant(this.variant.value);
+    const { variant } = this;
+    if (variant !== undefined && term.kind === "payload") {
+      const isDiscriminant = bits !== 0 && term === this.terms.payload(variant.path);
+      if (isDiscriminant) return this.constant(variant.value);
+    }
     if (term.kind === "payload") this.columns.set(term, (this.columns.get(term) ?? 0) | bits);
     return location === undefined || objects.length === 0
       ? { kind: "data", term, bits, objects }

@@ -20,7 +20,7 @@ export function mayHoldAliases(run: Activation, values: readonly Value[]): boole
     if (loops.some(({ element }) => element !== term) || [...reachable(objects)].some(recurs)) return true;
     // The codec decodes trees.
     if ([...reachable(objects)].every(isAsReceived) && loops.every(isOverPayload)) return false;
-    const parts = objects.flatMap((one) => [one.elements, one.keys, ...one.properties.values()]);
+    const parts = objects.flatMap(({ elements, keys, properties }) => [elements, keys, ...properties.values()]);
     const inner = loops.length > 0 ? objects : parts.flatMap((type) => type.objects);
     return [...reachable(inner)].some(
       ({ flags }) => flags.has("shared") || flags.has("describedTwice") || flags.has("alteredByCodec"),
@@ -38,7 +38,7 @@ export function mayHoldAliases(run: Activation, values: readonly Value[]): boole
       leaf.kind === "data" ? inData(leaf, loops) : inLocal(leaf.object, loops),
     );
   if (values.some((value) => visit(value, []))) return true;
-  return coinciding([...seen].filter((one) => "flags" in one)).length > 0;
+  return coinciding([...seen].filter((object) => "flags" in object)).length > 0;
 }
 
 function isOverPayload({ element }: Iteration): boolean {

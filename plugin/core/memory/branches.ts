@@ -32,11 +32,8 @@ export function branch(
   });
   join(run, checkpoint, paths);
   const [first, second] = paths;
-  return first === undefined
-    ? run.never
-    : second === undefined
-      ? first.value
-      : run.choose(test, first.value, second.value);
+  if (first === undefined) return run.never;
+  return second === undefined ? first.value : run.choose(test, first.value, second.value);
 }
 
 /** Runs a region that `br` instructions to `target` leave. */
@@ -66,17 +63,14 @@ export function join(run: Activation, checkpoint: Checkpoint, paths: readonly Pa
   const [first, second] = paths;
   const left = run.control.exits.slice(checkpoint.exits);
   run.control.reachable = first !== undefined;
-  if (first === undefined || second === undefined) {
+  if (first !== undefined && second === undefined) {
     // A path that ends without an exit has no values, so no execution takes it and its condition says nothing.
-    run.control.guard =
-      first === undefined
-        ? checkpoint.guard
-        : left.length > 0
-          ? first.guard
-          : { ...first.guard, conjuncts: checkpoint.guard.conjuncts };
+    run.control.guard = left.length > 0 ? first.guard : { ...first.guard, conjuncts: checkpoint.guard.conjuncts };
     return;
   }
   run.control.guard = checkpoint.guard;
+  if (first === undefined) return;
+  // The shorter list gives the guard: one of the paths has arrived, or else none of the exits was taken.
   if (paths.length < left.length) {
     const cases = paths.map(({ guard }) => conjunction(run, beyond(terms, guard, checkpoint.guard)));
     run.assume(
@@ -96,7 +90,7 @@ export function join(run: Activation, checkpoint: Checkpoint, paths: readonly Pa
 }
 
 export function conjunction({ terms }: Activation, conjuncts: readonly Conjunct[]): Term {
-  return terms.all(conjuncts.map((one) => termOfConjunct(terms, one)));
+  return terms.all(conjuncts.map((test) => termOfConjunct(terms, test)));
 }
 
 /** Reads the flag anew, because the compiler assumes that calls do not change it. */

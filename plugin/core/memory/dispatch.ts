@@ -3,7 +3,7 @@ import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { prototypesOf } from "../domain/classes.ts";
 import { narrowed } from "../domain/guard.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import type { HeapObject, ObjectKind } from "../domain/heap.ts";
 import { ANY, BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, TRUTHY, union, type Type } from "../domain/types.ts";
 import { bitsOf, type Data, type LocalReference, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
@@ -26,22 +26,22 @@ const MAX_ALTERNATIVES = 256;
 export function dispatch(
   run: Activation,
   given: Value,
-  operation: (one: Case) => Value,
+  operation: (operand: Case) => Value,
   writes = false,
   ignores?: (prototype: HeapObject) => boolean,
 ): Value {
   const value = resolve(run, given, writes);
   if (value.kind === "choice" && value.size > MAX_ALTERNATIVES) return tooMany(run, value);
-  const visit = (one: Value): Value => {
+  const visit = (alternative: Value): Value => {
     const site = value.site === undefined ? {} : { site: value.site };
-    if (one.kind === "local") return operation({ ...one, ...site });
-    if (one.kind === "data") return split(run, orUnknown(run, { ...one, ...site }), operation, ignores);
-    if (one.size === 0) return split(run, flatten(run.terms, one), operation);
+    if (alternative.kind === "local") return operation({ ...alternative, ...site });
+    if (alternative.kind === "data") return split(run, orUnknown(run, { ...alternative, ...site }), operation, ignores);
+    if (alternative.size === 0) return split(run, flatten(run.terms, alternative), operation);
     return branch(
       run,
-      one.on,
-      () => visit(run.refine(one.yes)),
-      () => visit(run.refine(one.no)),
+      alternative.on,
+      () => visit(run.refine(alternative.yes)),
+      () => visit(run.refine(alternative.no)),
       { span: run.siteOf(value) },
     );
   };
@@ -75,20 +75,12 @@ function orUnknown(run: Activation, value: Data): Data {
 function split(
   run: Activation,
   value: Data,
-  operation: (one: Case) => Value,
+  operation: (operand: Case) => Value,
   ignores?: (prototype: HeapObject) => boolean,
 ): Value {
+  const mayMerge = run.phase === "handler" && value.objects.length > 1;
   const areAlike =
-    ignores !== undefined &&
-    run.phase === "handler" &&
-    value.objects.length > 1 &&
-    value.objects.every(
-      (one) =>
-        one.kind === "record" &&
-        one !== run.instance.root &&
-        one.helper === undefined &&
-        prototypesOf(one)?.every(ignores) === true,
-    );
+    ignores !== undefined && mayMerge && value.objects.every((object) => actsAsRecord(run, object, ignores));
   const groups = new Map<string, Type>();
   for (const [name, bits] of PRIMITIVE_GROUPS) if (value.bits & bits) groups.set(name, primitive(value.bits & bits));
   for (const object of value.objects) {
@@ -111,6 +103,12 @@ function split(
   return visit([...groups]);
 }
 
+/** Tests for a record, or for an instance whose prototypes do not matter to the operation. */
+function actsAsRecord(run: Activation, object: HeapObject, ignores: (prototype: HeapObject) => boolean): boolean {
+  const holdsFields = object === run.instance.root || object.helper !== undefined;
+  return object.kind === "record" && !holdsFields && prototypesOf(object)?.every(ignores) === true;
+}
+
 const NULLISH_GROUP = "missing";
 
 const PRIMITIVE_GROUPS = [
@@ -121,11 +119,12 @@ const PRIMITIVE_GROUPS = [
   ["a bigint", BIGINT],
 ] as const;
 
+/** Each object of these kinds behaves in its own way, and so is a case of its own. */
+const SEPARATE_KINDS: ReadonlySet<ObjectKind> = new Set(["function", "handle", "foreign", "regexp", "accessor"]);
+
 function groupOf({ id, kind, prototype }: HeapObject): string {
-  const isSingular =
-    kind === "function" || kind === "handle" || kind === "foreign" || kind === "regexp" || kind === "accessor";
-  if (isSingular) return `object ${String(id)}`;
-  return `${kind} of ${typeof prototype === "object" ? prototype.objects.map((one) => one.id).join() : (prototype ?? "null")}`;
+  if (SEPARATE_KINDS.has(kind)) return `object ${String(id)}`;
+  return `${kind} of ${typeof prototype === "object" ? prototype.objects.map((base) => base.id).join() : (prototype ?? "null")}`;
 }
 
 /** Returns the condition that a value is null or undefined. */
@@ -148,10 +147,15 @@ export function required(run: Activation, given: Value): Value {
     (leaf) => leaf.kind === "data" && (leaf.bits & NULLISH) !== 0 && leaf.isPresent !== true,
   );
   if (isMissing) run.mayThrow(why, peek(run, value));
-  const subject =
-    value.kind === "data" ? value.term : value.kind === "choice" && value.size > 0 ? value.identity : undefined;
+  const subject = subjectOfFacts(value);
   // This also decides an earlier `nullishTest`, such as that of the spread in `{ ...entry, n: entry.n + 1 }`.
   const bits = value.kind === "data" && run.terms.isObjectRead(value.term) ? TRUTHY : ANY & ~NULLISH;
   if (subject !== undefined) run.control.guard = narrowed(run.control.guard, subject, bits);
   return rest;
+}
+
+/** Returns the key under which a guard keeps its facts about a value. */
+function subjectOfFacts(value: Value): object | undefined {
+  if (value.kind === "data") return value.term;
+  return value.kind === "choice" && value.size > 0 ? value.identity : undefined;
 }

@@ -74,12 +74,12 @@ export function noteLoop(run: Activation, watch: LoopWatch, { iteration, start, 
     for (const term of terms) if (!entering.has(term)) entering.set(term, at);
   };
   for (const { used, span: at } of uses) {
-    const terms = "kind" in used ? termsOf(run, used, start) : used.creationTime > start.creationTime ? [] : undefined;
+    const terms = termsEntering(run, used, start);
     if (terms === undefined || sharesChangingObject(run, watch, used)) couplings.push({ kind: "shares", span: at });
     else enter(terms, at);
   }
   for (const event of events) if (event.kind === "effect") enter(operandsOf(event.action), event.span);
-  const guards = [...uses, ...events].flatMap((one) => ("guard" in one ? one.guard.conjuncts : []));
+  const guards = [...uses, ...events].flatMap((step) => ("guard" in step ? step.guard.conjuncts : []));
   for (const test of new Set(guards)) if (!isIrrelevant(run, test, iteration, start)) enter([test.term], test.span);
   const shared: { cell: Cell; span: Span }[] = [];
   for (const [term, at] of entering) {
@@ -98,9 +98,19 @@ export function noteLoop(run: Activation, watch: LoopWatch, { iteration, start, 
 
 function partsOf(term: Term, { element }: Iteration): readonly Term[] {
   // The outcome of a `try` depends only on its block, which is examined itself.
-  const isOwn = (one: Term): boolean =>
-    one === element || loopOf(one) === element || (one.kind === "opaque" && hasKind(one.why, "try"));
-  return termsWithin(term, (one) => (isOwn(one) ? [] : subterms(one))).filter((one) => !isOwn(one));
+  const isOwn = (part: Term): boolean => part === element || loopOf(part) === element || isOutcomeOfTry(part);
+  return termsWithin(term, (part) => (isOwn(part) ? [] : subterms(part))).filter((part) => !isOwn(part));
+}
+
+function isOutcomeOfTry(term: Term): boolean {
+  return term.kind === "opaque" && hasKind(term.why, "try");
+}
+
+/** Lists the terms that a use brings into an iteration. Returns undefined if no terms describe what it brings. */
+function termsEntering(run: Activation, used: Value | Binding, start: Checkpoint): readonly Term[] | undefined {
+  if ("kind" in used) return termsOf(run, used, start);
+  const isDeclaredInLoop = used.creationTime > start.creationTime;
+  return isDeclaredInLoop ? [] : undefined;
 }
 
 /** Returns undefined for an object from before the loop that the heap has taken over, and so describes no longer. */
@@ -108,10 +118,10 @@ function termsOf(run: Activation, value: Value, start: Checkpoint): readonly Ter
   const isLocal = ({ stored }: LocalObject): boolean => stored.value?.kind === "local";
   const terms: Term[] = [];
   const choices = new Set([value]);
-  for (const one of choices) {
-    if (one.kind !== "choice") continue;
-    terms.push(one.on);
-    choices.add(one.yes).add(one.no);
+  for (const alternative of choices) {
+    if (alternative.kind !== "choice") continue;
+    terms.push(alternative.on);
+    choices.add(alternative.yes).add(alternative.no);
   }
   for (const leaf of leavesOf(run.terms, value)) {
     if (leaf.kind === "data") terms.push(...(leaf.location?.path ?? [leaf.term]));
@@ -129,7 +139,8 @@ function isIrrelevant(run: Activation, test: Conjunct, iteration: Iteration, sta
   const { term, negated, ofLoop } = test;
   if (ofLoop === true && term.kind === "pure" && term.op === ".toSorted") return true;
   const [size, zero] = term.kind === "pure" && term.op === (negated ? "===" : ">") ? term.args : [];
-  const tested = zero === run.terms.literal(0) ? size : negated ? undefined : term;
+  const truthy = negated ? undefined : term;
+  const tested = zero === run.terms.literal(0) ? size : truthy;
   const source = iteration.element?.of;
   if (tested?.kind !== "read" || source?.kind !== "read" || start.effects > 0) return false;
   return tested.cell.aspect === "size" && tested.cell.keys.length === 0 && tested.cell.field === source.cell.field;
@@ -149,11 +160,11 @@ export function describeLoops(run: Activation, watch: LoopWatch): EntryLoops | u
   const end = events.findLastIndex((event) => inside.has(event));
   const outside = events.filter((event) => !inside.has(event));
   // The rule examines the effects, because it knows which of them are only metrics.
-  const stray = outside.find((event) => event.kind !== "effect" && acts(event));
+  const actsOutside = outside.find((event) => event.kind !== "effect" && acts(event));
   const early = events.slice(0, end).find((event) => !inside.has(event) && mayDivert(event));
   const coupling: Coupling | undefined =
     loops.find((loop) => loop.coupling !== undefined)?.coupling ??
-    (stray && { kind: "outside", span: stray.span }) ??
+    (actsOutside && { kind: "outside", span: actsOutside.span }) ??
     (early && { kind: "precedes", span: early.span });
   return {
     loops: loops.map(({ number, source, shared, throws }) => ({ number, source, shared, throws })),
@@ -183,9 +194,8 @@ function storesAtOnce(run: Activation, { requests }: LoopWatch): boolean {
 
 function acts(event: Event): boolean {
   if (event.kind === "inexact") return event.hidesAccesses === true || hasKind(event.construct.why, "stored-call");
-  return (
-    event.kind === "effect" || event.kind === "continuation" || (event.kind === "accessWithoutPath" && event.writes)
-  );
+  if (event.kind === "accessWithoutPath") return event.writes;
+  return event.kind === "effect" || event.kind === "continuation";
 }
 
 function mayDivert({ kind }: Event): boolean {

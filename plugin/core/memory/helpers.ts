@@ -54,7 +54,8 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
     const qualifies = (object: HeapObject): boolean => object !== root && !hasOtherPath(object) && mayBeHelper(object);
     // A quoted field may have the name that a property of this helper would get.
     if ([...root.properties.keys()].some((other) => other.startsWith(`${name}.`))) return;
-    if (!isHelperOrMissing(bits) || objects.length === 0 || !objects.every(qualifies) || whole.includes(name)) return;
+    const holdsOnlyCandidates = isHelperOrMissing(bits) && objects.length > 0 && objects.every(qualifies);
+    if (!holdsOnlyCandidates || whole.includes(name)) return;
     for (const object of objects) {
       object.helper = name;
       if (objects.length > 1 || queue === inRecords) object.flags.add("helperUnlessShared");
@@ -78,13 +79,17 @@ function mayBeHelper(object: HeapObject): boolean {
 
 /** Tests for a plain record that holds a keyed collection or an instance, directly or in further records. */
 function isGroup(object: HeapObject): boolean {
-  const hasFixedParts = ({ kind, prototype, elements, properties }: HeapObject): boolean =>
-    kind === "record" && prototype === "Object" && elements === NOTHING && properties.size > 0;
-  const isPart = (one: HeapObject): boolean =>
-    isInitial(one) && ["map", "set", "record"].includes(one.kind) && !hasFixedParts(one);
+  const isPart = (part: HeapObject): boolean =>
+    isInitial(part) && ["map", "set", "record"].includes(part.kind) && !hasFixedParts(part);
   if (!hasFixedParts(object)) return false;
   const held = [...reachable([object], hasFixedParts)];
   return held.some(isPart) && held.every(({ kind }) => kind !== "accessor");
+}
+
+/** Tests for a plain record that has properties, all of them under constant names. */
+function hasFixedParts({ kind, prototype, elements, properties }: HeapObject): boolean {
+  const isPlainRecord = kind === "record" && prototype === "Object";
+  return isPlainRecord && elements === NOTHING && properties.size > 0;
 }
 
 /** Demotes those of some objects that are helpers only as long as one reference leads to them. */
@@ -195,7 +200,7 @@ export function demote({ heap, instance }: Context, name: string | undefined): v
       holdingFields.splice(
         0,
         holdingFields.length,
-        ...new Set(holdingFields.map((home) => (isInside(home) ? name : home))),
+        ...new Set(holdingFields.map((field) => (isInside(field) ? name : field))),
       );
   }
   heap.version += 1;
@@ -221,8 +226,8 @@ export function pathTo(
   const helper = helperOf(run, objects);
   const [first, second] = location.path;
   const name = key && writtenKey(key);
-  const isPart =
-    first !== undefined && second === undefined && writtenKey(first) === helper && PART_NAME.test(name ?? "");
+  const isAtOwnField = first !== undefined && second === undefined && writtenKey(first) === helper;
+  const isPart = isAtOwnField && PART_NAME.test(name ?? "");
   if (helper !== undefined && isPart) return [run.terms.literal(`${helper}.${name ?? ""}`)];
   demote(run, helper);
   return key === undefined ? location.path : [...location.path, key];

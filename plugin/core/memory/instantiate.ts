@@ -35,8 +35,8 @@ export function renaming(
   const scopes = new Map<Iteration | undefined, Iteration | undefined>([[loop, target]]);
 
   function scope(inner: Iteration | undefined): Iteration | undefined {
-    if (scopes.has(inner) || inner === undefined || !isWithin(inner, loop))
-      return scopes.has(inner) ? scopes.get(inner) : inner;
+    if (scopes.has(inner)) return scopes.get(inner);
+    if (inner === undefined || !isWithin(inner, loop)) return inner;
     const copy: { -readonly [K in keyof Iteration]: Iteration[K] } = { ...inner, parent: scope(inner.parent) };
     scopes.set(inner, copy);
     const variable = inner.element && term(inner.element);
@@ -45,45 +45,47 @@ export function renaming(
     return copy;
   }
 
-  function term(one: Term): Term {
-    if (!terms.variesIn(one, loop)) return one;
-    if (one.kind !== "pure" && one.kind !== "record") scope(terms.scopeOf(one));
-    const result = renamed.get(one) ?? rebuild(one);
-    renamed.set(one, result);
+  function term(original: Term): Term {
+    if (!terms.variesIn(original, loop)) return original;
+    if (original.kind !== "pure" && original.kind !== "record") scope(terms.scopeOf(original));
+    const result = renamed.get(original) ?? rebuild(original);
+    renamed.set(original, result);
     return result;
   }
 
-  function rebuild(one: Term): Term {
-    if (one.kind === "pure") return terms.pure(one.op, one.args.map(term), detailsOf(one));
-    if (one.kind === "record")
+  function rebuild(original: Term): Term {
+    if (original.kind === "pure") return terms.pure(original.op, original.args.map(term), detailsOf(original));
+    if (original.kind === "record")
       return terms.record(
-        one.spreads.map(term),
-        Object.entries(one.fields).map(([name, field]) => [name, term(field)]),
+        original.spreads.map(term),
+        Object.entries(original.fields).map(([name, field]) => [name, term(field)]),
       );
     // All readings of the clock in one activation agree.
-    if (one.kind === "opaque" && one.input?.source === "clock") return terms.input(one.input);
-    const inner = subterms(one).map(term);
-    const [before, own] = [terms.scope, scope(terms.scopeOf(one))];
+    if (original.kind === "opaque" && original.input?.source === "clock") return terms.input(original.input);
+    const inner = subterms(original).map(term);
+    const [before, own] = [terms.scope, scope(terms.scopeOf(original))];
     terms.scope = own;
-    const result =
-      one.kind === "read"
-        ? copyRead(run, one, inner)
-        : one.kind === "element" && own !== target
-          ? terms.element(run.loops++, inner[0] ?? one.of)
-          : one.kind === "opaque" && one.inputs === undefined
-            ? terms.unknown(one.why)
-            : terms.opaque(one.kind === "opaque" ? one.why : "some element", [...inner, ...inputs]);
+    const result = copyUnique(original, inner, own);
     terms.scope = before;
     return result;
   }
 
-  function data(one: Data): Data {
-    const location = one.location && {
-      ...one.location,
-      path: one.location.path.map(term),
-      scope: isWithin(one.location.scope, loop) ? loop.parent : one.location.scope,
+  /** Copies a term that equals only itself. `inner` holds its renamed subterms, and `own` is its new scope. */
+  function copyUnique(original: Term, inner: readonly Term[], own: Iteration | undefined): Term {
+    if (original.kind === "read") return copyRead(run, original, inner);
+    if (original.kind === "element" && own !== target) return terms.element(run.loops++, inner[0] ?? original.of);
+    if (original.kind !== "opaque") return terms.opaque("some element", [...inner, ...inputs]);
+    if (original.inputs === undefined) return terms.unknown(original.why);
+    return terms.opaque(original.why, [...inner, ...inputs]);
+  }
+
+  function data(original: Data): Data {
+    const location = original.location && {
+      ...original.location,
+      path: original.location.path.map(term),
+      scope: isWithin(original.location.scope, loop) ? loop.parent : original.location.scope,
     };
-    return run.data(term(one.term), one, location);
+    return run.data(term(original.term), original, location);
   }
 
   function local(reference: LocalReference): Value {
@@ -112,26 +114,26 @@ export function renaming(
     return result;
   }
 
-  function entry(one: LoggedWrite): LoggedWrite {
-    const conjuncts = one.conjuncts.map((inner) => conjunct(inner));
-    switch (one.kind) {
+  function entry(write: LoggedWrite): LoggedWrite {
+    const conjuncts = write.conjuncts.map((inner) => conjunct(inner));
+    switch (write.kind) {
       case "put":
-        return { ...one, conjuncts, key: data(one.key), value: value(one.value) };
+        return { ...write, conjuncts, key: data(write.key), value: value(write.value) };
       case "append":
-        return { ...one, conjuncts, value: value(one.value) };
+        return { ...write, conjuncts, value: value(write.value) };
       case "remove":
-        return { ...one, conjuncts, key: data(one.key) };
+        return { ...write, conjuncts, key: data(write.key) };
       case "spread":
-        return { ...one, conjuncts, source: data(one.source) };
+        return { ...write, conjuncts, source: data(write.source) };
       case "havoc":
-        return { ...one, conjuncts, values: one.values.map(value), loop: scope(one.loop), by: term(one.by) };
+        return { ...write, conjuncts, values: write.values.map(value), loop: scope(write.loop), by: term(write.by) };
       case "sort":
-        return { ...one, conjuncts, by: one.by && term(one.by) };
+        return { ...write, conjuncts, by: write.by && term(write.by) };
     }
   }
 
-  function value(one: Value): Value {
-    return mapLeaves(terms, one, (leaf) => (leaf.kind === "data" ? data(leaf) : local(leaf)), term);
+  function value(original: Value): Value {
+    return mapLeaves(terms, original, (leaf) => (leaf.kind === "data" ? data(leaf) : local(leaf)), term);
   }
 
   function conjunct({ term: test, negated, span: own, iteration }: Conjunct, span = own): Conjunct {

@@ -29,22 +29,44 @@ import type { Activation, Instance } from "./activation.ts";
 import { lookup } from "./locals.ts";
 import { fieldOf, isDurable } from "./state.ts";
 
-/** Decides whether to rely on an assumed key property. */
+/** Decides whether a proof may rely on a key property that is only assumed for the initial entries of a map. */
 type Trust = (assumed: AssumedKeys, name: string) => boolean;
+
+/** A key property that the runtime must check, because a proof has relied on it. */
+interface Assumption {
+  readonly assumed: AssumedKeys;
+  readonly name: string;
+}
 
 /** Adds no assumption. */
 export const ifAssumed: Trust = ({ used }, name) => used.has(name);
 
-function assuming({ heap }: Activation): Trust {
-  return ({ used }, name) => {
-    if (!used.has(name)) heap.version += 1;
-    used.add(name);
+/** Runs a proof, and lists the assumptions that it has consulted. It changes nothing, so the caller records them. */
+function prove<T>(mayAssume: Trust, proof: (trust: Trust) => T): { result: T; assumptions: readonly Assumption[] } {
+  const assumptions: Assumption[] = [];
+  const result = proof((assumed, name) => {
+    if (!mayAssume(assumed, name)) return false;
+    assumptions.push({ assumed, name });
     return true;
-  };
+  });
+  return { result, assumptions };
 }
 
-/** Replaces a primitive key that is a key property of an entry by the key of that entry. */
-export function canonicalKey(run: Activation, key: Data, trust = assuming(run)): Data {
+function recordAssumptions({ heap }: Activation, assumptions: readonly Assumption[]): void {
+  for (const { assumed, name } of assumptions) {
+    if (!assumed.used.has(name)) heap.version += 1;
+    assumed.used.add(name);
+  }
+}
+
+/** Replaces a primitive key that is a key property of an entry by the key of that entry, and records its assumptions. */
+export function canonicalKey(run: Activation, key: Data, mayAssume: Trust = () => true): Data {
+  const { result, assumptions } = prove(mayAssume, (trust) => keyBehind(run, key, trust));
+  recordAssumptions(run, assumptions);
+  return result;
+}
+
+function keyBehind(run: Activation, key: Data, trust: Trust): Data {
   // Only a property that is present proves that its entry was.
   const term = (key.bits & NULLISH) === 0 ? canonicalTerm(run, key.term, trust) : key.term;
   return term === key.term ? key : run.data(term, key);
@@ -53,9 +75,11 @@ export function canonicalKey(run: Activation, key: Data, trust = assuming(run)):
 /** Relies on the key properties of durable maps that a comparator reads, because they show that no two entries tie. */
 export function relyOnKeyProperties(run: Activation, comparison: Term): void {
   // Partitions can list an injected map only if it starts empty, so its given entries need no check.
-  const trust: Trust = (assumed, name) => isDurable(run, assumed.field) && assuming(run)(assumed, name);
-  for (const term of termsWithin(comparison, (one) => (one.kind === "pure" ? one.args : [])))
-    canonicalTerm(run, term, trust);
+  const isOfDurableMap: Trust = ({ field }) => isDurable(run, field);
+  for (const term of termsWithin(comparison, (part) => (part.kind === "pure" ? part.args : []))) {
+    const { assumptions } = prove(isOfDurableMap, (trust) => canonicalTerm(run, term, trust));
+    recordAssumptions(run, assumptions);
+  }
 }
 
 function canonicalTerm(run: Activation, term: Term, trust: Trust): Term {
@@ -81,7 +105,8 @@ function pathOf({ terms }: Activation, { cell }: Extract<Term, { readonly kind: 
 function keyAt({ heap, instance: { root } }: Activation, path: readonly Term[], trust: Trust): Term | undefined {
   const [field, ...keys] = path.map(writtenKey);
   const name = keys.at(-1);
-  if (root === undefined || field === undefined || name === undefined || keys.length < 2) return undefined;
+  if (root === undefined || field === undefined) return undefined;
+  if (name === undefined || keys.length < 2) return undefined;
   const maps = objectsAt(heap, root, field, keys.slice(0, -2));
   return maps.length > 0 && maps.every((map) => isKeyProperty(map, name, trust)) ? path.at(-2) : undefined;
 }
@@ -91,7 +116,7 @@ function objectsAt(heap: Heap, root: HeapObject, field: string, keys: readonly N
   const steps = [...(root.properties.has(field) ? [field] : field.split(".")), ...keys];
   return steps.reduce<readonly HeapObject[]>(
     (objects, step) => [
-      ...new Set(objects.flatMap((one) => heap.lookup(one, one.kind === "record" ? step : undefined).objects)),
+      ...new Set(objects.flatMap((holder) => heap.lookup(holder, holder.kind === "record" ? step : undefined).objects)),
     ],
     [root],
   );
@@ -135,7 +160,8 @@ export function dropUnestablished(heap: Heap, { root, isOpaque }: Instance, maps
     if (map.assumedKeys === undefined || root === undefined) continue;
     const { field, established, used } = map.assumedKeys;
     const isKept = (name: string): boolean =>
-      isOpaque !== true && (!used.has(name) || objectsAt(heap, root, field).every((one) => isKeyProperty(one, name)));
+      isOpaque !== true &&
+      (!used.has(name) || objectsAt(heap, root, field).every((alternative) => isKeyProperty(alternative, name)));
     const names = [...established].flatMap(([name, at]) => (at === version && isKept(name) ? [name] : []));
     heap.restrictKeyProperties(map, names);
   }
@@ -188,16 +214,24 @@ function holdsKey(run: Activation, target: Target, given: Value, name: string, k
     return [value.yes, value.no].every((side, i) =>
       run.supposing(value.on, i === 1, () => holdsKey(run, target, side, name, key)),
     );
-  // That a property survives a store matters only if something else relies on it.
+  // That a property survives a store matters only if something else relies on it, so that assumption is not recorded.
   const isOwn: Trust = (assumed, other) => assumed.field === target.field && other === name;
-  const isEstablished = hasKey(run, value, name, key, (...one) => !isOwn(...one) && assuming(run)(...one));
-  const holds =
-    isEstablished ||
-    (target.field !== undefined && hasKey(run, value, name, key, (...one) => isOwn(...one) || assuming(run)(...one)));
+  const holdsAssuming = (mayAssume: Trust): boolean => {
+    const { result, assumptions } = prove(mayAssume, (trust) => hasKey(run, value, name, key, trust));
+    const others = assumptions.filter((assumption) => !isOwn(assumption.assumed, assumption.name));
+    recordAssumptions(run, others);
+    return result;
+  };
+  const establish = (): void => void target.map.assumedKeys?.established.set(name, run.heap.version);
+  if (holdsAssuming((assumed, other) => !isOwn(assumed, other))) {
+    establish();
+    return true;
+  }
+  const survives = target.field !== undefined && holdsAssuming(() => true);
+  if (!survives) return false;
   // The copy in `{ ...(entry ?? fresh) }` establishes the property in one of its cases.
-  if (isEstablished || (holds && value.kind === "local" && casesOf(propertyOf(run, value, name)?.term).includes(key)))
-    target.map.assumedKeys?.established.set(name, run.heap.version);
-  return holds;
+  if (value.kind === "local" && casesOf(propertyOf(run, value, name)?.term).includes(key)) establish();
+  return true;
 }
 
 function casesOf(term: Term | undefined): readonly (Term | undefined)[] {
@@ -224,7 +258,7 @@ function hasKey(
         : keyAt(run, [...value.location.path, run.terms.literal(name)], trust) === key;
     case "local": {
       const own = propertyOf(run, value, name);
-      return own !== undefined && canonicalKey(run, own, trust).term === key;
+      return own !== undefined && keyBehind(run, own, trust).term === key;
     }
   }
 }

@@ -1,6 +1,6 @@
 /** Looks up keys in local objects, and follows a local object to its place in the state. */
 import type { Term } from "../../model/term.ts";
-import { at, flatten, under } from "../domain/choices.ts";
+import { at, flatten, under, withIdentityOf } from "../domain/choices.ts";
 import { conjunct, holds, isExhaustive, type Conjunct } from "../domain/guard.ts";
 import { hasMember, INDEX, isWritten, type Name } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
@@ -26,7 +26,8 @@ export function resolve(run: Activation, given: Value, writes = false): Value {
     run.noteRead(stored);
     // Only the heap knows which members of an exposed function may change.
     const isExposed = site.exposure !== undefined && run.phase !== "handler";
-    if (stored.value?.kind === "local" || !(writes || isWritten(site) || isExposed)) return value;
+    const mayChange = writes || isWritten(site) || isExposed;
+    if (stored.value?.kind === "local" || !mayChange) return value;
     return at(
       value,
       merge(run, run.refine(stored.value ?? value), (leaf) => leaf),
@@ -40,9 +41,9 @@ export function resolve(run: Activation, given: Value, writes = false): Value {
 
 function merge(run: Activation, value: Value, follow: (leaf: Value) => Value): Value {
   if (value.kind !== "choice" || value.size === 0) return follow(value);
-  const side = (one: Value, negated: boolean): { readonly value: Value; readonly isCurrent: boolean } =>
+  const side = (alternative: Value, negated: boolean): { readonly value: Value; readonly isCurrent: boolean } =>
     run.supposing(value.on, negated, () => {
-      const result = merge(run, run.refine(one), follow);
+      const result = merge(run, run.refine(alternative), follow);
       return {
         value: result,
         isCurrent: result.kind === "data" && result.bits === 0 && isAt(run, result, result.location?.path),
@@ -50,15 +51,12 @@ function merge(run: Activation, value: Value, follow: (leaf: Value) => Value): V
     });
   const [yes, no] = [side(value.yes, false), side(value.no, true)];
   const [a, b] = [yes.value, no.value];
-  if (a.kind === "data" && b.kind === "data" && a.location !== undefined && yes.isCurrent && no.isCurrent) {
-    const { path } = a.location;
+  const path = a.kind === "data" && yes.isCurrent && no.isCurrent ? a.location?.path : undefined;
+  if (path !== undefined && a.kind === "data" && b.kind === "data") {
     if (run.supposing(value.on, true, () => isAt(run, b, path))) return storedAt(run, path, union(a, b));
   }
   if (a === value.yes && b === value.no) return value;
-  const result = run.choose(value.on, a, b);
-  return result.kind === "choice" && result.size > 0 && result !== a && result !== b
-    ? { ...result, identity: value.identity }
-    : result;
+  return withIdentityOf(value, run.choose(value.on, a, b), [a, b]);
 }
 
 /** Describes an object that is at a path after a number of effects. */
@@ -72,8 +70,10 @@ export function liveEntries(run: Activation, object: LocalObject): readonly Logg
   return object.log.flatMap((entry): readonly LoggedWrite[] => {
     if (entry.conjuncts.length === 0) return [entry];
     const firstLoop = entry.conjuncts.findIndex(({ iteration }) => iteration?.closed === true);
-    const known = entry.conjuncts.map((one, i) =>
-      firstLoop >= 0 && (i >= firstLoop || one.ofLoop === true) ? undefined : holds(run.terms, run.control.guard, one),
+    const known = entry.conjuncts.map((test, i) =>
+      firstLoop >= 0 && (i >= firstLoop || test.ofLoop === true)
+        ? undefined
+        : holds(run.terms, run.control.guard, test),
     );
     return known.includes(false)
       ? []
@@ -83,14 +83,17 @@ export function liveEntries(run: Activation, object: LocalObject): readonly Logg
 
 /** Lists the terms that decide which entries an object has, and where. */
 export function layoutOf(entries: readonly LoggedWrite[]): readonly Term[] {
-  return entries.flatMap((entry) => [
-    ...entry.conjuncts.flatMap(({ term, iteration }) =>
-      iteration?.stopped === undefined ? [term] : [term, iteration.stopped],
-    ),
-    ...(entry.kind === "put" || entry.kind === "remove" ? [entry.key.term] : []),
-    ...(entry.kind === "spread" ? [entry.source.term] : []),
-    ...((entry.kind === "havoc" || entry.kind === "sort") && entry.by !== undefined ? [entry.by] : []),
-  ]);
+  const layout: Term[] = [];
+  for (const entry of entries) {
+    for (const { term, iteration } of entry.conjuncts) {
+      layout.push(term);
+      if (iteration?.stopped !== undefined) layout.push(iteration.stopped);
+    }
+    if (entry.kind === "put" || entry.kind === "remove") layout.push(entry.key.term);
+    else if (entry.kind === "spread") layout.push(entry.source.term);
+    else if (entry.kind !== "append" && entry.by !== undefined) layout.push(entry.by);
+  }
+  return layout;
 }
 
 export interface Found {
@@ -147,24 +150,19 @@ export function lookup(
       case "remove":
         add(entry.kind === "put" ? entry.value : undefined, isSameKey(object, entry.key, key));
         break;
-      case "append": {
-        const { least, isExact } = positions[i] ?? { least: 0, isExact: false };
+      case "append":
         if (name === undefined) add(entry.value, undefined);
-        // An append that a loop repeats may fill any later index too.
-        else if (INDEX.test(name))
-          add(
-            entry.value,
-            isExact && loops.length === 0 ? Number(name) === least : Number(name) < least ? false : undefined,
-          );
+        else if (INDEX.test(name)) add(entry.value, fillsIndex(positions[i], Number(name), loops.length > 0));
         break;
-      }
       case "spread": {
         if (name !== undefined && entry.except.includes(name)) break;
-        const type = entry.source.objects.map((one) => run.heap.lookup(one, name)).reduce(union, NOTHING);
+        const type = entry.source.objects.map((source) => run.heap.lookup(source, name)).reduce(union, NOTHING);
         if (isEmpty(present(type))) break;
         // If no older write sets the key, the copy has the source's value even where that is missing.
-        const isOnly = name !== undefined && i === 0 && entry.conjuncts.length === 0 && loops.length === 0 && !isMoved;
-        if (isOnly && type.bits & ABSENT && !hasMember(Object.prototype, name) && found(run.never) === run.never) {
+        const isOldest = i === 0 && entry.conjuncts.length === 0 && loops.length === 0;
+        const mayBeUndefined = name !== undefined && (type.bits & ABSENT) !== 0 && !hasMember(Object.prototype, name);
+        const isOnlyWrite = isOldest && !isMoved;
+        if (isOnlyWrite && mayBeUndefined && found(run.never) === run.never) {
           const value = copied(run, entry.source, key, {
             ...present(type),
             bits: (type.bits & ~ABSENT) | run.undefined.bits,
@@ -192,6 +190,14 @@ export function lookup(
   return { ...fold(run, layers, missing, inputs, found, missing), mayBeAbsent };
 }
 
+/** Tests whether an append at a position fills an index. Returns undefined if it may or may not. */
+function fillsIndex(position: ArrayPosition | undefined, index: number, isRepeated: boolean): boolean | undefined {
+  const { least, isExact } = position ?? { least: 0, isExact: false };
+  // An append that a loop repeats may fill any later index too.
+  if (isExact && !isRepeated) return index === least;
+  return index < least ? false : undefined;
+}
+
 function fold(
   run: Activation,
   layers: readonly Layer[],
@@ -205,7 +211,9 @@ function fold(
     layers.length > 64
       ? [oldest, ...layers.map((layer) => (layer.value === undefined ? missing : found(layer.value)))]
       : [];
-  const flat = values.flatMap((one) => (one.kind !== "local" && isPrimitive(one) ? [flatten(run.terms, one)] : []));
+  const flat = values.flatMap((candidate) =>
+    candidate.kind !== "local" && isPrimitive(candidate) ? [flatten(run.terms, candidate)] : [],
+  );
   if (flat.length > 0 && flat.length === values.length) {
     return {
       value: run.data(
@@ -237,13 +245,14 @@ function isSameKey({ kind }: LocalObject, a: Data, b: Data): boolean | undefined
     : nameOf(a) === nameOf(b);
 }
 
-/**
- * Returns, for each entry of an array and for its end, a lower bound of the length before it, and whether that is
- * exact.
- */
-export function positionsOf(
-  entries: readonly LoggedWrite[],
-): readonly { readonly least: number; readonly isExact: boolean }[] {
+/** A lower bound of the length of an array, and whether that is the length. */
+interface ArrayPosition {
+  readonly least: number;
+  readonly isExact: boolean;
+}
+
+/** Returns the length of an array before each entry of its log, and at the end. */
+export function positionsOf(entries: readonly LoggedWrite[]): readonly ArrayPosition[] {
   const positions = [{ least: 0, isExact: true }];
   for (const entry of entries) {
     const { least, isExact } = positions.at(-1) ?? { least: 0, isExact: false };
@@ -251,8 +260,10 @@ export function positionsOf(
     if (entry.kind === "havoc") positions.push({ least: 0, isExact: false });
     else if (entry.kind === "append" && entry.conjuncts.length === 0) positions.push({ least: least + 1, isExact });
     else if (entry.kind === "sort" || entry.kind === "remove") positions.push({ least, isExact });
-    else
-      positions.push({ least, isExact: isExact && index !== undefined && INDEX.test(index) && Number(index) < least });
+    else {
+      const overwrites = index !== undefined && INDEX.test(index) && Number(index) < least;
+      positions.push({ least, isExact: isExact && overwrites });
+    }
   }
   return positions;
 }
@@ -263,10 +274,9 @@ export function mayHaveHoles(entries: readonly LoggedWrite[]): boolean {
   return entries.some((entry, i) => {
     if (entry.kind === "havoc")
       return entry.values.some((value) => value.kind === "data" && (value.bits & ABSENT) !== 0);
-    const index = entry.kind === "put" ? nameOf(entry.key) : undefined;
-    return (
-      entry.kind === "remove" ||
-      (entry.kind === "put" && !(index !== undefined && Number(index) <= (positions[i]?.least ?? 0)))
-    );
+    if (entry.kind !== "put") return entry.kind === "remove";
+    const index = nameOf(entry.key);
+    const isContiguous = index !== undefined && Number(index) <= (positions[i]?.least ?? 0);
+    return !isContiguous;
   });
 }

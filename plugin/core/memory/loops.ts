@@ -90,21 +90,24 @@ export function repeat(
     body(iteration.element);
     run.control.exits.push(...run.control.exits.splice(start.exits).filter(({ target }) => target !== loop.target));
     const events = run.log.since(head);
-    const readTimes = new Map(events.flatMap((event) => changedBy(event).map((one) => [one, one.read] as const)));
+    const readTimes = new Map(
+      events.flatMap((event) => changedBy(event).map((subject) => [subject, subject.read] as const)),
+    );
     const boundary: Boundary = {
       creationTime: start.creationTime,
       varies: (term) => terms.variesIn(term, iteration),
       after: start.effects,
       scope: outer,
     };
-    const isRead = (one: Binding | LocalObject): boolean => (readTimes.get(one) ?? 0) >= head.creationTime;
+    const isRead = (subject: Binding | LocalObject): boolean => (readTimes.get(subject) ?? 0) >= head.creationTime;
     // The log of an object that the loop only writes describes all iterations as it is.
     const relevant = events.filter(
       (event) => event.kind !== "mutate" || isRead(event.object) || widened.has(event.object),
     );
     const grown = withGuard(run, head.guard, () => carried.absorb(run, relevant, boundary));
+    const hasNewValues = (subject: Binding | LocalObject): boolean => grown.includes(subject) || !widened.has(subject);
     const stale = [...readTimes.keys()].filter(
-      (one) => one.creationTime < start.creationTime && isRead(one) && (grown.includes(one) || !widened.has(one)),
+      (subject) => subject.creationTime < start.creationTime && isRead(subject) && hasNewValues(subject),
     );
     if (stale.length > 0 && passes === MAX_PASSES) run.giveUp("a loop whose values do not converge");
     // The counters alone would have caused a second pass, in which the variables that the loop only writes are widened
@@ -116,14 +119,15 @@ export function repeat(
       finish(run, loop, start, pass, carried, events);
       return widened;
     }
-    for (const one of stale) widened.add(one);
+    for (const subject of stale) widened.add(subject);
     terms.scope = outer;
     run.rewind(start);
   }
 }
 
 function changedBy(event: Event): readonly (Binding | LocalObject)[] {
-  return event.kind === "assign" ? [event.binding] : event.kind === "mutate" ? [event.object] : [];
+  if (event.kind === "assign") return [event.binding];
+  return event.kind === "mutate" ? [event.object] : [];
 }
 
 interface Pass {
@@ -198,15 +202,16 @@ function finish(
           .filter(isChange)
           .flatMap((event) => dependencesOf(run, event, inside)),
       ]);
-  const deciding = decisions.some((term) => termsWithin(term).some((one) => terms.isPending(one)))
+  const deciding = decisions.some((term) => termsWithin(term).some((part) => terms.isPending(part)))
     ? inputs
     : closeOver(run, iteration, decisions);
   // The condition of a `while` loop needs no such conjunct, because it precedes all effects and is their guard.
   const isHeader = (exit: Exit): boolean => {
     const [only, other] = inside(exit.guard);
-    const guards = changes.map((event) =>
-      event.kind === "mutate" ? event.entry : "guard" in event ? event.guard : start.guard,
-    );
+    const guards = changes.map((event) => {
+      if (event.kind === "mutate") return event.entry;
+      return "guard" in event ? event.guard : start.guard;
+    });
     return (
       only?.ofLoop === true &&
       other === undefined &&
@@ -243,8 +248,8 @@ function finish(
     const test = isExact
       ? terms.pure(".some", [loop.over.term, conjunction(run, conjuncts)])
       : terms.opaque("some iteration", deciding);
-    const isOrderFree =
-      isExact && value === exit.value && changes.length === 0 && !events.some(({ kind }) => kind === "throw");
+    const onlySearches = changes.length === 0 && !events.some(({ kind }) => kind === "throw");
+    const isOrderFree = isExact && value === exit.value && onlySearches;
     if (isOrderFree && loop.over.isOwnRead && loop.over.term.kind === "read")
       (loop.over.term.cell as { aspect: Cell["aspect"] }).aspect = "entries";
     run.control.exits.push({
@@ -296,15 +301,9 @@ function closeOver(run: Activation, iteration: Iteration, dependences: readonly 
   );
   return leaves.flatMap((leaf) => {
     if (!isCarried(leaf)) return [leaf];
-    return leaf.kind === "read"
-      ? [
-          copyRead(
-            run,
-            leaf,
-            leaf.cell.keys.map((key) => (isCarried(key) ? terms.opaque(CARRIED, []) : key)),
-          ),
-        ]
-      : [];
+    if (leaf.kind !== "read") return [];
+    const keys = leaf.cell.keys.map((key) => (isCarried(key) ? terms.opaque(CARRIED, []) : key));
+    return [copyRead(run, leaf, keys)];
   });
 }
 

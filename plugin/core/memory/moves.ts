@@ -13,13 +13,18 @@ import { fieldOf } from "./state.ts";
 export function noteMove(run: Activation, value: Data, path: readonly Term[] | undefined): boolean {
   const from = value.location?.path.length === 1 ? fieldOf(value.location) : undefined;
   const to = path?.length === 1 ? fieldOf({ path }) : undefined;
-  const isCollection = value.objects.every(
-    ({ kind, prototype, helper }) =>
-      helper === undefined && (prototype === "Map" || prototype === "Set" || (kind === "record" && isTable(value))),
-  );
-  if (run.phase !== "handler" || run.scope !== undefined || from === undefined || to === undefined) return false;
-  if (isCollection) run.moves.push({ from, to, value, span: run.span });
-  return isCollection;
+  if (run.phase !== "handler" || run.scope !== undefined) return false;
+  if (from === undefined || to === undefined || !isCollection(value)) return false;
+  run.moves.push({ from, to, value, span: run.span });
+  return true;
+}
+
+function isCollection(value: Data): boolean {
+  return value.objects.every(({ kind, prototype, helper }) => {
+    if (helper !== undefined) return false;
+    const isMapOrSet = prototype === "Map" || prototype === "Set";
+    return isMapOrSet || (kind === "record" && isTable(value));
+  });
 }
 
 function isTable({ objects }: Data): boolean {
@@ -29,7 +34,7 @@ function isTable({ objects }: Data): boolean {
 /** Returns, at the end of an activation, the moved collections that may have two paths after all. */
 export function refutedMoves(run: Activation): readonly FieldTransfer[] {
   const { moves, instance, heap, log } = run;
-  if (moves.length > 0 && !areClean(run)) return moves;
+  if (moves.length > 0 && !leaveOnePathEach(run)) return moves;
   for (const move of moves) {
     if (instance.moved?.has(move.from) !== true) heap.version += 1;
     (instance.moved ??= new Map()).set(move.from, move);
@@ -42,10 +47,12 @@ export function refutedMoves(run: Activation): readonly FieldTransfer[] {
   return losesTrack ? [...instance.moved.values()] : [];
 }
 
-function areClean({ terms, moves, log }: Activation): boolean {
+function leaveOnePathEach({ terms, moves, log }: Activation): boolean {
   // A reply awaits the handler's result, which suspends none of its code.
   const isReply = (event: Event | undefined): boolean => event?.kind === "inexact" && event.sequential === "reply";
-  const events = log.events.filter((one, i) => one.kind !== "inexact" || !(isReply(one) || isReply(log.events[i - 1])));
+  const events = log.events.filter(
+    (event, i) => event.kind !== "inexact" || !(isReply(event) || isReply(log.events[i - 1])),
+  );
   const fields = new Set(moves.flatMap(({ from, to }) => [from, to]));
   const cellOf = (event: Event) => {
     if (event.kind === "read") return event.access.onlyLocates ? undefined : event.access.cell;
@@ -58,16 +65,15 @@ function areClean({ terms, moves, log }: Activation): boolean {
   const [first] = assignments;
   if (first === undefined) return false;
   const isReplacedAfterLoad = ({ from, value }: FieldTransfer): boolean =>
-    assignments.some((one) => cellOf(one)?.field === from && one.id >= (value.location?.after ?? Infinity));
-  return (
-    events.every((event) => event.kind !== "inexact" || event.sequential === "async") &&
-    events.slice(events.indexOf(first)).every(({ kind }) => kind !== "throw") &&
-    uses.length - uses.indexOf(first) === assignments.length &&
-    assignments.length === fields.size &&
-    assignments.every(
-      ({ guard }) => beyond(terms, guard, first.guard).length + beyond(terms, first.guard, guard).length === 0,
-    ) &&
-    new Set(moves.map(({ from }) => from)).size === moves.length &&
-    moves.every(isReplacedAfterLoad)
+    assignments.some((event) => cellOf(event)?.field === from && event.id >= (value.location?.after ?? Infinity));
+  const isExact = events.every((event) => event.kind !== "inexact" || event.sequential === "async");
+  const mayStopHalfway = events.slice(events.indexOf(first)).some(({ kind }) => kind === "throw");
+  if (!isExact || mayStopHalfway) return false;
+  const onlyAssignmentsFollow = uses.length - uses.indexOf(first) === assignments.length;
+  if (!onlyAssignmentsFollow || assignments.length !== fields.size) return false;
+  const happenTogether = assignments.every(
+    ({ guard }) => beyond(terms, guard, first.guard).length + beyond(terms, first.guard, guard).length === 0,
   );
+  const movesEachOnce = new Set(moves.map(({ from }) => from)).size === moves.length;
+  return happenTogether && movesEachOnce && moves.every(isReplacedAfterLoad);
 }

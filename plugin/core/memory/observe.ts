@@ -120,16 +120,18 @@ function describeLocal(walk: Walk, object: LocalObject, span: Span | undefined):
   };
   if (object.whole?.length === object.log.length && entries.every((entry) => valuesOf(entry).every(isPrimitive)))
     return object.whole.term;
+  const itemOf = (op: Operator, entry: LoggedWrite): Term => {
+    const value = entry.kind === "put" || entry.kind === "append" ? termOf(entry.value) : terms.literal(undefined);
+    if (entry.kind !== "put") return value;
+    return op === "set" ? entry.key.term : terms.pure("entry", [keyOf(entry.key), value]);
+  };
   const list = (op: Operator, items: readonly LoggedWrite[]): Term =>
     terms.pure(
       op,
       items.map((entry) => {
-        const value = entry.kind === "put" || entry.kind === "append" ? termOf(entry.value) : terms.literal(undefined);
-        const item =
-          entry.kind !== "put" ? value : op === "set" ? entry.key.term : terms.pure("entry", [keyOf(entry.key), value]);
-        return entry.conjuncts.length === 0
-          ? item
-          : terms.pure("when", [item, ...entry.conjuncts.flatMap((one) => conditionsOf(run, one))]);
+        const item = itemOf(op, entry);
+        if (entry.conjuncts.length === 0) return item;
+        return terms.pure("when", [item, ...entry.conjuncts.flatMap((test) => conditionsOf(run, test))]);
       }),
     );
   switch (object.kind) {
@@ -173,13 +175,13 @@ function keyOf({ term, bits }: Data): Term {
 
 /** Returns the array that a log copies element by element. */
 function copiedArray([only, other]: readonly LoggedWrite[]): Term | undefined {
-  const [loop, further] = only?.conjuncts.map(({ iteration }) => iteration) ?? [];
-  const isCopy = only?.kind === "append" && other === undefined && only.conjuncts.length === 1 && further === undefined;
-  if (!isCopy || loop?.ofArray !== true || loop.stopped !== undefined || !loop.closed) return undefined;
+  if (only?.kind !== "append" || other !== undefined || only.conjuncts.length !== 1) return undefined;
+  const loop = only.conjuncts[0]?.iteration;
+  const visitsWholeArray = loop?.ofArray === true && loop.stopped === undefined && loop.closed;
+  if (!visitsWholeArray) return undefined;
   const { value } = only;
-  return value.kind === "data" && value.term === loop.element && value.location === undefined && !mayChange(value)
-    ? loop.element.of
-    : undefined;
+  if (value.kind !== "data" || value.term !== loop.element) return undefined;
+  return value.location === undefined && !mayChange(value) ? loop.element.of : undefined;
 }
 
 /** Tests whether the content of a value may differ from the one that its term denotes. */
@@ -194,16 +196,14 @@ function namesOfRest({
   source: { objects },
   except,
 }: Extract<LoggedWrite, { readonly kind: "spread" }>): readonly string[] | undefined {
-  if (except.length === 0) return undefined;
   const names = [...new Set(objects.flatMap(({ properties }) => [...properties.keys()]))].filter(
     (name) => !except.includes(name),
   );
-  const hasExactly = ({ kind, elements, flags, escape, properties }: HeapObject): boolean =>
-    kind === "record" &&
-    elements === NOTHING &&
-    escape === undefined &&
-    !flags.has("open") &&
-    names.every((name) => ((properties.get(name)?.bits ?? ABSENT) & ABSENT) === 0);
+  const hasExactly = ({ kind, elements, flags, escape, properties }: HeapObject): boolean => {
+    const mayHaveOthers = elements !== NOTHING || escape !== undefined || flags.has("open");
+    if (kind !== "record" || mayHaveOthers) return false;
+    return names.every((name) => ((properties.get(name)?.bits ?? ABSENT) & ABSENT) === 0);
+  };
   return objects.every(hasExactly) ? names : undefined;
 }
 
@@ -219,26 +219,34 @@ function describeRecord(
   const keys = new Map<string, Data>();
   const spreads: Data[] = [];
   for (const entry of entries) {
-    const name = entry.kind === "put" ? nameOf(entry.key) : undefined;
     const isCertain = entry.conjuncts.length === 0;
-    const rest =
-      entry.kind === "spread" && isCertain && optional.length === 0 && isOperand !== true
-        ? namesOfRest(entry)
-        : undefined;
-    if (entry.kind === "spread" && isCertain && entry.except.length + optional.length === 0) spreads.push(entry.source);
-    else if (rest !== undefined) for (const own of rest) keys.set(own, run.constant(own));
-    else if (entry.kind === "put" && name !== undefined && (isCertain || keys.has(name))) keys.set(name, entry.key);
+    if (entry.kind === "spread") {
+      if (!isCertain || optional.length > 0) return undefined;
+      if (entry.except.length === 0) {
+        spreads.push(entry.source);
+        continue;
+      }
+      const rest = isOperand === true ? undefined : namesOfRest(entry);
+      if (rest === undefined) return undefined;
+      for (const own of rest) keys.set(own, run.constant(own));
+      continue;
+    }
+    if (entry.kind !== "put") return undefined;
+    const name = nameOf(entry.key);
+    if (name === undefined) return undefined;
+    if (isCertain || keys.has(name)) keys.set(name, entry.key);
     // An operand's term must give the order of its properties.
-    else if (name !== undefined && isOperand !== true) optional.push(entry);
-    else return undefined;
+    else if (isOperand === true) return undefined;
+    else optional.push(entry);
   }
   if (optional.length > 0 && keys.size === 0) return undefined;
   // The objects in a spread are shared with its source, so their content is that of now, not that of the copy.
   const current = spreads.map((source) => {
     const changing = nested(run, source).filter(mayChange);
     const names = [...(source.objects[0]?.properties.keys() ?? [])].filter((name) => {
-      const type = source.objects.map((one) => run.heap.lookup(one, name)).reduce(union);
-      return changing.length > 0 && isOperand !== true && (type.bits & ABSENT) === 0 && mayChange(type);
+      const type = source.objects.map((original) => run.heap.lookup(original, name)).reduce(union);
+      if (changing.length === 0 || isOperand === true) return false;
+      return (type.bits & ABSENT) === 0 && mayChange(type);
     });
     const isNamed = names.length === changing.length && source.objects.every(({ elements }) => elements === NOTHING);
     if (isNamed) for (const name of names) keys.set(name, run.constant(name));
@@ -303,8 +311,8 @@ export function contentsOf(run: Activation, value: Value): Contents {
   const data: Data[] = [];
   const inner = new Set<LocalObject | HeapObject>();
   let [bits, mayBeCyclic, hasHoles] = [0, false, false];
-  const visit = (one: Value, isInner: boolean): void => {
-    for (const leaf of leavesOf(run.terms, resolve(run, one))) {
+  const visit = (held: Value, isInner: boolean): void => {
+    for (const leaf of leavesOf(run.terms, resolve(run, held))) {
       if (isInner) for (const part of leaf.kind === "data" ? leaf.objects : [leaf.object]) inner.add(part);
       if (leaf.kind === "data") {
         data.push(leaf);
@@ -336,14 +344,7 @@ export function contentsOf(run: Activation, value: Value): Contents {
     if (object.flags.has("open")) bits |= run.heap.lookup(object, undefined).bits;
     for (const type of parts) for (const part of type.objects) inner.add(part);
     hasHoles ||= object.kind === "array" && (object.elements.bits & ABSENT) !== 0;
-    // Validated, restored and parsed values have no cycle, nor has a clone of such a value, until a store of the
-    // program closes one.
-    const { flags, origin, written } = object;
-    const isDecoded = origin === "message" || origin === "restored" || flags.has("parsed");
-    const beginsAcyclic = isDecoded || (flags.has("cloned") && !flags.has("cyclic"));
-    const aliasMayClose = flags.has("shared") && (written.size > 0 || !beginsAcyclic);
-    const copyMayClose = flags.has("describedTwice") && (written.size > 0 || flags.has("cyclic"));
-    mayBeCyclic ||= (aliasMayClose || copyMayClose) && reachable(parts.flatMap((type) => type.objects)).has(object);
+    mayBeCyclic ||= mayCloseCycle(object) && reachable(parts.flatMap((type) => type.objects)).has(object);
   }
   return {
     bits: bits & ~ABSENT,
@@ -355,6 +356,15 @@ export function contentsOf(run: Activation, value: Value): Contents {
     mayBeCyclic,
     hasHoles,
   };
+}
+
+/** Validated, restored and parsed values have no cycle, nor has a clone of such a value, until a store closes one. */
+function mayCloseCycle({ flags, origin, written }: HeapObject): boolean {
+  const isDecoded = origin === "message" || origin === "restored" || flags.has("parsed");
+  const beginsAcyclic = isDecoded || (flags.has("cloned") && !flags.has("cyclic"));
+  const aliasMayClose = flags.has("shared") && (written.size > 0 || !beginsAcyclic);
+  const copyMayClose = flags.has("describedTwice") && (written.size > 0 || flags.has("cyclic"));
+  return aliasMayClose || copyMayClose;
 }
 
 const DESCRIPTIONS: { readonly [kind in HeapObject["kind"]]?: string } = {
@@ -374,7 +384,8 @@ export function unencodable(object: LocalObject | HeapObject): string | undefine
   if (object.kind === "handle") return isNode(heapObject) ? "a reference to a node" : "a part of the runtime";
   if (object.kind === "bytes" || (object.kind === "instance" && object.prototype === "Date")) return undefined;
   const isPlain =
-    [defaultPrototype(object.kind), undefined].some((one) => one === object.prototype) || isDataInstance(object);
+    [defaultPrototype(object.kind), undefined].some((prototype) => prototype === object.prototype) ||
+    isDataInstance(object);
   const keys =
     "site" in object ? object.log.flatMap((entry) => (entry.kind === "put" ? [entry.key] : [])) : [object.keys];
   if (keys.some(({ objects }) => objects.length > 0)) return "a collection whose keys are objects";
@@ -389,14 +400,15 @@ export function encodingFailure({ locals, objects, mayBeCyclic }: Contents): str
 /** Names an object whose conversion to a primitive could run code of the program. */
 export function codeWithin({ locals, objects }: Contents): Reason | undefined {
   const runsCode = (object: LocalObject | HeapObject): boolean =>
-    object.kind === "function" || object.kind === "accessor" || object.kind === "iterator" || hasConversion(object);
+    ["function", "accessor", "iterator"].includes(object.kind) || hasConversion(object);
   const found = [...locals, ...objects].find(runsCode);
-  if (found !== undefined && "flags" in found && found.flags.has("untyped") && found.flags.has("pureResult"))
+  if (found === undefined) return undefined;
+  if ("flags" in found && found.flags.has("untyped") && found.flags.has("pureResult"))
     return {
       what: "a value that may be a function, because the result type of a `pure` function is generic, `any` or `unknown`",
       fix: "declare that result with concrete types",
     };
-  return found && (describeBuiltInMethod(found) ?? DESCRIPTIONS[found.kind] ?? "an instance of a class");
+  return describeBuiltInMethod(found) ?? DESCRIPTIONS[found.kind] ?? "an instance of a class";
 }
 
 /**
@@ -404,20 +416,18 @@ export function codeWithin({ locals, objects }: Contents): Reason | undefined {
  * whole value is data, those that may hold an object. Returns undefined if that may be any property.
  */
 export function unsafeColumnsOf(run: Activation, value: Value, isData: boolean): readonly string[] | undefined {
-  const objectsOf = (one: Value): readonly (LocalObject | HeapObject)[] => referentsOf(run.terms, one);
+  const objectsOf = (part: Value): readonly (LocalObject | HeapObject)[] => referentsOf(run.terms, part);
   const isUnsafe = ({ kind }: LocalObject | HeapObject): boolean => !isData || kind === "accessor";
-  const own = (object: LocalObject | HeapObject): readonly Name[] =>
-    "log" in object
-      ? object.log.flatMap((entry) =>
-          entry.kind === "spread"
-            ? entry.source.objects.flatMap(own)
-            : valuesOf(entry).flatMap(objectsOf).some(isUnsafe)
-              ? [entry.kind === "put" ? nameOf(entry.key) : undefined]
-              : [],
-        )
-      : [...object.properties, [undefined, object.elements] as const].flatMap(([name, type]) =>
-          type.objects.some(isUnsafe) ? [name] : [],
-        );
+  const writtenBy = (entry: LoggedWrite): readonly Name[] => {
+    if (entry.kind === "spread") return entry.source.objects.flatMap(own);
+    if (!valuesOf(entry).flatMap(objectsOf).some(isUnsafe)) return [];
+    return [entry.kind === "put" ? nameOf(entry.key) : undefined];
+  };
+  const own = (object: LocalObject | HeapObject): readonly Name[] => {
+    if ("log" in object) return object.log.flatMap(writtenBy);
+    const members = [...object.properties, [undefined, object.elements] as const];
+    return members.filter(([, type]) => type.objects.some(isUnsafe)).map(([name]) => name);
+  };
   // A primitive or a collection inherits methods from the library, which may have the name of a record's column.
   const objects = objectsOf(resolve(run, value));
   if ((bitsOf(value) & PRIMITIVE & ~NULLISH) !== 0 || objects.some(({ kind }) => kind !== "record")) return undefined;
@@ -452,27 +462,12 @@ function findFacts(run: Activation, value: Value): ValueFacts {
   const contents = contentsOf(run, value);
   const { locals, objects, located, inner } = contents;
   const handles = [...objects].map(({ handle }) => handle);
+  const holdsOnlyNodes = locals.size === 0 && objects.size > 0 && [...objects].every(isNode);
   const isOnlyNode =
-    locals.size === 0 &&
-    objects.size > 0 &&
-    [...objects].every(isNode) &&
-    leavesOf(run.terms, value).every((leaf) => leaf.kind === "data" && leaf.bits === 0);
+    holdsOnlyNodes && leavesOf(run.terms, value).every((leaf) => leaf.kind === "data" && leaf.bits === 0);
   const fields = new Set(handles.map((handle) => (handle?.kind === "member" ? peersField(run, handle.of) : undefined)));
   const [field] = fields.size === 1 ? fields : [];
-  const isAltered =
-    contents.hasHoles ||
-    [...locals, ...objects].some(isClassObserved) ||
-    [...objects].some(({ helper }) => helper !== undefined) ||
-    [...locals].some(
-      ({ kind, prototype, site, log }) =>
-        (kind === "record" && prototype === undefined) ||
-        site.flags.has("alteredByCodec") ||
-        log.some((entry) => entry.kind === "put" && entry.hidden === true),
-    ) ||
-    [...objects].some(
-      ({ kind, prototype, flags }) =>
-        (kind === "record" && prototype === undefined) || flags.has("alteredByCodec") || flags.has("nonEnumerable"),
-    );
+  const isAltered = contents.hasHoles || [...locals, ...objects].some(isAlteredByCodec);
   const unserializable = encodingFailure(contents) ?? (isAltered ? "an object that the codec would alter" : undefined);
   const helpers = located.some(({ location }) => location?.path.length === 0)
     ? []
@@ -493,7 +488,7 @@ function findFacts(run: Activation, value: Value): ValueFacts {
     received:
       locals.size === 0 &&
       located.length === 0 &&
-      [...objects].every((one) => one.origin === "message" && isValueLike(one)),
+      [...objects].every((object) => object.origin === "message" && isValueLike(object)),
     flat: inner.length === 0,
     ...hazardsOf(contents),
     ...((bitsOf(value) & NULLISH) !== 0 && { mayBeMissing: true }),
@@ -504,17 +499,31 @@ function findFacts(run: Activation, value: Value): ValueFacts {
   };
 }
 
+/** Tests whether code could tell an object from its decoded copy, by its prototype or its properties. */
+function isAlteredByCodec(object: LocalObject | HeapObject): boolean {
+  const hasNullPrototype = object.kind === "record" && object.prototype === undefined;
+  if (hasNullPrototype || isClassObserved(object)) return true;
+  if ("log" in object) {
+    const hasHiddenProperty = object.log.some((entry) => entry.kind === "put" && entry.hidden === true);
+    return hasHiddenProperty || object.site.flags.has("alteredByCodec");
+  }
+  return object.helper !== undefined || object.flags.has("alteredByCodec") || object.flags.has("nonEnumerable");
+}
+
 /** Finds what could tell a value from a copy that lives as long as a continuation. */
 function hazardsOf({ locals, objects }: Contents): Pick<ValueFacts, "isChangeable" | "mayBeDeep"> {
-  const siteOf = (one: LocalObject | HeapObject): HeapObject => ("site" in one ? one.site : one);
+  const siteOf = (object: LocalObject | HeapObject): HeapObject => ("site" in object ? object.site : object);
   const all = [...locals, ...objects];
-  const mayBeDeep = [...objects].some(
-    (one) => one.flags.has("openPureResult") || ((isRepeated(one) || isComputed(one)) && isNested(one)),
-  );
+  const mayBeDeep = [...objects].some(mayHaveAnyDepth);
   return {
     ...(!all.map(siteOf).every(isValueLike) && { isChangeable: true }),
     ...(mayBeDeep && { mayBeDeep }),
   };
+}
+
+function mayHaveAnyDepth(object: HeapObject): boolean {
+  if (object.flags.has("openPureResult")) return true;
+  return (isRepeated(object) || isComputed(object)) && isNested(object);
 }
 
 /** Finds the field that holds exactly this set of peers. */

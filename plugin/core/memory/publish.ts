@@ -21,6 +21,7 @@ import {
   isPrimitive,
   loopsOf,
   type Binding,
+  type Closure,
   type Data,
   type LoggedWrite,
   type LocalObject,
@@ -28,7 +29,7 @@ import {
   type Value,
   EVERY_KEY,
 } from "../domain/values.ts";
-import { LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
+import { LIBRARY_FILE, PRIVATE_MEMBER, type Slot } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { noteMove } from "./moves.ts";
@@ -108,7 +109,7 @@ export function loseTrack(run: Activation, values: readonly Value[], cause: Esca
     run.data(leaf.term, {
       bits: 0,
       objects: [...reachable(leaf.objects)].filter(
-        (one) => isOfModule(one) || one.flags.has("pureResult") || one.flags.has("openPureResult"),
+        (object) => isOfModule(object) || object.flags.has("pureResult") || object.flags.has("openPureResult"),
       ),
     });
   const leaves = [...new Set(values)].flatMap((value) => leavesOf(run.terms, value));
@@ -168,21 +169,9 @@ function visitCases(walk: Walk, given: Value, path: readonly Term[] | undefined)
   const visitCase = walk.site === undefined || walk.isInside === true ? visit : visitCases;
   const { run } = walk;
   const value = given.kind === "data" && given.bits & ABSENT ? given : run.refine(given);
-  const isInitial = run.phase !== "handler";
   if (value.kind === "local") return visitLocal(walk, value.object, path);
-  if (value.kind === "data") {
-    const unknown = isInitial
-      ? termsWithin(value.term).filter((one) => one.kind === "opaque" && one.inputs === undefined)
-      : [];
-    const isDrawn = run.phase === "constructor" && unknown.some((one) => "input" in one);
-    const isNoted = isDrawn && walk.draw !== undefined && unknown.every((one) => "input" in one);
-    if (isNoted) walk.draw();
-    const objects = run.phase === "module" ? value.objects.flatMap((one) => keptByModule(run, one)) : undefined;
-    const type = visitData(walk, objects === undefined ? value : { ...value, objects }, path);
-    // A foreign value has a more specific reason of its own.
-    const isKnown = unknown.length === 0 || isNoted || type.objects.some(({ kind }) => kind === "foreign");
-    return isKnown ? type : union(unstable(run, unknown[0]), { bits: 0, objects: type.objects });
-  }
+  if (value.kind === "data")
+    return run.phase === "handler" ? visitData(walk, value, path) : visitInitialData(walk, value, path);
   if (value.size === 0)
     return leavesOf(run.terms, value)
       .map((leaf) => visitCase(walk, leaf, path))
@@ -191,6 +180,20 @@ function visitCases(walk: Walk, given: Value, path: readonly Term[] | undefined)
     run.supposing(value.on, i === 1, () => visitCase(walk, side, path)),
   );
   return sides.reduce(union);
+}
+
+/** Stores a value of a module or a constructor. It becomes unknown if it may differ between processes. */
+function visitInitialData(walk: Walk, value: Data, path: readonly Term[] | undefined): Type {
+  const { run } = walk;
+  const unknown = termsWithin(value.term).filter((term) => term.kind === "opaque" && term.inputs === undefined);
+  const isDrawn = run.phase === "constructor" && unknown.some((term) => "input" in term);
+  const isNoted = isDrawn && walk.draw !== undefined && unknown.every((term) => "input" in term);
+  if (isNoted) walk.draw();
+  const objects = run.phase === "module" ? value.objects.flatMap((object) => keptByModule(run, object)) : undefined;
+  const type = visitData(walk, objects === undefined ? value : { ...value, objects }, path);
+  // A foreign value has a more specific reason of its own.
+  const isKnown = unknown.length === 0 || isNoted || type.objects.some(({ kind }) => kind === "foreign");
+  return isKnown ? type : union(unstable(run, unknown[0]), { bits: 0, objects: type.objects });
 }
 
 /** A constructor's values are stored once it has returned, so only the term still knows where one came from. */
@@ -202,7 +205,7 @@ function unstable(run: Activation, source: Term | undefined): Type {
 function keptInHeap({ heap }: Activation, object: HeapObject): HeapObject {
   const { handle, id, origin } = object;
   if (handle?.kind !== "sender" || handle.isKept === true) return object;
-  return heap.object(`${String(id)} kept`, "handle", origin, (one) => (one.handle = { ...handle, isKept: true }));
+  return heap.object(`${String(id)} kept`, "handle", origin, (kept) => (kept.handle = { ...handle, isKept: true }));
 }
 
 const DURABLE_RESULT = {
@@ -222,7 +225,10 @@ function isFixedHandle({ handle }: HeapObject): boolean {
 function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): Type {
   const { run, mode, loops = [], draw } = walk;
   const isKept = mode === "store" || walk.loops !== undefined;
-  const type = { bits: value.bits, objects: isKept ? value.objects.map((one) => keptInHeap(run, one)) : value.objects };
+  const type = {
+    bits: value.bits,
+    objects: isKept ? value.objects.map((object) => keptInHeap(run, object)) : value.objects,
+  };
   if (value.objects.length === 0 || isAt(run, value, path)) return type;
   if (path === undefined) loseLocations(run, value);
   if (mode !== "store") return type;
@@ -255,39 +261,28 @@ function visitLocal(walk: Walk, object: LocalObject, path: readonly Term[] | und
   const { run, mode, seen } = walk;
   const { site, stored } = object;
   const type = pointerTo(site);
-  if (object.kind === "function" && mode === "store" && (path !== undefined || object.scope === undefined))
-    run.keptFunctions.add(object);
+  const isStoredFunction = object.kind === "function" && mode === "store";
+  if (isStoredFunction && (path !== undefined || object.scope === undefined)) run.keptFunctions.add(object);
   if (run.storesFunctions && mode === "store" && isStorable(object)) return storeFunction(run, object);
-  if (run.phase === "handler" && mode !== "escape" && (object.kind === "function" || object.kind === "iterator")) {
-    // A method can reach the objects that hold it.
-    const lost = [object, ...(object.closure?.code().self === undefined ? [] : seen.keys())];
-    escape(
-      run,
-      lost.map((one) => ({ kind: "local", object: one })),
-      [],
-      { why: "a stored function", span: run.span, reported: true },
-    );
-    return run.giveUp({
-      what: `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion`,
-      fix: "store data or an instance of a class. An arrow function can be stored unless its creation is inside a loop or a recursion, also one of a caller. To await the reply of another node, call an `@Ask` handler",
-    });
-  }
+  const hasVariables = object.kind === "function" || object.kind === "iterator";
+  if (run.phase === "handler" && mode !== "escape" && hasVariables) return giveUpOnFunction(walk, object);
   run.noteRead(stored);
   // The heap already describes the object. A second reference to it is no second reference to its parts.
-  if (run.phase === "constructor" && mode === "store" && stored.value && run.refine(stored.value).kind === "data") {
+  const isConstructorStore = run.phase === "constructor" && mode === "store";
+  if (isConstructorStore && stored.value && run.refine(stored.value).kind === "data") {
     share(run, type, storeAt(walk, path, "state"));
     return type;
   }
-  const places = leavesOf(run.terms, run.refine(stored.value ?? run.never)).filter((leaf) => leaf.kind === "data");
+  const references = leavesOf(run.terms, run.refine(stored.value ?? run.never)).filter((leaf) => leaf.kind === "data");
   const isElsewhere =
-    seen.has(object) || object.mustNotChange === true || places.some((leaf) => !isAt(run, leaf, path));
-  if (path === undefined) for (const leaf of places) loseLocations(run, leaf);
+    seen.has(object) || object.mustNotChange === true || references.some((leaf) => !isAt(run, leaf, path));
+  if (path === undefined) for (const leaf of references) loseLocations(run, leaf);
   if (mode === "copy") {
     object.mustNotChange = true;
     run.heap.flag(site, "describedTwice");
     if (seen.has(object)) run.heap.flag(site, "cyclic");
   } else {
-    if (isElsewhere) share(run, type, storeAt(walk, path, "state", places[0]?.location));
+    if (isElsewhere) share(run, type, storeAt(walk, path, "state", references[0]?.location));
     else if (mode === "store" && run.phase !== "module") noteStore(site, storeAt(walk, path, "new"));
     run.assign(
       stored,
@@ -299,25 +294,7 @@ function visitLocal(walk: Walk, object: LocalObject, path: readonly Term[] | und
   }
   if (isDescribed(walk, object)) return type;
   seen.set(object, [...(seen.get(object) ?? []), run.control.guard]);
-  // A closure that only an earlier pass of initialisation has created may still lead to that pass's copy of a function.
-  if (run.phase !== "handler" && object.creationTime <= run.startedAt && object.closure !== undefined)
-    site.callee ??= { kind: "closure", closure: object.closure };
-  else if (object.closure !== undefined) {
-    // One heap object cannot stand for closures with different bindings.
-    const isAnother =
-      run.published.has(site) && site.callee?.kind === "closure" && site.callee.closure !== object.closure;
-    if (isAnother || object.scope !== undefined)
-      run.heap.markEscaped(site, {
-        why: {
-          what: "a stored function that one expression has created several times",
-          fix: "store the data that it captures, and call a method with that",
-        },
-        span: object.closure.code().span.file === LIBRARY_FILE ? run.span : object.closure.code().span,
-        reported: false,
-      });
-    site.callee = { kind: "closure", closure: object.closure };
-    run.published.add(site);
-  }
+  if (object.closure !== undefined) describeClosure(run, object, object.closure);
   if (object.cursor !== undefined) {
     run.heap.markEscaped(site, { why: UNSTABLE, span: run.span, reported: false });
     // Code that holds an iterator can obtain the content of its collection.
@@ -329,8 +306,42 @@ function visitLocal(walk: Walk, object: LocalObject, path: readonly Term[] | und
   mergeLog(walk, object, path);
   const isRepeated = walk.loops?.some((loop) => !isWithin(object.scope, loop)) === true;
   if (mode === "store" && (isElsewhere || isRepeated))
-    share(run, type, storeAt(walk, path, isElsewhere ? "state" : "loop", places[0]?.location));
+    share(run, type, storeAt(walk, path, isElsewhere ? "state" : "loop", references[0]?.location));
   return type;
+}
+
+/** The heap cannot describe the variables of a handler's function or iterator, so all that it reaches escapes. */
+function giveUpOnFunction({ run, seen }: Walk, object: LocalObject): Type {
+  // A method can reach the objects that hold it.
+  const holders = object.closure?.code().self === undefined ? [] : [...seen.keys()];
+  const lost = [object, ...holders].map((local) => ({ kind: "local", object: local }) as const);
+  escape(run, lost, [], { why: "a stored function", span: run.span, reported: true });
+  return run.giveUp({
+    what: `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion`,
+    fix: "store data or an instance of a class. An arrow function can be stored unless its creation is inside a loop or a recursion, also one of a caller. To await the reply of another node, call an `@Ask` handler",
+  });
+}
+
+/** Gives the heap object of a function its code and its variables. */
+function describeClosure(run: Activation, { site, scope, creationTime }: LocalObject, closure: Closure): void {
+  // A closure that only an earlier pass of initialisation has created may still lead to that pass's copy of a function.
+  if (run.phase !== "handler" && creationTime <= run.startedAt) {
+    site.callee ??= { kind: "closure", closure };
+    return;
+  }
+  // One heap object cannot stand for closures with different bindings.
+  const isAnother = run.published.has(site) && site.callee?.kind === "closure" && site.callee.closure !== closure;
+  if (isAnother || scope !== undefined)
+    run.heap.markEscaped(site, {
+      why: {
+        what: "a stored function that one expression has created several times",
+        fix: "store the data that it captures, and call a method with that",
+      },
+      span: closure.code().span.file === LIBRARY_FILE ? run.span : closure.code().span,
+      reported: false,
+    });
+  site.callee = { kind: "closure", closure };
+  run.published.add(site);
 }
 
 const withPrototype = new WeakSet<HeapObject>();
@@ -351,7 +362,8 @@ export function addPrototype({ heap, span }: Activation, site: HeapObject, proto
 
 function isStorable({ closure, log, scope }: LocalObject): boolean {
   const code = closure?.code();
-  return code?.kind === "arrow" && code.rest === undefined && log.length === 0 && scope === undefined;
+  const isPlainArrow = code?.kind === "arrow" && code.rest === undefined;
+  return isPlainArrow && log.length === 0 && scope === undefined;
 }
 
 /** Describes a closure by a cell for its arguments and results. `runStoredFunctions` executes it later. */
@@ -362,7 +374,7 @@ function storeFunction(run: Activation, object: LocalObject): Type {
     `${key} stored`,
     "function",
     "handler",
-    (one) => (one.callee = { kind: "stored", cell }),
+    (created) => (created.callee = { kind: "stored", cell }),
   );
   object.mustNotChange = true;
   run.heap.flag(object.site, "describedTwice");
@@ -378,13 +390,10 @@ function isDescribed({ run, seen }: Walk, object: LocalObject): boolean {
 function typeOfPrototype(walk: Walk, prototype: Value): Type {
   const { run } = walk;
   return leavesOf(run.terms, prototype)
-    .map((leaf) =>
-      leaf.kind === "data"
-        ? { bits: 0, objects: leaf.objects }
-        : isDescribed(walk, leaf.object)
-          ? pointerTo(leaf.object.site)
-          : visit(walk, leaf, undefined),
-    )
+    .map((leaf) => {
+      if (leaf.kind === "data") return { bits: 0, objects: leaf.objects };
+      return isDescribed(walk, leaf.object) ? pointerTo(leaf.object.site) : visit(walk, leaf, undefined);
+    })
     .reduce(union, NOTHING);
 }
 
@@ -404,12 +413,12 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
     if (name === undefined) return heap.add(site, undefined, type);
     const latest = when === undefined ? [] : [{ when, type }, ...(cases.get(name) ?? [])].slice(0, MAX_CASES);
     const covering = when?.length === 0 ? latest.slice(0, 1) : latest;
-    const isCovered = name !== REST && isExhaustive(covering.map((one) => one.when));
+    const isCovered = name !== REST && isExhaustive(covering.map((write) => write.when));
     cases.set(name, isCovered ? [] : latest);
     properties.set(
       name,
       isCovered
-        ? covering.map((one) => one.type).reduce(union)
+        ? covering.map((write) => write.type).reduce(union)
         : union(properties.get(name) ?? primitive(ABSENT), type),
     );
   };
@@ -483,16 +492,9 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
         }
         for (const source of entry.source.objects) {
           for (const flag of ["open", "openPureResult"] as const) if (source.flags.has(flag)) heap.flag(site, flag);
-          if (source.elements !== NOTHING)
-            put(
-              undefined,
-              undefined,
-              inside(
-                entry,
-                copied(run, entry.source, run.data(terms.opaque("some key", []), NOTHING), source.elements),
-                undefined,
-              ),
-            );
+          if (source.elements === NOTHING) continue;
+          const someKey = run.data(terms.opaque("some key", []), NOTHING);
+          put(undefined, undefined, inside(entry, copied(run, entry.source, someKey, source.elements), undefined));
         }
         break;
       case "havoc":
@@ -506,8 +508,8 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
   if (kind === "array" && mayHaveHoles(entries)) heap.add(site, undefined, primitive(ABSENT));
   const isFirst = !described.has(site) && site.properties.size === 0 && site.elements === NOTHING;
   mergeProperties(run, site, properties);
-  if (isFirst && run.phase === "module" && !isKeyed && object.scope === undefined)
-    site.constants = constantsOf(entries);
+  const isCreatedOnceByModule = isFirst && run.phase === "module" && object.scope === undefined;
+  if (isCreatedOnceByModule && !isKeyed) site.constants = constantsOf(entries);
 }
 
 /** Notes an entry that stores a setting under a name that the runtime can compare. Returns whether it is one. */
@@ -543,20 +545,21 @@ function arrowMember(run: Activation, owner: LocalObject, value: Value): HeapObj
     return binding === undefined ? [] : [[slot, binding] as const];
   });
   const [own, other] = captured.filter(([, { isInInitialHeap }]) => isInInitialHeap !== true);
-  const isOwner =
-    own === undefined || (!own[0].mutable && own[1].value?.kind === "local" && own[1].value.object === owner);
+  const holdsOwner = ([{ mutable }, { value: held }]: readonly [Slot, Binding]): boolean =>
+    !mutable && held?.kind === "local" && held.object === owner;
+  const isOwner = own === undefined || holdsOwner(own);
   if (other !== undefined || !isOwner || value.object.log.length > 0) return undefined;
   return run.heap.object(`${String(value.object.site.id)} member`, "accessor", "handler", (member) => {
-    const bindings = new Map(captured.filter((one) => one !== own));
+    const bindings = new Map(captured.filter((variable) => variable !== own));
     member.callee = { kind: "closure", closure: { code: closure.code, bindings } };
     if (own !== undefined) member.self = own[0];
   });
 }
 
 function isOverwritten(entries: readonly LoggedWrite[], index: number, name: string): boolean {
-  return entries.some(
-    (later, i) => i > index && later.kind === "put" && later.conjuncts.length === 0 && nameOf(later.key) === name,
-  );
+  const certainlyWrites = (entry: LoggedWrite): boolean =>
+    entry.kind === "put" && entry.conjuncts.length === 0 && nameOf(entry.key) === name;
+  return entries.some((entry, i) => i > index && certainlyWrites(entry));
 }
 
 const described = new WeakSet<HeapObject>();

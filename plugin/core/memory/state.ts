@@ -5,6 +5,7 @@
  * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list
  * the accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
  */
+import { cached } from "../../model/lookUp.ts";
 import { consequence, hasKind, type Reason, type ReasonParts } from "../../model/reason.ts";
 import { DRAWN, type WriteOperation } from "../../model/effect.ts";
 import { memberOfField } from "../../model/protocol.ts";
@@ -130,41 +131,56 @@ export interface ContainerQuery {
 }
 
 /** Reads from a heap object. */
-export function query(
-  run: Activation,
-  container: Data,
-  { key, name, aspect, type, pure, deep, span }: ContainerQuery,
-): Data {
-  const objects = deep === true ? [...reachable(container.objects)] : container.objects;
-  if (deep === true && objects.some((object) => object === run.instance.root))
+export function query(run: Activation, container: Data, asked: ContainerQuery): Data {
+  const { name, deep = false, span } = asked;
+  const objects = deep ? [...reachable(container.objects)] : container.objects;
+  if (deep && objects.some((object) => object === run.instance.root))
     return run.giveUp("an object that refers to `this`, as a value", span);
-  if (deep === true || container.location === undefined) for (const { helper } of objects) demote(run, helper);
+  if (deep || container.location === undefined) for (const { helper } of objects) demote(run, helper);
   const mutable = inspect(run, objects, name, span);
   // A role's handler is opaque by now. Other code continues, and may keep the result, which differs between processes.
-  const isInRole = run.phase === "handler";
-  const escaped = isInRole ? undefined : objects.find((object) => escapeOf(object, name) !== undefined);
-  if (escaped !== undefined) return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
-  const { location } = container;
-  const result = loaded(type);
+  if (run.phase !== "handler" && objects.some((object) => escapeOf(object, name) !== undefined))
+    return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
   // Encoding or converting an entry runs its getters.
-  const readsEntry = deep === true && objects.some(isIsolated) && !isUntouchedPayload(run, container);
+  const readsEntry = deep && objects.some(isIsolated) && !isUntouchedPayload(run, container);
   if (readsEntry) changeUnseen(run, { ...container, objects: objects.filter(isIsolated) });
-  const [only, other] = mutable.length === 0 && aspect === "value" && run.phase !== "module" ? objects : [];
-  const constant = other === undefined && name !== undefined ? only?.constants?.get(name) : undefined;
-  if (location === undefined) {
-    // No read precedes this one if the path to the object is fixed, and only its other properties change.
-    const fixed = objects.filter((one) => one.flags.has("singleton") && isWritten(one) && one !== run.instance.root);
-    if (mutable.length === 0 || isUntouchedPayload(run, container)) {
-      if (fixed.length > 0)
-        run.record({ kind: "accessWithoutPath", objects: fixed, writes: false, guard: run.control.guard }, span);
-      // A payload holds no part of an isolated entry before the entry has received it.
-      const isReceived = mutable.some(({ flags }) => flags.has("passedToEntry"));
-      const own = isReceived ? { ...result, objects: result.objects.filter((object) => !isIsolated(object)) } : result;
-      return run.data(constant ?? pure(container.term), own);
-    }
-    accessWithoutPath(run, mutable, false, span, explainLostPlace(run, mutable, false, span));
+  const read = { ...asked, container, objects, mutable };
+  return container.location === undefined ? readWithoutPath(run, read) : readAt(run, container.location, read);
+}
+
+interface HeapRead extends ContainerQuery {
+  readonly container: Data;
+  /** The objects on which the result depends, and those of them that can change. */
+  readonly objects: readonly HeapObject[];
+  readonly mutable: readonly HeapObject[];
+}
+
+/** Reads from an object without a path, such as a payload or a constant. That is exact only if it cannot change. */
+function readWithoutPath(run: Activation, read: HeapRead): Data {
+  const { container, objects, mutable, key, name, aspect, type, pure, span } = read;
+  const result = loaded(type);
+  if (mutable.length > 0 && !isUntouchedPayload(run, container)) {
+    accessWithoutPath(run, mutable, false, span, explainLostPath(run, mutable, false, span));
     return run.data(run.terms.opaque(UNTRACKED, [container.term, ...(key === undefined ? [] : [key])]), result);
   }
+  // No read precedes this one if the path to the object is fixed, and only its other properties change.
+  const fixed = objects.filter(
+    (object) => object.flags.has("singleton") && isWritten(object) && object !== run.instance.root,
+  );
+  if (fixed.length > 0)
+    run.record({ kind: "accessWithoutPath", objects: fixed, writes: false, guard: run.control.guard }, span);
+  const [only, other] = mutable.length === 0 && aspect === "value" && run.phase !== "module" ? objects : [];
+  const constant = other === undefined && name !== undefined ? only?.constants?.get(name) : undefined;
+  // A payload holds no part of an isolated entry before the entry has received it.
+  const isReceived = mutable.some(({ flags }) => flags.has("passedToEntry"));
+  const own = isReceived ? { ...result, objects: result.objects.filter((object) => !isIsolated(object)) } : result;
+  return run.data(constant ?? pure(container.term), own);
+}
+
+/** Reads from an object that was reached from `this`: a cell of the state, or configuration. */
+function readAt(run: Activation, location: StateLocation, read: HeapRead): Data {
+  const { container, mutable, key, name, aspect, type, pure, deep, span } = read;
+  const result = loaded(type);
   const path = pathTo(run, { objects: container.objects, location }, key);
   const field = fieldOf({ path }) ?? "";
   const isField = key !== undefined && path.length === 1;
@@ -189,26 +205,23 @@ export function query(
   const detached = detachedAt(run, location, false);
   const inner = detached === undefined ? locationAt(run, path) : { ...location, path, after: detached };
   const cell = cellAt(path, aspect);
-  // Reaching a container that is never replaced observes nothing.
-  const isFixed =
-    aspect === "value" &&
-    deep !== true &&
-    mutable.length === 0 &&
-    type.bits === 0 &&
-    path.every(({ kind }) => kind === "literal");
-  const onlyLocates = isField && aspect === "value" && deep !== true && type.bits === 0;
-  const term =
-    isFixed && name !== undefined && container.objects.every(({ origin }) => origin === "constructor")
-      ? run.terms.read(cell, undefined, true)
-      : readCell(run, cell, type, span, detached, onlyLocates);
+  const onlyFindsObject = aspect === "value" && deep !== true && type.bits === 0;
+  const isNeverReplaced = mutable.length === 0 && name !== undefined && path.every(({ kind }) => kind === "literal");
+  // Reaching an initial container that is never replaced observes nothing.
+  const observesNothing =
+    onlyFindsObject && isNeverReplaced && container.objects.every(({ origin }) => origin === "constructor");
+  const term = observesNothing
+    ? run.terms.read(cell, undefined, true)
+    : readCell(run, cell, type, span, detached, isField && onlyFindsObject);
   const mayBeMissing = aspect === "value" && (result.bits & NULLISH) !== 0;
   // A typed array ignores a write beyond its end.
   const showsWrites =
     aliased.length === 0 && detached === undefined && container.objects.every(({ kind }) => kind !== "bytes");
   const isKnown = mayBeMissing && showsWrites && isPresent(run, path, type, term);
-  const event = isKnown ? run.log.events.findLast((one) => one.kind === "read" && one.term === term) : undefined;
-  if (event?.kind === "read") event.assumed = true;
-  return { ...run.data(term, result, inner), ...(isKnown && { isPresent: true }) };
+  if (!isKnown) return run.data(term, result, inner);
+  const own = run.log.events.findLast((event) => event.kind === "read" && event.term === term);
+  if (own?.kind === "read") own.assumed = true;
+  return { ...run.data(term, result, inner), isPresent: true };
 }
 
 /**
@@ -251,9 +264,8 @@ export function entryPartsIn({ instance }: Activation, objects: readonly HeapObj
  * a timer, which no constructor creates, and whose state no code can read.
  */
 function isAliased({ instance }: Activation, object: HeapObject): boolean {
-  return (
-    object.flags.has("shared") && object !== instance.root && object.helper === undefined && object.kind !== "timeout"
-  );
+  const hasFixedPath = object === instance.root || object.helper !== undefined;
+  return object.flags.has("shared") && !hasFixedPath && object.kind !== "timeout";
 }
 
 /** Finds the read of an entry that is an object, if it is the latest access to the state. */
@@ -264,13 +276,8 @@ export function currentRead(run: Activation, { location }: Data, key: Term): Ter
   const last = run.log.events.findLast(
     ({ kind }) => kind === "read" || kind === "effect" || kind === "accessWithoutPath",
   );
-  if (
-    last?.kind !== "read" ||
-    last.scope !== run.scope ||
-    last.access.after !== run.log.effects ||
-    last.copyOf !== undefined
-  )
-    return undefined;
+  if (last?.kind !== "read" || last.copyOf !== undefined) return undefined;
+  if (last.scope !== run.scope || last.access.after !== run.log.effects) return undefined;
   const { cell } = last.access;
   return cell.field === field && samePath(cell.keys, keys) && run.terms.isObjectRead(last.term) ? last.term : undefined;
 }
@@ -322,12 +329,15 @@ export function escapeOf({ escape, exposure, properties }: HeapObject, name: Nam
  */
 function drawnFields({ heap, instance }: Activation): HeapObject {
   const object = heap.object(`${instance.key} inputs`, "record", "constructor", ({ flags }) => flags.add("shared"));
+  const fieldsOf = (holder: HeapObject): readonly string[] => {
+    const { drawn, helper, properties } = holder;
+    if (drawn === undefined) return [];
+    if (holder !== instance.root && helper === undefined) return holder.holdingFields;
+    const names = [...drawn].flatMap((name) => (name === EVERY_KEY ? [...properties.keys()] : name));
+    return names.map((name) => (helper === undefined ? name : `${helper}.${name}`));
+  };
   const fields = [...(instance.root === undefined ? [] : [instance.root]), ...(instance.initial ?? [])].flatMap(
-    (one) => {
-      if (one !== instance.root && one.helper === undefined) return one.drawn === undefined ? [] : one.holdingFields;
-      const names = [...(one.drawn ?? [])].flatMap((name) => (name === EVERY_KEY ? [...one.properties.keys()] : name));
-      return names.map((name) => (one.helper === undefined ? name : `${one.helper}.${name}`));
-    },
+    fieldsOf,
   );
   object.holdingFields.splice(0, object.holdingFields.length, ...fields);
   return object;
@@ -364,7 +374,7 @@ export function accessWithoutPath(
 }
 
 /** Shows where the activation has lost the place of objects, as `[...this.bids.values()].sort(…)` does. */
-function explainLostPlace(run: Activation, objects: readonly HeapObject[], writes: boolean, span = run.span): Reason {
+function explainLostPath(run: Activation, objects: readonly HeapObject[], writes: boolean, span = run.span): Reason {
   // No refusal rests on a summary, which may have thousands of events.
   if (run.isSummary) return UNTRACKED;
   const loss = run.log.events.findLast(
@@ -417,7 +427,7 @@ export function update(run: Activation, container: Data, { key, name, operation,
   }
   if (location === undefined) {
     for (const { helper } of objects) demote(run, helper);
-    return accessWithoutPath(run, objects, true, run.span, explainLostPlace(run, objects, true));
+    return accessWithoutPath(run, objects, true, run.span, explainLostPath(run, objects, true));
   }
   const path = pathTo(run, { objects, location }, key);
   const aliased = objects.filter((object) => isAliased(run, object) && isWritten(object));
@@ -513,12 +523,8 @@ function replace(run: Activation, path: readonly Term[], value: Value | undefine
 
 /** Tests whether a heap object is certainly the one that a path leads to now. */
 export function isAt(run: Activation, { location }: Data, path: readonly Term[] | undefined): boolean {
-  return (
-    location !== undefined &&
-    path !== undefined &&
-    samePath(location.path, path) &&
-    replacementOf(run, location) === undefined
-  );
+  if (location === undefined || path === undefined) return false;
+  return samePath(location.path, path) && !isDetached(run, location);
 }
 
 type Replacement = Extract<Event, { readonly kind: "replace" }>;
@@ -533,7 +539,7 @@ export function mayEqual(a: Term, b: Term | undefined): boolean {
 }
 
 function isExcluded(run: Activation, { conjuncts }: Guard): boolean {
-  return conjuncts.some((one) => holds(run.terms, run.control.guard, one) === false);
+  return conjuncts.some((test) => holds(run.terms, run.control.guard, test) === false);
 }
 
 /** Finds the first write since a load that may have put another object at its place. */
@@ -597,11 +603,9 @@ function isPresent(run: Activation, path: readonly Term[], type: Type, own: Term
   if (run.log.isKnownInexact) return false;
   const { terms } = run;
   const cell = cellAt(path, "value");
+  const isSameCell = ({ field, keys }: Cell): boolean => field === cell.field && samePath(keys, cell.keys);
   const reads = (event: Event | undefined): event is Extract<Event, { kind: "read" }> =>
-    event?.kind === "read" &&
-    event.term !== own &&
-    event.access.cell.field === cell.field &&
-    samePath(event.access.cell.keys, cell.keys);
+    event?.kind === "read" && event.term !== own && isSameCell(event.access.cell);
   const proves = (guard: Guard, { term, access }: Extract<Event, { kind: "read" }>): boolean => {
     const bits = guard.facts.get(term) ?? ANY;
     if (access.cell.aspect === "has") return (bits & types.FALSY) === 0 && (present(type).bits & NULLISH) === 0;
@@ -612,13 +616,8 @@ function isPresent(run: Activation, path: readonly Term[], type: Type, own: Term
   const guard = { conjuncts: run.control.guard.conjuncts, facts: run.control.guard.facts.copy() };
   for (let i = run.log.events.length - 1; i >= 0; i -= 1) {
     const event = run.log.events[i];
-    if (
-      reads(event) &&
-      event.scope === run.scope &&
-      proves(guard, event) &&
-      event.access.after === effectsBefore(run, i)
-    )
-      return isExact();
+    const isProof = reads(event) && event.scope === run.scope && proves(guard, event);
+    if (isProof && event.access.after === effectsBefore(run, i)) return isExact();
     if (event?.kind !== "replace" || !mayLeadTo(event.path, path) || isExcluded(run, event.guard)) continue;
     if (event.value === undefined || event.path.length < path.length || (bitsOf(event.value) & NULLISH) !== 0)
       return false;
@@ -671,67 +670,82 @@ export function notePassedWithoutKey(run: Activation, { location, objects }: Dat
  */
 export function accountForUntracked(run: Activation): void {
   const { terms } = run;
-  const { events } = run.log;
-  const nameOf = (path: readonly Term[]): string => path.map((key) => terms.idOf(key)).join();
-  const places = new Map<string, { readonly path: readonly Term[]; readonly held: Set<HeapObject> }>();
-  for (const { location, objects } of events.filter((event) => event.kind === "pathLost")) {
-    const known = places.get(nameOf(location.path)) ?? { path: location.path, held: new Set() };
-    places.set(nameOf(location.path), known);
-    for (const object of objects) known.held.add(object);
-  }
-  const lost = [...places.values()].map(({ path, held }) => ({
-    path,
-    objects: new Set(ownedBy(run.instance, [...held])),
-  }));
+  const losses = run.log.events.filter((event) => event.kind === "pathLost");
+  const lost = lostPaths(run, losses);
   // The heap does not know which objects opaque code changes, so reading them has recorded nothing.
-  for (const event of run.instance.isOpaque === true ? events.filter((one) => one.kind === "pathLost") : [])
-    if (event.objects.length > 0 && isState(run, event.location))
-      readCell(run, cellAt(event.location.path, "order"), primitive(0), event.span);
+  for (const { objects, location, span } of run.instance.isOpaque === true ? losses : [])
+    if (objects.length > 0 && isState(run, location)) readCell(run, cellAt(location.path, "order"), primitive(0), span);
   const listed = new Set<string>();
   const accounted = new Map<string, Set<HeapObject>>();
-  for (const event of events.filter((one) => one.kind === "accessWithoutPath")) {
-    const entryOf = event.via !== undefined && event.via.path.length > 1 ? fieldOf(event.via) : undefined;
-    const access = `${String(event.writes)} ${entryOf ?? ""}`;
-    const seen = accounted.get(access) ?? new Set();
-    accounted.set(access, seen);
-    if (event.objects.every((object) => seen.has(object))) continue;
-    for (const object of event.objects) seen.add(object);
-    const isLost = (object: HeapObject): boolean => lost.some(({ objects }) => objects.has(object));
-    // A handler that gives an object of an injected entry a second path lists both paths, as it does for an object that
-    // it has created.
-    const isListed = (object: HeapObject, home: string): boolean =>
-      isOfInjectedEntry(object) &&
-      object.witnesses.sharedAt !== undefined &&
-      (home === entryOf ||
-        lost.some(({ path, objects }) => path.length > 1 && fieldOf({ path }) === home && objects.has(object)));
-    const holdingFields = event.objects.flatMap((object) =>
-      object.flags.has("shared") || !isLost(object)
-        ? object.holdingFields.filter((home) => !isListed(object, home))
-        : [],
-    );
-    const paths = [
-      ...lost.filter(({ objects }) => event.objects.some((object) => objects.has(object))).map(({ path }) => path),
-      ...holdingFields.map((field) => [terms.literal(field)]),
-    ];
-    terms.span = event.span;
-    run.context = { ...run.context, stack: event.stack };
+  for (const access of run.log.events.filter((event) => event.kind === "accessWithoutPath")) {
+    const entryOf = access.via !== undefined && access.via.path.length > 1 ? fieldOf(access.via) : undefined;
+    const seen = cached(accounted, `${String(access.writes)} ${entryOf ?? ""}`, () => new Set<HeapObject>());
+    if (access.objects.every((object) => seen.has(object))) continue;
+    for (const object of access.objects) seen.add(object);
+    const fields = access.objects.flatMap((object) => wholeFieldsFor(object, lost, entryOf));
+    const lostHere = lost.filter(({ objects }) => access.objects.some((object) => objects.has(object)));
+    const paths = [...lostHere.map(({ path }) => path), ...fields.map((field) => [terms.literal(field)])];
+    terms.span = access.span;
+    run.context = { ...run.context, stack: access.stack };
     // No cell would list the access to an initial object whose fields are unknown.
-    // Only the one handler that runs the callbacks of timers can reach such a timer.
-    const isHomeless = ({ origin, holdingFields, kind }: HeapObject): boolean =>
-      origin === "constructor" && holdingFields.length === 0 && !(kind === "timeout" && run.isInitialTimer);
-    if (event.objects.some((one) => isHomeless(one) && !isLost(one)))
+    if (access.objects.some((object) => isInNoField(run, object) && !isLost(object, lost)))
       run.giveUp("a mutable object that the constructor has created, and that no declared field holds");
     for (const path of paths) {
-      const name = `${String(event.writes)} ${nameOf(path)}`;
+      const name = `${String(access.writes)} ${nameOfPath(run, path)}`;
       if (listed.has(name)) continue;
       listed.add(name);
       demote(run, fieldOf({ path }));
       if (path.length === 0) run.giveUp("`this` as a value whose uses are not tracked");
-      else if (event.writes)
-        withGuard(run, event.guard, () => writeCell(run, path, "set", terms.opaque(UNTRACKED, [])));
+      else if (access.writes)
+        withGuard(run, access.guard, () => writeCell(run, path, "set", terms.opaque(UNTRACKED, [])));
       else if (isState(run, { path })) readCell(run, cellAt(path, "order"), primitive(0));
     }
   }
+}
+
+/** A path at which the activation has stopped tracking objects, with all that those hold. */
+interface LostPath {
+  readonly path: readonly Term[];
+  readonly objects: ReadonlySet<HeapObject>;
+}
+
+function lostPaths(run: Activation, losses: readonly Extract<Event, { kind: "pathLost" }>[]): readonly LostPath[] {
+  const byName = new Map<string, { readonly path: readonly Term[]; readonly held: Set<HeapObject> }>();
+  for (const { location, objects } of losses) {
+    const { path } = location;
+    const { held } = cached(byName, nameOfPath(run, path), () => ({ path, held: new Set<HeapObject>() }));
+    for (const object of objects) held.add(object);
+  }
+  return [...byName.values()].map(({ path, held }) => ({ path, objects: new Set(ownedBy(run.instance, [...held])) }));
+}
+
+function nameOfPath({ terms }: Activation, path: readonly Term[]): string {
+  return path.map((key) => terms.idOf(key)).join();
+}
+
+function isLost(object: HeapObject, lost: readonly LostPath[]): boolean {
+  return lost.some(({ objects }) => objects.has(object));
+}
+
+/**
+ * Lists the fields against which an access to an object counts as a whole.
+ *
+ * @param entryOf The field under one of whose entries the access is listed already.
+ */
+function wholeFieldsFor(object: HeapObject, lost: readonly LostPath[], entryOf: string | undefined): readonly string[] {
+  if (!object.flags.has("shared") && isLost(object, lost)) return [];
+  // A handler that gives an object of an injected entry a second path lists both paths, as it does for an object that
+  // it has created.
+  if (!isOfInjectedEntry(object) || object.witnesses.sharedAt === undefined) return object.holdingFields;
+  const isLostInEntryOf = (field: string): boolean =>
+    lost.some(({ path, objects }) => path.length > 1 && fieldOf({ path }) === field && objects.has(object));
+  return object.holdingFields.filter((field) => field !== entryOf && !isLostInEntryOf(field));
+}
+
+function isInNoField({ isInitialTimer }: Activation, { origin, holdingFields, kind }: HeapObject): boolean {
+  // Only the one handler that runs the callbacks of timers can reach such a timer.
+  if (kind === "timeout" && isInitialTimer) return false;
+  return origin === "constructor" && holdingFields.length === 0;
 }
 
 function isOfInjectedEntry({ flags }: HeapObject): boolean {

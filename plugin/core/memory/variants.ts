@@ -31,30 +31,28 @@ export function tagOfVariant(
 export function variantsOf(run: Activation, { term, objects }: Data): readonly HeapObject[] {
   if (objects.length < 2) return objects;
   const { terms } = run;
-  const is = (name: string, value: string | number | boolean): boolean | undefined =>
-    [terms.project(term, name), ...(loads.get(term)?.get(name) ?? [])]
-      .map(
-        (tag) =>
-          run.decide(terms.pure("===", [tag, terms.literal(value)])) ??
-          (typeof value === "boolean" ? mapDefined(run.decide(tag), (truth) => truth === value) : undefined),
-      )
+  const loadsOf = (name: string): readonly Term[] => [terms.project(term, name), ...(loads.get(term)?.get(name) ?? [])];
+  const is = (name: string, value: Tag): boolean | undefined =>
+    loadsOf(name)
+      .map((tag) => decideTag(run, tag, value))
       .find((truth) => truth !== undefined);
   const all = objects.flatMap(({ tags }) => [...(tags ?? [])]);
-  return objects.filter(
-    ({ tags, written }) =>
-      written.size > 0 ||
-      [...(tags ?? [])].every(
-        ([name, values]) =>
-          values.some((value) => is(name, value) !== false) &&
-          !all.some(
-            ([other, theirs]) =>
-              other === name &&
-              theirs.some((value) => typeof value !== "boolean" && !values.includes(value) && is(name, value) === true),
-          ),
-      ),
-  );
+  const isKnownToDiffer = (name: string, own: readonly Tag[]): boolean => {
+    const candidates = all.flatMap(([other, values]) => (other === name ? values : []));
+    return candidates.some((value) => typeof value !== "boolean" && !own.includes(value) && is(name, value) === true);
+  };
+  const isPossible = ([name, own]: readonly [string, readonly Tag[]]): boolean =>
+    own.some((value) => is(name, value) !== false) && !isKnownToDiffer(name, own);
+  // The discriminants of an object that some code changes may have any value.
+  return objects.filter(({ tags, written }) => written.size > 0 || [...(tags ?? [])].every(isPossible));
 }
 
-function mapDefined<T, U>(value: T | undefined, map: (value: T) => U): U | undefined {
-  return value === undefined ? undefined : map(value);
+type Tag = string | number | boolean;
+
+/** Returns whether a discriminant has a value, if the guard decides that. A boolean may also be tested as it is. */
+function decideTag(run: Activation, tag: Term, value: Tag): boolean | undefined {
+  const isEqual = run.decide(run.terms.pure("===", [tag, run.terms.literal(value)]));
+  if (isEqual !== undefined || typeof value !== "boolean") return isEqual;
+  const truth = run.decide(tag);
+  return truth === undefined ? undefined : truth === value;
 }

@@ -52,7 +52,7 @@ export function markReachable(
   const isRole = ({ callee }: HeapObject): boolean => callee?.kind === "closure" && roles.has(callee.closure);
 
   function expose({ objects }: Type): void {
-    for (const object of reachable(objects, (one) => !isRole(one))) {
+    for (const object of reachable(objects, (holder) => !isRole(holder))) {
       if (isRole(object) && cause.keepsRoles === true) continue;
       if (object.origin !== "library") exposeObject(run, object, cause);
       if (called.has(object)) continue;
@@ -94,7 +94,7 @@ export function markReachable(
     if (callee?.kind !== "closure" || roles.has(callee.closure)) return false;
     return constructedBy(callee.closure.code()).some((slot) => {
       const value = slot === undefined || isAssignable(slot) ? undefined : world.globals.get(slot)?.value;
-      return value === undefined || closuresOf(run, value).some((one) => roles.has(one));
+      return value === undefined || closuresOf(run, value).some((closure) => roles.has(closure));
     });
   }
 

@@ -42,7 +42,7 @@ export function exposedParts(
   // If a module changes a summarised object later, the next pass describes all that the object has ever held.
   const { objects } = value.kind === "data" ? value : summarise(run, value);
   const parts = findExposed(run.heap, code, slot, objects);
-  return parts.some((one) => objects.includes(one)) ? undefined : parts;
+  return parts.some((part) => objects.includes(part)) ? undefined : parts;
 }
 
 /**
@@ -55,14 +55,14 @@ export function findExposed(
   variable: Slot,
   objects: readonly HeapObject[],
 ): readonly HeapObject[] {
-  const exposed = new Set(objects.filter((one) => !isPlain(one)));
+  const exposed = new Set(objects.filter((object) => !isPlain(object)));
   const seen = new Set<string>();
 
   function followVariable(code: IrFunction, slot: Slot, object: HeapObject): void {
-    for (const one of instructionsOf(code.region).filter((other) => slotsOf(other).includes(slot))) {
-      if (one.op === "closure") followVariable(one.code(), slot, object);
-      else if (one.op === "get") follow(code, one.to, object);
-      else if (one.op !== "set" && one.op !== "declare") exposed.add(object);
+    for (const instruction of instructionsOf(code.region).filter((other) => slotsOf(other).includes(slot))) {
+      if (instruction.op === "closure") followVariable(instruction.code(), slot, object);
+      else if (instruction.op === "get") follow(code, instruction.to, object);
+      else if (instruction.op !== "set" && instruction.op !== "declare") exposed.add(object);
     }
   }
 
@@ -72,16 +72,23 @@ export function findExposed(
     seen.add(key);
     const all = instructionsOf(code.region);
     if (code.region.result === temp) exposed.add(object);
-    for (const one of all) {
-      if ("to" in one && regionsOf(one).some(({ result }) => result === temp)) follow(code, one.to, object);
-      const { length } = operandsOf(one).filter((operand) => operand === temp);
-      if (length === 0 || (length === 1 && onlyReads(one, temp, object, all))) continue;
-      const block = one.op === "br" ? all.find((other) => "label" in other && other.label === one.label) : undefined;
+    for (const instruction of all) {
+      if ("to" in instruction && regionsOf(instruction).some(({ result }) => result === temp))
+        follow(code, instruction.to, object);
+      const { length } = operandsOf(instruction).filter((operand) => operand === temp);
+      if (length === 0 || (length === 1 && onlyReads(instruction, temp, object, all))) continue;
+      const block =
+        instruction.op === "br"
+          ? all.find((other) => "label" in other && other.label === instruction.label)
+          : undefined;
       if (length > 1) exposed.add(object);
       else if (block?.op === "block") follow(code, block.to, object);
-      else if (one.op === "set" && isOwnedBy(code, one.slot)) followVariable(code, one.slot, object);
-      else if (one.op === "load" && one.object === temp) followParts(code, one.to, object, constantIn(all, one.key));
-      else if (one.op === "each" && object.kind === "array") followParts(code, one.item, object, undefined);
+      else if (instruction.op === "set" && isOwnedBy(code, instruction.slot))
+        followVariable(code, instruction.slot, object);
+      else if (instruction.op === "load" && instruction.object === temp)
+        followParts(code, instruction.to, object, constantIn(all, instruction.key));
+      else if (instruction.op === "each" && object.kind === "array")
+        followParts(code, instruction.item, object, undefined);
       else exposed.add(object);
     }
   }
@@ -103,25 +110,27 @@ export function findExposed(
 
 /** Tests for a variable that only a function and those inside it can read. */
 function isOwnedBy({ region }: IrFunction, slot: Slot): boolean {
-  return slot.global === undefined && instructionsOf(region).some((one) => one.op === "declare" && one.slot === slot);
+  return (
+    slot.global === undefined && instructionsOf(region).some((step) => step.op === "declare" && step.slot === slot)
+  );
 }
 
 /**
  * Tests whether an instruction leaves the object in a temporary unchanged, and passes on neither it nor an object
  * inside it.
  */
-function onlyReads(one: Instruction, temp: Temp, object: HeapObject, all: readonly Instruction[]): boolean {
-  if (one.op === "if") return true;
-  if (one.op === "has") return one.object === temp;
-  if (one.op === "unary") return one.operator === "!" || one.operator === "typeof";
-  if (one.op === "binary") {
-    const right = definitionOf(all, one.right);
-    return /^[=!]==?$/.test(one.operator) && right?.op === "const" && (right.value ?? null) === null;
+function onlyReads(instruction: Instruction, temp: Temp, object: HeapObject, all: readonly Instruction[]): boolean {
+  if (instruction.op === "if") return true;
+  if (instruction.op === "has") return instruction.object === temp;
+  if (instruction.op === "unary") return instruction.operator === "!" || instruction.operator === "typeof";
+  if (instruction.op === "binary") {
+    const right = definitionOf(all, instruction.right);
+    return /^[=!]==?$/.test(instruction.operator) && right?.op === "const" && (right.value ?? null) === null;
   }
   const isFlat = [object.elements, object.keys, ...object.properties.values()].every(
     (type) => type.objects.length === 0,
   );
-  return isFlat && (takesContent(one, temp, all) || isQuery(one, temp, object, all));
+  return isFlat && (takesContent(instruction, temp, all) || isQuery(instruction, temp, object, all));
 }
 
 /** Tests for a container of the library whose content the heap describes, or for a regular expression without state. */
@@ -135,28 +144,31 @@ function isPlain({ kind, prototype, regexp, flags }: HeapObject): boolean {
 /**
  * Tests for a spread of a temporary, a loop over it, or a call of `Object.keys`, `Object.values` or `Object.entries`.
  */
-function takesContent(one: Instruction, temp: Temp, all: readonly Instruction[]): boolean {
-  if (one.op !== "call") return one.op === "each" || (one.op === "spread" && one.source === temp);
-  const callee = definitionOf(all, one.callee);
+function takesContent(instruction: Instruction, temp: Temp, all: readonly Instruction[]): boolean {
+  if (instruction.op !== "call")
+    return instruction.op === "each" || (instruction.op === "spread" && instruction.source === temp);
+  const callee = definitionOf(all, instruction.callee);
   if (callee?.op !== "load") return false;
   const [owner, name] = [definitionOf(all, callee.object), String(constantIn(all, callee.key))];
   return owner?.op === "library" && owner.name === "Object" && ["keys", "values", "entries"].includes(name);
 }
 
-function isQuery(one: Instruction, temp: Temp, { prototype }: HeapObject, all: readonly Instruction[]): boolean {
-  if (one.op !== "call" || one.receiver !== temp) return false;
-  const callee = definitionOf(all, one.callee);
+function isQuery(
+  instruction: Instruction,
+  temp: Temp,
+  { prototype }: HeapObject,
+  all: readonly Instruction[],
+): boolean {
+  if (instruction.op !== "call" || instruction.receiver !== temp) return false;
+  const callee = definitionOf(all, instruction.callee);
   if (callee?.op !== "load" || callee.object !== temp) return false;
   const name = constantIn(all, callee.key);
   if (prototype !== "Array" || !VISITORS.includes(name)) return QUERIES.get(prototype)?.includes(name) === true;
-  const [callback] = "spread" in one.args ? [] : one.args.map((arg) => definitionOf(all, arg));
+  const [callback] = "spread" in instruction.args ? [] : instruction.args.map((arg) => definitionOf(all, arg));
   const code = callback?.op === "closure" ? callback.code() : undefined;
-  return (
-    code?.kind === "arrow" &&
-    code.parameters.length < 3 &&
-    code.rest === undefined &&
-    instructionsOf(code.region).every(({ op }) => op !== "opaque")
-  );
+  if (code?.kind !== "arrow") return false;
+  const mayReceiveArray = code.parameters.length >= 3 || code.rest !== undefined;
+  return !mayReceiveArray && instructionsOf(code.region).every(({ op }) => op !== "opaque");
 }
 
 function constantIn(all: readonly Instruction[], temp: Temp): unknown {

@@ -14,7 +14,7 @@ export function noteUnanalysed({ phase, heap, instance }: Activation, code: Iter
   if (phase === "handler") return;
   const owner = phase === "module" ? heap : instance;
   const known = cached(noted, owner, () => new Set<HeapObject | Instruction>());
-  for (const one of code) known.add(one);
+  for (const piece of code) known.add(piece);
 }
 
 /**
@@ -26,11 +26,11 @@ export function unanalysedCodeUses(
   matches: (name: string) => boolean,
   includesModules: boolean,
 ): boolean {
-  const namesIn = (one: HeapObject | Instruction): readonly string[] => {
-    if ("op" in one) return librariesOf({ body: [one] });
-    if (one.callee?.kind === "library") return [one.callee.name];
-    return one.callee?.kind === "closure" ? librariesOf(one.callee.closure.code().region) : [];
+  const namesIn = (code: HeapObject | Instruction): readonly string[] => {
+    if ("op" in code) return librariesOf({ body: [code] });
+    if (code.callee?.kind === "library") return [code.callee.name];
+    return code.callee?.kind === "closure" ? librariesOf(code.callee.closure.code().region) : [];
   };
   const all = (includesModules ? [heap, instance] : [instance]).flatMap((owner) => [...(noted.get(owner) ?? [])]);
-  return all.some((one) => namesIn(one).map(canonicalName).some(matches));
+  return all.some((code) => namesIn(code).map(canonicalName).some(matches));
 }

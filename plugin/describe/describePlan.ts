@@ -73,7 +73,7 @@ function describeComponent(component: Component): PlannedComponent {
     handlers,
     forwards: [
       ...forwards.map(describeForward),
-      ...predictedFunctions(component.ahead?.predictors ?? []).map((one) => `${one} (ahead)`),
+      ...predictedFunctions(component.ahead?.predictors ?? []).map((predicted) => `${predicted} (ahead)`),
     ],
     partitions: partitioning?.partitions ?? 1,
     keys: Object.entries(partitioning?.keys ?? {}).map(

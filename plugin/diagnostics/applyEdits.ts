@@ -28,24 +28,25 @@ export function placeAfter(
   { file, start }: Span,
   edits: readonly Edit[],
 ): { readonly from: number; readonly to: number } {
-  const place = { from: start, to: start };
+  const range = { from: start, to: start };
   for (const { span, newText } of edits.filter((edit) => edit.span.file === file)) {
     const growth = newText.length - (span.end - span.start);
     if (span.end < start || (span.end === start && span.start < start)) {
-      place.from += growth;
-      place.to += growth;
+      range.from += growth;
+      range.to += growth;
     } else if (span.start <= start) {
-      place.from -= start - span.start;
-      place.to += newText.length - (start - span.start);
+      range.from -= start - span.start;
+      range.to += newText.length - (start - span.start);
     }
   }
-  return place;
+  return range;
 }
 
 function inOrder(edits: readonly Edit[]): readonly Edit[] {
-  return edits.toSorted((a, b) =>
-    a.span.file === b.span.file ? a.span.start - b.span.start : a.span.file < b.span.file ? -1 : 1,
-  );
+  return edits.toSorted((a, b) => {
+    if (a.span.file === b.span.file) return a.span.start - b.span.start;
+    return a.span.file < b.span.file ? -1 : 1;
+  });
 }
 
 /**

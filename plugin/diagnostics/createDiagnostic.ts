@@ -37,7 +37,7 @@ export function createDiagnostic(code: Code, message: string, span: Span, detail
 /** Begins the path of a diagnostic one step earlier, unless that place is on it already. */
 export function withEarlierStep(diagnostic: Diagnostic, { what, span }: ProvenanceStep): Diagnostic {
   const steps = diagnostic.related.filter(({ step }) => step !== undefined);
-  if ([diagnostic, ...steps].some((place) => overlap(place.span, span))) return diagnostic;
+  if ([diagnostic, ...steps].some((location) => overlap(location.span, span))) return diagnostic;
   const later = diagnostic.related
     .filter((other) => !isSameSpan(other.span, span))
     .map((other) => (other.step === undefined ? other : { ...other, step: other.step + 1 }));

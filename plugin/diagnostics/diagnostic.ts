@@ -80,13 +80,13 @@ export function numbered(step: number | undefined, label: string): string {
 /** Lists the places that a diagnostic shows, with their labels. A path reads from its first step, wherever the error is marked. */
 export function placesOf(diagnostic: Diagnostic): readonly (Related & { readonly isMarked: boolean })[] {
   const { span, step, related } = diagnostic;
-  const places = [
+  const locations = [
     { span, step, message: labelOf(diagnostic), isMarked: true },
     ...related.map((other) => ({ ...other, isMarked: false })),
   ];
-  const rank = (place: Related): number => place.step ?? Number.MAX_SAFE_INTEGER;
-  if (step !== undefined) places.sort((first, second) => rank(first) - rank(second));
-  return places.map((place) => ({ ...place, message: numbered(place.step, place.message) }));
+  const rank = (location: Related): number => location.step ?? Number.MAX_SAFE_INTEGER;
+  if (step !== undefined) locations.sort((first, second) => rank(first) - rank(second));
+  return locations.map((location) => ({ ...location, message: numbered(location.step, location.message) }));
 }
 
 /** Returns the help of a diagnostic, or the default for its code. */

@@ -20,8 +20,8 @@ function editDistance(a: string, b: string): number {
     const current = [i];
     for (let j = 1; j <= b.length; j++) {
       const replaced = at(previous, j - 1) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      const transposed =
-        i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1] ? at(beforePrevious, j - 2) + 1 : Infinity;
+      const isSwapped = a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+      const transposed = i > 1 && j > 1 && isSwapped ? at(beforePrevious, j - 2) + 1 : Infinity;
       current.push(Math.min(replaced, transposed, at(previous, j) + 1, at(current, j - 1) + 1));
     }
     beforePrevious = previous;

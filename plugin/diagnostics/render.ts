@@ -44,13 +44,17 @@ export function renderDiagnostic(
   const { code, severity, message, span, related, scenario, fixes } = diagnostic;
   const otherRefusals = verbose ? (diagnostic.otherRefusals ?? []) : [];
   const paint = c[SEVERITY_COLOURS[severity]];
-  const gutter = Math.max(...[diagnostic, ...related, ...otherRefusals].map((one) => String(one.span.endLine).length));
+  const gutter = Math.max(
+    ...[diagnostic, ...related, ...otherRefusals].map((shown) => String(shown.span.endLine).length),
+  );
   const frame = (annotation: Annotation): string => renderFrame(annotation, gutter, sources, c);
   const secondary = (at: Span, label: string): string => frame({ span: at, label, marker: "-", paint: c.cyan });
   const tagged = (tag: string, text: string): string =>
     c.bold(`${tag}:`) + wrap(text, " ".repeat(tag.length + 2)).slice(tag.length + 1);
-  const frames = placesOf(diagnostic).map((place) =>
-    place.isMarked ? frame({ span, label: place.message, marker: "^", paint }) : secondary(place.span, place.message),
+  const frames = placesOf(diagnostic).map((location) =>
+    location.isMarked
+      ? frame({ span, label: location.message, marker: "^", paint })
+      : secondary(location.span, location.message),
   );
   return [
     `${paint(severity)} ${c.bold(`${code} ${catalog[code].name}: ${message}`)}`,
@@ -59,7 +63,7 @@ export function renderDiagnostic(
     tagged("help", helpOf(diagnostic)),
     // Every warning can be suppressed, so listing that fix would only add noise.
     ...fixes.filter(({ suppresses }) => suppresses !== true).map(({ title }) => tagged("fix", title)),
-    ...otherRefusals.flatMap((one) => [tagged("also", one.message), secondary(one.span, "")]),
+    ...otherRefusals.flatMap((refusal) => [tagged("also", refusal.message), secondary(refusal.span, "")]),
   ].join("\n");
 }
 
@@ -69,7 +73,9 @@ export function renderDiagnostics(
   sources: Sources,
   options: RenderOptions = {},
 ): string {
-  const ordered = SEVERITIES.flatMap((severity) => diagnostics.filter((one) => one.severity === severity));
+  const ordered = SEVERITIES.flatMap((severity) =>
+    diagnostics.filter((diagnostic) => diagnostic.severity === severity),
+  );
   const [first] = ordered;
   if (first === undefined) return "";
   const hasHidden = options.verbose !== true && ordered.some(({ otherRefusals = [] }) => otherRefusals.length > 0);
@@ -86,7 +92,10 @@ export function renderDiagnostics(
 
 /** Counts diagnostics by severity, as in `2 errors, 1 hint`. */
 export function countDiagnostics(diagnostics: readonly Diagnostic[]): string {
-  return SEVERITIES.map((severity) => ({ severity, n: diagnostics.filter((one) => one.severity === severity).length }))
+  return SEVERITIES.map((severity) => ({
+    severity,
+    n: diagnostics.filter((diagnostic) => diagnostic.severity === severity).length,
+  }))
     .filter(({ n }) => n > 0)
     .map(({ severity, n }) => count(n, severity))
     .join(", ");

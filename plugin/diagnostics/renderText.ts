@@ -44,6 +44,6 @@ export function indented(text: string, by: string): string {
 }
 
 /** Prints a number with its noun, as in `1 error` or `2 errors`. */
-export function count(n: number, one: string, many = `${one}s`): string {
-  return `${String(n)} ${n === 1 ? one : many}`;
+export function count(n: number, singular: string, many = `${singular}s`): string {
+  return `${String(n)} ${n === 1 ? singular : many}`;
 }

@@ -28,8 +28,9 @@ export function addColumn(diagnostic: Diagnostic, context: FixContext): readonly
     );
     const [column, ...more] = missing;
     const name = column?.path[0];
-    const isOne = more.every(({ path }) => path.join(".") === name);
-    if (column === undefined || name === undefined || column.path.length > 1 || !isOne) return [];
+    if (column === undefined || name === undefined) return [];
+    const lacksOneColumn = column.path.length === 1 && more.every(({ path }) => path.join(".") === name);
+    if (!lacksOneColumn) return [];
     const carried = carry(context, { component, role, position: column.position, name }, handler, []);
     if (carried === undefined) return [];
     // The state was keyed without the column, so it must be nested under it.
@@ -50,7 +51,7 @@ function fieldsOf(role: Role, handler: Handler): readonly Field[] {
 
 /** Returns the columns that a key segment reads. */
 function columnsIn(segment: Term): readonly (readonly string[])[] {
-  return termsWithin(segment).flatMap((one) => (one.kind === "payload" ? [one.path] : []));
+  return termsWithin(segment).flatMap((term) => (term.kind === "payload" ? [term.path] : []));
 }
 
 interface MissingColumn {
@@ -102,10 +103,10 @@ function carry(
       return from === undefined ? undefined : provide(context, missing, from, sender.span, [...chain, handler]);
     });
   const [first] = provided;
-  if (first === undefined || !provided.every((one) => one?.type === first.type)) return undefined;
+  if (first === undefined || !provided.every((supply) => supply?.type === first.type)) return undefined;
   const declared = declare(context, handler, `${missing.name}: ${first.type}`);
   if (declared === undefined) return undefined;
-  const edits = [declared, ...provided.flatMap((one) => one?.edits ?? [])];
+  const edits = [declared, ...provided.flatMap((supply) => supply?.edits ?? [])];
   return { type: first.type, edits: edits.filter((edit, i) => edits.findIndex((other) => isSame(edit, other)) === i) };
 }
 
@@ -136,7 +137,8 @@ function provide(
   const known = payload.columns.find((column) => column.path.join(".") === missing.name);
   const before = known === undefined ? carry(context, missing, from, chain) : { type: known.type, edits: [] };
   const isDestructured = payload.name.startsWith("{");
-  if (before === undefined || known?.optional === true || (isDestructured && known === undefined)) return undefined;
+  const isUnbound = isDestructured && known === undefined;
+  if (before === undefined || known?.optional === true || isUnbound) return undefined;
   const value = isDestructured ? missing.name : `${payload.name}.${missing.name}`;
   return { type: before.type, edits: [...before.edits, ...pass(context, from, send, missing.name, value)] };
 }

@@ -40,12 +40,12 @@ interface Agreement {
 /** Finds the key of the send's done marker, and the one other column that the send depends on. */
 function agreementsOf(handler: Handler, { span }: Diagnostic): readonly Agreement[] {
   const effects = handler.body?.effects ?? [];
-  const effect = effects.find((one) => isSameSpan(one.span, span));
+  const effect = effects.find((candidate) => isSameSpan(candidate.span, span));
   if (effect === undefined || effect.kind !== "send") return [];
   const guardsSend = ({ guard }: Effect): boolean =>
     guard.length > 0 && guard.every(({ term }) => effect.guard.some((own) => own.term === term));
-  const marks = effects.flatMap((one) =>
-    one.kind === "write" && one.operation === "add" && guardsSend(one) ? one.cell.keys.slice(-1) : [],
+  const marks = effects.flatMap((write) =>
+    write.kind === "write" && write.operation === "add" && guardsSend(write) ? write.cell.keys.slice(-1) : [],
   );
   const keys = new Set(marks.flatMap(columnsIn));
   const others = new Set(
@@ -55,12 +55,13 @@ function agreementsOf(handler: Handler, { span }: Diagnostic): readonly Agreemen
   );
   const [key, ...moreKeys] = keys;
   const [column, ...more] = others;
-  if (key === undefined || column === undefined || moreKeys.length > 0 || more.length > 0) return [];
+  const isAmbiguous = moreKeys.length > 0 || more.length > 0;
+  if (key === undefined || column === undefined || isAmbiguous) return [];
   return [{ handler, key, column }];
 }
 
 function columnsIn(term: Term): readonly string[] {
-  return termsWithin(term).flatMap((one) => (one.kind === "payload" && one.path.length === 1 ? one.path : []));
+  return termsWithin(term).flatMap((part) => (part.kind === "payload" && part.path.length === 1 ? part.path : []));
 }
 
 /**

@@ -15,8 +15,8 @@ export function changeMoves(diagnostic: Diagnostic, context: FixContext): readon
   return componentsConcerned(diagnostic, context).flatMap(({ role, component: { moves } }) => {
     if (moves === undefined) return [];
     const moved = moves.map(({ text }) => text.trim());
-    const places = [diagnostic, ...diagnostic.related, ...(diagnostic.otherRefusals ?? [])].map(({ span }) => span);
-    const involved = handlersAt(role, places);
+    const locations = [diagnostic, ...diagnostic.related, ...(diagnostic.otherRefusals ?? [])].map(({ span }) => span);
+    const involved = handlersAt(role, locations);
     const fields = fieldsAt(role, diagnostic.span);
     const users = usersOf(role, fields);
     const named = (handlers: readonly Handler[]): readonly string[] =>
@@ -43,13 +43,14 @@ function fieldsAt(role: Role, span: Span): readonly string[] {
 }
 
 /** Returns the handlers that contain one of the spans, directly or in a helper. */
-function handlersAt(role: Role, places: readonly Span[]): readonly Handler[] {
+function handlersAt(role: Role, locations: readonly Span[]): readonly Handler[] {
   return role.handlers.filter((handler) => {
     const { body } = handler;
     const inside = [...(body?.effects ?? []), ...(body?.reads ?? [])].map(({ span }) => span);
-    return places.some(
-      (place) =>
-        contains(handler.span, place) || inside.some((span) => span.file === place.file && contains(place, span)),
+    return locations.some(
+      (location) =>
+        contains(handler.span, location) ||
+        inside.some((span) => span.file === location.file && contains(location, span)),
     );
   });
 }
@@ -105,8 +106,8 @@ function removeMove(
 
 /** Removes an entry and its comma from the list. */
 function without(context: FixContext, moves: readonly RequestedMove[], { span }: RequestedMove): Edit {
-  const next = moves.find((one) => one.span.start >= span.end)?.span;
-  const previous = moves.findLast((one) => one.span.end <= span.start)?.span;
+  const next = moves.find((move) => move.span.start >= span.end)?.span;
+  const previous = moves.findLast((move) => move.span.end <= span.start)?.span;
   const start = next === undefined ? (previous?.end ?? span.start) : span.start;
   return { span: spanIn(context, span.file, start, next?.start ?? span.end), newText: "" };
 }

@@ -29,7 +29,7 @@ export function fixChecker(
     const key = JSON.stringify(edits);
     if (!outcomes.has(key)) outcomes.set(key, outcomeOf(edits));
     const after = outcomes.get(key);
-    if (after === undefined || after.some((one) => isSame(diagnostic, one, edits))) return false;
+    if (after === undefined || after.some((remaining) => isSame(diagnostic, remaining, edits))) return false;
     // A violation of the language hides the verdict on a plan, so its fix may reveal a refusal.
     const relevant = isOfLanguage(diagnostic) && isError(diagnostic) ? after.filter(isOfLanguage) : after;
     // Any other refusal hides the verdict on the order of messages, which has fixes of its own.
@@ -45,7 +45,7 @@ export function addsNoError(
   edits: readonly Edit[],
 ): boolean {
   const errors = before.filter(isError);
-  return after.filter(isError).every((one) => errors.some((error) => isSame(error, one, edits)));
+  return after.filter(isError).every((remaining) => errors.some((error) => isSame(error, remaining, edits)));
 }
 
 export function isOfLanguage({ code }: Diagnostic): boolean {

@@ -36,7 +36,7 @@ export function computeBefore({ span }: Diagnostic, context: FixContext): readon
 
 /** Returns the reads of an expression, or none if it may throw or has effects, which hoisting would reorder. */
 function readsOnly({ reads, throws, effects }: HandlerBody, span: Span): readonly Access[] {
-  const doesMore = [...throws, ...effects].some((one) => contains(span, one.span));
+  const doesMore = [...throws, ...effects].some((action) => contains(span, action.span));
   return doesMore ? [] : reads.filter((read) => contains(span, read.span));
 }
 
@@ -72,12 +72,10 @@ function beginsLine(context: FixContext, span: Span): boolean {
 /** Tests whether no write at or after the start of `statement` changes a field that the expression reads. */
 function isUnchangedSince(body: HandlerBody, statement: Span, reads: readonly Access[]): boolean {
   const fields = new Set(reads.map(({ cell }) => cell.field));
+  // A write in a helper may happen at any point.
+  const precedes = ({ file, end }: Span): boolean => file === statement.file && end <= statement.start;
   return !body.effects.some(
-    ({ span, ...effect }) =>
-      effect.kind === "write" &&
-      fields.has(effect.cell.field) &&
-      // A write in a helper may happen at any point.
-      !(span.file === statement.file && span.end <= statement.start),
+    (effect) => effect.kind === "write" && fields.has(effect.cell.field) && !precedes(effect.span),
   );
 }
 

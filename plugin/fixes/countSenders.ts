@@ -153,10 +153,10 @@ function senderParameter(context: FixContext, role: Role, handler: Handler): Edi
     sendersOf(inferMessageFlow(context.protocol), role.name, handler.name).map((sender) => sender.role),
   );
   const [only, ...others] = [...senders];
-  const place = handler.payload?.span;
-  if (only === undefined || others.length > 0 || place === undefined || !importsRef(context.protocol, role))
-    return undefined;
-  return insertAt(context, place.file, place.end, `, from: Ref<${only}>`);
+  if (only === undefined || others.length > 0) return undefined;
+  const parameter = handler.payload?.span;
+  if (parameter === undefined || !importsRef(context.protocol, role)) return undefined;
+  return insertAt(context, parameter.file, parameter.end, `, from: Ref<${only}>`);
 }
 
 function importsRef({ modules }: Protocol, role: Role): boolean {

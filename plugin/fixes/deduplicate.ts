@@ -23,23 +23,23 @@ export function deduplicate(diagnostic: Diagnostic, context: FixContext): readon
     const firings = role.handlers.flatMap((handler) =>
       sendsOf(handler)
         .filter(({ message, roles }) => message === send.message && roles.join() === send.roles.join())
-        .flatMap((one) => firingOf(handler, one)),
+        .flatMap((sameSend) => firingOf(handler, sameSend)),
     );
-    const places = firings.filter(
-      (one, i) => firings.findIndex(({ condition }) => isSameSpan(condition.span, one.condition.span)) === i,
+    const distinctFirings = firings.filter(
+      (firing, i) => firings.findIndex(({ condition }) => isSameSpan(condition.span, firing.condition.span)) === i,
     );
-    const [first] = places;
+    const [first] = distinctFirings;
     const field = role.fields.find(({ name }) => name === first?.cell.field);
     const key = first?.cell.keys[0];
     if (first === undefined || field === undefined || key === undefined) return [];
     const type = typeOf(first.handler, key);
     if (type === undefined) return [];
-    const mark = freshName(
+    const doneField = freshName(
       send.message,
       new Set([...role.members.map(({ name }) => name), ...role.handlers.map(({ name }) => name)]),
     );
-    if (!places.every(guardsOnlySends)) return [];
-    const guards = places.map((firing) => guardOf(context, firing, mark));
+    if (!distinctFirings.every(guardsOnlySends)) return [];
+    const guards = distinctFirings.map((firing) => guardOf(context, firing, doneField));
     if (!guards.every((edits) => edits !== undefined)) return [];
     const indent = indentAt(context, field.nameSpan);
     return [
@@ -50,10 +50,10 @@ export function deduplicate(diagnostic: Diagnostic, context: FixContext): readon
             context,
             field.span.file,
             field.span.end,
-            `\n${indent}private readonly ${mark} = new Set<${type}>();`,
+            `\n${indent}private readonly ${doneField} = new Set<${type}>();`,
           ),
           ...guards.flat(),
-          insertAt(context, last.file, last.end, `, ${JSON.stringify(mark)}`),
+          insertAt(context, last.file, last.end, `, ${JSON.stringify(doneField)}`),
         ],
       },
     ];
@@ -100,29 +100,29 @@ function nameOfKey(handler: Handler, key: Term): string | undefined {
 function guardOf(
   context: FixContext,
   { handler, condition: { span }, cell }: Firing,
-  mark: string,
+  doneField: string,
 ): readonly Edit[] | undefined {
   const key = cell.keys[0] === undefined ? undefined : nameOfKey(handler, cell.keys[0]);
   const text = context.texts.get(span.file) ?? "";
   if (key === undefined) return undefined;
-  if (/^return;?$/.test(textOf(context, span))) return guardAfterReturn(context, span, text, mark, key);
+  if (/^return;?$/.test(textOf(context, span))) return guardAfterReturn(context, span, text, doneField, key);
   const statement = text.slice(span.end).search(/(?<=^\s*\)\s*)\S/);
   if (!/\bif\s*\(\s*$/.test(text.slice(0, span.start)) || statement < 0) return undefined;
   const [open, close] = /\|\||\?\?|\?/.test(textOf(context, span)) ? ["(", ")"] : ["", ""];
   const start = span.end + statement;
   const head = [
     ...(open === "" ? [] : [insertAt(context, span.file, span.start, open)]),
-    insertAt(context, span.file, span.end, `${close} && !this.${mark}.has(${key})`),
+    insertAt(context, span.file, span.end, `${close} && !this.${doneField}.has(${key})`),
   ];
   const indent = indentAt(context, span);
   const end = handler.body === undefined ? undefined : endOfStatement(handler.body.root, span.file, start);
   if (end === undefined || /^\s*else\b/.test(text.slice(end))) return undefined;
   if (text.charAt(start) === "{") {
-    return [...head, insertAt(context, span.file, start + 1, `\n${indent}  this.${mark}.add(${key});`)];
+    return [...head, insertAt(context, span.file, start + 1, `\n${indent}  this.${doneField}.add(${key});`)];
   }
   return [
     ...head,
-    insertAt(context, span.file, start, `{\n${indent}  this.${mark}.add(${key});\n${indent}  `),
+    insertAt(context, span.file, start, `{\n${indent}  this.${doneField}.add(${key});\n${indent}  `),
     insertAt(context, span.file, end, `\n${indent}}`),
   ];
 }
@@ -132,13 +132,13 @@ function guardAfterReturn(
   context: FixContext,
   span: Span,
   text: string,
-  mark: string,
+  doneField: string,
   key: string,
 ): readonly Edit[] | undefined {
   const end = span.end + (/^\s*;?\s*\}/.exec(text.slice(span.end))?.[0].length ?? 0);
   if (/^\s*else\b/.test(text.slice(end))) return undefined;
   const indent = indentAt(context, span);
-  const guard = `\n${indent}if (this.${mark}.has(${key})) return;\n${indent}this.${mark}.add(${key});`;
+  const guard = `\n${indent}if (this.${doneField}.has(${key})) return;\n${indent}this.${doneField}.add(${key});`;
   return [insertAt(context, span.file, end, guard)];
 }
 

@@ -12,8 +12,8 @@ export function nameKeys(diagnostic: Diagnostic, context: FixContext): readonly 
     const { by } = component;
     const handler = role.handlers.find(({ payload, nameSpan }) => [payload?.span, nameSpan].includes(diagnostic.span));
     const [key, ...more] = by?.kind === "everywhere" ? by.key : [];
-    if (handler === undefined || by === undefined || key === undefined || key.kind === "pure" || more.length > 0)
-      return [];
+    if (handler === undefined || by === undefined) return [];
+    if (key === undefined || key.kind === "pure" || more.length > 0) return [];
     const usual = key.kind === "sender" ? "from.id" : key.path.join(".");
     const others = handlersOf(role, component, context).filter(({ name }) => name !== handler.name);
     return columnsOf(handler).map((column) => {
@@ -38,7 +38,8 @@ function columnsOf({ payload, from }: Handler): readonly string[] {
 function handlersOf(role: Role, component: RequestedComponent, { plans }: FixContext): readonly Handler[] {
   const messages = role.handlers.filter(({ trigger }) => trigger.kind === "message");
   const components = plans.find((plan) => plan.role === role.name)?.components ?? [];
-  const named = (one: RequestedComponent): readonly string[] => (one.moves ?? []).map(({ text }) => text.trim());
+  const named = (requested: RequestedComponent): readonly string[] =>
+    (requested.moves ?? []).map(({ text }) => text.trim());
   if (component.moves === undefined) {
     const elsewhere = new Set(components.flatMap(named));
     return messages.filter(({ name }) => !elsewhere.has(name));

@@ -42,9 +42,9 @@ export function withoutBrokenFixes(
     .slice(0, MAX_CHECKED)
     .filter(({ edits }) => hasTime() && compiles(edits))
     .map(keyOf);
-  return diagnostics.map((one) => ({
-    ...one,
-    fixes: one.fixes.filter((fix) => !isTested(fix) || kept.includes(keyOf(fix))),
+  return diagnostics.map((diagnostic) => ({
+    ...diagnostic,
+    fixes: diagnostic.fixes.filter((fix) => !isTested(fix) || kept.includes(keyOf(fix))),
   }));
 }
 

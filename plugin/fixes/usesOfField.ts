@@ -24,14 +24,15 @@ export function usesOfField<Pattern extends { readonly pattern: RegExp }>(
   const text = context.texts.get(file)?.slice(0, end) ?? "";
   const uses: FieldUse<Pattern>[] = [];
   const any = [...patterns.map(({ pattern }) => pattern.source), String.raw`this\.${name}\b`];
-  for (const { index, 0: found } of text.matchAll(new RegExp(any.map((one) => `(?:${one})`).join("|"), "g"))) {
+  for (const { index, 0: found } of text.matchAll(new RegExp(any.map((pattern) => `(?:${pattern})`).join("|"), "g"))) {
     if (index < start) continue;
     const use = patterns
       .map((pattern) => ({ pattern, match: matchAt(pattern.pattern, text, index) }))
       .find(({ match }) => match?.[0].length === found.length);
     if (use?.match == null) return undefined;
     const handler = handlers.find(
-      (one) => one.span.file === file && one.span.start <= index && index + found.length <= one.span.end,
+      (candidate) =>
+        candidate.span.file === file && candidate.span.start <= index && index + found.length <= candidate.span.end,
     );
     uses.push({
       pattern: use.pattern,

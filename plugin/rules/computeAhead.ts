@@ -63,8 +63,10 @@ export function computeAhead(step: Step): { readonly front: Component; readonly 
     rule: "computing ahead",
     statement: `\`${name}\` has no state, and a handler takes one of its results only for equal operands.`,
     facts: [
-      ...calling.map((one) => `\`${one.name}\` calls ${names(calledBy(one))} on operands that its message suggests.`),
-      ...ordered.map((one) => `\`${one.name}\` takes one path for each sender, and so stays in order.`),
+      ...calling.map(
+        (handler) => `\`${handler.name}\` calls ${names(calledBy(handler))} on operands that its message suggests.`,
+      ),
+      ...ordered.map((handler) => `\`${handler.name}\` takes one path for each sender, and so stays in order.`),
     ],
   };
   const keys = Object.fromEntries(passing.map((handler) => [handler.name, keyOf(request, handler)]));
@@ -160,16 +162,17 @@ function refuseKey(request: RequestedComponent, handler: Handler): readonly Diag
 
 /** Coordinators, parking and sealing examine a message before its handler does, and cannot look inside a forward. */
 function refuseWaiting({ role, request, roles }: Step, handler: Handler): readonly Diagnostic[] {
-  const components = roles.flatMap((one) => one.components);
-  const home = components.find((one) => one.role === role.name && one.handlers.includes(handler.name));
+  const components = roles.flatMap((rewritten) => rewritten.components);
+  const receiver = components.find(
+    (component) => component.role === role.name && component.handlers.includes(handler.name),
+  );
   const isSealed = components
     .flatMap(({ partitioning }) => Object.values(partitioning?.replication?.handlers ?? {}))
     .some(({ sends }) => lookUp(sends, `${role.name}.${messageOf(handler)}`)?.kind === "sealed");
-  const labels = [
-    ...(home?.partitioning?.replication === undefined ? [] : ["its component has a coordinator"]),
-    ...(lookUp(home?.parks, handler.name) === undefined ? [] : ["its messages may be parked"]),
-    ...(isSealed ? ["its messages arrive in fragments"] : []),
-  ];
+  const labels: string[] = [];
+  if (receiver?.partitioning?.replication !== undefined) labels.push("its component has a coordinator");
+  if (lookUp(receiver?.parks, handler.name) !== undefined) labels.push("its messages may be parked");
+  if (isSealed) labels.push("its messages arrive in fragments");
   const related = [{ message: "the plan requests the front here", span: request.nameSpan }];
   return labels.map((label) =>
     createDiagnostic("RVN261", cannotPass(request, handler), handler.nameSpan, { label, related }),

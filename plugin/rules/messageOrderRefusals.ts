@@ -88,7 +88,7 @@ export function refuseLoop(
   const sort = isDivided
     ? "send the entries in one message, as a list that is sorted by key"
     : "sort the entries by their keys";
-  const place = plan.isService === true ? "`@Service`" : `\`${request.name}\``;
+  const options = plan.isService === true ? "`@Service`" : `\`${request.name}\``;
   const refusal = `cannot partition \`${request.name}\``;
   const message = headline(`${refusal}: \`${send.message}\` is sent in the order of ${entries}`, refusal);
   return createDiagnostic("RVN335", message, send.span, {
@@ -98,7 +98,7 @@ export function refuseLoop(
       "two partitions each insert an entry, and neither knows which was first.",
       `\`${receiver.name}\` receives the messages in another order, and ${describeConflict(conflict)}.`,
     ],
-    help: orDeclare(plan, `${sort}, or add \`order: "any"\` to ${place} if any order will do.`),
+    help: orDeclare(plan, `${sort}, or add \`order: "any"\` to ${options} if any order will do.`),
   });
 }
 

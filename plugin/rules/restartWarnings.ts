@@ -42,7 +42,8 @@ export function warnOfSplitWrites({ roles }: Protocol): readonly Diagnostic[] {
   const splits = roles
     .filter(({ handlers }) => !handlers.some(({ trigger }) => trigger.kind === "recover"))
     .flatMap(({ handlers }) => handlers.flatMap(({ body }) => body?.splitWrite ?? []));
-  return [...new Map(splits.map((one) => [JSON.stringify(one.wait), one])).values()].map(({ before, wait, after }) =>
+  const byWait = new Map(splits.map((split) => [JSON.stringify(split.wait), split]));
+  return [...byWait.values()].map(({ before, wait, after }) =>
     createDiagnostic("RVN167", "a crash during this wait leaves a durable update half done", wait, {
       related: [
         { message: "this write survives the crash", span: before },

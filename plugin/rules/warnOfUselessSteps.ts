@@ -23,7 +23,8 @@ import { termsOf } from "../analysis/footprints/inferFootprints.ts";
 export function warnOfUselessSteps(protocol: Protocol, plan: RequestedPlan, { roles }: Rewrite): readonly Diagnostic[] {
   const role = findRole(protocol, plan.role);
   const components =
-    roles.find((one) => one.role === plan.role)?.components.filter(({ ahead }) => ahead === undefined) ?? [];
+    roles.find((rewritten) => rewritten.role === plan.role)?.components.filter(({ ahead }) => ahead === undefined) ??
+    [];
   return plan.components.flatMap((request) => {
     const component = components.find(({ name }) => name === request.name);
     if (role === undefined || component === undefined) return [];
@@ -50,8 +51,8 @@ const RELAY_SHARE = 0.2;
 
 function warnOfRelay({ role, request, component, components }: Step): readonly Diagnostic[] {
   const [relay, third] = components.filter((other) => other !== component);
-  if (relay === undefined || third !== undefined || component.partitioning !== undefined || relay.forwards.length > 0)
-    return [];
+  if (relay === undefined || third !== undefined) return [];
+  if (component.partitioning !== undefined || relay.forwards.length > 0) return [];
   const { forwards } = component;
   const isForwarded = (name: string): boolean =>
     forwards.some(({ handler, channel }) => handler === name && channel !== undefined);
@@ -85,7 +86,8 @@ function warnOfRelay({ role, request, component, components }: Step): readonly D
 function warnOfForwardsPerReceiver({ role, request, component }: Step): readonly Diagnostic[] {
   return component.forwards.flatMap(({ handler, region, effects, references = [], channel }) => {
     const isRepeated = isInsideLoop(findHandler(role, handler)?.body?.root, region);
-    if (!isRepeated || channel !== undefined || references.length === 0 || effects.length > 1) return [];
+    const isOneSendToLocal = channel === undefined && references.length > 0 && effects.length <= 1;
+    if (!isRepeated || !isOneSendToLocal) return [];
     const message = headline(
       `\`${handler}\` forwards once per receiver, so it saves no message`,
       "the move saves no message",
@@ -137,18 +139,14 @@ function warnOfFrequentRounds({
     const columns = keys.find((key) => key.length > 0 && key.every(isNamed))?.map((path) => path.join("."));
     const period = (handler?.trigger.kind === "every" ? handler.trigger.milliseconds : undefined) ?? Infinity;
     const isGivenKey = request.by?.kind === "perHandler" && Object.hasOwn(request.by.keys, name);
-    if (handler === undefined || (columns === undefined && !isGivenKey && period >= MIN_PERIOD_MS)) return [];
-    if (mayPause(request, handler)) return [];
+    const label = explainFrequency(isGivenKey, columns, period);
+    if (handler === undefined || label === undefined || mayPause(request, handler)) return [];
     const message = headline(
       `each \`${name}\` pauses all partitions of \`${component}\``,
       "a frequent handler pauses all partitions",
     );
     return createDiagnostic("RVN350", message, handler.nameSpan, {
-      label: isGivenKey
-        ? "the plan gives this handler a key, but no key can route it"
-        : columns === undefined
-          ? `this runs every ${String(period)} ms`
-          : `this message has the routing key ${names([...new Set(columns)])}, so it may be as frequent as the others`,
+      label,
       related: requestedAt(request.into?.span, "the partitioning"),
       scenario: [
         `\`${name}\` runs on every partition, in a round that holds back all other messages. More partitions make each round slower.`,
@@ -156,6 +154,18 @@ function warnOfFrequentRounds({
       help: `make \`${name}\` use only the state under one key, or run it less often.`,
     });
   });
+}
+
+/** Says why a handler counts as frequent, or returns undefined if it does not. */
+function explainFrequency(
+  isGivenKey: boolean,
+  keyColumns: readonly string[] | undefined,
+  period: number,
+): string | undefined {
+  if (isGivenKey) return "the plan gives this handler a key, but no key can route it";
+  if (keyColumns !== undefined)
+    return `this message has the routing key ${names([...new Set(keyColumns)])}, so it may be as frequent as the others`;
+  return period >= MIN_PERIOD_MS ? undefined : `this runs every ${String(period)} ms`;
 }
 
 function hintAtAnyOrder({ request, component }: Step): readonly Diagnostic[] {

@@ -38,9 +38,9 @@ export function cannotSlice(handler: string, component: string, reason: string):
   return headline(`${refusal}: ${reason}`, refusal, `cannot move code from \`${handler}\``);
 }
 
-export function neededInBoth(field: string, one: string, other: string): string {
+export function neededInBoth(field: string, component: string, other: string): string {
   const brief = `two components would need \`${field}\``;
-  return headline(`\`${field}\` would be needed in both \`${one}\` and \`${other}\``, brief);
+  return headline(`\`${field}\` would be needed in both \`${component}\` and \`${other}\``, brief);
 }
 
 /** The help for a key that is the only parameter of its handler, and whose type also admits objects. */
@@ -80,7 +80,7 @@ export function requestOf(
   return requestedAt(plan.components.find((request) => request.name === name)?.moves?.[0]?.span, `\`${name}\``);
 }
 
-/** Returns a related span, or none if the place is unknown. */
+/** Returns a related span, or none if the span is unknown. */
 export function relatedAt(span: Span | undefined, message: string): readonly Related[] {
   return span === undefined ? [] : [{ message, span }];
 }
@@ -91,7 +91,7 @@ export function relatedAt(span: Span | undefined, message: string): readonly Rel
  */
 export function describeSplit(step: DecouplingStep, { slices, receiver }: Split): readonly string[] {
   const forwards = [...new Set(slices.map(({ handler }) => handler))].map((handler) => {
-    const own = slices.filter((one) => one.handler === handler).map(({ slice }) => slice);
+    const own = slices.filter((forwarded) => forwarded.handler === handler).map(({ slice }) => slice);
     const values = [...new Set(own.flatMap(forwardedValues))];
     const replies = own.some(({ yields }) => yields) ? ", which replies to the asker" : "";
     return `\`${handler}\` forwards ${values.length === 0 ? "an empty message" : names(values)} to \`${receiver.component}\`${replies}.`;

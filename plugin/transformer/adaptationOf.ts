@@ -71,7 +71,7 @@ export function adaptationOf(text: string, file: string, options: AdaptOptions):
   const imported = system ?? service ?? start;
   if (imported === undefined) return undefined;
   const files = [...readImportedFiles(file).keys()];
-  const reached = [...new Set(files.flatMap((one) => findProtocol(one, new Map()) ?? []))];
+  const reached = [...new Set(files.flatMap((imported) => findProtocol(imported, new Map()) ?? []))];
   if (reached.length === 0) return undefined;
   // A service has no form as written.
   const folders = reached.filter((folder) => (rewrite && hasPlan(folder)) || hasService(folder));

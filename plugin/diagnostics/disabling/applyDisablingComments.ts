@@ -63,7 +63,7 @@ function unknownComment({ name, removal }: DisablingComment): Diagnostic {
   const names = [NEXT_LINE, SAME_LINE, WHOLE_FILE];
   const suggestion = nearestName(name.text, names);
   return createDiagnostic("RVN151", `unknown directive \`${name.text}\``, name.span, {
-    help: `write one of ${names.map((one) => `\`${one}\``).join(", ")}, or remove the comment.`,
+    help: `write one of ${names.map((known) => `\`${known}\``).join(", ")}, or remove the comment.`,
     fixes: [
       ...(suggestion === undefined ? [] : [replace(name, suggestion)]),
       { title: "Remove the comment", edits: [removal] },
@@ -96,15 +96,13 @@ function errorDisabled(comment: DisablingComment, word: Word, code: Code): Diagn
   });
 }
 
+function describeScope({ name, nextLine }: DisablingComment): string {
+  if (name.text === WHOLE_FILE) return "in this file";
+  return name.text === SAME_LINE ? "on this line" : `on line ${String(nextLine)}`;
+}
+
 function unusedCode(comment: DisablingComment, word: Word, code: Code): Diagnostic {
-  const { name, nextLine } = comment;
-  const where =
-    name.text === WHOLE_FILE
-      ? "in this file"
-      : name.text === SAME_LINE
-        ? "on this line"
-        : `on line ${String(nextLine)}`;
-  return createDiagnostic("RVN151", `there is no \`${code}\` ${where} to disable`, word.span, {
+  return createDiagnostic("RVN151", `there is no \`${code}\` ${describeScope(comment)} to disable`, word.span, {
     label: "this disables nothing",
     help: "remove the code from the comment, or move the comment to the line of the diagnostic.",
     fixes: [remove(comment, word)],

@@ -107,7 +107,7 @@ export class Assistant {
     const result = this.#engine.analyse(folder, this.#options());
     // A protocol that could not be opened has no modules, and nothing to compile.
     if (result.isUnreadable || result.protocol.modules.length === 0) return undefined;
-    for (const diagnostic of result.diagnostics.filter((one) => !this.#fixes.has(one))) {
+    for (const diagnostic of result.diagnostics.filter((reported) => !this.#fixes.has(reported))) {
       this.#tryFixes(folder, result, [diagnostic]);
       if (this.#withFixes(diagnostic).fixes.length > diagnostic.fixes.length) return this.#checked(result);
     }
@@ -155,7 +155,7 @@ export class Assistant {
   /** Returns the edits of a lens's step, or undefined if it is not safe in the current text. */
   takeStep(file: string, { role: name, step }: NonNullable<Note["action"]>): Fix | undefined {
     const result = this.#preciseResultFor(file);
-    const role = result?.protocol.roles.find((one) => one.name === name);
+    const role = result?.protocol.roles.find((candidate) => candidate.name === name);
     if (result === undefined || role === undefined) return undefined;
     const fix = proveStep(this.#engine.open(result.folder), result, role, step, this.#options());
     return fix && fixWithAbsoluteFiles(fix, result.root);

@@ -20,7 +20,7 @@ const REASONS_SHOWN = 3;
 export function describeAt(result: CompileResult, file: string, offset: number): Hover | undefined {
   const isHere = (span: Span): boolean => span.file === file && span.start <= offset && offset <= span.end;
   for (const role of result.protocol.roles) {
-    const planned = describePlan(result.rewrite).find((one) => one.role === role.name)?.components ?? [];
+    const planned = describePlan(result.rewrite).find((summary) => summary.role === role.name)?.components ?? [];
     const toHover = (span: Span, parts: readonly string[]): Hover => ({
       span,
       markdown: parts.filter((part) => part !== "").join("\n\n"),
@@ -31,10 +31,8 @@ export function describeAt(result: CompileResult, file: string, offset: number):
     const next = (subject: string): string =>
       refusal === "" && planned.length === 0 ? describeNext(result, role, subject) : "";
     if (isHere(role.nameSpan)) {
-      return toHover(
-        role.nameSpan,
-        role.external ? [describeExternal(role)] : refusal === "" ? [...aboutRole(role, planned), next("")] : [refusal],
-      );
+      if (role.external) return toHover(role.nameSpan, [describeExternal(role)]);
+      return toHover(role.nameSpan, refusal === "" ? [...aboutRole(role, planned), next("")] : [refusal]);
     }
     const handler = role.handlers.find(({ nameSpan }) => isHere(nameSpan));
     if (handler !== undefined) {
@@ -80,9 +78,9 @@ function aboutRole({ name }: Role, planned: readonly PlannedComponent[]): readon
 
 function aboutHandler(handler: Handler, planned: readonly PlannedComponent[]): readonly string[] {
   const { reads, writes, sends, opaque } = describeHandler(handler, (file) => file);
-  const home = planned.find(({ handlers }) => handlers.includes(handler.name));
+  const owner = planned.find(({ handlers }) => handlers.includes(handler.name));
   return [
-    home === undefined ? "" : `Runs in ${printComponent(home)}. ${proofs(home)}`,
+    owner === undefined ? "" : `Runs in ${printComponent(owner)}. ${proofs(owner)}`,
     signature(handler),
     [...list("reads", reads), ...list("writes", writes), ...list("sends", sends)].join("\n"),
     ...opaque.map((why) => `Opaque to the analysis: ${why}`),
@@ -96,17 +94,14 @@ function aboutField(field: Field, role: Role, planned: readonly PlannedComponent
     ),
   );
   const names = users.map(({ name }) => name);
-  const homes = planned.filter(({ handlers }) => handlers.some((name) => names.includes(name)));
+  const withoutUsers = field.is.kind === "configuration" ? "No handler changes it." : "";
+  const owners = planned.filter(({ handlers }) => handlers.some((name) => names.includes(name)));
   return [
     code(`${field.name}: ${describeField(field).is}`),
-    names.length === 0
-      ? field.is.kind === "configuration"
-        ? "No handler changes it."
-        : ""
-      : `Used by ${names.join(", ")}.`,
-    ...homes.map(
-      (home) =>
-        `Stored in ${printComponent(home)}${home.replicatedFields.includes(field.name) ? ", replicated in every partition" : ""}.`,
+    names.length === 0 ? withoutUsers : `Used by ${names.join(", ")}.`,
+    ...owners.map(
+      (owner) =>
+        `Stored in ${printComponent(owner)}${owner.replicatedFields.includes(field.name) ? ", replicated in every partition" : ""}.`,
     ),
   ];
 }

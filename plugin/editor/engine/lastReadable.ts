@@ -43,7 +43,11 @@ export class LastReadable {
 
 /** Lists the files of a protocol and those that its diagnostics mention, relative to the project's root. */
 export function filesOf({ protocol, plans, diagnostics }: CompileResult): ReadonlySet<string> {
-  const places = diagnostics.flatMap((one) => [one, ...one.related, ...one.fixes.flatMap(({ edits }) => edits)]);
-  const spans = [...plans, ...places].map(({ span }) => span);
+  const locations = diagnostics.flatMap((diagnostic) => [
+    diagnostic,
+    ...diagnostic.related,
+    ...diagnostic.fixes.flatMap(({ edits }) => edits),
+  ]);
+  const spans = [...plans, ...locations].map(({ span }) => span);
   return new Set([...protocol.modules, ...spans].map(({ file }) => file));
 }

@@ -26,7 +26,7 @@ export function lensesOf(result: CompileResult, role: Role, steps: readonly Lega
   const placeOf = (step: Step): string =>
     "moves" in step ? `${step.subject} ${String(step.moves.some((move) => move.includes("->")))}` : step.component;
   return steps
-    .filter((one) => one === steps.find(({ step }) => placeOf(step) === placeOf(one.step)))
+    .filter((offer) => offer === steps.find(({ step }) => placeOf(step) === placeOf(offer.step)))
     .flatMap(({ step, rules }) => {
       const span = subjectOf(role, step)?.nameSpan;
       const text = `${describeStep(role, step)}: ${rules.join(", ")}`;
@@ -38,7 +38,7 @@ export function lensesOf(result: CompileResult, role: Role, steps: readonly Lega
 export function predictionLensesOf({ root, folder, protocol }: CompileResult, file: string): readonly Note[] {
   const prediction = readPrediction(
     folder,
-    (path) => protocol.modules.find((one) => join(root, one.file) === path)?.text,
+    (path) => protocol.modules.find((module) => join(root, module.file) === path)?.text,
   );
   if (prediction === undefined) return [];
   const { best, budget, blocked, limit, suggestions } = prediction;
@@ -76,18 +76,18 @@ export function hintsOf(result: CompileResult, file: string): readonly Note[] {
     if (role.isService === true) return [];
     if (refusalsOfPlan(result, role).length > 0)
       return refusedHintsOf(result, role).filter(({ span }) => span.file === file);
-    const components = rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
+    const components = rewrite.roles.find((rewritten) => rewritten.role === role.name)?.components ?? [];
     if (components.length < 2 && components.every(({ partitioning }) => partitioning === undefined)) return [];
     return role.handlers
       .filter(({ nameSpan }) => nameSpan.file === file)
       .flatMap(({ name, nameSpan: span }) => {
-        const home = components.find(({ handlers }) => handlers.includes(name));
-        if (home === undefined) return [];
+        const owner = components.find(({ handlers }) => handlers.includes(name));
+        if (owner === undefined) return [];
         const parts = components.filter(
           ({ forwards, ahead }) => ahead?.handlers.includes(name) ?? forwards.some(({ handler }) => handler === name),
         );
-        const text = [home, ...parts.filter((part) => part !== home)].map(printComponent).join(" + ");
-        const detail = [home, ...parts].flatMap(({ proofs }) =>
+        const text = [owner, ...parts.filter((part) => part !== owner)].map(printComponent).join(" + ");
+        const detail = [owner, ...parts].flatMap(({ proofs }) =>
           proofs.map((proof) => `${proof.rule}: ${proof.statement}`),
         );
         return [{ span, text, detail: [...new Set(detail)].join("\n\n") }];
@@ -102,11 +102,11 @@ function refusedHintsOf(result: CompileResult, role: Role): readonly Note[] {
     .map(({ message }) => message)
     .join("\n\n");
   return role.handlers.map(({ name, nameSpan: span }) => {
-    const home =
+    const owner =
       components.find(({ moves }) => moves?.some(({ text }) => text.trim() === name)) ??
       components.find(({ moves, ahead }) => (moves ?? ahead) === undefined);
-    const count = home?.into?.partitions ?? 1;
-    return { span, text: `${home?.name ?? "main"}${count < 2 ? "" : ` × ${String(count)}`} (refused)`, detail };
+    const count = owner?.into?.partitions ?? 1;
+    return { span, text: `${owner?.name ?? "main"}${count < 2 ? "" : ` × ${String(count)}`} (refused)`, detail };
   });
 }
 

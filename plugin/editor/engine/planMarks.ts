@@ -9,8 +9,8 @@ import type { CompileResult } from "../../compileResult.ts";
  * plan.
  */
 export function marksOf({ severity, span, related }: Diagnostic, plans: readonly RequestedPlan[]): readonly Span[] {
-  const isInPlan = (place: Span): boolean => plans.some((plan) => contains(plan.span, place));
-  const entry = severity === "error" && !isInPlan(span) ? related.find((one) => isInPlan(one.span)) : undefined;
+  const isInPlan = (location: Span): boolean => plans.some((plan) => contains(plan.span, location));
+  const entry = severity === "error" && !isInPlan(span) ? related.find((note) => isInPlan(note.span)) : undefined;
   return entry === undefined ? [span] : [span, entry.span];
 }
 
@@ -26,7 +26,7 @@ export function withPlanMarks(
 export function markAt(diagnostic: Diagnostic, span: Span): Diagnostic {
   if (span === diagnostic.span) return diagnostic;
   const cause = { message: labelOf(diagnostic), span: diagnostic.span, step: diagnostic.step };
-  const related = [cause, ...diagnostic.related.filter((one) => one.span !== span)];
+  const related = [cause, ...diagnostic.related.filter((note) => note.span !== span)];
   return { ...diagnostic, span, label: "this entry is refused", step: undefined, related };
 }
 
@@ -34,7 +34,9 @@ export function markAt(diagnostic: Diagnostic, span: Span): Diagnostic {
 export function refusalsOfPlan({ plans, diagnostics }: CompileResult, { name }: Role): readonly Diagnostic[] {
   const plan = plans.find(({ role }) => role === name);
   return diagnostics.filter(
-    (one) =>
-      one.severity === "error" && plan !== undefined && marksOf(one, [plan]).some((span) => contains(plan.span, span)),
+    (diagnostic) =>
+      diagnostic.severity === "error" &&
+      plan !== undefined &&
+      marksOf(diagnostic, [plan]).some((span) => contains(plan.span, span)),
   );
 }

@@ -34,13 +34,15 @@ export function planSteps(
 ): readonly Fix[] {
   const isHere = (span: Span | undefined): boolean => span?.file === file && span.start <= offset && offset <= span.end;
   const role = result.protocol.roles.find(
-    (one) => !one.external && [one, ...one.handlers, ...one.fields].some(({ nameSpan }) => isHere(nameSpan)),
+    (candidate) =>
+      !candidate.external &&
+      [candidate, ...candidate.handlers, ...candidate.fields].some(({ nameSpan }) => isHere(nameSpan)),
   );
   if (role === undefined) return [];
   const plan = planOf(result.plans, role);
   const fixes: Fix[] = [];
-  for (const { step, component } of tryNextSteps(result.protocol, role, plan, (one) =>
-    isHere(subjectOf(role, one)?.nameSpan),
+  for (const { step, component } of tryNextSteps(result.protocol, role, plan, (next) =>
+    isHere(subjectOf(role, next)?.nameSpan),
   )) {
     const fix = component && proveStep(open, result, role, step, options);
     if (fix !== undefined && fixes.push(fix) === MAX_OFFERED) break;
@@ -60,7 +62,7 @@ export function proveStep(
   if (result.diagnostics.some((diagnostic) => isError(diagnostic) && isOfLanguage(diagnostic))) return undefined;
   // A lens may date from before the role became a service.
   if (role.isService === true) return undefined;
-  const plan = result.plans.find((one) => one.role === role.name);
+  const plan = result.plans.find((requested) => requested.role === role.name);
   const edits = isOpen(step, plan) ? editsFor(open, role, plan, step) : [];
   const fix = withLineEndings({ title: `Plan: ${describeStep(role, step)}`, edits }, textsOf(open));
   if (edits.length === 0) return undefined;
@@ -91,7 +93,7 @@ export function subjectOf(role: Role, { subject }: Step): { readonly nameSpan: S
  * Tests whether the step took effect. A role with any refused step compiles to a single unpartitioned `main` component.
  */
 function isApplied({ rewrite }: CompileResult, role: Role, step: Step): boolean {
-  const components = rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
+  const components = rewrite.roles.find((rewritten) => rewritten.role === role.name)?.components ?? [];
   return components.some(
     ({ name, partitioning }) => name === step.component && (step.kind !== "partition" || partitioning !== undefined),
   );
@@ -179,12 +181,14 @@ function placed(exported: Node, text: string, root: string): readonly Edit[] {
 function importRole(open: OpenProject, file: SourceFile, role: Role): readonly Edit[] {
   const specifier = specifierOfFile(open, role.file);
   const imports = file.getImportDeclarations();
-  const locals = imports.flatMap((one) => [
-    one.getDefaultImport()?.getText(),
-    ...one.getNamedImports().map((named) => named.compilerNode.name.text),
+  const locals = imports.flatMap((declaration) => [
+    declaration.getDefaultImport()?.getText(),
+    ...declaration.getNamedImports().map((named) => named.compilerNode.name.text),
   ]);
   if (locals.includes(role.name)) return [];
-  const same = imports.find((one) => one.getModuleSpecifierValue() === specifier && !one.isTypeOnly());
+  const same = imports.find(
+    (declaration) => declaration.getModuleSpecifierValue() === specifier && !declaration.isTypeOnly(),
+  );
   const last = same?.getNamedImports().at(-1);
   if (last !== undefined) return [{ span: spanAfter(last, open.root), newText: `, ${printImportOf(role)}` }];
   const line = `import { ${printImportOf(role)} } from ${JSON.stringify(specifier)};`;

@@ -95,7 +95,7 @@ export class AnalysisScheduler {
 
   /** A protocol whose analysis fails or is cancelled remains stale, so the next change retries it. */
   async #analyse(signal: AbortSignal): Promise<void> {
-    for (const folder of [...this.#stale].filter((one) => this.#isOpen(one))) {
+    for (const folder of [...this.#stale].filter((stale) => this.#isOpen(stale))) {
       if (signal.aborted) return;
       const checked = await this.#thread.call("analyse", folder);
       if (checked === undefined) continue;
@@ -115,7 +115,7 @@ export class AnalysisScheduler {
 
   /** Warms up the JIT compiler while the editor is idle. */
   async #warmUp(signal: AbortSignal): Promise<void> {
-    const folder = [...this.#documents.values()].find((one) => this.#isCurrent(one));
+    const folder = [...this.#documents.values()].find((candidate) => this.#isCurrent(candidate));
     if (folder === undefined) return;
     const done = this.#warmUps;
     while (!signal.aborted && done.iterations < WARM_UP_ITERATIONS && done.milliseconds < WARM_UP_MILLISECONDS) {

@@ -34,9 +34,9 @@ export function convertDiagnostic(diagnostic: Diagnostic): LspDiagnostic {
     code,
     codeDescription: { href: pageOf(code).url },
     message: messageOf(diagnostic),
-    relatedInformation: related.map((one) => ({
-      message: numbered(one.step, one.message),
-      location: { uri: uriOf(one.span.file), range: rangeOf(one.span) },
+    relatedInformation: related.map((note) => ({
+      message: numbered(note.step, note.message),
+      location: { uri: uriOf(note.span.file), range: rangeOf(note.span) },
     })),
   };
 }

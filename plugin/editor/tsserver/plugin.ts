@@ -81,7 +81,8 @@ function setEnabled({ client, projects }: Shared, project: ts.server.Project, is
 }
 
 function isEnabledBy(config: unknown): boolean {
-  return !(typeof config === "object" && config !== null && "enabled" in config && config.enabled === false);
+  if (typeof config !== "object" || config === null) return true;
+  return !("enabled" in config) || config.enabled !== false;
 }
 
 function decorate(

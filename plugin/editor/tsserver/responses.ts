@@ -61,8 +61,10 @@ export function fixesFor(
   end: number,
   codes: readonly number[],
 ): readonly ts.CodeFixAction[] {
-  const isRequested = ({ code, span }: Diagnostic): boolean =>
-    codes.includes(numberOf(code)) && span.file === query.file && span.start <= end && start <= span.end;
+  const touchesRange = ({ span }: Diagnostic): boolean =>
+    span.file === query.file && span.start <= end && start <= span.end;
+  const isRequested = (diagnostic: Diagnostic): boolean =>
+    codes.includes(numberOf(diagnostic.code)) && touchesRange(diagnostic);
   return currentResultsFor(query).flatMap(({ diagnostics, fixAll = [] }) =>
     diagnostics
       .filter(isRequested)

@@ -60,12 +60,12 @@ export class ServerFiles {
    */
   watch(files: readonly string[]): void {
     const wanted = new Set(files);
-    for (const [file, watcher] of [...this.#watchers].filter(([one]) => !wanted.has(one))) {
+    for (const [file, watcher] of [...this.#watchers].filter(([watched]) => !wanted.has(watched))) {
       watcher.close();
       this.#watchers.delete(file);
     }
     const { host } = this.#server;
-    for (const file of [...wanted].filter((one) => !this.#watchers.has(one))) {
+    for (const file of [...wanted].filter((path) => !this.#watchers.has(path))) {
       const report = (): void => {
         this.#onWritten({ file, kind: host.fileExists(file) ? "written" : "deleted" });
       };

@@ -43,7 +43,7 @@ import { findPath, type Causes } from "../../analysis/footprints/inferStaleReads
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Component, Forward } from "../../model/component.ts";
-import type { Region } from "../../model/effect.ts";
+import type { HandlerBody, Region } from "../../model/effect.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
 import { hasOwnInputs, mayBothHappen } from "../decoupling/refusals/splitRefusals.ts";
@@ -78,12 +78,12 @@ interface Fault {
 /** Tests the conditions that the kind of an edge's receiver imposes. */
 function findFault(composition: Composition, edges: readonly ChannelEdge[], edge: ChannelEdge): Fault | undefined {
   const { from, to, forward } = edge;
-  const mixed = edges.find((one) => one.to === to && one.forward.channel !== forward.channel);
+  const mixed = edges.find((other) => other.to === to && other.forward.channel !== forward.channel);
   if (mixed !== undefined) return twoSenders(edge, mixed);
   const asFollower = (): Fault | undefined => {
-    const second = edges.find((one) => one.to === to && one.from !== from);
+    const second = edges.find((other) => other.to === to && other.from !== from);
     if (second !== undefined) return twoSenders(edge, second);
-    return findRelay(edges, edge) ?? findWitness(composition, edges, edge);
+    return findRelay(edges, edge) ?? findRevealer(composition, edges, edge);
   };
   const { channel = "once" } = forward;
   switch (channel) {
@@ -114,7 +114,7 @@ function twoSenders({ from, to, forward }: ChannelEdge, beside: ChannelEdge): Fa
 
 /** Finds a forward by which a component that may lag behind passes state on. */
 function findRelay(edges: readonly ChannelEdge[], { from, to }: ChannelEdge): Fault | undefined {
-  const beside = edges.find((one) => one.from === to);
+  const beside = edges.find((onward) => onward.from === to);
   if (beside === undefined) return undefined;
   return {
     summary: `\`${to.name}\` may lag behind \`${from.name}\`, and forwards state itself`,
@@ -127,7 +127,7 @@ function findRelay(edges: readonly ChannelEdge[], { from, to }: ChannelEdge): Fa
 /** Finds another acknowledged channel of the sender, or one that closes a ring. */
 function findSecondWait(edges: readonly ChannelEdge[], { from, to }: ChannelEdge): Fault | undefined {
   const waits = edges.filter(({ forward }) => forward.channel === "acknowledged");
-  const rival = waits.find((one) => one.from === from && one.to !== to);
+  const rival = waits.find((wait) => wait.from === from && wait.to !== to);
   if (rival !== undefined)
     return {
       summary: `\`${from.name}\` would wait for both \`${to.name}\` and \`${rival.to.name}\``,
@@ -144,23 +144,23 @@ function findSecondWait(edges: readonly ChannelEdge[], { from, to }: ChannelEdge
 }
 
 /** Finds a component whose output can cause a direct input of a follower. */
-function findWitness(
+function findRevealer(
   { protocol, role }: Composition,
   edges: readonly ChannelEdge[],
   edge: ChannelEdge,
 ): Fault | undefined {
   const { from, to, forward } = edge;
-  const third = connected(to, edges).filter((one) => one !== from && one !== to);
+  const third = connected(to, edges).filter((component) => component !== from && component !== to);
   if (third.length === 0) return undefined;
   const flow = inferMessageFlow(protocol);
-  const witness = [...third, from].find(
-    (one) => findPath(flow, role, outputsOf(role, edges, one), to.handlers) !== undefined,
+  const revealer = [...third, from].find(
+    (component) => findPath(flow, role, outputsOf(role, edges, component), to.handlers) !== undefined,
   );
-  if (witness === undefined) return undefined;
+  if (revealer === undefined) return undefined;
   return {
-    summary: `a message caused by \`${witness.name}\` could overtake a forward from \`${from.name}\` to \`${to.name}\``,
-    note: `while the forward is in flight, an output of \`${witness.name}\` could reveal that \`${forward.handler}\` ran. A node that reacts by sending to \`${to.name}\` would see stale state.`,
-    help: `merge \`${to.name}\` and \`${witness.name}\`, or add \`hold: true\` to each component on the path to \`${to.name}\`.`,
+    summary: `a message caused by \`${revealer.name}\` could overtake a forward from \`${from.name}\` to \`${to.name}\``,
+    note: `while the forward is in flight, an output of \`${revealer.name}\` could reveal that \`${forward.handler}\` ran. A node that reacts by sending to \`${to.name}\` would see stale state.`,
+    help: `merge \`${to.name}\` and \`${revealer.name}\`, or add \`hold: true\` to each component on the path to \`${to.name}\`.`,
   };
 }
 
@@ -183,7 +183,7 @@ function findInterleaving(
   const { handler } = forward;
   const { trigger, body } = findHandler(role, handler) ?? {};
   const mergesPartitions = from.partitioning !== undefined && to.partitioning === undefined;
-  const hasRivals = mergesPartitions || edges.some((one) => one.to === to && one.from !== from);
+  const hasRivals = mergesPartitions || edges.some((other) => other.to === to && other.from !== from);
   const rival = mergesPartitions ? "partition" : "component";
   const blame = mergesPartitions ? { partitioned: from } : {};
   if (hasRivals && trigger?.kind === "start")
@@ -193,14 +193,8 @@ function findInterleaving(
       help: "write one start handler for each component.",
       ...blame,
     };
-  const hasInputs = hasOwnInputs(role, to.handlers);
-  const isSingle =
-    body !== undefined &&
-    !isInLoop(body.root, forward) &&
-    !to.forwards.some(
-      (one) => one !== forward && isStateful(one) && one.handler === handler && mayBothHappen(body, one, forward),
-    );
-  if (isSingle || !(hasRivals || hasInputs)) return undefined;
+  const hasOtherSources = hasRivals || hasOwnInputs(role, to.handlers);
+  if (forwardsOnce(body, to, forward) || !hasOtherSources) return undefined;
   return {
     summary: `\`${handler}\` would not run atomically`,
     note: `one activation of \`${handler}\` forwards several times, and \`${to.name}\` could ${hasRivals ? `apply a forward of another ${rival}` : "run a handler of its own"} in between.`,
@@ -209,14 +203,20 @@ function findInterleaving(
   };
 }
 
+/** Tests whether an activation that sends this forward sends no other one with state to the same receiver. */
+function forwardsOnce(body: HandlerBody | undefined, receiver: Component, forward: Forward): boolean {
+  if (body === undefined || isInLoop(body.root, forward)) return false;
+  const siblings = receiver.forwards.filter(
+    (other) => other !== forward && isStateful(other) && other.handler === forward.handler,
+  );
+  return !siblings.some((sibling) => mayBothHappen(body, sibling, forward));
+}
+
 /** Tests whether a loop that stays upstream encloses a forward. A helper's body counts as part of its call site. */
 function isInLoop(region: Region, forward: Forward): boolean {
-  return region.children.some(
-    (child) =>
-      child.effects.some((id) => forward.effects.includes(id)) &&
-      !contains(forward.region, child.span) &&
-      (child.kind === "loop" || isInLoop(child, forward)),
-  );
+  const encloses = (child: Region): boolean =>
+    child.effects.some((id) => forward.effects.includes(id)) && !contains(forward.region, child.span);
+  return region.children.some((child) => encloses(child) && (child.kind === "loop" || isInLoop(child, forward)));
 }
 
 function refuse({ plan }: Composition, { to, forward }: ChannelEdge, fault: Fault): Diagnostic {
@@ -224,7 +224,7 @@ function refuse({ plan }: Composition, { to, forward }: ChannelEdge, fault: Faul
   const label = `this is forwarded to \`${to.name}\``;
   if (partitioned !== undefined) {
     const { name } = partitioned;
-    const span = plan.components.find((one) => one.name === name)?.into?.span ?? plan.span;
+    const span = plan.components.find((request) => request.name === name)?.into?.span ?? plan.span;
     return createDiagnostic("RVN319", cannotPartition(name, summary), span, {
       label: "the forwards of different partitions have no common order",
       related: [{ message: label, span: forward.region }],

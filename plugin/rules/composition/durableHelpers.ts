@@ -30,7 +30,7 @@ function checkWrites({ role, components }: Composition): readonly Diagnostic[] {
   for (const { component, field, span } of writes) {
     const member = memberOfField(field);
     const other = writes.find(
-      (one) => one.component !== component && one.field !== field && memberOfField(one.field) === member,
+      (write) => write.component !== component && write.field !== field && memberOfField(write.field) === member,
     );
     if (other === undefined) continue;
     return [
@@ -51,7 +51,7 @@ function checkConstants({ role, components }: Composition): readonly Diagnostic[
     const work = workOf(role, { role: role.name, components }, component);
     const stored = work.flatMap(({ fields }) => [...fields].map(memberOfField));
     const reads = work.flatMap(({ name, handler, forwards }) => {
-      const slice = component.forwards.find((one) => one.name === name && one.handler === handler);
+      const slice = component.forwards.find((forward) => forward.name === name && forward.handler === handler);
       return (findHandler(role, handler)?.body?.storedConstants ?? []).filter(({ span, stack }) => {
         const isMovedBy = (forward: Forward): boolean => moves(forward, [...stack, span]);
         return (slice === undefined || isMovedBy(slice)) && !forwards.some(isMovedBy);

@@ -47,8 +47,10 @@ function check(composition: Composition, edge: ChannelEdge): readonly Diagnostic
   if (fragment === undefined) throw new Error(`${to.name} has no forward ${forward.name}.`);
   const { dependants } = dependantsOf(upstream, forward);
 
-  const isStartup = (one: Handler): boolean =>
-    runsAtStartup(findHandler(role, to.forwards.find(({ name }) => name === one.name)?.handler ?? one.name) ?? one);
+  const isStartup = (projected: Handler): boolean => {
+    const original = to.forwards.find(({ name }) => name === projected.name)?.handler ?? projected.name;
+    return runsAtStartup(findHandler(role, original) ?? projected);
+  };
   const [ofStartup] = findUnstableReads(downstream, fragment, isStartup);
   const output = forward.channel === "acknowledged" ? undefined : findOutput(composition, edge, upstream, dependants);
   if (ofStartup !== undefined && output !== undefined)

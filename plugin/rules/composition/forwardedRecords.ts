@@ -21,7 +21,7 @@ import { isDurable } from "../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../diagnostics/diagnostic.ts";
 import type { Forward } from "../../model/component.ts";
-import type { Effect } from "../../model/effect.ts";
+import type { Condition, Effect } from "../../model/effect.ts";
 import { findHandler, movedEffects, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { followersOf } from "../decoupling/causes.ts";
@@ -58,7 +58,9 @@ function check(
       help,
     }),
   ];
-  const second = edges.find((one) => one.from === from && one.to !== to && storedBy(role, one.forward).length > 0);
+  const second = edges.find(
+    (other) => other.from === from && other.to !== to && storedBy(role, other.forward).length > 0,
+  );
   if (second !== undefined)
     return refuse(
       "the node would have two logs",
@@ -83,9 +85,9 @@ function check(
       planEdits: [{ kind: "hold", component: to.name }],
     }));
   const early = to.forwards
-    .filter((one) => changesState && isStateful(one) && dependants.includes(one.handler))
-    .flatMap((one): readonly Pick<Effect, "span">[] =>
-      one.yields ? [{ span: one.region }] : effectsAheadOf(role, one, write),
+    .filter((later) => changesState && isStateful(later) && dependants.includes(later.handler))
+    .flatMap((later): readonly Pick<Effect, "span">[] =>
+      later.yields ? [{ span: later.region }] : effectsAheadOf(role, later, write),
     )[0];
   return early === undefined
     ? []
@@ -99,7 +101,7 @@ export function dependantsOf(
 ): { readonly dependants: readonly string[]; readonly changesState: boolean } {
   const upstream = findHandler(code, handler);
   const changesState =
-    upstream === undefined || inferFootprint(code, upstream).accesses.some((one) => one.write !== undefined);
+    upstream === undefined || inferFootprint(code, upstream).accesses.some((access) => access.write !== undefined);
   return { dependants: changesState ? followersOf(code, new Set([handler])) : [handler], changesState };
 }
 
@@ -110,8 +112,8 @@ export function findOutput(
   code: Role,
   handlers: readonly string[],
 ): Span | undefined {
-  const forwards = components.flatMap((one) =>
-    one === to ? one.forwards.filter((other) => !isStateful(other)) : one.forwards,
+  const forwards = components.flatMap((component) =>
+    component === to ? component.forwards.filter((other) => !isStateful(other)) : component.forwards,
   );
   return code.handlers
     .filter(({ name }) => handlers.includes(name))
@@ -124,16 +126,20 @@ export function findOutput(
 
 /** Returns the effects of a forward that the receiver may release before an earlier record of `write` is stable. */
 function effectsAheadOf(role: Role, forward: Forward, write: Effect): readonly Effect[] {
-  const anchors = storedBy(role, forward).filter(
-    (one) =>
-      one.kind === "append" || (one.kind === "write" && write.kind === "write" && one.cell.field === write.cell.field),
-  );
-  const accompanies = (anchor: Effect, { guard, iterations = [] }: Effect): boolean =>
-    (anchor.iterations ?? []).every((loop) => iterations.includes(loop)) &&
-    anchor.guard.every((one) => guard.some(({ term, negated }) => term === one.term && negated === one.negated));
+  const writesSameField = (effect: Effect): boolean =>
+    effect.kind === "write" && write.kind === "write" && effect.cell.field === write.cell.field;
+  // The outputs of an activation that makes one of these records wait for the record of `write` too.
+  const laterRecords = storedBy(role, forward).filter((effect) => effect.kind === "append" || writesSameField(effect));
   return movedEffects(role, forward).filter(
-    (effect) => !isDurable(role, effect) && !anchors.some((anchor) => accompanies(anchor, effect)),
+    (effect) => !isDurable(role, effect) && !laterRecords.some((record) => happensWhenever(record, effect)),
   );
+}
+
+/** Tests whether `record` happens in every activation and iteration in which the other effect does. */
+function happensWhenever(record: Effect, { guard, iterations = [] }: Effect): boolean {
+  const isImplied = (condition: Condition): boolean =>
+    guard.some(({ term, negated }) => term === condition.term && negated === condition.negated);
+  return (record.iterations ?? []).every((loop) => iterations.includes(loop)) && record.guard.every(isImplied);
 }
 
 function storedBy(role: Role, forward: Forward): readonly Effect[] {

@@ -55,12 +55,10 @@ function refuseLogs(
   const handler = findHandler(role, forward.handler);
   const durable = movedEffects(role, forward).find((effect) => isDurable(role, effect));
   if (receiver.partitioning === undefined || handler === undefined || durable === undefined) return [];
-  const [one, other] = [
-    lookUp(sender.partitioning?.keys, forward.handler),
-    lookUp(receiver.partitioning.keys, forward.name),
-  ];
+  const senderKey = lookUp(sender.partitioning?.keys, forward.handler);
+  const receiverKey = lookUp(receiver.partitioning.keys, forward.name);
   const upstream = findUpstreamAccess(role, handler, ownedBy(role, receiver), false);
-  if (isSameKey(one, other) || (upstream === undefined && !isFifo(handler))) return [];
+  if (isSameKey(senderKey, receiverKey) || (upstream === undefined && !isFifo(handler))) return [];
   const span = plan.components.find(({ name }) => name === receiver.name)?.into?.span ?? plan.span;
   return [
     createDiagnostic("RVN319", cannotPartition(receiver.name, "a crash could reorder its durable writes"), span, {
@@ -107,16 +105,17 @@ function preservesOrder(
 
 /** Tests whether an output of either component can lead to a direct input of the receiver. */
 function hasCausedInput(protocol: Protocol, role: Role, sender: Component, receiver: Component): boolean {
-  const handlers = [sender, receiver].flatMap((one) => [
-    ...one.handlers,
-    ...one.forwards.map(({ handler }) => handler),
+  const handlers = [sender, receiver].flatMap((component) => [
+    ...component.handlers,
+    ...component.forwards.map(({ handler }) => handler),
   ]);
   const causes = handlers.map((handler) => ({ handler, effects: undefined }));
   return findPath(inferMessageFlow(protocol), role, causes, receiver.handlers) !== undefined;
 }
 
-function isSameKey(one: RoutingKey | undefined, other: RoutingKey | undefined): boolean {
-  return one !== undefined && other !== undefined && one.length > 0 && JSON.stringify(one) === JSON.stringify(other);
+function isSameKey(senderKey: RoutingKey | undefined, receiverKey: RoutingKey | undefined): boolean {
+  if (senderKey === undefined || receiverKey === undefined) return false;
+  return senderKey.length > 0 && JSON.stringify(senderKey) === JSON.stringify(receiverKey);
 }
 
 /** Suggests only those changes to the plan that preserve the order of the forward. */
@@ -135,11 +134,8 @@ function helpForOrder(composition: Composition, { from: sender, to: receiver, fo
   ];
   const leave = `leave ${sufficient.join(" or ") || `both ${upstream} and ${downstream}`} unpartitioned`;
   const key = lookUp(from?.keys, forward.handler);
-  const commonKeyHelps =
-    from !== undefined &&
-    key !== undefined &&
-    to?.replication === undefined &&
-    preserves(from, { ...from, keys: { [forward.name]: key } });
+  if (from === undefined || key === undefined || to?.replication !== undefined) return `${leave}.`;
+  const commonKeyHelps = preserves(from, { ...from, keys: { [forward.name]: key } });
   return commonKeyHelps
     ? `${leave}, or partition ${upstream} and ${downstream} by one key, if a key is legal for both.`
     : `${leave}.`;

@@ -50,7 +50,7 @@ function check({ role, plan, components }: Composition): readonly Diagnostic[] {
   const others = components
     .filter(({ name }) => name !== request.name)
     .map(({ name }) => ({
-      span: plan.components.find((one) => one.name === name)?.nameSpan ?? role.nameSpan,
+      span: plan.components.find((requested) => requested.name === name)?.nameSpan ?? role.nameSpan,
       label: `part of the role runs in \`${name}\``,
       scenario: `\`${name}\` would go on with state or forwards that the restarted partition has forgotten.`,
     }));

@@ -34,7 +34,7 @@ export const sharedForwards: CompositionRule = {
 };
 
 function twinsOf({ forwards }: Component, { region }: Forward): readonly Forward[] {
-  return forwards.filter((one) => keyOf(one.region) === keyOf(region));
+  return forwards.filter((forward) => keyOf(forward.region) === keyOf(region));
 }
 
 /**
@@ -56,7 +56,7 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
     if (segment.kind === "applied") return [operatorId(segment), ...segment.args.map(describe)];
     if (segment.kind !== "column") return segment;
     const holders = carriers.filter(([, prefix]) => prefix.every((step, i) => step === segment.path[i]));
-    const paths = holders.map(([place, prefix]) => [...place, ...segment.path.slice(prefix.length)]);
+    const paths = holders.map(([variable, prefix]) => [...variable, ...segment.path.slice(prefix.length)]);
     // Each read of `entry.key` has a column of its own.
     return paths.length === 0 ? name : distinct(paths, samePath);
   };
@@ -65,7 +65,7 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
     channel,
     lookUp(partitioning?.broadcasts, name),
     key.map(describe),
-    wakes.map((one) => [one.field, one.key.map(describe)]),
+    wakes.map((entry) => [entry.field, entry.key.map(describe)]),
   ]);
 }
 
@@ -84,7 +84,7 @@ export function nameSharedForwards(role: Role, components: readonly Component[])
       const twins = twinsOf(component, forward);
       if (twins.length === 1 || names.has(forward.name)) continue;
       const handlers = role.handlers.filter(({ name }) =>
-        twins.every((one) => one === forward || one.handler !== name),
+        twins.every((twin) => twin === forward || twin.handler !== name),
       );
       const name = forwardName({ ...role, handlers }, forward.handler, forward.effects, taken);
       taken.add(name);
@@ -98,7 +98,7 @@ export function nameSharedForwards(role: Role, components: readonly Component[])
       return shared === undefined || isFirst ? [[shared ?? name, key] as const] : [];
     });
     const broadcasts = Object.entries(partitioning?.broadcasts ?? {}).map(
-      ([name, one]) => [names.get(name) ?? name, one] as const,
+      ([name, broadcast]) => [names.get(name) ?? name, broadcast] as const,
     );
     return {
       ...component,

@@ -19,9 +19,11 @@ function check({ components, codeOf }: Composition): readonly Diagnostic[] {
   if (components.length === 1) return [];
   const accesses = components.flatMap(({ name }) => {
     const code = codeOf(name);
-    return code.handlers.flatMap((handler) => inferFootprint(code, handler).accesses.map((one) => ({ ...one, name })));
+    return code.handlers.flatMap((handler) =>
+      inferFootprint(code, handler).accesses.map((access) => ({ ...access, name })),
+    );
   });
-  for (const write of accesses.filter((one) => one.write !== undefined)) {
+  for (const write of accesses.filter((access) => access.write !== undefined)) {
     const { field } = write.cell;
     const other = accesses.find(({ cell, name }) => cell.field === field && name !== write.name);
     if (other === undefined) continue;

@@ -35,7 +35,7 @@ function check({ role, components }: Composition): readonly Diagnostic[] {
     const { partitioning } = components.find(({ name }) => name === first.component) ?? {};
     // The coordinator has logged a round before any partition writes.
     const isPartitioned = partitioning !== undefined && !lookUp(partitioning.replication?.handlers, first.handler);
-    const other = written.find((one) => one.component !== first.component || (isPartitioned && !isStartup(one)));
+    const other = written.find((write) => write.component !== first.component || (isPartitioned && !isStartup(write)));
     if (other !== undefined) return [refuse(first, other)];
   }
   return [];
@@ -61,16 +61,16 @@ export function durableWritesOf(role: Role, component: Component, all: readonly 
 
 function refuse(first: DurableWrite, other: DurableWrite): Diagnostic {
   const isPartitioned = other.component === first.component;
-  const place = isPartitioned ? "another partition" : `\`${other.component}\``;
+  const otherLog = isPartitioned ? "another partition" : `\`${other.component}\``;
   const message = headline(
     `a crash could lose the startup write of \`${first.handler}\` and keep a later write of \`${other.handler}\``,
     `a crash could lose the startup write of \`${first.handler}\``,
   );
   return createDiagnostic("RVN213", message, first.effect.span, {
     label: `this write is logged in \`${first.component}\``,
-    related: [{ message: `this write is logged in ${place}`, span: other.effect.span }],
+    related: [{ message: `this write is logged in ${otherLog}`, span: other.effect.span }],
     scenario: [
-      `if the disk of \`${first.component}\` is slow, ${place} could log its write first. After a crash the node would recover as if \`${other.handler}\` had run without \`${first.handler}\`.`,
+      `if the disk of \`${first.component}\` is slow, ${otherLog} could log its write first. After a crash the node would recover as if \`${other.handler}\` had run without \`${first.handler}\`.`,
     ],
     help: `keep \`${first.handler}\` and all durable state in one ${isPartitioned ? "unpartitioned " : ""}component.`,
   });

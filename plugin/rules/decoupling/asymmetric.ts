@@ -70,7 +70,9 @@ export const asymmetric: DecouplingRule = {
  * Finds the component that owns the state written by the returned effects, or undefined unless there is exactly one.
  */
 function findOwner({ role, others, returned }: DecouplingStep): OtherComponent | undefined {
-  const writes = returned.flatMap((fragment) => movedEffects(role, fragment)).filter((one) => one.kind === "write");
+  const writes = returned
+    .flatMap((fragment) => movedEffects(role, fragment))
+    .filter((effect) => effect.kind === "write");
   const fields = new Set(writes.map(({ cell }) => memberOfField(cell.field)));
   const uses = ({ handlers }: OtherComponent): boolean =>
     handlers.some((name) => findHandler(role, name)?.body?.members.some((member) => fields.has(member)) === true);

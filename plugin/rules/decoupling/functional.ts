@@ -59,9 +59,9 @@ export const functional: DecouplingRule = {
   concerns: (step) => statelessFragments(step).length > 0,
   decide: (step) => {
     const decided = statelessFragments(step).map((fragment) => decideFragment(step, fragment));
-    const refusals = decided.flatMap((one) => one.refusals);
+    const refusals = decided.flatMap((decision) => decision.refusals);
     if (refusals.length > 0) return { kind: "refused", refusals };
-    const slices = decided.flatMap((one) => one.slices);
+    const slices = decided.flatMap((decision) => decision.slices);
     const uneven = refuseUnevenSlices(step, slices);
     if (uneven.length > 0) return { kind: "refused", refusals: uneven };
     return { kind: "proved", proof: prove(step, slices), outcome: { slices, parks: {} } };
@@ -83,7 +83,7 @@ function decideFragment(step: DecouplingStep, fragment: MovedFragment): Decided 
   if ("why" in exact) return { refusals: [refuseInexactSlice(step, fragment, exact)], slices: [] };
   const { slices, refused } = inferSlices(step.protocol, step.role, exact, fragment.effects);
   return {
-    refusals: refused.map((one) => refuseSlice(step, fragment, one)),
+    refusals: refused.map((refusal) => refuseSlice(step, fragment, refusal)),
     slices: slices.map((slice) => ({ handler: handler.name, slice })),
   };
 }
@@ -95,8 +95,8 @@ export function refuseOpaqueEffect(
   handler: Handler,
 ): readonly Diagnostic[] {
   const usesFields = inferFootprint(step.role, handler).uses.length > 0;
-  const [opaque] = [handler, ...(usesFields ? step.role.handlers : [])].flatMap((one) =>
-    inferFootprint(step.role, one).opaque.map((why) => ({ culprit: one.name, why })),
+  const [opaque] = [handler, ...(usesFields ? step.role.handlers : [])].flatMap((suspect) =>
+    inferFootprint(step.role, suspect).opaque.map((why) => ({ culprit: suspect.name, why })),
   );
   if (opaque === undefined) return [];
   const { culprit, why } = opaque;

@@ -53,14 +53,13 @@ export function cutFragments(step: DecouplingStep): {
   const refusals: Diagnostic[] = [];
   const earlier = [step, ...step.others].flatMap(({ left }) => left);
   const isMoved = (handler: string, id: number): boolean =>
-    [...earlier, ...slices].some((one) => one.handler === handler && one.slice.effects.includes(id));
-  const unlessMoved = (tried: TriedCut): TriedCut =>
-    tried.slices.some(
-      ({ handler, slice }) =>
-        slice.effects.some((id) => isMoved(handler, id)) || step.handlers.some((one) => one.handler === handler),
-    )
-      ? { ...tried, blocker: tried.blocker ?? { kind: "moved", span: tried.cut.span } }
-      : tried;
+    [...earlier, ...slices].some((moved) => moved.handler === handler && moved.slice.effects.includes(id));
+  const movesAlready = ({ handler, slice }: TriedCut["slices"][number]): boolean =>
+    slice.effects.some((id) => isMoved(handler, id)) || step.handlers.some((moved) => moved.handler === handler);
+  const unlessMoved = (tried: TriedCut): TriedCut => {
+    if (!tried.slices.some(movesAlready)) return tried;
+    return { ...tried, blocker: tried.blocker ?? { kind: "moved", span: tried.cut.span } };
+  };
   for (const fragment of continuingFragments(step)) {
     const handler = findHandler(step.role, fragment.handler);
     for (const send of handler?.body?.effects ?? []) {
@@ -69,10 +68,11 @@ export function cutFragments(step: DecouplingStep): {
       const orderOf = ({ cut: { effects } }: TriedCut): readonly Diagnostic[] =>
         refuseOrderedFragment(step, { ...fragment, effects }, handler);
       const free = tried.filter(({ blocker }) => blocker === undefined);
-      const chosen = free.find((one) => orderOf(one).length === 0) ?? free[0];
+      const chosen = free.find((candidate) => orderOf(candidate).length === 0) ?? free[0];
       const own = chosen === undefined ? [refuseCuts(step, fragment, send.span, tried)] : orderOf(chosen);
       refusals.push(...[...refuseOpaqueEffect(step, fragment, handler), ...own].slice(0, 1));
-      slices.push(...((chosen ?? tried.find(({ blocker }) => blocker?.kind !== "state") ?? tried[0])?.slices ?? []));
+      const forced = chosen ?? tried.find(({ blocker }) => blocker?.kind !== "state") ?? tried[0];
+      slices.push(...(forced?.slices ?? []));
     }
   }
   return { slices, refusals };

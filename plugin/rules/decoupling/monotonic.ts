@@ -112,22 +112,11 @@ export const monotonic: DecouplingRule = {
     const forwarded = split.slices.map(({ name }) => name);
     // A forward that reads a startup record may need the wait that `hold` asks for (`composition/forwardedReads.ts`).
     const code = split.receiver.role;
-    const readsRecord = (one: Handler): boolean =>
-      forwarded.includes(one.name) && findUnstableReads(code, one, runsAtStartup).length > 0;
+    const readsRecord = (handler: Handler): boolean =>
+      forwarded.includes(handler.name) && findUnstableReads(code, handler, runsAtStartup).length > 0;
     if (step.hold !== undefined && code.handlers.some(readsRecord)) return { kind: "refused", refusals: [] };
     const unique = uniqueKeysOf(step, split);
-    // Effects that an earlier step moved out of the direct handlers still depend on this component's state.
-    const direct = step.handlers.map(({ handler }) => handler);
-    const handlers = split.receiver.role.handlers.map((projected) => {
-      const handler =
-        (direct.includes(projected.name) ? findHandler(step.role, projected.name) : undefined) ?? projected;
-      const key = unique.get(handler.name)?.key;
-      return key === undefined ? handler : { ...handler, identifiedBy: key };
-    });
-    const receiver = {
-      ...split.receiver.role,
-      handlers: withUndeclaredProperties(step.protocol, step.role.name, handlers),
-    };
+    const receiver = receivingCode(step, split, unique);
     const { blockers, parks, facts } = inferOrderSensitivity(receiver, { forwarded });
     const identities = [...unique.values()].map(
       ({ field }) => `\`${field}\` ensures that no two activations forward the same key`,
@@ -156,6 +145,19 @@ export const monotonic: DecouplingRule = {
   },
 };
 
+/** Returns the code of the new component, as the analysis of order must see it. */
+function receivingCode(step: DecouplingStep, { receiver }: Split, unique: ReturnType<typeof uniqueKeysOf>): Role {
+  // Effects that an earlier step moved out of the direct handlers still depend on this component's state.
+  const direct = step.handlers.map(({ handler }) => handler);
+  const handlers = receiver.role.handlers.map((projected) => {
+    const original = direct.includes(projected.name) ? findHandler(step.role, projected.name) : undefined;
+    const handler = original ?? projected;
+    const key = unique.get(handler.name)?.key;
+    return key === undefined ? handler : { ...handler, identifiedBy: key };
+  });
+  return { ...receiver.role, handlers: withUndeclaredProperties(step.protocol, step.role.name, handlers) };
+}
+
 /** Rewords conflicts between writes if sharing the declarations of `@Determines` removes every blocker. */
 function blameSeparateAssumptions(
   role: Role,
@@ -166,10 +168,12 @@ function blameSeparateAssumptions(
   if (declaring.length < 2 || !blockers.some(({ kind }) => kind === "not-a-join")) return blockers;
   const handlers = role.handlers.map((handler) => ({
     ...handler,
-    determines: (handler.determines ?? []).map((one) => ({ ...one, handlers: declaring })),
+    determines: (handler.determines ?? []).map((declaration) => ({ ...declaration, handlers: declaring })),
   }));
   if (inferOrderSensitivity({ ...role, handlers }, { forwarded }).blockers.length > 0) return blockers;
-  return blockers.map((one) => (one.kind === "not-a-join" ? { ...one, why: "separate-assumptions" } : one));
+  return blockers.map((blocker) =>
+    blocker.kind === "not-a-join" ? { ...blocker, why: "separate-assumptions" } : blocker,
+  );
 }
 
 function prove(step: DecouplingStep, split: Split, facts: readonly string[]): Proof {

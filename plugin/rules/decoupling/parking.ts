@@ -40,29 +40,38 @@ export interface ParkedMessages {
 }
 
 export function resolveParking(split: Split, parks: { readonly [handler: string]: ParkingKey }): ParkedMessages {
-  const found = Object.entries(parks).map(([handler, parking]) => {
+  const awaited: [string, AwaitedEntry][] = [];
+  const blockers: OrderBlocker[] = [];
+  const wakesParked = ({ name, write }: CreatingWrite): boolean =>
+    split.slices.some((slice) => slice.name === name) && entryOf(split, name, write) !== undefined;
+  for (const [handler, parking] of Object.entries(parks)) {
     const { field } = parking;
     const creators = writesOf(split, field);
-    const stray = creators.find(
-      ({ name, write }) =>
-        !split.slices.some((slice) => slice.name === name) || entryOf(split, name, write) === undefined,
-    );
-    const entry = stray === undefined ? awaitedEntry(split, handler, parking) : undefined;
-    return { handler, field, entry, other: stray ?? creators[0] };
-  });
-  return {
-    parks: Object.fromEntries(
-      found.flatMap(({ handler, entry }) => (entry === undefined ? [] : [[handler, entry] as const])),
-    ),
-    blockers: found.flatMap(({ handler, field, entry, other }): readonly OrderBlocker[] => {
-      if (entry !== undefined) return [];
-      const span = testOf(split, handler, field) ?? split.receiver.role.nameSpan;
-      const cell = { field, keys: [], aspect: "has" } as const;
-      return [
-        { kind: "edge-triggered", handler, span, cell, by: other?.name ?? handler, other: other?.write.span ?? span },
-      ];
-    }),
-  };
+    const unnoticed = creators.find((creator) => !wakesParked(creator));
+    const entry = unnoticed === undefined ? awaitedEntry(split, handler, parking) : undefined;
+    if (entry !== undefined) {
+      awaited.push([handler, entry]);
+      continue;
+    }
+    const span = testOf(split, handler, field) ?? split.receiver.role.nameSpan;
+    const cell = { field, keys: [], aspect: "has" } as const;
+    const creator = unnoticed ?? creators[0];
+    blockers.push({
+      kind: "edge-triggered",
+      handler,
+      span,
+      cell,
+      by: creator?.name ?? handler,
+      other: creator?.write.span ?? span,
+    });
+  }
+  return { parks: Object.fromEntries(awaited), blockers };
+}
+
+/** A write that may create an entry, with the name of its handler or forward. */
+interface CreatingWrite {
+  readonly name: string;
+  readonly write: WriteEffect;
 }
 
 /** Finds the condition in which the handler tests for the entry. */
@@ -81,7 +90,7 @@ export function wakesOf(
   parks: { readonly [handler: string]: AwaitedEntry },
 ): Pick<HandlerSlice, "wakes"> | undefined {
   const fields = [...new Set(Object.values(parks).map(({ field }) => field))];
-  const writes = fields.flatMap((field) => writesOf(split, field)).filter((one) => one.name === name);
+  const writes = fields.flatMap((field) => writesOf(split, field)).filter((creator) => creator.name === name);
   const wakes = writes.flatMap(({ write }) => entryOf(split, name, write) ?? []);
   if (wakes.length < writes.length) return undefined;
   return wakes.length === 0 ? {} : { wakes };
@@ -91,7 +100,7 @@ export function wakesOf(
  * Returns the writes that may create an entry. A write to a nested cell only updates an existing entry, except in a
  * lattice.
  */
-function writesOf(split: Split, field: string): readonly { readonly name: string; readonly write: WriteEffect }[] {
+function writesOf(split: Split, field: string): readonly CreatingWrite[] {
   const { role } = split.receiver;
   const isLattice = role.fields.some(({ name, is }) => name === field && is.kind === "state" && "lattice" in is.shape);
   return role.handlers

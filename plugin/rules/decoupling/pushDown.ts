@@ -38,21 +38,20 @@ export function boundOf(original: Role, { receiver }: Split, { name, slice }: Sp
   const { effects } = body;
   const [first] = effects;
   const tests = first?.guard.flatMap((condition) => maxTestOf(condition) ?? []) ?? [];
-  const test = tests.find(
-    (one) =>
-      effects.every(({ guard }) => guard.some((condition) => isSameTest(maxTestOf(condition), one))) &&
-      effects.some(
-        (effect) => effect.kind === "write" && raisesTo(effect, one) && isUnconditional(effect, one, slice.region),
-      ) &&
-      isMonotone(role, one.cell),
-  );
-  return test === undefined ? undefined : locateInForward(slice.live, test.value);
+  const guardsAll = (test: MaxTest): boolean =>
+    effects.every(({ guard }) => guard.some((condition) => isSameTest(maxTestOf(condition), test)));
+  const alwaysRaises = (test: MaxTest): boolean =>
+    effects.some(
+      (effect) => effect.kind === "write" && raisesTo(effect, test) && isUnconditional(effect, test, slice.region),
+    );
+  const bounding = tests.find((test) => guardsAll(test) && alwaysRaises(test) && isMonotone(role, test.cell));
+  return bounding === undefined ? undefined : locateInForward(slice.live, bounding.value);
 }
 
 /** Tests whether `test` is the write's only guard inside the fragment. Guards outside it held when it was forwarded. */
 function isUnconditional({ guard }: WriteEffect, test: MaxTest, region: Region): boolean {
-  const places = spansOf(region);
-  const isInside = ({ span }: Condition): boolean => places.some((place) => contains(place, span));
+  const parts = spansOf(region);
+  const isInside = ({ span }: Condition): boolean => parts.some((part) => contains(part, span));
   return guard.every((condition) => !isInside(condition) || isSameTest(maxTestOf(condition), test));
 }
 
@@ -65,7 +64,8 @@ function maxTestOf({ term, negated }: Condition): MaxTest | undefined {
   if (term.kind !== "pure") return undefined;
   const [left, right] = term.args;
   const name = negated ? entryFor(NEGATED, term.op) : term.op;
-  const [value, read] = name === ">" ? [left, right] : name === "<" ? [right, left] : [];
+  if (name !== ">" && name !== "<") return undefined;
+  const [value, read] = name === ">" ? [left, right] : [right, left];
   if (value === undefined || read?.kind !== "read") return undefined;
   // `if (x <= this.max) return; this.max = x;` accepts NaN, and any value after that, so the maximum could fall.
   if (negated && !isNeverNaN(value)) return undefined;
@@ -75,12 +75,13 @@ function maxTestOf({ term, negated }: Condition): MaxTest | undefined {
 
 const NEGATED: OperatorTable<Operator> = { "<=": ">", ">=": "<" };
 
-function isSameTest(one: MaxTest | undefined, other: MaxTest): boolean {
-  return one !== undefined && one.cell.field === other.cell.field && sameTerm(one.value, other.value);
+function isSameTest(test: MaxTest | undefined, other: MaxTest): boolean {
+  return test !== undefined && test.cell.field === other.cell.field && sameTerm(test.value, other.value);
 }
 
 function raisesTo({ cell, value, operation }: WriteEffect, test: MaxTest): boolean {
-  return cell.field === test.cell.field && operation === "set" && value !== undefined && sameTerm(value, test.value);
+  if (cell.field !== test.cell.field || operation !== "set") return false;
+  return value !== undefined && sameTerm(value, test.value);
 }
 
 function isMonotone(role: Exact<Role>, cell: Cell): boolean {
@@ -98,15 +99,11 @@ function isMonotone(role: Exact<Role>, cell: Cell): boolean {
 /** Tests whether a write replaces the current value of its cell by a larger one of the same type. */
 function raises(view: WriteView, type: Primitive): boolean {
   const { effect, handler } = view;
-  return effect.guard
-    .flatMap((condition) => maxTestOf(condition) ?? [])
-    .some(
-      (test) =>
-        raisesTo(effect, test) &&
-        !isOutdated(handler, test.cell, effect) &&
-        (resultTypeOf(test.value) === type || isOfType(handler.handler.payload?.columns ?? [], test.value, type)) &&
-        !mayBeIncomparable(view, test.value),
-    );
+  const hasType = (value: Term): boolean =>
+    resultTypeOf(value) === type || isOfType(handler.handler.payload?.columns ?? [], value, type);
+  const tests = effect.guard.flatMap((condition) => maxTestOf(condition) ?? []);
+  const ofCurrentValue = tests.filter((test) => raisesTo(effect, test) && !isOutdated(handler, test.cell, effect));
+  return ofCurrentValue.some(({ value }) => hasType(value) && !mayBeIncomparable(view, value));
 }
 
 /**

@@ -1,4 +1,3 @@
-/** A split, or the refusals that apply to it under every rule. */
 import { byStatement, exactlyUntilThrow } from "../../model/exact.ts";
 import { isDurable } from "../../analysis/footprints/unstableReads.ts";
 import { forwardName } from "../../analysis/slicing/freshNames.ts";
@@ -18,6 +17,7 @@ import { statefulFragments, type DecouplingStep, type MovedFragment, type OtherC
 import type { SplitComponent, Split, SplitSlice } from "../split.ts";
 import { refuseUnevenSlices } from "./refusals/sharedHelpers.ts";
 
+/** A split, or the refusals that apply to it under every rule. */
 export type Prepared = { readonly split: Split } | { readonly refusals: readonly Diagnostic[] };
 
 /**
@@ -97,13 +97,9 @@ function checkSplit(step: DecouplingStep, split: Split): Prepared {
 function isExecutor({ role, handlers, hold, owned }: DecouplingStep, fragments: readonly MovedFragment[]): boolean {
   const hasDurableEffect = (fragment: MovedFragment): boolean =>
     movedEffects(role, fragment).some((effect) => isDurable(role, effect));
-  return (
-    role.isSummary !== true &&
-    handlers.length === 0 &&
-    hold === undefined &&
-    owned.length > 0 &&
-    !fragments.some(hasDurableEffect)
-  );
+  if (role.isSummary === true || hold !== undefined) return false;
+  const movesOnlyState = handlers.length === 0 && owned.length > 0;
+  return movesOnlyState && !fragments.some(hasDurableEffect);
 }
 
 function sliceFragments(
@@ -122,9 +118,9 @@ function sliceFragments(
     if ("why" in exact)
       return [{ fragment, handler, slices: [], refusals: [refuseInexactSlice(step, fragment, exact)] }];
     const { slices, refused } = inferSlices(protocol, role, exact, fragment.effects, owned, step.dividesByKey);
-    return [{ fragment, handler, slices, refusals: refused.map((one) => refuseSlice(step, fragment, one)) }];
+    return [{ fragment, handler, slices, refusals: refused.map((refusal) => refuseSlice(step, fragment, refusal)) }];
   });
-  const refusals = found.flatMap((one) => one.refusals);
+  const refusals = found.flatMap((sliced) => sliced.refusals);
   if (refusals.length > 0) return { refusals };
   const taken = new Set(reservedNames(role));
   const slices = found.flatMap(({ fragment, handler, slices: own }) =>

@@ -111,16 +111,18 @@ function refuseStale(step: DecouplingStep, split: Split, from: OtherComponent): 
 }
 
 function prove(step: DecouplingStep, split: Split, from: OtherComponent): Proof {
-  const direct = directMessages(step);
-  const order =
-    step.hold !== undefined
-      ? `\`${from.name}\` holds its outputs until \`${step.component}\` has applied all earlier forwards (\`hold: true\`).`
-      : direct.length === 0
-        ? `\`${step.component}\` receives no messages other than these forwards.`
-        : `No output of \`${from.name}\` can cause ${names(direct, "or")}, which \`${step.component}\` receives directly.`;
   return {
     rule: stateMachine.name,
     statement: `\`${step.component}\` applies the forwards of \`${from.name}\` in the order in which they were sent.`,
-    facts: [...describeSplit(step, split), order],
+    facts: [...describeSplit(step, split), describeOrder(step, from)],
   };
+}
+
+/** Says why no direct input can find the new component behind its sender. */
+function describeOrder(step: DecouplingStep, from: OtherComponent): string {
+  if (step.hold !== undefined)
+    return `\`${from.name}\` holds its outputs until \`${step.component}\` has applied all earlier forwards (\`hold: true\`).`;
+  const direct = directMessages(step);
+  if (direct.length === 0) return `\`${step.component}\` receives no messages other than these forwards.`;
+  return `No output of \`${from.name}\` can cause ${names(direct, "or")}, which \`${step.component}\` receives directly.`;
 }

@@ -45,7 +45,9 @@ export function arrangeLoans(step: PartitioningStep, classified: Classification)
     .filter(([handler]) => !replicated.includes(handler))
     .map(([handler, accesses]) => borrowerOf(step, classified, handler, accesses));
   const all = [...problem.handlers.values()];
-  const onPartitions = all.filter((handler) => !borrowers.some((one) => one.handler === handler && !one.escalates));
+  const onPartitions = all.filter(
+    (handler) => !borrowers.some((borrower) => borrower.handler === handler && !borrower.escalates),
+  );
   const used = usedFields(role, onPartitions);
   const scans = borrowers.flatMap(({ handler }) =>
     [...partitioned, ...indexes].flatMap((field) => {
@@ -91,7 +93,7 @@ function borrowerOf(
   // A handler that continues cannot borrow either. It keeps its key, so that the refusal can say so.
   const canStartAgain =
     (handler.body?.defers !== true || handler.body.continues !== undefined) &&
-    !accesses.some((one) => classified.problem.drawn.includes(one));
+    !accesses.some((access) => classified.problem.drawn.includes(access));
   const hasKey = accesses.some((access) => isOwn(classified, access));
   const route = canStartAgain && !hasKey ? routeByList(step, classified, handler, strays) : undefined;
   return { handler, strays, escalates: canStartAgain && (hasKey || route !== undefined), route };

@@ -72,7 +72,7 @@ function blamesLegalCode(
       .accesses.filter((access) => isSameSpan(access.span, cause))
       .map((access) => isLegal(handler, access)),
   );
-  return verdicts.length > 0 && verdicts.every(Boolean);
+  return verdicts.length > 0 && !verdicts.includes(false);
 }
 
 /** Refuses a handler as the stricter rules would, if it were the only blocker. */

@@ -73,7 +73,9 @@ export const borrowing: PartitioningRule = {
   concerns: ({ role, handlers, fragments, borrows }) =>
     borrows !== undefined &&
     fragments.length === 0 &&
-    role.handlers.every((one) => !handlers.includes(one.name) || inferFootprint(role, one).opaque.length === 0),
+    role.handlers.every(
+      (handler) => !handlers.includes(handler.name) || inferFootprint(role, handler).opaque.length === 0,
+    ),
   decide: (step) => {
     const found = attempt(step);
     if (found === undefined) return { kind: "refused", refusals: [] };
@@ -155,7 +157,7 @@ export function classify(step: PartitioningStep): Classification | undefined {
   const routings = seeds
     .map((seed) => assignRoutes(problem, seed, isFree))
     .sort((a, b) => b.routes.size - a.routes.size);
-  const distinct = new Map(routings.map((one) => [JSON.stringify([...one.partitioned].sort()), one]));
+  const distinct = new Map(routings.map((routing) => [JSON.stringify([...routing.partitioned].sort()), routing]));
   const score = ({ routes, strays }: Classification): number =>
     messages.filter((handler) => routes.has(handler.name) && !strays.has(handler)).length;
   return [...distinct.values()]
@@ -178,11 +180,11 @@ export function keyedPart(step: PartitioningStep, arranged: Arrangement): Partit
   return withoutReplicas({ ...step, role: { ...step.role, handlers } }, { ...division, replicas }, kept);
 }
 
-/** Tests whether the proof of the keyed part has chosen the places, and the keys of an index, that were guessed. */
+/** Tests whether the proof of the keyed part has chosen the key positions, and the keys of an index, that were guessed. */
 export function keepsRoutes(arranged: Arrangement, { keys, positions }: Partitioning): boolean {
   const { problem, partitioned, indexes, routes, handlers, borrowers } = arranged;
   const indexing = handlers
-    .filter((handler) => !borrowers.some((one) => one.handler === handler && !one.escalates))
+    .filter((handler) => !borrowers.some((borrower) => borrower.handler === handler && !borrower.escalates))
     .filter((handler) => stateFields(inferFootprint(problem.role, handler)).some((field) => indexes.has(field)));
   return (
     [...partitioned].every((field) => lookUp(positions, field)?.every((position) => position === 0)) &&

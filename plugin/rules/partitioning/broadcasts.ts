@@ -38,6 +38,7 @@ import { haveSameOwners } from "./chooseKeys.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
 import { checkSealing } from "./sealing.ts";
+import type { Term } from "../../model/term.ts";
 
 /** Returns undefined unless the forwards that use whole collections are the only blocker to partitioning. */
 export function tryBroadcasts(step: PartitioningStep, rule: string): PartitioningAttempt | undefined {
@@ -55,21 +56,22 @@ export function tryBroadcasts(step: PartitioningStep, rule: string): Partitionin
       replaces.length > 0 ? { sends: {}, sealed: [], blockers: [] } : checkReplicated(handler, division.state);
     return { ...check, name: handler.name, replaces };
   });
-  const blockers = checks.flatMap((one) => one.blockers);
+  const blockers = checks.flatMap((check) => check.blockers);
   const starting = findStartingEntries(division);
   if (starting.injected.length > 0 || blockers.some(({ reason }) => reason.kind === "keyed")) return undefined;
 
-  const originalOf = (name: string): string => step.fragments.find((one) => one.name === name)?.handler ?? name;
+  const originalOf = (name: string): string =>
+    step.fragments.find((fragment) => fragment.name === name)?.handler ?? name;
   const areTogether = (a: string, b: string): boolean => haveSameOwners(keyed.policies, a, b);
+  const ofState = [...findDivisionBlockers(division, keyed.outcome.positions, areTogether), ...starting.blockers];
+  const sealedSends = checks.flatMap(({ sealed }) => sealed);
+  const ofSeals = sealedSends.flatMap((send) => checkSealing(protocol, { ...send, handler: originalOf(send.handler) }));
   const refusals = [
-    ...blockers.map((one) => refuseReplication(step, division, { ...one, handler: originalOf(one.handler) })),
-    ...[...findDivisionBlockers(division, keyed.outcome.positions, areTogether), ...starting.blockers].map((one) =>
-      refuseDivision(step, division, one),
+    ...blockers.map((blocker) =>
+      refuseReplication(step, division, { ...blocker, handler: originalOf(blocker.handler) }),
     ),
-    ...checks
-      .flatMap(({ sealed }) => sealed)
-      .flatMap((send) => checkSealing(protocol, { ...send, handler: originalOf(send.handler) }))
-      .map((one) => refuseSealing(step, one)),
+    ...ofState.map((blocker) => refuseDivision(step, division, blocker)),
+    ...ofSeals.map((blocker) => refuseSealing(step, blocker)),
   ];
   const facts = checks.map(
     ({ name }) =>
@@ -96,8 +98,9 @@ function findReplacedFields(handler: Handler, division: StatePlacement, partitio
   const onlyWrites =
     writes.length === effects.length && reads.every(({ onlyLocates }) => onlyLocates) && sequence?.reply === undefined;
   // A constant or a part of the forward may have other users, from which no entry must vanish.
+  const isNewCollection = (value: Term): boolean => value.kind === "record" || comprehensionOf(value) !== undefined;
   const isOwn = ({ cell, value }: WriteEffect): boolean =>
-    !isWhole(cell) || value === undefined || value.kind === "record" || comprehensionOf(value) !== undefined;
+    !isWhole(cell) || value === undefined || isNewCollection(value);
   const isEmptied = (field: string): boolean =>
     writes.some(({ cell, guard }) => cell.field === field && isWhole(cell) && guard.length === 0);
   const isRefilled = (field: string): boolean => isEmptied(field) && isRoutedByName(field, division, partitioning);
@@ -113,9 +116,10 @@ function isRoutedByName(
   const is = findStateField(role, field)?.is;
   const isDirect =
     lookUp(owners, field) === undefined && !unknownOwners.includes(field) && lookUp(positions, field)?.length === 1;
-  const usesStrings = (one: Handler): boolean =>
-    inferFootprint(role, one)
+  const usesStrings = (handler: Handler): boolean =>
+    inferFootprint(role, handler)
       .accesses.flatMap(({ cell }) => (cell.field === field ? cell.keys.slice(0, 1) : []))
-      .every((key) => primitiveOfTerm(one, key) === "string");
-  return isDirect && is?.kind === "state" && is.hasStringKeys === true && others.every(usesStrings);
+      .every((key) => primitiveOfTerm(handler, key) === "string");
+  const hasStringKeys = is?.kind === "state" && is.hasStringKeys === true;
+  return isDirect && hasStringKeys && others.every(usesStrings);
 }

@@ -18,13 +18,13 @@ import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningStep } from "../rule.ts";
 import { isAllEntries } from "../../analysis/replication/entryLists.ts";
 import { isWallClock } from "../../analysis/replication/partitionedState.ts";
-import type { Candidate, CheckedHandler } from "./placementCandidates.ts";
+import type { PlacementCandidate, CheckedHandler } from "./placementCandidates.ts";
 import { proveReplication } from "./proveReplication.ts";
 import type { ReplicationBlocker } from "../../analysis/replication/replicatedHandler.ts";
 
 /** A candidate, with all that prevents it. The proof and the outcome hold only if there is no blocker. */
 export interface CheckedPlacement {
-  readonly candidate: Candidate;
+  readonly candidate: PlacementCandidate;
   /** Why a handler cannot run on each partition separately. */
   readonly handlerBlockers: readonly ReplicationBlocker[];
   /** Why the state, or the trigger of a replicated handler, does not permit the placement. */
@@ -43,7 +43,7 @@ export function isLegal({ handlerBlockers, placementBlockers, sealBlockers }: Ch
 export function checkPlacement(
   step: PartitioningStep,
   rule: string,
-  candidate: Candidate,
+  candidate: PlacementCandidate,
 ): CheckedPlacement | undefined {
   const { division, checks, everywhere, keyed, scope } = candidate;
   const rest = partitionByKeys({ ...step, ...keyed }, rule, scope, candidate.keyAnalysis());
@@ -114,7 +114,7 @@ function findTriggerBlockers(
  * key of its entry, which is the routing key unless a function maps it to one.
  */
 function positionsOfLoopState(
-  { division: { state, others }, everywhere }: Candidate,
+  { division: { state, others }, everywhere }: PlacementCandidate,
   { positions, owners, unknownOwners }: Partitioning,
 ): Partitioning["positions"] {
   if ((owners ?? unknownOwners) !== undefined || Object.values(positions).some(({ length }) => length > 1)) return {};

@@ -72,13 +72,7 @@ export type RoutingBlocker =
 export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis: KeyAnalysis): ChosenKeys {
   const solved = analysis.groups.map((group) => solveGroup(step, problem, group));
   const width = Math.max(0, ...solved.map(({ policies }) => policies.length));
-  const groups = Object.fromEntries(
-    analysis.groups.flatMap((group, i) =>
-      group.handlers.map(
-        (name) => [name, (solved[i]?.policies ?? []).flatMap(({ keys }) => lookUp(keys, name) ?? [])] as const,
-      ),
-    ),
-  );
+  const groups = keysByHandler(analysis.groups, solved);
   const stateless = analysis.stateless.map((name) => ({ name, ...keyOfStateless(step, findHandler(step.role, name)) }));
   const forwards = step.forwards.map((forward) => ({ name: forward.name, ...keyOfForward(step, forward) }));
   const free = [...stateless, ...forwards];
@@ -90,26 +84,38 @@ export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis
     ([name, key]) => findFragmented(step, name, key),
   );
   const blockers = [
-    ...solved.flatMap((one) => one.blockers),
+    ...solved.flatMap((solution) => solution.blockers),
     ...outOfScope,
     ...fragmented,
-    ...free.flatMap((one) => one.blockers),
+    ...free.flatMap((choice) => choice.blockers),
   ];
   const placed = placeDraws(problem, policies);
   const rotating = stateless.filter(({ name, key }) => Object.hasOwn(placed.draws, name) && mayRotate(step, name, key));
   const draws = Object.entries(placed.draws).map(
-    ([name, draw]) => [name, { ...draw, rotates: rotating.some((one) => one.name === name) }] as const,
+    ([name, draw]) => [name, { ...draw, rotates: rotating.some((choice) => choice.name === name) }] as const,
   );
   const [first = [], ...others] = policies;
   const checkRecovery = (name: string): readonly RoutingBlocker[] => recoveryBlockers(step.role, name, policies);
   const ofDraws = { keys: {}, positions: placed.positions, through: {} };
   return {
-    keys: { ...groups, ...Object.fromEntries(free.map((one) => [one.name, rotating.includes(one) ? [] : one.key])) },
+    keys: {
+      ...groups,
+      ...Object.fromEntries(free.map((choice) => [choice.name, rotating.includes(choice) ? [] : choice.key])),
+    },
     policies: Object.keys(placed.positions).length === 0 ? policies : [[...first, ofDraws], ...others],
     draws: Object.fromEntries(draws),
     // Draws and recovery are checked against the chosen keys, so their blockers mean nothing until the keys are legal.
     blockers: blockers.length > 0 ? blockers : [...placed.blockers, ...analysis.recovering.flatMap(checkRecovery)],
   };
+}
+
+/** Joins the segments that the policies of a group give to each of its handlers. */
+function keysByHandler(groups: readonly KeyGroup[], solved: readonly Solved[]): ChosenKeys["keys"] {
+  const entries = groups.flatMap(({ handlers }, i) => {
+    const policies = solved[i]?.policies ?? [];
+    return handlers.map((name) => [name, policies.flatMap(({ keys }) => lookUp(keys, name) ?? [])] as const);
+  });
+  return Object.fromEntries(entries);
 }
 
 /** Returns a blocker for each segment of a key that could differ between the fragments of a sealed message. */
@@ -215,11 +221,13 @@ function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
   const best = withinScope(step, legal).toSorted((a, b) => narrownessOf(step, a) - narrownessOf(step, b));
   const [first] = best;
   if (first === undefined) return { policies: [], blockers: mainBlocker(step, group) };
+  const hasKey = ({ keys }: KeyPolicy, name: string, key: KeyTerm): boolean => {
+    const own = lookUp(keys, name);
+    return own !== undefined && sameTerm(key, own);
+  };
   const routesAlike = (a: KeyPolicy, b: KeyPolicy): boolean =>
-    Object.entries(a.keys).every(([name, key]) =>
-      [lookUp(b.keys, name)].every((other) => other && sameTerm(key, other)),
-    );
-  const distinct = best.filter((one, i) => best.findIndex((other) => routesAlike(one, other)) === i);
+    Object.entries(a.keys).every(([name, key]) => hasKey(b, name, key));
+  const distinct = best.filter((policy, i) => best.findIndex((other) => routesAlike(policy, other)) === i);
   return { policies: narrownessOf(step, first) < NARROW ? [first] : distinct, blockers: [] };
 }
 
@@ -230,7 +238,7 @@ function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
 function mainBlocker({ role }: PartitioningStep, { refused }: KeyGroup): readonly KeyBlocker[] {
   const weight = ({ handler, key, blocker }: RefusedKey): number => {
     const cells = accessesBy(role, handler).map(({ cell }) => cell);
-    const uses = cells.filter(({ keys }) => keys.some((one) => sameTerm(one, key))).length;
+    const uses = cells.filter(({ keys }) => keys.some((used) => sameTerm(used, key))).length;
     if (blocker.kind !== "keyless" && blocker.kind !== "whole") return uses;
     // An entry under a column lacks a routing key only because of the key that was tried for another handler.
     const { field, keys } = blocker.access.cell;
@@ -336,7 +344,7 @@ export function requestedFor({ by, role }: PartitioningStep, name: string): read
 
 function hasOneTypeInAll({ handlers }: Role, key: RouteTerm): boolean {
   return leavesOf(key).every((leaf) => {
-    const columns = leaf.kind === "payload" ? handlers.flatMap((one) => findColumn(one, leaf.path) ?? []) : [];
+    const columns = leaf.kind === "payload" ? handlers.flatMap((handler) => findColumn(handler, leaf.path) ?? []) : [];
     // The text of a type does not distinguish sets of literals.
     return columns.length <= 1 || columns.every(({ type, listed }) => listed !== true && type === columns[0]?.type);
   });

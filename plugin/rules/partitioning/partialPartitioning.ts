@@ -114,7 +114,7 @@ import { divisionsOf, type StatePlacement } from "../../analysis/replication/div
 import type { Partitioning } from "../../model/component.ts";
 import { memoise } from "../../model/term.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
-import { candidatesOf, checkHandlers, hasBlockedHandler, type Candidate } from "./placementCandidates.ts";
+import { candidatesOf, checkHandlers, hasBlockedHandler, type PlacementCandidate } from "./placementCandidates.ts";
 import { checkPlacement, isLegal, type CheckedPlacement } from "./checkPlacement.ts";
 import { findIntended, refuseClosest } from "./refusals/closestPlacement.ts";
 
@@ -124,7 +124,7 @@ export const partialPartitioning: PartitioningRule = {
   name,
   concerns: ({ role, handlers }) => divisionsOf(role, handlers).length > 0,
   decide: (step) => {
-    const check = memoise((candidate: Candidate) => checkPlacement(step, name, candidate));
+    const check = memoise((candidate: PlacementCandidate) => checkPlacement(step, name, candidate));
     for (const candidate of candidatesOf(step)) {
       if (hasBlockedHandler(candidate)) continue;
       const checked = check(candidate);
@@ -148,7 +148,7 @@ export function forceReplication(step: PartitioningStep): Partitioning | undefin
 export function partitionAround(
   step: PartitioningStep,
   division: StatePlacement,
-  keyed: Candidate["keyed"],
+  keyed: PlacementCandidate["keyed"],
 ): CheckedPlacement | undefined {
   const checks = checkHandlers(division);
   const scope = keyScopeOf(step);

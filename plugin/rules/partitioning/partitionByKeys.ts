@@ -38,13 +38,8 @@ export function partitionByKeys(
   const refusals = [
     ...distinctDiagnostics([...chosen.blockers, ...owners.blockers].map((blocker) => refuseKey(step, blocker))),
     ...refusePartitionedFifo(step, chosen.keys),
-    ...(chosen.blockers.length === 0 &&
-    !Object.values(chosen.draws).some(({ rotates }) => rotates) &&
-    !(step.by === undefined && step.forwards.some(({ handOff }) => handOff !== undefined)) &&
-    Object.values(chosen.keys).every((key) => key.length === 0)
-      ? [refuseMissingKey(step)]
-      : []),
   ];
+  if (chosen.blockers.length === 0 && usesOnlyFirstPartition(step, chosen)) refusals.push(refuseMissingKey(step));
   const decided = verdict(refusals, () => ({
     proof: proveKeys(step, rule, problem, chosen, analysis),
     outcome: {
@@ -57,6 +52,13 @@ export function partitionByKeys(
     },
   }));
   return { ...decided, policies: chosen.policies };
+}
+
+/** Tests whether no message has a key, and none goes to each partition in turn. */
+function usesOnlyFirstPartition({ by, forwards }: PartitioningStep, { draws, keys }: ChosenKeys): boolean {
+  if (Object.values(draws).some(({ rotates }) => rotates)) return false;
+  const rotatesCuts = by === undefined && forwards.some(({ handOff }) => handOff !== undefined);
+  return !rotatesCuts && Object.values(keys).every((key) => key.length === 0);
 }
 
 function requestsFunctions({ by }: PartitioningStep): boolean {
@@ -116,9 +118,9 @@ function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: 
  * wherever it is used.
  */
 function distinctDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
-  const placeOf = ({ code, span, scenario, label }: Diagnostic): string =>
+  const causeOf = ({ code, span, scenario, label }: Diagnostic): string =>
     code === "RVN190" ? [code, label, ...scenario].join() : `${code} ${keyOf(span)}`;
-  return distinctBy(diagnostics, placeOf);
+  return distinctBy(diagnostics, causeOf);
 }
 
 /**

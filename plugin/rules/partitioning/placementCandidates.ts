@@ -13,7 +13,7 @@ export interface CheckedHandler extends ReplicationCheck {
 }
 
 /** A placement of the state, with the facts about it that do not depend on the requested key. */
-export interface Candidate {
+export interface PlacementCandidate {
   readonly division: StatePlacement;
   /** The handlers that write a replica or use a whole collection. */
   readonly checks: readonly CheckedHandler[];
@@ -26,12 +26,12 @@ export interface Candidate {
   readonly keyAnalysis: () => KeyAnalysis;
 }
 
-type LazyCandidates = readonly (() => Candidate | undefined)[];
+type LazyCandidates = readonly (() => PlacementCandidate | undefined)[];
 
 const caches = memoise((_: Protocol) => memoise((__: Role) => new Map<string, LazyCandidates>()));
 
 /** Yields the candidates, starting with the fewest replicated fields. */
-export function* candidatesOf(step: PartitioningStep): Generator<Candidate> {
+export function* candidatesOf(step: PartitioningStep): Generator<PlacementCandidate> {
   for (const prepare of lazyCandidatesOf(step)) {
     const candidate = prepare();
     if (candidate !== undefined) yield candidate;
@@ -51,7 +51,7 @@ function lazyCandidatesOf(step: PartitioningStep): LazyCandidates {
   return found;
 }
 
-function prepareCandidate(step: PartitioningStep, division: StatePlacement): Candidate | undefined {
+function prepareCandidate(step: PartitioningStep, division: StatePlacement): PlacementCandidate | undefined {
   const checks = checkHandlers(division);
   const everywhere = checks.filter((check) => !isTiedToKey(check));
   // Check a keyed handler that writes a replica as if it did not, to learn whether that write is the only problem.
@@ -69,7 +69,7 @@ export function checkHandlers({ replicated, state }: StatePlacement): readonly C
 }
 
 /** Tests whether a handler must run on every partition and cannot, so that no routing key makes the candidate legal. */
-export function hasBlockedHandler({ checks }: Candidate): boolean {
+export function hasBlockedHandler({ checks }: PlacementCandidate): boolean {
   return checks.some(({ blockers }) => blockers.length > 0);
 }
 

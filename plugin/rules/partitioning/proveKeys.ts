@@ -38,7 +38,9 @@ export function proveKeys(
   );
   const stateless = positions.length === 0 ? [] : routed.map(([name]) => name).filter((name) => !stateful.has(name));
   const keyless = Object.keys(keys).filter((name) => lookUp(keys, name)?.length === 0 && !stateful.has(name));
-  const cuts = keyless.filter((name) => forwards.some((one) => one.name === name && one.handOff !== undefined));
+  const cuts = keyless.filter((name) =>
+    forwards.some((forward) => forward.name === name && forward.handOff !== undefined),
+  );
   const unrouted = keyless.filter((name) => !cuts.includes(name));
   const rotating = [...Object.keys(draws).filter((name) => lookUp(draws, name)?.rotates), ...cuts];
   const routes = merge([
@@ -60,7 +62,7 @@ export function proveKeys(
         ? `\`${component}\` has no mutable state, so any routing key is safe: ${routes}.`
         : `Each message to \`${component}\` accesses only state that belongs to its routing key: ${routes}.`,
     facts: merge([
-      ...positions.flatMap(([field, places]) => fieldFacts(problem, policies.flat(), field, places)),
+      ...positions.flatMap(([field, keyPositions]) => fieldFacts(problem, policies.flat(), field, keyPositions)),
       ...policies.flat().flatMap((policy) => equationFacts(problem, policy)),
       ...policies.flat().flatMap(timerFacts),
       ...about(
@@ -136,8 +138,8 @@ function relateKey(
       ? (fields) => `Entries of ${fields} are keyed by ${quoteKey(key)}.`
       : (fields) => `${theKey} of ${fields} always equals ${quoteKey(route)}.`;
   }
-  const form = formsOf(key, equations).find((one) =>
-    compoundOf(problem.handlers.get(handler), one)?.segments.some(({ term }) => sameTerm(term, route)),
+  const form = formsOf(key, equations).find((candidate) =>
+    compoundOf(problem.handlers.get(handler), candidate)?.segments.some(({ term }) => sameTerm(term, route)),
   );
   return form === undefined
     ? (fields) => `${theKey} of ${fields} determines ${quoteKey(route)}.`

@@ -4,10 +4,14 @@ import type { StatePlacement } from "../../analysis/replication/divideState.ts";
 import type { Proof, ReplicatedSend } from "../../model/component.ts";
 import type { Handler } from "../../model/protocol.ts";
 import type { PartitioningStep } from "../rule.ts";
-import type { Candidate } from "./placementCandidates.ts";
+import type { PlacementCandidate } from "./placementCandidates.ts";
 
 /** @param keyed The proof of the keyed handlers, under the name of the same rule. */
-export function proveReplication(step: PartitioningStep, { division, everywhere }: Candidate, keyed: Proof): Proof {
+export function proveReplication(
+  step: PartitioningStep,
+  { division, everywhere }: PlacementCandidate,
+  keyed: Proof,
+): Proof {
   const { replicas } = division;
   const together = everywhere.map(({ handler }) => handler.name);
   const perEntry = everywhere.filter(({ isPerEntry }) => isPerEntry);

@@ -34,11 +34,12 @@ export const summedCounters: PartitioningRule = {
   name: "summed counters",
   concerns: (step) => {
     const { role, handlers, fragments } = step;
+    if (fragments.length > 0) return false;
     const own = role.handlers.filter(({ name }) => handlers.includes(name));
     const isAnalysed = own.every((handler) => inferFootprint(role, handler).opaque.length === 0);
     const replies = own.some(({ body }) => body?.sequence?.reply !== undefined);
     const updatesNumbers = own.some(({ body }) => (body?.updates ?? []).length > 0);
-    return fragments.length === 0 && isAnalysed && replies && updatesNumbers;
+    return isAnalysed && replies && updatesNumbers;
   },
   decide: (step) => {
     const classified = classify(step);

@@ -31,7 +31,7 @@ export function refuseUpstreamAccess(step: DecouplingStep): readonly Diagnostic[
   );
   return step.others.flatMap(({ name, handlers }) =>
     handlers.flatMap((handler) => {
-      const fragment = fragments.find((one) => one.handler === handler);
+      const fragment = fragments.find((moved) => moved.handler === handler);
       const stays = (id: number): boolean => fragment?.effects.includes(id) !== true;
       const access = accessesIn(step.role, handler, stays).find(({ cell }) => step.owned.includes(cell.field));
       const other = access === undefined ? undefined : findWriter([...sliced, ...moved], access.cell.field);
@@ -86,7 +86,8 @@ function refuseStayingRead(step: DecouplingStep, split: Split, access: StateAcce
   const handler = findHandler(role, access.handler);
   const fragment = split.slices.find((slice) => slice.handler === access.handler)?.fragment;
   const read = handler?.body?.reads.find(({ cell }) => cell === access.cell);
-  if (!handler || !fragment || !read || !owned.includes(read.cell.field)) return undefined;
+  if (handler === undefined || fragment === undefined) return undefined;
+  if (read === undefined || !owned.includes(read.cell.field)) return undefined;
   const blocker = findBlockerOfRead(protocol, role, handler, { effects: fragment.effects, owned, read });
   return blocker && refuseSlice(step, fragment, { effect: { kind: "read", span: read.span }, blocker });
 }

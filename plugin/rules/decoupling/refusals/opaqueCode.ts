@@ -28,7 +28,7 @@ export function refuseOpaque(
     return why === undefined || user === undefined ? [] : [{ opaque, user, why }];
   });
   const distinct = conflicts.filter(
-    ({ why }, i) => conflicts.findIndex((one) => contains(one.why.span, why.span)) === i,
+    ({ why }, i) => conflicts.findIndex((conflict) => contains(conflict.why.span, why.span)) === i,
   );
   return distinct.map(({ opaque, user, why }) => {
     const declaration = findHandler(step.role, user.handler);

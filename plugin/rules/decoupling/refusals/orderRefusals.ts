@@ -66,7 +66,8 @@ function depthOf(blocker: OrderBlocker): number {
     case "random":
       return 0;
     case "not-a-join":
-      return blocker.marks === undefined ? 0 : blocker.marks === "something else" ? 3 : 5;
+      if (blocker.marks === undefined) return 0;
+      return blocker.marks === "something else" ? 3 : 5;
     case "not-monotone":
     case "state-in-output":
     case "order-observed":
@@ -93,10 +94,12 @@ function isSend({ receiver }: Split, handler: string, span: Span): boolean {
 function isQuery({ receiver }: Split, { kind, handler, span }: OrderBlocker): boolean {
   const effects = findHandler(receiver.role, handler)?.body?.effects ?? [];
   const isPerEntry = effects.some(
-    (one) => one.span === span && one.guard.some(({ ofLoop, term }) => ofLoop === true && term.kind === "read"),
+    (effect) =>
+      effect.span === span && effect.guard.some(({ ofLoop, term }) => ofLoop === true && term.kind === "read"),
   );
-  if (kind !== "state-in-output" && kind !== "order-observed" && !(kind === "not-once" && isPerEntry)) return false;
-  return effects.every((effect) => effect.kind !== "write");
+  const listsEntries = kind === "not-once" && isPerEntry;
+  const reportsState = kind === "state-in-output" || kind === "order-observed" || listsEntries;
+  return reportsState && effects.every((effect) => effect.kind !== "write");
 }
 
 /** Reports a difference that execution has found although the proof has not. */
@@ -104,7 +107,7 @@ export function refuseDivergence(step: DecouplingStep, split: Split, divergence:
   const { handler, span } = divergence;
   if (divergence.kind === "too-large")
     return refuse(step, split, { kind: "opaque", handler, span, why: "a computation of this size", other: undefined });
-  const print = (order: readonly string[]): string => order.map((one) => `\`${originalOf(split, one)}\``).join(", ");
+  const print = (order: readonly string[]): string => order.map((name) => `\`${originalOf(split, name)}\``).join(", ");
   return report(
     step,
     split,
@@ -142,7 +145,8 @@ function flowOf(body: HandlerBody, blocker: OrderBlocker): Flow | undefined {
   const effect = effectAt(blocker.other);
   const condition = effect?.guard.find(({ span }) => isSameSpan(span, blocker.span));
   const [cell] = cellsRead(blocker.condition);
-  const flow = effect && condition && cell && findFlowThrough(body, effect, condition, cell.field);
+  if (effect === undefined || condition === undefined || cell === undefined) return undefined;
+  const flow = findFlowThrough(body, effect, condition, cell.field);
   return flow && !contains(blocker.span, flow.read.span) ? flow : undefined;
 }
 
@@ -233,7 +237,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
       const value = describeValue(handler, [blocker.term]) ?? (isPeer ? "the iteration of a loop" : "a computed value");
       const key = describeValue(handler, blocker.key);
       const segment = blocker.key
-        .flatMap((one) => compoundOf(handler, one)?.segments ?? [])
+        .flatMap((part) => compoundOf(handler, part)?.segments ?? [])
         .find(({ term }) => sameTerm(term, blocker.term));
       const ambiguity = segment?.reason === undefined ? undefined : AMBIGUITIES[segment.reason];
       if (ambiguity !== undefined)
@@ -299,11 +303,11 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         help: reasonParts(blocker.why).fix ?? "evaluate it before the first effect",
       };
     case "opaque": {
-      const { construct, fix, ...place } = explainOpaque(blocker, "this may depend on the order of messages");
+      const { construct, fix, ...location } = explainOpaque(blocker, "this may depend on the order of messages");
       return {
         code: "RVN212",
         summary: "the moved code is opaque",
-        ...place,
+        ...location,
         note: `the compiler cannot analyse ${construct}. Reordered forwards could change its result in \`${component}\`.`,
         help: fix,
       };

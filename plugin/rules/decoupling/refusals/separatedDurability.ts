@@ -28,12 +28,8 @@ export function refuseSeparatedDurability(step: DecouplingStep, split: Split): r
         : [refuseTwoLogs(split, slice, durable, sender, [])];
     // A component that returns a fragment holds its messages, so its second log is the better reason.
     const isReturned = split.receiver.component !== step.component;
-    if (
-      send === undefined ||
-      step.hold !== undefined ||
-      (isReturned && sender !== undefined && durableField(sender) !== undefined)
-    )
-      return twoLogs;
+    if (send === undefined || step.hold !== undefined) return twoLogs;
+    if (isReturned && twoLogs.length > 0) return twoLogs;
     return [refuseEarlySend(split, slice, durable, send)];
   });
 }
@@ -81,7 +77,7 @@ export function refuseDividedRecord(step: DecouplingStep, split: Split): readonl
     if (body === undefined || durable === undefined) return [];
     const isDivided =
       !runsOnce(body.root, slice.slice.region) ||
-      split.slices.some((one) => one !== slice && mayBothRun(body, one, slice));
+      split.slices.some((other) => other !== slice && mayBothRun(body, other, slice));
     if (!isDivided) return [];
     return refuse(split, slice, durable, {
       summary: "a crash could keep half of an activation",
@@ -133,7 +129,8 @@ function durableField({ role }: SplitComponent): string | undefined {
 }
 
 function storeOf(effect: Effect): string | undefined {
-  return effect.kind === "append" ? effect.journal : effect.kind === "write" ? effect.cell.field : undefined;
+  if (effect.kind === "append") return effect.journal;
+  return effect.kind === "write" ? effect.cell.field : undefined;
 }
 
 interface Reason {

@@ -124,7 +124,7 @@ export function orderedSends(protocol: Protocol, role: Role, name: string): read
   );
   const [why] = inferFootprint(role, handler).opaque;
   if (why === undefined) return known;
-  const all = protocol.roles.flatMap(({ handlers }) => handlers.filter((one) => mayBeFifo(protocol, one)));
+  const all = protocol.roles.flatMap(({ handlers }) => handlers.filter((receiver) => mayBeFifo(protocol, receiver)));
   return [...known, ...all.map((target) => ({ handler: name, span: why.span, message: target.name, target }))];
 }
 

@@ -14,18 +14,18 @@ export function refuseUnevenSlices(
   { role, component, fragments }: DecouplingStep,
   slices: readonly PlacedSlice[],
 ): readonly Diagnostic[] {
-  const refusals = slices.flatMap((one) => {
-    const statements = statementsOf(role, one.handler, one.slice.region.span);
+  const refusals = slices.flatMap((moved) => {
+    const statements = statementsOf(role, moved.handler, moved.slice.region.span);
     const isAlike = (name: string): boolean =>
-      slices.some((other) => other.handler === name && textOf(other) === textOf(one));
+      slices.some((other) => other.handler === name && textOf(other) === textOf(moved));
     const other = statements.flatMap(({ span }) => handlersRunning(role, span)).find((name) => !isAlike(name));
     if (other === undefined) return [];
-    const { span } = one.slice.region;
+    const { span } = moved.slice.region;
     const effects = statementsOf(role, other, span).flatMap((region) => region.effects);
     const sends = sendsIn(findHandler(role, other)).filter(({ id }) => effects.includes(id));
     const moves = sends.map((send) => printSend(other, send));
-    const refusal = refuseSharedStatement(role, component, one.handler, other, span);
-    const request = fragments.find(({ handler }) => handler === one.handler)?.request;
+    const refusal = refuseSharedStatement(role, component, moved.handler, other, span);
+    const request = fragments.find(({ handler }) => handler === moved.handler)?.request;
     const planEdits = moves.length === 0 ? [] : [{ kind: "move", component, moves } as const];
     return [{ ...refusal, related: [...refusal.related, ...requestedAt(request, "the move")], planEdits }];
   });
@@ -37,7 +37,7 @@ function textOf({ slice: { region, live, references, hoisted, probe, yields } }:
   return JSON.stringify([
     keyOf(region.span),
     region.uses.flatMap(({ name, binding }) => (binding === "sender" ? [name] : [])),
-    live.map(({ name, type, columns, columnFacts }) => [name, type, columns, columnFacts.map((one) => one.type)]),
+    live.map(({ name, type, columns, columnFacts }) => [name, type, columns, columnFacts.map((column) => column.type)]),
     references,
     probe,
     yields?.kind === "later" ? [yields.name, keyOf(yields.answer.span)] : yields,

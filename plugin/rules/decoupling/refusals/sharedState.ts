@@ -44,11 +44,11 @@ function refuse(
   const [first, ...further] = ties;
   const { moved, staying } = first;
   const timer = findTimer(role, moved.cell.field)?.timer;
-  const place = (access: StateAccess, where: string): Related => ({
+  const useIn = (access: StateAccess, where: string): Related => ({
     message: `\`${access.handler}\` ${describeUse(role, access)} in \`${where}\``,
     span: access.span,
   });
-  const ends = [place(moved, component), place(staying, other)];
+  const ends = [useIn(moved, component), useIn(staying, other)];
   const shared = timer === undefined ? `\`${moved.cell.field}\`` : `the timer \`${timer}\``;
   const fields = ties.map(({ moved: { cell } }) => findTimer(role, cell.field)?.timer ?? cell.field);
   return createDiagnostic(
@@ -60,9 +60,9 @@ function refuse(
         what: message,
         span,
       })),
-      label: place(moved, component).message,
+      label: useIn(moved, component).message,
       related: [
-        ...further.slice(0, MAX_SHOWN - 1).flatMap((tie) => [place(tie.moved, component), place(tie.staying, other)]),
+        ...further.slice(0, MAX_SHOWN - 1).flatMap((tie) => [useIn(tie.moved, component), useIn(tie.staying, other)]),
         ...requestedAt(step.handlers.find(({ handler }) => handler === moved.handler)?.request, "the move"),
       ],
       scenario: [

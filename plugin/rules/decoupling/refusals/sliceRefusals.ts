@@ -139,7 +139,7 @@ function reasonOf(
       const edit = isFieldAccess(blocker.operand)
         ? "read the field into a local before the moved statement, so that it is forwarded"
         : COMPUTE_BEFORE;
-      return withPlace(blocker.region, { ...reason, help: helpForThrow(edit, blocker.operand.throws?.fix) });
+      return withFirstLine(blocker.region, { ...reason, help: helpForThrow(edit, blocker.operand.throws?.fix) });
     }
     case "guard":
       return operandReason(move, blocker.operand, "it decides whether the statement is reached");
@@ -148,14 +148,14 @@ function reasonOf(
     case "helper": {
       const { operand, helper } = blocker;
       // A helper without a name is described by a phrase.
-      const place = helper.includes(" ") ? helper : `the helper \`${helper}\``;
+      const callee = helper.includes(" ") ? helper : `the helper \`${helper}\``;
       const entry = findEntryVariable(blocker.region, operand);
       const edit =
         entry === undefined
-          ? `compute the value before the moved code, with any condition that guards it, and pass it to ${place} as a parameter`
-          : `\`${entry}\` refers to an object of the state. Read this property before the moved code, with any condition that guards it, and pass its value to ${place} instead`;
+          ? `compute the value before the moved code, with any condition that guards it, and pass it to ${callee} as a parameter`
+          : `\`${entry}\` refers to an object of the state. Read this property before the moved code, with any condition that guards it, and pass its value to ${callee} instead`;
       return {
-        ...withPlace(blocker.region, operandReason(move, operand, `it is inside ${place}`)),
+        ...withFirstLine(blocker.region, operandReason(move, operand, `it is inside ${callee}`)),
         code: "RVN208",
         summary: operand.throws === undefined ? "a helper reads state" : "a helper may throw",
         help: helpForThrow(edit, operand.throws?.fix),
@@ -302,7 +302,7 @@ function operandReason(move: Move, { span, reads: [read], throws }: Operand, bec
 }
 
 /** Says where the moved code begins, because a local directly before the marked line would move too. */
-function withPlace({ span: start }: Region, reason: Reason): Reason {
+function withFirstLine({ span: start }: Region, reason: Reason): Reason {
   if (start.line === reason.span.line) return reason;
   const note = `the moved code begins in line ${String(start.line)}, so compute the value before that line.`;
   return { ...reason, notes: [...reason.notes, note] };

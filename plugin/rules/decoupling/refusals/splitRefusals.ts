@@ -26,10 +26,9 @@ export function assertOneDirection(step: DecouplingStep): void {
  */
 export function refuseTriggers(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   const { handlers } = split.receiver.role;
+  const isForward = (name: string): boolean => split.slices.some((slice) => slice.name === name);
   const direct = handlers.find(
-    ({ name, trigger: { kind } }) =>
-      (kind === "message" || kind === "every" || kind === "start") &&
-      !split.slices.some((slice) => slice.name === name),
+    ({ name, trigger }) => ["message", "every", "start"].includes(trigger.kind) && !isForward(name),
   );
   // Any other one-shot timer is armed by a direct input, or by a forward that follows those of all start handlers.
   const timerBeside = (start: string): Handler | undefined => {
@@ -39,18 +38,20 @@ export function refuseTriggers(step: DecouplingStep, split: Split): readonly Dia
     return handlers.find(
       ({ trigger }) =>
         trigger.kind === "after" &&
-        effects.some((one) => one.kind === "timer" && one.operation === "set" && one.timer === trigger.timer),
+        effects.some(
+          (effect) => effect.kind === "timer" && effect.operation === "set" && effect.timer === trigger.timer,
+        ),
     );
   };
-  const slice = split.slices.flatMap((one) => {
-    const handler = findHandler(step.role, one.handler);
-    if (handler?.trigger.kind === "recover") return [{ handler, fragment: one.fragment, before: "" }];
+  const overtaken = split.slices.flatMap((slice) => {
+    const handler = findHandler(step.role, slice.handler);
+    if (handler?.trigger.kind === "recover") return [{ handler, fragment: slice.fragment, before: "" }];
     if (handler?.trigger.kind !== "start") return [];
     const rival = direct ?? timerBeside(handler.name);
-    return rival === undefined ? [] : [{ handler, fragment: one.fragment, before: rival.name }];
+    return rival === undefined ? [] : [{ handler, fragment: slice.fragment, before: rival.name }];
   });
   const { component } = split.receiver;
-  return slice.map(({ handler, fragment, before }) => {
+  return overtaken.map(({ handler, fragment, before }) => {
     const [event, rival] = before === "" ? ["restarts", "a message"] : ["starts", `\`${before}\``];
     const message = cannotSlice(handler.name, component, `it must run first when the node ${event}`);
     return createDiagnostic("RVN228", message, handler.nameSpan, {
@@ -73,7 +74,7 @@ export function refuseSeveralFragments(step: DecouplingStep, split: Split): read
   return split.slices.flatMap((slice, i) => {
     const body = findHandler(step.role, slice.handler)?.body;
     if (body === undefined) return [];
-    const other = split.slices.slice(0, i).find((one) => mayBothRun(body, one, slice));
+    const other = split.slices.slice(0, i).find((earlier) => mayBothRun(body, earlier, slice));
     return other === undefined && runsOnce(body.root, slice.slice.region)
       ? []
       : [refuseInterleaving(split, slice, other)];
@@ -81,23 +82,23 @@ export function refuseSeveralFragments(step: DecouplingStep, split: Split): read
 }
 
 /** Tests whether one activation may reach both slices. */
-export function mayBothRun(body: HandlerBody, one: SplitSlice, other: SplitSlice): boolean {
-  return one.handler === other.handler && mayBothHappen(body, one.slice, other.slice);
+export function mayBothRun(body: HandlerBody, first: SplitSlice, other: SplitSlice): boolean {
+  return first.handler === other.handler && mayBothHappen(body, first.slice, other.slice);
 }
 
 type Outputs = Pick<Forward, "effects" | "yields">;
 
 /** Tests whether one activation may perform effects of both fragments. A reply has no guard that could exclude that. */
-export function mayBothHappen(body: HandlerBody, one: Outputs, other: Outputs): boolean {
-  if (one.yields ?? other.yields) return one.yields?.kind !== "outcome" || other.yields?.kind !== "outcome";
+export function mayBothHappen(body: HandlerBody, first: Outputs, other: Outputs): boolean {
+  if (first.yields ?? other.yields) return first.yields?.kind !== "outcome" || other.yields?.kind !== "outcome";
   const guardsOf = ({ effects }: Outputs): readonly (readonly Condition[])[] =>
     body.effects.filter(({ id }) => effects.includes(id)).map(({ guard }) => guard);
-  return !guardsOf(one).every((guard) => guardsOf(other).every((opposite) => areMutuallyExclusive(guard, opposite)));
+  return !guardsOf(first).every((guard) => guardsOf(other).every((opposite) => areMutuallyExclusive(guard, opposite)));
 }
 
 function refuseInterleaving({ receiver, slices }: Split, slice: SplitSlice, other: SplitSlice | undefined): Diagnostic {
   const rival = receiver.role.handlers.find(
-    ({ name, trigger }) => trigger.kind !== "start" && !slices.some((one) => one.name === name),
+    ({ name, trigger }) => trigger.kind !== "start" && !slices.some((forward) => forward.name === name),
   );
   const message = cannotSlice(slice.handler, receiver.component, "it would not run atomically");
   return createDiagnostic("RVN216", message, slice.slice.region.span, {
@@ -119,13 +120,10 @@ function refuseInterleaving({ receiver, slices }: Split, slice: SplitSlice, othe
 
 /** Tests whether `target` is outside every loop in `region`. A helper's body counts as part of its call site. */
 export function runsOnce(region: Region, target: Region): boolean {
-  return region.children.some(
-    // A slice of several statements is a synthetic region, so it is located by its first child.
-    (child) =>
-      child.span === target.span ||
-      (target.kind === "block" && child.span === target.children[0]?.span) ||
-      (child.kind !== "loop" && runsOnce(child, target)),
-  );
+  // A slice of several statements is a synthetic region, so it is located by its first child.
+  const isTarget = ({ span }: Region): boolean =>
+    span === target.span || (target.kind === "block" && span === target.children[0]?.span);
+  return region.children.some((child) => isTarget(child) || (child.kind !== "loop" && runsOnce(child, target)));
 }
 
 /** Tests whether a component with these handlers has direct inputs or timers, which may come between two forwards. */

@@ -81,27 +81,27 @@ function statementsAt(body: HandlerBody, quorum: Quorum, region: Region): readon
   return region.children.flatMap((child) => statementsAt(body, quorum, child));
 }
 
-/** More places of one kind would only repeat the first ones. */
-const MAX_PLACES = 3;
+/** More spans of one kind would only repeat the first ones. */
+const MAX_SPANS = 3;
 
 export function refuseTiedCollector(request: RequestedComponent, main: string, collector: TiedCollector): Diagnostic {
   const { handler, quorum, tests, rival, decisions, cleanups } = collector;
   const { field } = quorum.votes;
-  const places = [
+  const spans = [
     ...byLine(tests).map(({ span, accesses }) => ({ span, message: `\`${handler.name}\` ${describe(accesses)}` })),
-    ...decisions.slice(0, MAX_PLACES).map(({ statement, accesses }) => ({
+    ...decisions.slice(0, MAX_SPANS).map(({ statement, accesses }) => ({
       span: statement.span,
       message: `at the quorum, ${calleeOf(statement)} ${describe(accesses)}`,
     })),
   ];
-  const [marked = { span: handler.nameSpan, message: "" }, ...others] = places;
-  const removals = cleanups.slice(0, MAX_PLACES).map((access): Related => ({
+  const [marked = { span: handler.nameSpan, message: "" }, ...others] = spans;
+  const removals = cleanups.slice(0, MAX_SPANS).map((access): Related => ({
     span: access.span,
     message: `this ${verbOf(access)} \`${field}\` too, and would stay in \`${main}\``,
   }));
   const columns = comparedColumns(collector);
   const key = columns.length === 0 ? "" : `, under a key that includes ${names(columns)}`;
-  const work = decisions.slice(0, MAX_PLACES).map(({ statement, accesses }) => {
+  const work = decisions.slice(0, MAX_SPANS).map(({ statement, accesses }) => {
     const helper = helperOf(statement);
     return helper === undefined ? describe(accesses) : `calls \`${helper}\``;
   });
@@ -135,7 +135,7 @@ export function refuseTiedCollector(request: RequestedComponent, main: string, c
 function byLine(all: readonly StateAccess[]): readonly { span: Span; accesses: readonly StateAccess[] }[] {
   const lineOf = ({ span }: StateAccess): string => `${String(span.line)}:${span.file}`;
   return distinctBy(all, lineOf)
-    .slice(0, MAX_PLACES)
+    .slice(0, MAX_SPANS)
     .map((first) => {
       const accesses = all.filter((access) => lineOf(access) === lineOf(first));
       return { span: accesses.map(({ span }) => span).reduce(spanning), accesses };

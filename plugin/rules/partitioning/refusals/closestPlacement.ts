@@ -15,14 +15,14 @@ import {
   hasBlockedHandler,
   isTiedToKey,
   withoutReplicas,
-  type Candidate,
+  type PlacementCandidate,
   type CheckedHandler,
 } from "../placementCandidates.ts";
 import type { CheckedPlacement } from "../checkPlacement.ts";
 import type { ReplicationBlocker, ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
 import type { Effect } from "../../../model/effect.ts";
 
-type Check = (candidate: Candidate) => CheckedPlacement | undefined;
+type Check = (candidate: PlacementCandidate) => CheckedPlacement | undefined;
 
 /** Returns undefined if the other rules explain the refusal better. */
 export function refuseClosest(step: PartitioningStep, rule: string, check: Check): readonly Diagnostic[] | undefined {
@@ -67,7 +67,7 @@ function mainSealBlockers({ sealBlockers, placementBlockers }: CheckedPlacement)
 }
 
 /** Guesses whether the author meant the replicated handlers of a candidate to run on every partition. */
-function looksIntended(candidate: Candidate): boolean {
+function looksIntended(candidate: PlacementCandidate): boolean {
   const { division, checks, everywhere } = candidate;
   if (checks.some((check) => misusesCollection(division, check))) return false;
   // No placement allows a timer without a key, and the other rules explain that better.

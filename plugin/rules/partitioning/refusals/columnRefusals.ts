@@ -150,7 +150,7 @@ function explainForwarded(
   { component, fragments, original }: PartitioningStep,
   { handler: fragment, access }: ColumnBlocker,
 ): PartitioningRefusal {
-  const name = fragments.find((one) => one.name === fragment)?.handler ?? fragment;
+  const name = fragments.find((forward) => forward.name === fragment)?.handler ?? fragment;
   const handler = findHandler(original, name);
   return {
     code: "RVN305",

@@ -49,10 +49,7 @@ export function explainComputed(
       };
     }
     case "from-state":
-      // An opaque term lists all that it may depend on, such as the other variables of its loop.
-      if (
-        !termsWithin(key, (one) => (one.kind === "opaque" ? [] : subterms(one))).some(({ kind }) => kind === "read")
-      ) {
+      if (!certainlyReadsState(key)) {
         return {
           ...common,
           code: "RVN305",
@@ -121,6 +118,12 @@ export function explainComputed(
   }
 }
 
+function certainlyReadsState(key: Term): boolean {
+  // An opaque term lists all that it may depend on, such as the other variables of its loop.
+  const parts = termsWithin(key, (term) => (term.kind === "opaque" ? [] : subterms(term)));
+  return parts.some(({ kind }) => kind === "read");
+}
+
 function helpForStoredKey(field: string, key: Term, route: Term | undefined, handler: Handler | undefined): string {
   if (cellsRead(key).some((cell) => cell.field === field && cell.keys.length > 0))
     return `use a key from the message here. If this value is the key of its own entry, Riven cannot show that for every entry of \`${field}\`.`;
@@ -149,10 +152,10 @@ function columnLike(handler: Handler, key: Term, route: Term | undefined): Term 
 function helpForDerivedKey(field: string, key: Term, handler: Handler | undefined): string {
   const asColumn = `send the key as a column of the message and key \`${field}\` by that column`;
   const problem = isKeyTerm(key) && handler !== undefined ? findRoutingProblem(handler, key)?.kind : undefined;
-  const isUntyped = (one: Term): boolean =>
-    one.kind === "payload" &&
+  const isUntyped = (term: Term): boolean =>
+    term.kind === "payload" &&
     handler !== undefined &&
-    ["any", "unknown"].includes(findColumn(handler, one.path)?.type ?? "");
+    ["any", "unknown"].includes(findColumn(handler, term.path)?.type ?? "");
   if (termsWithin(key).some(isUntyped))
     return "declare the type of the column that holds the key, in place of `any` or `unknown`.";
   if (problem === "throws") return `${asColumn}, or wrap its function in \`pure\` to declare that it always ends.`;

@@ -11,7 +11,7 @@ import { isEmpty } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { hasKind, isSameReason, printReason, reasonParts } from "../../../model/reason.ts";
-import { ALIASED, DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
+import { ALIASED, DRAWN, type OpaqueConstruct, type WriteEffect } from "../../../model/effect.ts";
 import {
   effectsIn,
   findColumn,
@@ -100,14 +100,17 @@ export function refuseOpaquePartitioning(
   step: PartitioningStep,
   { handler, span, ...opaque }: OpaqueConstruct & { readonly handler: string },
 ): Diagnostic {
-  const { fix, ...place } = explainOpaque({ ...opaque, span }, `Riven cannot analyse ${reasonParts(opaque.why).what}`);
+  const { fix, ...location } = explainOpaque(
+    { ...opaque, span },
+    `Riven cannot analyse ${reasonParts(opaque.why).what}`,
+  );
   // Every handler's footprint repeats the opaque constructs of its role, so the handler may not be at fault.
   const isOfRole = step.role.opaque.some((own) => isSameReason(own.why, opaque.why) && isSameSpan(own.span, span));
   const user = isOfRole ? "a handler" : `\`${handler}\``;
   const refusal: PartitioningRefusal = {
     code: "RVN315",
     summary: `\`${isOfRole ? step.role.name : handler}\` contains code that Riven cannot analyse`,
-    ...place,
+    ...location,
     scenario: [
       `this code may access any entry, including one on another partition, where ${user} would miss it or create a duplicate.`,
     ],
@@ -317,12 +320,12 @@ export function explainSharedField(
   };
   const effects = findHandler(role, access.handler)?.body?.effects ?? [];
   // The position at which a list grows is no id that the author has chosen.
+  const growsList = ({ cell }: WriteEffect): boolean => kind === "array" && cell.field === field;
   const isCounter = effects.some(
-    (effect) =>
-      effect.kind === "write" && (kind !== "array" || effect.cell.field !== field) && effect.cell.keys.some(counts),
+    (effect) => effect.kind === "write" && !growsList(effect) && effect.cell.keys.some(counts),
   );
   const sweeps = effects.some(
-    (one) => one.kind === "write" && one.operation === "delete" && (one.iterations ?? []).length > 0,
+    (effect) => effect.kind === "write" && effect.operation === "delete" && (effect.iterations ?? []).length > 0,
   );
   const byKey =
     kind === "map" || kind === "set"
@@ -362,14 +365,14 @@ export function isDueToAlias(role: Role, access: StateAccess): boolean {
 export function explainAlias(role: Role, access: StateAccess): PartitioningRefusal {
   const { field } = access.cell;
   const construct = aliasAt(role, access) ?? { why: ALIASED, span: access.span };
-  const { fix, ...place } = explainOpaque(
+  const { fix, ...location } = explainOpaque(
     construct,
     "this object is mutable, and may be stored in more than one place",
   );
   return {
     code: "RVN302",
     summary: `\`${access.handler}\` ${verbOf(access)} \`${field}\` through an object that may be shared`,
-    ...place,
+    ...location,
     scenario: [
       "each partition would have its own copy of the object. A change on partition 0 would not show on partition 1.",
     ],
@@ -396,13 +399,9 @@ function explainWhole(
   const effects = effectsIn(handler);
   const isLoop = effects.some(({ iterations }) => iterations !== undefined && iterations.length > 0);
   // An eviction depends on the size, so a handler of its own could not run on every partition either.
-  const isReset = effects.some(
-    (one) =>
-      one.kind === "write" &&
-      one.cell === access.cell &&
-      one.guard.length === 0 &&
-      (one.value === undefined || isEmpty(one.value)),
-  );
+  const empties = ({ guard, value }: WriteEffect): boolean =>
+    guard.length === 0 && (value === undefined || isEmpty(value));
+  const isReset = effects.some((effect) => effect.kind === "write" && effect.cell === access.cell && empties(effect));
   const single = accessesBy(role, access.handler).find(({ cell }) =>
     isReset
       ? ["payload", "literal"].includes(cell.keys[0]?.kind ?? "")
@@ -446,8 +445,8 @@ function isPresenceTest(role: Role, { cell, handler, span, write }: StateAccess)
   const shape = shapeOf(role, cell.field);
   const initial = findStateField(role, cell.field)?.initial;
   const mayBeMissing = initial?.kind === "literal" || (shape?.kind !== "opaque" && shape?.optional === true);
-  const isEntry = (one: StateAccess): boolean =>
-    one.cell.field === cell.field && one.cell.keys.length > 0 && contains(one.span, span);
+  const isEntry = (access: StateAccess): boolean =>
+    access.cell.field === cell.field && access.cell.keys.length > 0 && contains(access.span, span);
   const isPlainRead = write === undefined && cell.aspect === "value" && cell.keys.length === 0;
   return mayBeMissing && isPlainRead && accessesBy(role, handler).some(isEntry);
 }
@@ -458,13 +457,13 @@ function explainTwoKeys(
 ): PartitioningRefusal {
   // If one helper makes both accesses, then its calls differ.
   const body = isSameSpan(access.span, other.span) ? findHandler(role, access.handler)?.body : undefined;
-  const placeOf = ({ cell, span }: StateAccess): Span => (body && statementAccessing(body, cell)) ?? span;
+  const statementOf = ({ cell, span }: StateAccess): Span => (body && statementAccessing(body, cell)) ?? span;
   return {
     code: "RVN303",
     summary: `\`${access.handler}\` uses two different keys`,
-    span: placeOf(access),
+    span: statementOf(access),
     label: `this access uses the key ${quoteKey(key)}`,
-    related: [{ message: "this access uses a different key", span: placeOf(other) }],
+    related: [{ message: "this access uses a different key", span: statementOf(other) }],
     scenario: [
       `\`${access.handler}\` runs on one partition, but the entry of \`${access.cell.field}\` for ${quoteKey(key)} may live on another. The handler would miss that entry or create a duplicate.`,
     ],
@@ -480,7 +479,8 @@ function explainOtherKey(
   const { field } = access.cell;
   const [actual, routed] = [quoteKey(key), quoteKey(route)];
   if (leavesOf(route).every((leaf) => sameTerm(leaf, key))) return explainFunctionOfKey(role, blocker);
-  const isOrdered = route.kind === "sender" && role.handlers.some((one) => handlers.includes(one.name) && isFifo(one));
+  const isOrdered =
+    route.kind === "sender" && role.handlers.some((handler) => handlers.includes(handler.name) && isFifo(handler));
   const isOptional =
     key.kind === "payload" && findColumn(findHandler(role, access.handler), key.path)?.optional === true;
   return {
@@ -508,7 +508,8 @@ function explainNested({ role }: PartitioningStep, access: StateAccess): Partiti
   const { field, keys } = access.cell;
   const path = keys.flatMap((key) => writtenKey(key) ?? []);
   const kind = shapeOf(role, field)?.kind === "record" ? shapeAt(role, access.cell)?.kind : undefined;
-  if (path.length === 0 || path.length < keys.length || (kind !== "map" && kind !== "set")) return undefined;
+  const isNamedProperty = path.length > 0 && path.length === keys.length;
+  if (!isNamedProperty || (kind !== "map" && kind !== "set")) return undefined;
   // A read of the property alone, or an assignment to it, does not visit the entries.
   if (access.cell.aspect === "value" && access.write !== "clear") return undefined;
   const collection = `\`${[field, ...path].join(".")}\``;

@@ -33,7 +33,7 @@ export function refuseLoans(step: PartitioningStep, arranged: Arrangement, keyed
       findUncopyable(step, arranged, keyed, access) ?? findHeldCollection(step, arranged, access);
     const blocker =
       findEntryUse(step, handler) ??
-      findMisplaced(step, handler) ??
+      findNeedOfPartition(step, handler) ??
       inferFootprint(step.role, handler).accesses.map(inAccess).find(Boolean) ??
       findAlias(step, arranged, handler) ??
       findMixedDurability(step, arranged);
@@ -78,7 +78,7 @@ function findEntryUse({ role }: PartitioningStep, handler: Handler): Blocker | u
   );
 }
 
-function findMisplaced(step: PartitioningStep, handler: Handler): Blocker | undefined {
+function findNeedOfPartition(step: PartitioningStep, handler: Handler): Blocker | undefined {
   const { name, nameSpan, trigger, body } = handler;
   const help = `let \`${name}\` use only the state under one key, and give the rest a message of its own.`;
   if ((trigger.kind !== "message" && trigger.kind !== "every") || step.forwarding?.includes(name) === true) {
@@ -102,7 +102,8 @@ function findUncopyable(
   { cell: { field }, span, isDrawn }: StateAccess,
 ): Blocker | undefined {
   const copying = findStateField(role, field)?.copying;
-  const held = isDrawn ? "a value that the constructor has drawn" : copying === undefined ? "timers" : copying.blocker;
+  const uncopyable = copying === undefined ? "timers" : copying.blocker;
+  const held = isDrawn ? "a value that the constructor has drawn" : uncopyable;
   if (held !== undefined)
     return {
       span,
@@ -125,8 +126,10 @@ function findAlias({ role }: PartitioningStep, arranged: Arrangement, handler: H
   const isAliased = (field: string): boolean => findStateField(role, field)?.copying?.hasAliases === true;
   const accesses = inferFootprint(role, handler).accesses.filter(({ cell }) => isAliased(cell.field));
   const hasOneKey = accesses.every((access) => isOwn(arranged, access) || access.cell.aspect === "size");
+  const isStore = (write: StateAccess["write"]): boolean =>
+    write !== undefined && write !== "delete" && write !== "clear";
   const storesObject = ({ cell, write }: StateAccess): boolean =>
-    write !== undefined && write !== "delete" && write !== "clear" && shapeAt(role, cell)?.kind !== "scalar";
+    isStore(write) && shapeAt(role, cell)?.kind !== "scalar";
   const found = [...arranged.undivided].some(isAliased)
     ? accesses.find(({ write }) => write !== undefined)
     : accesses.find((access) => !hasOneKey && storesObject(access));
@@ -148,9 +151,11 @@ function findHeldCollection(
   { partitioned, indexes, handlers }: Arrangement,
   { cell: { field, keys }, span, write }: StateAccess,
 ): Blocker | undefined {
-  if (write !== "set" || keys.length > 0 || !(partitioned.has(field) || indexes.has(field))) return undefined;
+  const replacesField = write === "set" && keys.length === 0;
+  const isDivided = partitioned.has(field) || indexes.has(field);
+  if (!replacesField || !isDivided) return undefined;
   const holder = handlers.find(
-    (one) => one.body?.continues !== undefined && stateFields(inferFootprint(role, one)).includes(field),
+    (handler) => handler.body?.continues !== undefined && stateFields(inferFootprint(role, handler)).includes(field),
   );
   return (
     holder && {

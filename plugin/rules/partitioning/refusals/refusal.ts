@@ -58,8 +58,8 @@ export function refuse(
   );
   return createDiagnostic(code, message, span, {
     label: rename(label),
-    path: path.map(({ what, span: place }) => ({ what: rename(what), span: place })),
-    related: [...related.map((one) => ({ ...one, message: rename(one.message) })), ...request],
+    path: path.map((link) => ({ what: rename(link.what), span: link.span })),
+    related: [...related.map((note) => ({ ...note, message: rename(note.message) })), ...request],
     scenario: [...notes, ...scenario].map(rename),
     help: rename(help),
     planEdits,
@@ -68,7 +68,8 @@ export function refuse(
 
 /** Tests whether the plan asks for a key of several parts, of which a refusal concerns one. */
 export function requestsTuple({ by }: PartitioningStep): boolean {
-  const keys = by === undefined ? [] : by.kind === "everywhere" ? [by.key] : Object.values(by.keys);
+  if (by === undefined) return false;
+  const keys = by.kind === "everywhere" ? [by.key] : Object.values(by.keys);
   return keys.some((key) => key.length > 1);
 }
 

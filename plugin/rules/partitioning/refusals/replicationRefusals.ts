@@ -98,13 +98,13 @@ function refuseUnclearReplication(step: PartitioningStep, division: StatePlaceme
   const { role } = step;
   const handler = findHandler(role, unclear.handler);
   const all = division.replicated
-    .flatMap((one) => inferFootprint(role, one).accesses)
+    .flatMap((replicated) => inferFootprint(role, replicated).accesses)
     .filter(({ cell }) => cell.keys.length === 0);
   const writesReplica = ({ cell, write }: StateAccess): boolean =>
     write !== undefined && division.replicas.has(cell.field);
   // The inexact handler is at fault if it has a reason of its own to run on every partition.
   const own = all.filter(
-    (one) => one.handler === unclear.handler && (writesReplica(one) || !division.replicas.has(one.cell.field)),
+    (use) => use.handler === unclear.handler && (writesReplica(use) || !division.replicas.has(use.cell.field)),
   );
   const access = own.find(writesReplica) ?? own[0] ?? all.find(writesReplica) ?? all[0];
   if (handler === undefined || access === undefined || inferFootprint(role, handler).opaque.length > 0)

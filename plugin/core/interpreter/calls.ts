@@ -1,6 +1,6 @@
 /**
- * Executes a call or a `new`. It decides which functions the callee may be, from the heap and never from declared types,
- * and passes each one to the code for its kind: a send, a built-in, a `pure` function, or the author's own code.
+ * Executes a call or a `new`. It decides which functions the callee may be, from the heap and never from declared
+ * types, and passes each one to the code for its kind: a send, a built-in, a `pure` function, or the author's own code.
  *
  * Exact, because the callee is one of two known functions:
  *

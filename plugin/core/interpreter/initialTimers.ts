@@ -13,8 +13,8 @@
  *
  * - If every timer is an interval that no handler touches, the k-th that a node starts is the periodic handler
  *   `constructor#k`. It can be exact, and so can run on every partition.
- * - Otherwise one inexact handler, `constructor#timers`, covers all callbacks. It reads each timer that a handler may clear,
- *   which keeps the two in one component.
+ * - Otherwise one inexact handler, `constructor#timers`, covers all callbacks. It reads each timer that a handler may
+ *   clear, which keeps the two in one component.
  */
 import { ALL_INITIAL_TIMERS, initialInterval } from "../../../decorators/schema.ts";
 import { CONTINUATION, type OpaqueConstruct } from "../../model/effect.ts";
@@ -65,8 +65,8 @@ export function collectTimers(run: Activation, keep: (value: Value, op: Operator
 export function findUncounted(run: Activation, timers: readonly InitialTimer[]): OpaqueConstruct | undefined {
   const { events } = run.log;
   const unknown = events.find(({ kind }) => kind === "opaque");
-  // Without known timers no number can shift, and a node with several instances does not start if the code of a module sets one after
-  // all.
+  // Without known timers no number can shift, and a node with several instances does not start if the code of a module
+  // sets one after all.
   if (unknown !== undefined && unanalysedCodeUses(run, startsTimer, timers.length > 0)) {
     const why = {
       what: "a constructor that runs unanalysed code that may start a timer",

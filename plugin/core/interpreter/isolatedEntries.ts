@@ -392,8 +392,8 @@ export function refuseObjectsOutsideEntries(run: Activation): void {
 }
 
 /**
- * Lists the durable fields that may share a changing object with an entry. The runtime does not look into an entry, even
- * if it is a plain record.
+ * Lists the durable fields that may share a changing object with an entry. The runtime does not look into an entry,
+ * even if it is a plain record.
  */
 export function durableFieldsInEntries(instance: Instance): readonly string[] {
   const isolated = (instance.isolation?.fields ?? []).flatMap((field) => instance.root?.properties.get(field) ?? []);

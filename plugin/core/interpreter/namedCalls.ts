@@ -1,7 +1,7 @@
 /**
- * Decides whether the result of a call can be described by the name of its function, as in `shard(m.id)`. Such a term is
- * exact however the function computes, and a sender can evaluate it to route a message. That applies to the functions of
- * a module, and to those that `pure` wraps.
+ * Decides whether the result of a call can be described by the name of its function, as in `shard(m.id)`. Such a term
+ * is exact however the function computes, and a sender can evaluate it to route a message. That applies to the
+ * functions of a module, and to those that `pure` wraps.
  *
  * The key is `shard(m.id)`, because the function uses nothing but its argument:
  *
@@ -63,8 +63,8 @@ export function isImmutable(run: Activation, value: Value): boolean {
 }
 
 /**
- * Describes the result of a self-contained call as an uninterpreted function of its arguments, so that equal calls have equal
- * terms. However the function computes it, that term is exact.
+ * Describes the result of a self-contained call as an uninterpreted function of its arguments, so that equal calls have
+ * equal terms. However the function computes it, that term is exact.
  */
 function asFunction(
   run: Activation,

@@ -149,7 +149,7 @@ function continuationsOf(run: Activation): Pick<HandlerBody, "continues" | "time
   return continuations.every(({ stored }) => stored !== undefined) ? { ...found, onlyStoresFunctions: true } : found;
 }
 
-/** Describes an event that is no effect, listed read, input or throw site. Returns undefined if no rule can observe it. */
+/** Describes an event that is no effect, listed read, input or throw site, unless no rule can observe it. */
 function plainTraceEvent(event: Event, at: Pick<TraceEvent, "stack" | "index" | "awaits">): TraceEvent | undefined {
   if (event.kind === "comparison") return { kind: "comparison", span: event.span, ...at };
   if (event.kind === "assign" && event.isOuter) return { kind: "mutation", isOuter: true, ...at };

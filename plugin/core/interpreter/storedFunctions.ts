@@ -16,9 +16,9 @@
  * Like any continuation, a stored function is executed as part of its creator, with the arguments of all its calls. A
  * caller has found it in a cell that the creator has written, so the two run on the same instance.
  *
- * The caller's effects list none of the function's accesses, and the runtime sees none of its variables. Everything that
- * passes between the two, and everything that the function captures, must therefore be immutable, or have a fixed path
- * as `this` does.
+ * The caller's effects list none of the function's accesses, and the runtime sees none of its variables. Everything
+ * that passes between the two, and everything that the function captures, must therefore be immutable, or have a fixed
+ * path as `this` does.
  */
 import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";

@@ -5,7 +5,9 @@
  *
  * Understood, because it only returns a new function in place of the method:
  *
- *     function twice(method: any, _: unknown) { return function (this: any) { method.call(this); method.call(this); }; }
+ *     function twice(method: any, _: unknown) {
+ *       return function (this: any) { method.call(this); method.call(this); };
+ *     }
  *     @twice private count() { this.total++; }
  *     @On() hit(m: {}) { this.count(); }
  *
@@ -394,8 +396,8 @@ function isRole({ world }: Activation, [constructs]: readonly LocalObject[]): bo
 }
 
 /**
- * Gives up on an instruction that looks into a role with an opaque decorator, or into a subclass of one. Returns undefined for
- * any other.
+ * Gives up on an instruction that looks into a role with an opaque decorator, or into a subclass of one. Returns
+ * undefined for any other.
  */
 export function useDecorated(
   run: Activation,

@@ -500,7 +500,8 @@ function findInHeap(run: Activation, owner: Data, kind: HeapObject["kind"], key:
 function lengthInHeap(run: Activation, array: Data): Data {
   const type = primitive(NUMBER);
   const length = query(run, array, { aspect: "size", type, pure: (term) => sizeTerm(run, term, "length") });
-  // After `index.addAll(docs)`, the entry may have changed `docs`, but `this.count += docs.length` still adds an integer.
+  // After `index.addAll(docs)`, the entry may have changed `docs`, but `this.count += docs.length` still adds an
+  // integer.
   const isKeptByEntry = length.term.kind === "opaque" && array.objects.some(({ flags }) => flags.has("passedToEntry"));
   return isKeptByEntry ? run.data(run.terms.pure("unknown length", [length.term]), type) : length;
 }

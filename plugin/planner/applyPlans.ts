@@ -29,7 +29,7 @@ export interface ApplyOptions {
    * @defaultValue false
    */
   readonly force?: boolean;
-  /** An author will read the refusals. See `blameStrays`. */
+  /** An author will read the refusals. See `blameNonLocalAccesses`. */
   readonly explains?: boolean;
   /** Decides the partitionings as if these handlers did not exist. Only the diagnostics are then meaningful. */
   readonly ignored?: readonly string[];

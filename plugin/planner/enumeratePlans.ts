@@ -9,7 +9,7 @@ import type { Component } from "../model/component.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import { memoise } from "../model/term.ts";
-import type { Candidate, Heat } from "./findCandidates.ts";
+import type { ComponentCandidate, Heat } from "./findCandidates.ts";
 import { codeOf, identifySplit, isLegal, keepingOrder, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
 import { aheadSteps, sendsOf } from "./steps.ts";
 
@@ -58,7 +58,7 @@ const BY_SENDER = "from.id";
 export function enumeratePlans(
   protocol: Protocol,
   role: Role,
-  candidates: readonly Candidate[],
+  candidates: readonly ComponentCandidate[],
   guide: Guide,
 ): LegalPlans {
   let reordering: Diagnostic | undefined;
@@ -79,7 +79,7 @@ export function enumeratePlans(
   const costOf = memoise((trial: Trial) => guide.cost(trial.components));
   let isTruncated = false;
   let trials = 0;
-  let level = [{ chosen: [] as readonly Candidate[], next: 0, trial: attempt([{ name: "main" }]) }];
+  let level = [{ chosen: [] as readonly ComponentCandidate[], next: 0, trial: attempt([{ name: "main" }]) }];
   while (level.length > 0) {
     const earlier = [...splits.values()];
     level = level.filter(({ trial }) => {
@@ -223,7 +223,11 @@ function withKeys({ requests }: Trial, keyed: readonly (readonly [string, Key])[
 }
 
 /** Returns the requests for a main component and the candidates, with names that describe them. */
-export function named(protocol: Protocol, role: Role, candidates: readonly Candidate[]): readonly ComponentRequest[] {
+export function named(
+  protocol: Protocol,
+  role: Role,
+  candidates: readonly ComponentCandidate[],
+): readonly ComponentRequest[] {
   // The class of a component is named after the role and the component, and must differ from every role.
   const suffixes = protocol.roles.flatMap(({ name }) =>
     name.startsWith(role.name) ? [name.slice(role.name.length)] : [],

@@ -17,12 +17,12 @@ export interface Heat {
 }
 
 /** The plan that has only one new component. */
-export type Candidate = TriedStep<MoveStep>;
+export type ComponentCandidate = TriedStep<MoveStep>;
 
 export interface Candidates {
   /** No two of these divide the role in the same way. */
-  readonly legal: readonly Candidate[];
-  readonly refused: readonly Candidate[];
+  readonly legal: readonly ComponentCandidate[];
+  readonly refused: readonly ComponentCandidate[];
 }
 
 /** @param onTrial Runs for each trial, to report progress or to cancel the search. */
@@ -30,7 +30,7 @@ export function findCandidates(protocol: Protocol, role: Role, heat: Heat, onTri
   const leavesHandler = (step: Step): boolean =>
     step.kind === "move" && role.handlers.some(({ name }) => !step.moves.includes(name));
   const trials = new StepTrials(protocol, role, { repairs: true, isWanted: leavesHandler });
-  const candidates: Candidate[] = [];
+  const candidates: ComponentCandidate[] = [];
   for (const tried of trials.of(hotMoves(role, heat))) {
     onTrial?.();
     // A move with `hold` follows its refusal without it, and replaces that if it is legal.
@@ -39,7 +39,7 @@ export function findCandidates(protocol: Protocol, role: Role, heat: Heat, onTri
   }
   // Of two candidates that differ only in which part moves, the one that keeps the clients' handlers in place wins.
   const entries = calledByClients(protocol, role);
-  const movesEntry = ({ component }: Candidate): number =>
+  const movesEntry = ({ component }: ComponentCandidate): number =>
     Number(component?.handlers.some((name) => entries.includes(name)) === true);
   const legal = candidates
     .filter((candidate) => isLegal(candidate) && candidate.components.length > 1)

@@ -8,7 +8,7 @@ import { forwardedColumns } from "../analysis/slicing/forwardedColumns.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { isSameSpan } from "../model/span.ts";
-import { blameStrays } from "../rules/partitioning/blameStrays.ts";
+import { blameNonLocalAccesses } from "../rules/partitioning/blameNonLocalAccesses.ts";
 import type { PartitioningStep } from "../rules/rule.ts";
 import { partitioningRules } from "../rules/rules.ts";
 import { withOtherRefusals } from "./decideStep.ts";
@@ -79,7 +79,7 @@ export function partitionComponent(
     if (verdict.isFinal === true) break;
   }
   const closest = refusals.find(({ length }) => length > 0) ?? [];
-  const own = withOtherRefusals(explains ? blameStrays(step, closest) : closest, refusals);
+  const own = withOtherRefusals(explains ? blameNonLocalAccesses(step, closest) : closest, refusals);
   const diagnostics = explains ? withoutTakenFields(step, draft, own) : own;
   return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], diagnostics };
 }

@@ -25,8 +25,8 @@ export interface Classification extends Routing {
   readonly indexes: ReadonlySet<string>;
   /** The fields that are not divided in any way. Each is replicated, or only lent. */
   readonly undivided: ReadonlySet<string>;
-  /** The handlers that have *stray* accesses, which need all partitions, with those accesses. */
-  readonly strays: ReadonlyMap<Handler, readonly StateAccess[]>;
+  /** The handlers that have *non-local* accesses, which need all partitions, with those accesses. */
+  readonly nonLocal: ReadonlyMap<Handler, readonly StateAccess[]>;
 }
 
 export function classifyState(routing: Routing, handlers: readonly Handler[]): Classification {
@@ -53,14 +53,14 @@ export function classifyState(routing: Routing, handlers: readonly Handler[]): C
     });
   const indexes = new Set(others.filter(isIndex));
   const undivided = new Set(others.filter((field) => !merges.has(field) && !indexes.has(field)));
-  const isStray = (handler: Handler, access: StateAccess): boolean => {
+  const isNonLocal = (handler: Handler, access: StateAccess): boolean => {
     const { field } = access.cell;
     if (partitioned.has(field)) return !isOwn(routing, access);
     if (undivided.has(field)) return access.write !== undefined;
     return (merges.has(field) || indexes.has(field)) && !keyed.includes(handler);
   };
-  const strays = handlers
-    .map((handler) => [handler, accessesOf(handler).filter((access) => isStray(handler, access))] as const)
+  const nonLocal = handlers
+    .map((handler) => [handler, accessesOf(handler).filter((access) => isNonLocal(handler, access))] as const)
     .filter(([, accesses]) => accesses.length > 0);
-  return { ...routing, handlers, merges, indexes, undivided, strays: new Map(strays) };
+  return { ...routing, handlers, merges, indexes, undivided, nonLocal: new Map(nonLocal) };
 }

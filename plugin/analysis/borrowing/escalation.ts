@@ -22,21 +22,21 @@ import { cellsRead, dependsOnAnything, subterms, termsWithin, type Cell, type Te
 import { termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 
 /** Estimates whether a handler does all of its work on paths that escalate. No proof depends on this. */
-export function alwaysEscalates({ effects, sequence }: HandlerBody, strays: readonly StateAccess[]): boolean {
-  const readsStray = (term: Term): boolean =>
-    termsWithin(term, evaluatedParts).some((part) => part.kind === "read" && isAmong(part.cell, strays));
-  const changes = strayWrites(effects, strays).filter((write) => !mayKeepValue(write));
+export function alwaysEscalates({ effects, sequence }: HandlerBody, nonLocal: readonly StateAccess[]): boolean {
+  const readsNonLocal = (term: Term): boolean =>
+    termsWithin(term, evaluatedParts).some((part) => part.kind === "read" && isAmong(part.cell, nonLocal));
+  const changes = nonLocalWrites(effects, nonLocal).filter((write) => !mayKeepValue(write));
   const first = [sequence?.reply?.value, ...effects.map(({ guard }) => guard[0]?.term)];
-  if (first.some((term) => term !== undefined && readsStray(term))) return true;
+  if (first.some((term) => term !== undefined && readsNonLocal(term))) return true;
   if (changes.some(({ guard }) => guard.length === 0)) return true;
-  const own = effects.filter((effect) => effect.kind === "write" && !isAmong(effect.cell, strays));
+  const own = effects.filter((effect) => effect.kind === "write" && !isAmong(effect.cell, nonLocal));
   const sends = effects.filter(({ kind }) => kind === "send");
   // Most votes stay on their partition, but a number for each decision still costs one loan per command.
   const isNumbered = (send: Effect): boolean => changes.some((write) => counts(write) && accompanies(write, send));
   if (sequence?.reply === undefined && sends.length > 0 && sends.every(isNumbered)) return true;
   const work = own.length > 0 ? own : sends;
   const escalates = (effect: Effect): boolean =>
-    termsOf(effect).some(readsStray) || changes.some((write) => accompanies(write, effect));
+    termsOf(effect).some(readsNonLocal) || changes.some((write) => accompanies(write, effect));
   return work.length > 0 && work.every(escalates);
 }
 
@@ -75,8 +75,8 @@ function isAmong(cell: Cell, accesses: readonly StateAccess[]): boolean {
   return accesses.some((access) => access.cell === cell);
 }
 
-function strayWrites(effects: readonly Effect[], strays: readonly StateAccess[]): readonly WriteEffect[] {
-  return effects.filter((effect) => effect.kind === "write").filter(({ cell }) => isAmong(cell, strays));
+function nonLocalWrites(effects: readonly Effect[], nonLocal: readonly StateAccess[]): readonly WriteEffect[] {
+  return effects.filter((effect) => effect.kind === "write").filter(({ cell }) => isAmong(cell, nonLocal));
 }
 
 function evaluatedParts(term: Term): readonly Term[] {

@@ -24,16 +24,16 @@
  * Claim. A message does not escalate if its level is -Infinity, or is finite and no greater than a value that the field
  * has had on its partition. runtime/coordination/barriers/levels.ts has the senders' half of the argument.
  *
- * Precondition. The handler's guards are exact, and each of its stray accesses is a write. Each such write has a test
- * of the payload as its innermost condition, or needs one numeric column to exceed one field. Every write to that
+ * Precondition. The handler's guards are exact, and each of its non-local accesses is a write. Each such write has a
+ * test of the payload as its innermost condition, or needs one numeric column to exceed one field. Every write to that
  * field, in any handler, adds a constant that is not negative, takes a maximum with a numeric column, or assigns such a
- * column if it is no smaller. The runtime excludes NaN from those columns: `if (b <= this.p) return; this.p = b`
- * would store it, and then any smaller number.
+ * column if it is no smaller. The runtime excludes NaN from those columns: `if (b <= this.p) return; this.p = b` would
+ * store it, and then any smaller number.
  *
- * Argument. Only a stray access escalates, and a guard is necessary for its write. Consider the first stray write of an
- * activation. The field is still unchanged, so a level at or below it falsifies the guard, or makes the write store the
- * value that is there, which the ownership check permits. Only 0 and -0 are equal and yet different values.
- * The field never falls, because each write stores at least a value that the same activation has read from it.
+ * Argument. Only a non-local access escalates, and a guard is necessary for its write. Consider the first non-local
+ * write of an activation. The field is still unchanged, so a level at or below it falsifies the guard, or makes the
+ * write store the value that is there, which the ownership check permits. Only 0 and -0 are equal and yet different
+ * values. The field never falls, because each write stores at least a value that the same activation has read from it.
  *
  * A partition tells a sender whether the field has reached the level of a message that it has handled. That must not
  * let a client probe a field behind `if (!this.members.has(from.id)) return`, so some write must have no condition
@@ -82,14 +82,14 @@ interface Threshold {
 export function predictEscalation(
   role: Role,
   handler: Handler,
-  strays: readonly StateAccess[],
+  nonLocal: readonly StateAccess[],
   replicas: ReadonlySet<string>,
 ): EscalationPrediction {
   const exact = sequentially(handler);
   if ("why" in exact) return unpredictable("the compiler does not know the conditions around this", exact.span);
   const alternatives: Term[] = [];
   const thresholds: Threshold[] = [];
-  for (const { cell, span } of strays) {
+  for (const { cell, span } of nonLocal) {
     const write = writesTo(handler, cell.field).find((effect) => effect.cell === cell);
     if (write === undefined) return unpredictable("this may read the state of other partitions", span);
     const threshold = thresholdOf(handler, write, replicas);

@@ -2,7 +2,7 @@
  * Decides whether a moved statement can read an upstream entry from a copy that its forward carries. A slice changes no
  * upstream state, so the copy has the same content. Such a read needs no hoisting, and its value can route the forward.
  *
- * If `rows` moves and `log` stays, the forward carries `entry`, and can be routed by `entry.key`:
+ * If `rows` moves and `log` stays, the forward carries a copy of the entry, and can be routed by its `key`:
  *
  *     @On() commit(m: { slot: number }) {
  *       const entry = this.log.get(m.slot);

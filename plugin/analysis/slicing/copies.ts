@@ -13,8 +13,8 @@
  * Refused, because the downstream component would store a frozen copy of `user`:
  *
  *     @On() add(m: { id: string }) {
- *       const user = { name: m.id, age: 0 };
- *       this.epoch += user.name.length;
+ *       const user = { name: m.id, age: ++this.epoch };
+ *       this.rows.set(user.name, user.age);
  *       this.users.set(m.id, user);
  *     }
  */

@@ -7,7 +7,7 @@
  *
  *     @On() add(m: { id: string }, from: Ref<Client>) { this.seen.add(m.id); this.confirm(from); }
  *     @On() drop(m: { id: string }, from: Ref<Client>) { this.seen.delete(m.id); this.confirm(from); }
- *     private confirm(to: Ref<Client>) { this.epoch++; to.got({ text: "done" }); }
+ *     private confirm(to: Ref<Client>) { to.counted({ n: this.epoch }); this.epoch = 1; }
  *
  * It cannot if one handler runs it twice:
  *

@@ -2,9 +2,9 @@
  * Finds the columns of a forward. A primitive that the upstream component computes and forwards is a column, like those
  * of the original message. A forward can therefore be routed by it, and can wake the messages that are parked under it.
  *
- * If `log` moves, its forward has the column `slot`, although no message has one:
+ * If `log` moves, its forward has the column `next`, although no message has one:
  *
- *     @On() append(m: { text: string }) { const slot = this.next++; this.log.set(slot, m.text); }
+ *     @On() append(m: { text: string }) { this.log.set(this.next++, m.text); }
  *
  * A variable that holds an object or a constant gives no column.
  */

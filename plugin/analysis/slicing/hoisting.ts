@@ -3,19 +3,16 @@
  * sent. A forward first reads its captured variables, then evaluates its hoisted operands in source order, and only
  * then copies the objects in all of them. No effect or exception of an operand may make that order observable.
  *
- * The send can move, because the forward carries the number that `this.epoch++` gives:
+ * If `hits` and the send move, this is accepted. The operand that may throw is hoisted, and no effect precedes it:
  *
- *     @On() ask(_: {}, from: Ref<Client>) { from.counted({ n: this.epoch++ }); }
- *
- * If `seen` moves, this is refused. `BigInt` may throw after the original has added the id, but before the forward is
- * sent:
- *
- *     @On() add(m: { id: string }, from: Ref<Client>) {
- *       const isNew = !this.seen.has(m.id);
- *       this.seen.add(m.id);
- *       from.got({ text: String(isNew) + String(BigInt(m.id)) });
- *       this.epoch++;
+ *     @On() print(m: { text: string }, from: Ref<Client>) {
+ *       this.seen.add(m.text);
+ *       from.done({ text: decodeURIComponent(m.text), n: ++this.hits });
  *     }
+ *
+ * Refused, because the original counts a malformed text, whereas its forward would never be sent:
+ *
+ *     from.done({ n: ++this.hits, text: decodeURIComponent(m.text) });
  */
 import type { Access, Effect, LocalUse, Operand, Region, ThrowSite, WriteEffect } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";

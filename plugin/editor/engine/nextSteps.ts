@@ -38,7 +38,7 @@ export function* tryNextSteps(
   if (role.isService === true) return;
   const before = decidePlan(protocol, plan);
   if (before.refusals.some(isError)) return;
-  const divisions = new Set([identifySplit(before)]);
+  const splits = new Set([identifySplit(before)]);
   const trials = new StepTrials(protocol, role, {
     plan,
     isWanted,
@@ -48,8 +48,8 @@ export function* tryNextSteps(
   });
   for (const step of stepsOf(role, plan, before.components)) {
     for (const tried of trials.of([step])) {
-      const isRepeated = "moves" in step && divisions.has(identifySplit(tried));
-      if (tried.component !== undefined) divisions.add(identifySplit(tried));
+      const isRepeated = "moves" in step && splits.has(identifySplit(tried));
+      if (tried.component !== undefined) splits.add(identifySplit(tried));
       yield isRepeated ? { ...tried, component: undefined } : tried;
     }
   }

@@ -1,4 +1,4 @@
-/** Chooses how each handler with a stray access runs. borrowing.ts has the precondition and the argument. */
+/** Chooses how each handler with a non-local access runs. borrowing.ts has the precondition and the argument. */
 import { firstKeys, isOwn } from "../../analysis/borrowing/assignRoutes.ts";
 import type { Classification } from "../../analysis/borrowing/classifyState.ts";
 import { deriveLoan, loanKeyOf } from "../../analysis/borrowing/deriveLoan.ts";
@@ -11,7 +11,7 @@ import {
   usedFields,
   type StateAccess,
 } from "../../analysis/footprints/inferFootprints.ts";
-import type { StatePlacement } from "../../analysis/replication/divideState.ts";
+import type { StatePlacement } from "../../analysis/replication/placeState.ts";
 import type { PartitionedState } from "../../analysis/replication/partitionedState.ts";
 import { checkReplicated } from "../../analysis/replication/replicatedHandler.ts";
 import { findSealAround } from "../../analysis/replication/seals.ts";
@@ -22,7 +22,7 @@ import { checkSealing } from "./sealing.ts";
 
 interface Borrower {
   readonly handler: Handler;
-  readonly strays: readonly StateAccess[];
+  readonly nonLocal: readonly StateAccess[];
   readonly escalates: boolean;
   /** The first element of the list that holds the handler's keys, if the handler is routed by that. */
   readonly route: RoutingKey | undefined;
@@ -31,17 +31,17 @@ interface Borrower {
 export interface Arrangement extends Classification, Pick<Borrowing, "lent"> {
   readonly borrowers: readonly Borrower[];
   /** The component without its borrowers. */
-  readonly division: StatePlacement;
+  readonly placement: StatePlacement;
   /** The reads of loans that may observe an order which the partitions do not keep. */
   readonly scans: readonly StateAccess[];
 }
 
 export function arrangeLoans(step: PartitioningStep, classified: Classification): Arrangement {
   const { role } = step;
-  const { problem, partitioned, undivided, indexes, merges, strays } = classified;
+  const { problem, partitioned, undivided, indexes, merges, nonLocal } = classified;
   const state: PartitionedState = { role, fields: partitioned, shares: merges, isAnyOrder: step.order !== undefined };
-  const replicated = [...strays.keys()].filter((handler) => runsInPlace(step, classified, state, handler));
-  const borrowers = [...strays]
+  const replicated = [...nonLocal.keys()].filter((handler) => runsInPlace(step, classified, state, handler));
+  const borrowers = [...nonLocal]
     .filter(([handler]) => !replicated.includes(handler))
     .map(([handler, accesses]) => borrowerOf(step, classified, handler, accesses));
   const all = [...problem.handlers.values()];
@@ -60,7 +60,7 @@ export function arrangeLoans(step: PartitioningStep, classified: Classification)
   return {
     ...classified,
     borrowers,
-    division: { replicas, state, replicated, others: all.filter((handler) => !strays.has(handler)) },
+    placement: { replicas, state, replicated, others: all.filter((handler) => !nonLocal.has(handler)) },
     lent: [...undivided].filter((field) => !replicas.has(field)),
     scans,
   };
@@ -87,7 +87,7 @@ function borrowerOf(
   step: PartitioningStep,
   classified: Classification,
   handler: Handler,
-  strays: readonly StateAccess[],
+  nonLocal: readonly StateAccess[],
 ): Borrower {
   const { accesses } = inferFootprint(step.role, handler);
   // A handler that continues cannot borrow either. It keeps its key, so that the refusal can say so.
@@ -95,8 +95,8 @@ function borrowerOf(
     (handler.body?.defers !== true || handler.body.continues !== undefined) &&
     !accesses.some((access) => classified.problem.drawn.includes(access));
   const hasKey = accesses.some((access) => isOwn(classified, access));
-  const route = canStartAgain && !hasKey ? routeByList(step, classified, handler, strays) : undefined;
-  return { handler, strays, escalates: canStartAgain && (hasKey || route !== undefined), route };
+  const route = canStartAgain && !hasKey ? routeByList(step, classified, handler, nonLocal) : undefined;
+  return { handler, nonLocal, escalates: canStartAgain && (hasKey || route !== undefined), route };
 }
 
 /** A batch often has one element. Any route is safe, because the ownership check stops a batch that has others. */
@@ -104,9 +104,9 @@ function routeByList(
   { protocol }: PartitioningStep,
   { partitioned }: Classification,
   handler: Handler,
-  strays: readonly StateAccess[],
+  nonLocal: readonly StateAccess[],
 ): RoutingKey | undefined {
-  const keys = strays.map(({ cell }) =>
+  const keys = nonLocal.map(({ cell }) =>
     partitioned.has(cell.field) && cell.keys[0] !== undefined ? loanKeyOf(handler, cell.keys[0]) : undefined,
   );
   const [first] = keys;
@@ -116,18 +116,18 @@ function routeByList(
 }
 
 export function describeBorrowers(arranged: Arrangement): Borrowing["handlers"] {
-  const { borrowers, partitioned, division } = arranged;
+  const { borrowers, partitioned, placement } = arranged;
   return Object.fromEntries(
     borrowers.map((borrower) => {
-      const { handler, strays, escalates } = borrower;
-      const isEarly = escalatesBeforeWriting(handler, strays, partitioned);
+      const { handler, nonLocal, escalates } = borrower;
+      const isEarly = escalatesBeforeWriting(handler, nonLocal, partitioned);
       const described: BorrowingHandler = {
         loan: deriveLoan(arranged, handler),
-        cause: strays[0]?.span ?? handler.nameSpan,
+        cause: nonLocal[0]?.span ?? handler.nameSpan,
         ...(resemblesKeyed(arranged, borrower) && { resemblesKeyed: true }),
       };
       if (!escalates) return [handler.name, described];
-      const prediction = predictEscalation(division.state.role, handler, strays, division.replicas);
+      const prediction = predictEscalation(placement.state.role, handler, nonLocal, placement.replicas);
       return [handler.name, { ...described, escalates: isEarly ? "before writing" : "anywhere", prediction }];
     }),
   );
@@ -136,11 +136,11 @@ export function describeBorrowers(arranged: Arrangement): Borrowing["handlers"] 
 /** Tests whether a handler looks like a request for one key, but would pause all partitions each time. */
 function resemblesKeyed(
   { problem, partitioned, routes }: Arrangement,
-  { handler, strays, escalates, route }: Borrower,
+  { handler, nonLocal, escalates, route }: Borrower,
 ): boolean {
-  if (escalates) return route === undefined && handler.body !== undefined && alwaysEscalates(handler.body, strays);
+  if (escalates) return route === undefined && handler.body !== undefined && alwaysEscalates(handler.body, nonLocal);
   if (problem.drawn.some((access) => access.handler === handler.name)) return true;
   const { length } = firstKeys(problem, handler, partitioned);
-  if (length === 0) return strays.some(({ cell }) => partitioned.has(cell.field) && cell.keys[0]?.kind === "payload");
+  if (length === 0) return nonLocal.some(({ cell }) => partitioned.has(cell.field) && cell.keys[0]?.kind === "payload");
   return length === 1 || routes.has(handler.name);
 }

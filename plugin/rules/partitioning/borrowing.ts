@@ -4,10 +4,10 @@
  *
  * Precondition. Each field is partitioned by its first key, replicated, only lent, or divided into *shares*: a number
  * that keyed handlers update without observing it (analysis/borrowing/mergedNumbers.ts), or a second index
- * (secondIndex.ts). An access is *stray* if it writes a replica, uses an entry that is not its message's, or uses
- * shares outside a keyed handler. A handler with a stray access is replicated if it can be (summedCounters.ts covers
- * one that uses shares), and otherwise borrows.
- * - Without the stray accesses of the borrowing handlers, the component satisfies partial partitioning.
+ * (secondIndex.ts). An access is *non-local* if it writes a replica, uses an entry that is not its message's, or uses
+ * shares outside a keyed handler. A handler with a non-local access is replicated if it can be (summedCounters.ts
+ * covers one that uses shares), and otherwise borrows.
+ * - Without the non-local accesses of the borrowing handlers, the component satisfies partial partitioning.
  * - A borrowing handler handles a message or is periodic. It may be a summary, but it is not opaque, sliced or `@Fifo`,
  *   sends to no `@Fifo` handler, uses no timer or journal, and ends within its activation.
  * - An escalating handler also runs nothing after its synchronous start, and the ownership check can compute the owner
@@ -53,8 +53,8 @@ import { inferKeys } from "../../analysis/keys/inferKeys.ts";
 import { keyProblem } from "../../analysis/keys/keyProblem.ts";
 import { findRoutingProblem, isRouteTerm, toKeySegment } from "../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../analysis/quote.ts";
-import type { StatePlacement } from "../../analysis/replication/divideState.ts";
-import { findStartingEntries } from "../../analysis/replication/divisionBlockers.ts";
+import type { StatePlacement } from "../../analysis/replication/placeState.ts";
+import { findStartingEntries } from "../../analysis/replication/placementBlockers.ts";
 import type { Borrowing, Merges, Partitioning, Proof } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { printLoan } from "../../model/printLoan.ts";
@@ -65,7 +65,7 @@ import { requestedFor } from "./chooseKeys.ts";
 import { partitionAround } from "./partialPartitioning.ts";
 import { withoutReplicas } from "./placementCandidates.ts";
 import { refuseHiddenClasses, refuseLoans, refuseOrder, refuseUnnamed } from "./refusals/loanRefusals.ts";
-import { refuseDivision } from "./refusals/replicationRefusals.ts";
+import { refusePlacement } from "./refusals/replicationRefusals.ts";
 import { refuseBlockers } from "./refusals/closestPlacement.ts";
 
 export const borrowing: PartitioningRule = {
@@ -95,13 +95,13 @@ function attempt(step: PartitioningStep): PartitioningAttempt | undefined {
   const classified = classify(step);
   const arranged = classified && arrangeLoans(step, classified);
   if (arranged === undefined || arranged.borrowers.length === 0) return undefined;
-  const { division, borrowers, indexes, lent } = arranged;
-  const rest = partitionAround(step, division, keyedPart(step, arranged));
+  const { placement, borrowers, indexes, lent } = arranged;
+  const rest = partitionAround(step, placement, keyedPart(step, arranged));
   const replication = rest?.outcome.replication;
   if (rest === undefined || replication === undefined || !keepsRoutes(arranged, rest.outcome)) return undefined;
-  const state = { ...division.state, fields: new Set([...division.state.fields, ...indexes]) };
+  const state = { ...placement.state, fields: new Set([...placement.state.fields, ...indexes]) };
   const lending: StatePlacement = {
-    ...division,
+    ...placement,
     state,
     replicated: borrowers.map(({ handler }) => handler),
     others: [],
@@ -112,7 +112,7 @@ function attempt(step: PartitioningStep): PartitioningAttempt | undefined {
   const blockers = [
     ...refuseLoans(step, arranged, rest.outcome),
     ...refuseBlockers(step, rest),
-    ...starting.blockers.map((blocker) => refuseDivision(step, lending, blocker)),
+    ...starting.blockers.map((blocker) => refusePlacement(step, lending, blocker)),
   ];
   const loans = { handlers: describeBorrowers(arranged), lent };
   const startsEmpty = [...new Set([...(replication.startsEmpty ?? []), ...starting.injected])];
@@ -158,8 +158,8 @@ export function classify(step: PartitioningStep): Classification | undefined {
     .map((seed) => assignRoutes(problem, seed, isFree))
     .sort((a, b) => b.routes.size - a.routes.size);
   const distinct = new Map(routings.map((routing) => [JSON.stringify([...routing.partitioned].sort()), routing]));
-  const score = ({ routes, strays }: Classification): number =>
-    messages.filter((handler) => routes.has(handler.name) && !strays.has(handler)).length;
+  const score = ({ routes, nonLocal }: Classification): number =>
+    messages.filter((handler) => routes.has(handler.name) && !nonLocal.has(handler)).length;
   return [...distinct.values()]
     .filter(({ partitioned }) => partitioned.size > 0)
     .map((routing) => classifyState(routing, handlers))
@@ -168,7 +168,7 @@ export function classify(step: PartitioningStep): Classification | undefined {
 
 /** Returns what the partitions run under a key. Of an escalating handler, only the accesses under that key remain. */
 export function keyedPart(step: PartitioningStep, arranged: Arrangement): PartitioningStep {
-  const { division, borrowers, undivided, merges, indexes } = arranged;
+  const { placement, borrowers, undivided, merges, indexes } = arranged;
   const escalating = borrowers.filter(({ escalates, route }) => escalates && !route).map(({ handler }) => handler);
   const handlers = step.role.handlers.map((handler): Handler => {
     if (!escalating.includes(handler) || handler.body === undefined) return handler;
@@ -176,8 +176,8 @@ export function keyedPart(step: PartitioningStep, arranged: Arrangement): Partit
     return { ...handler, body: { ...handler.body, effects: [], reads } };
   });
   const replicas = new Set([...undivided, ...merges.keys(), ...indexes]);
-  const kept = [...division.others, ...escalating];
-  return withoutReplicas({ ...step, role: { ...step.role, handlers } }, { ...division, replicas }, kept);
+  const kept = [...placement.others, ...escalating];
+  return withoutReplicas({ ...step, role: { ...step.role, handlers } }, { ...placement, replicas }, kept);
 }
 
 /** Tests whether the proof of the keyed part has chosen the key positions, and the keys of an index, that were guessed. */

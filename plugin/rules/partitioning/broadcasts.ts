@@ -24,8 +24,8 @@ import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
 import { primitiveOfTerm } from "../../analysis/dependencies/primitives.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { isDurable } from "../../analysis/footprints/unstableReads.ts";
-import { divisionsOf, type StatePlacement } from "../../analysis/replication/divideState.ts";
-import { findDivisionBlockers, findStartingEntries } from "../../analysis/replication/divisionBlockers.ts";
+import { placementsOf, type StatePlacement } from "../../analysis/replication/placeState.ts";
+import { findPlacementBlockers, findStartingEntries } from "../../analysis/replication/placementBlockers.ts";
 import { isWhole } from "../../analysis/replication/partitionedState.ts";
 import { checkReplicated } from "../../analysis/replication/replicatedHandler.ts";
 import type { Partitioning } from "../../model/component.ts";
@@ -36,41 +36,41 @@ import { findStateField, type Handler } from "../../model/protocol.ts";
 import type { PartitioningAttempt, PartitioningStep } from "../rule.ts";
 import { haveSameOwners } from "./chooseKeys.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
-import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
+import { refusePlacement, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
 import { checkSealing } from "./sealing.ts";
 import type { Term } from "../../model/term.ts";
 
 /** Returns undefined unless the forwards that use whole collections are the only blocker to partitioning. */
 export function tryBroadcasts(step: PartitioningStep, rule: string): PartitioningAttempt | undefined {
   const { role, protocol } = step;
-  const division = divisionsOf(role, step.handlers).find(({ replicas }) => replicas.size === 0);
+  const placement = placementsOf(role, step.handlers).find(({ replicas }) => replicas.size === 0);
   const stores = role.handlers.some(({ body }) => body?.effects.some((effect) => isDurable(role, effect)));
-  if (division === undefined || stores) return undefined;
-  const handlers = division.others.map(({ name }) => name);
+  if (placement === undefined || stores) return undefined;
+  const handlers = placement.others.map(({ name }) => name);
   const fragments = step.fragments.filter(({ name }) => handlers.includes(name));
   const keyed = partitionByKeys({ ...step, handlers, fragments }, rule, keyScopeOf(step));
   if (keyed.kind === "refused") return undefined;
-  const checks = division.replicated.map((handler) => {
-    const replaces = findReplacedFields(handler, division, keyed.outcome);
+  const checks = placement.replicated.map((handler) => {
+    const replaces = findReplacedFields(handler, placement, keyed.outcome);
     const check =
-      replaces.length > 0 ? { sends: {}, sealed: [], blockers: [] } : checkReplicated(handler, division.state);
+      replaces.length > 0 ? { sends: {}, sealed: [], blockers: [] } : checkReplicated(handler, placement.state);
     return { ...check, name: handler.name, replaces };
   });
   const blockers = checks.flatMap((check) => check.blockers);
-  const starting = findStartingEntries(division);
+  const starting = findStartingEntries(placement);
   if (starting.injected.length > 0 || blockers.some(({ reason }) => reason.kind === "keyed")) return undefined;
 
   const originalOf = (name: string): string =>
     step.fragments.find((fragment) => fragment.name === name)?.handler ?? name;
   const areTogether = (a: string, b: string): boolean => haveSameOwners(keyed.policies, a, b);
-  const ofState = [...findDivisionBlockers(division, keyed.outcome.positions, areTogether), ...starting.blockers];
+  const ofState = [...findPlacementBlockers(placement, keyed.outcome.positions, areTogether), ...starting.blockers];
   const sealedSends = checks.flatMap(({ sealed }) => sealed);
   const ofSeals = sealedSends.flatMap((send) => checkSealing(protocol, { ...send, handler: originalOf(send.handler) }));
   const refusals = [
     ...blockers.map((blocker) =>
-      refuseReplication(step, division, { ...blocker, handler: originalOf(blocker.handler) }),
+      refuseReplication(step, placement, { ...blocker, handler: originalOf(blocker.handler) }),
     ),
-    ...ofState.map((blocker) => refuseDivision(step, division, blocker)),
+    ...ofState.map((blocker) => refusePlacement(step, placement, blocker)),
     ...ofSeals.map((blocker) => refuseSealing(step, blocker)),
   ];
   const facts = checks.map(
@@ -91,7 +91,11 @@ export function tryBroadcasts(step: PartitioningStep, rule: string): Partitionin
  * Lists the fields of a forward that only refills them, as by `this.data = new Map(pairs)`, or by `clear` and a loop
  * with `set`. Dropping the foreign entries then takes no longer than creating them.
  */
-function findReplacedFields(handler: Handler, division: StatePlacement, partitioning: Partitioning): readonly string[] {
+function findReplacedFields(
+  handler: Handler,
+  placement: StatePlacement,
+  partitioning: Partitioning,
+): readonly string[] {
   const { effects = [], reads = [], sequence } = handler.body ?? {};
   const writes = effects.filter((effect) => effect.kind === "write");
   const fields = [...new Set(writes.map(({ cell }) => cell.field))];
@@ -103,7 +107,7 @@ function findReplacedFields(handler: Handler, division: StatePlacement, partitio
     !isWhole(cell) || value === undefined || isNewCollection(value);
   const isEmptied = (field: string): boolean =>
     writes.some(({ cell, guard }) => cell.field === field && isWhole(cell) && guard.length === 0);
-  const isRefilled = (field: string): boolean => isEmptied(field) && isRoutedByName(field, division, partitioning);
+  const isRefilled = (field: string): boolean => isEmptied(field) && isRoutedByName(field, placement, partitioning);
   return onlyWrites && writes.every(isOwn) && fields.every(isRefilled) ? fields : [];
 }
 

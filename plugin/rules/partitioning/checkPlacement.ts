@@ -1,13 +1,13 @@
 import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
-import type { StatePlacement } from "../../analysis/replication/divideState.ts";
+import type { StatePlacement } from "../../analysis/replication/placeState.ts";
 import {
   clearedFields,
   findStartingEntries,
-  findDivisionBlockers,
+  findPlacementBlockers,
   findSweepingTimer,
   isNeverRepeated,
-  type DivisionBlocker,
-} from "../../analysis/replication/divisionBlockers.ts";
+  type PlacementBlocker,
+} from "../../analysis/replication/placementBlockers.ts";
 import type { Partitioning, Proof, ReplicatedHandler } from "../../model/component.ts";
 import { shapeOf, type Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -28,7 +28,7 @@ export interface CheckedPlacement {
   /** Why a handler cannot run on each partition separately. */
   readonly handlerBlockers: readonly ReplicationBlocker[];
   /** Why the state, or the trigger of a replicated handler, does not permit the placement. */
-  readonly placementBlockers: readonly DivisionBlocker[];
+  readonly placementBlockers: readonly PlacementBlocker[];
   /** Why a receiver could tell that a message was merged from fragments. */
   readonly sealBlockers: readonly SealBlocker[];
   readonly proof: Proof;
@@ -45,15 +45,15 @@ export function checkPlacement(
   rule: string,
   candidate: PlacementCandidate,
 ): CheckedPlacement | undefined {
-  const { division, checks, everywhere, keyed, scope } = candidate;
+  const { placement, checks, everywhere, keyed, scope } = candidate;
   const rest = partitionByKeys({ ...step, ...keyed }, rule, scope, candidate.keyAnalysis());
   if (rest.kind === "refused") return undefined;
   const ofLoops = positionsOfLoopState(candidate, rest.outcome);
   const positions = { ...ofLoops, ...rest.outcome.positions };
   const areTogether = (a: string, b: string): boolean =>
     Object.hasOwn(ofLoops, a) || Object.hasOwn(ofLoops, b) || haveSameOwners(rest.policies, a, b);
-  const starting = findStartingEntries(division);
-  const ofTriggers = division.replicated.flatMap((handler) => findTriggerBlockers(step, division, handler));
+  const starting = findStartingEntries(placement);
+  const ofTriggers = placement.replicated.flatMap((handler) => findTriggerBlockers(step, placement, handler));
   // A start handler or the callback of a timer can never run on every partition, so nothing else about it matters.
   const decisive = [
     ...ofTriggers.filter(({ kind }) => kind === "timer"),
@@ -65,10 +65,10 @@ export function checkPlacement(
   const placementBlockers =
     decisive.length > 0 || isOpaque
       ? decisive
-      : [...findDivisionBlockers(division, positions, areTogether), ...starting.blockers, ...ofTriggers];
+      : [...findPlacementBlockers(placement, positions, areTogether), ...starting.blockers, ...ofTriggers];
   const sealed = everywhere.flatMap((check) => check.sealed);
-  const handlers = Object.fromEntries(everywhere.map((check) => [check.handler.name, describeRound(division, check)]));
-  const anyOrder = everywhere.flatMap((check) => concatenatedReads(division, check));
+  const handlers = Object.fromEntries(everywhere.map((check) => [check.handler.name, describeRound(placement, check)]));
+  const anyOrder = everywhere.flatMap((check) => concatenatedReads(placement, check));
   return {
     candidate,
     handlerBlockers: checks.flatMap(({ blockers }) => blockers),
@@ -80,7 +80,7 @@ export function checkPlacement(
       positions,
       replication: {
         coordinator: "coordinator",
-        fields: [...division.replicas],
+        fields: [...placement.replicas],
         handlers,
         ...(anyOrder.length > 0 && { anyOrder }),
         ...(starting.injected.length > 0 && { startsEmpty: starting.injected }),
@@ -94,9 +94,9 @@ function findTriggerBlockers(
   step: PartitioningStep,
   { state }: StatePlacement,
   handler: Handler,
-): readonly DivisionBlocker[] {
+): readonly PlacementBlocker[] {
   const { name, nameSpan, trigger } = handler;
-  const blockers: DivisionBlocker[] = [];
+  const blockers: PlacementBlocker[] = [];
   const isFragment = step.fragments.some((fragment) => fragment.name === name);
   if (isFragment || step.forwarding?.includes(name) === true)
     blockers.push({ kind: "forwards", handler, span: nameSpan });
@@ -114,7 +114,7 @@ function findTriggerBlockers(
  * key of its entry, which is the routing key unless a function maps it to one.
  */
 function positionsOfLoopState(
-  { division: { state, others }, everywhere }: PlacementCandidate,
+  { placement: { state, others }, everywhere }: PlacementCandidate,
   { positions, owners, unknownOwners }: Partitioning,
 ): Partitioning["positions"] {
   if ((owners ?? unknownOwners) !== undefined || Object.values(positions).some(({ length }) => length > 1)) return {};
@@ -126,8 +126,8 @@ function positionsOfLoopState(
   return Object.fromEntries(own.map((field) => [field, [0]]));
 }
 
-function describeRound(division: StatePlacement, { handler, sends, isPerEntry }: CheckedHandler): ReplicatedHandler {
-  const clears = clearedFields(division, handler);
+function describeRound(placement: StatePlacement, { handler, sends, isPerEntry }: CheckedHandler): ReplicatedHandler {
+  const clears = clearedFields(placement, handler);
   // An iteration may resume the continuation of another handler, which then reads the clock within the round.
   const readsClock = isPerEntry ?? handler.body?.inputs?.some(isWallClock) === true;
   return {
@@ -135,7 +135,7 @@ function describeRound(division: StatePlacement, { handler, sends, isPerEntry }:
     ...(readsClock && { readsClock }),
     ...(isPerEntry && { isPerEntry }),
     ...(clears.length > 0 && { clears }),
-    ...(isNeverRepeated(division, handler) && { repeats: false }),
+    ...(isNeverRepeated(placement, handler) && { repeats: false }),
   };
 }
 

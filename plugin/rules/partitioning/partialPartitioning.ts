@@ -110,7 +110,7 @@
  */
 import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
-import { divisionsOf, type StatePlacement } from "../../analysis/replication/divideState.ts";
+import { placementsOf, type StatePlacement } from "../../analysis/replication/placeState.ts";
 import type { Partitioning } from "../../model/component.ts";
 import { memoise } from "../../model/term.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
@@ -122,7 +122,7 @@ const name = "partial partitioning";
 
 export const partialPartitioning: PartitioningRule = {
   name,
-  concerns: ({ role, handlers }) => divisionsOf(role, handlers).length > 0,
+  concerns: ({ role, handlers }) => placementsOf(role, handlers).length > 0,
   decide: (step) => {
     const check = memoise((candidate: PlacementCandidate) => checkPlacement(step, name, candidate));
     for (const candidate of candidatesOf(step)) {
@@ -147,11 +147,11 @@ export function forceReplication(step: PartitioningStep): Partitioning | undefin
 /** Checks a placement that another rule has chosen. `keyed` has the code that the partitions run under a key. */
 export function partitionAround(
   step: PartitioningStep,
-  division: StatePlacement,
+  placement: StatePlacement,
   keyed: PlacementCandidate["keyed"],
 ): CheckedPlacement | undefined {
-  const checks = checkHandlers(division);
+  const checks = checkHandlers(placement);
   const scope = keyScopeOf(step);
   const keyAnalysis = (): KeyAnalysis => inferKeys(keyed.role, keyed.handlers, scope);
-  return checkPlacement(step, name, { division, checks, everywhere: checks, keyed, scope, keyAnalysis });
+  return checkPlacement(step, name, { placement, checks, everywhere: checks, keyed, scope, keyAnalysis });
 }

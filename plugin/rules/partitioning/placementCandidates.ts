@@ -1,7 +1,7 @@
 import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
-import { divisionsOf, type StatePlacement } from "../../analysis/replication/divideState.ts";
+import { placementsOf, type StatePlacement } from "../../analysis/replication/placeState.ts";
 import { checkReplicated, type ReplicationCheck } from "../../analysis/replication/replicatedHandler.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
@@ -14,7 +14,7 @@ export interface CheckedHandler extends ReplicationCheck {
 
 /** A placement of the state, with the facts about it that do not depend on the requested key. */
 export interface PlacementCandidate {
-  readonly division: StatePlacement;
+  readonly placement: StatePlacement;
   /** The handlers that write a replica or use a whole collection. */
   readonly checks: readonly CheckedHandler[];
   /** Those of them that no access ties to one partition. */
@@ -43,25 +43,25 @@ function lazyCandidatesOf(step: PartitioningStep): LazyCandidates {
   const known = caches(step.protocol)(step.role);
   const isAnyOrder = step.order !== undefined;
   const id = JSON.stringify([isAnyOrder, step.handlers, step.fragments.map(({ name, handler }) => [name, handler])]);
-  const prepared = memoise((division: StatePlacement) =>
-    prepareCandidate(step, { ...division, state: { ...division.state, isAnyOrder } }),
+  const prepared = memoise((placement: StatePlacement) =>
+    prepareCandidate(step, { ...placement, state: { ...placement.state, isAnyOrder } }),
   );
-  const found = known.get(id) ?? divisionsOf(step.role, step.handlers).map((division) => () => prepared(division));
+  const found = known.get(id) ?? placementsOf(step.role, step.handlers).map((placement) => () => prepared(placement));
   known.set(id, found);
   return found;
 }
 
-function prepareCandidate(step: PartitioningStep, division: StatePlacement): PlacementCandidate | undefined {
-  const checks = checkHandlers(division);
+function prepareCandidate(step: PartitioningStep, placement: StatePlacement): PlacementCandidate | undefined {
+  const checks = checkHandlers(placement);
   const everywhere = checks.filter((check) => !isTiedToKey(check));
   // Check a keyed handler that writes a replica as if it did not, to learn whether that write is the only problem.
-  const keyed = [...division.others, ...checks.filter(isTiedToKey).map(({ handler }) => handler)];
-  if (everywhere.length === 0 || !hasKeyedState(division, keyed)) return undefined;
-  const { role, handlers } = withoutReplicas(step, division, keyed);
+  const keyed = [...placement.others, ...checks.filter(isTiedToKey).map(({ handler }) => handler)];
+  if (everywhere.length === 0 || !hasKeyedState(placement, keyed)) return undefined;
+  const { role, handlers } = withoutReplicas(step, placement, keyed);
   const scope = keyScopeOf(step);
   let analysis: KeyAnalysis | undefined;
   const keyAnalysis = (): KeyAnalysis => (analysis ??= inferKeys(role, handlers, scope));
-  return { division, checks, everywhere, keyed: { role, handlers }, scope, keyAnalysis };
+  return { placement, checks, everywhere, keyed: { role, handlers }, scope, keyAnalysis };
 }
 
 export function checkHandlers({ replicated, state }: StatePlacement): readonly CheckedHandler[] {

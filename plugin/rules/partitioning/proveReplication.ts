@@ -1,6 +1,6 @@
 import { names } from "../../analysis/quote.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
-import type { StatePlacement } from "../../analysis/replication/divideState.ts";
+import type { StatePlacement } from "../../analysis/replication/placeState.ts";
 import type { Proof, ReplicatedSend } from "../../model/component.ts";
 import type { Handler } from "../../model/protocol.ts";
 import type { PartitioningStep } from "../rule.ts";
@@ -9,10 +9,10 @@ import type { PlacementCandidate } from "./placementCandidates.ts";
 /** @param keyed The proof of the keyed handlers, under the name of the same rule. */
 export function proveReplication(
   step: PartitioningStep,
-  { division, everywhere }: PlacementCandidate,
+  { placement, everywhere }: PlacementCandidate,
   keyed: Proof,
 ): Proof {
-  const { replicas } = division;
+  const { replicas } = placement;
   const together = everywhere.map(({ handler }) => handler.name);
   const perEntry = everywhere.filter(({ isPerEntry }) => isPerEntry);
   return {
@@ -31,7 +31,7 @@ export function proveReplication(
           `Each iteration of \`${handler.name}\` uses only its own entry, so its timers, requests and continuations belong to that key.`,
       ),
       ...keyed.facts,
-      ...readerFacts(step, division),
+      ...readerFacts(step, placement),
     ],
   };
 }

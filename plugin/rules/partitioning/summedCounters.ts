@@ -45,7 +45,7 @@ export const summedCounters: PartitioningRule = {
     const classified = classify(step);
     const arranged = classified && arrangeLoans(step, classified);
     if (arranged === undefined || !onlyAddsShares(step, arranged)) return { kind: "refused", refusals: [] };
-    const rest = partitionAround(step, arranged.division, keyedPart(step, arranged));
+    const rest = partitionAround(step, arranged.placement, keyedPart(step, arranged));
     if (rest?.outcome.replication === undefined || !keepsRoutes(arranged, rest.outcome))
       return { kind: "refused", refusals: [] };
     if (!isLegal(rest)) return { kind: "refused", refusals: refuseBlockers(step, rest), nearMiss: true };
@@ -59,7 +59,7 @@ export const summedCounters: PartitioningRule = {
 };
 
 /** Tests whether a round uses shares, and nothing needs a loan. */
-function onlyAddsShares({ role }: PartitioningStep, { borrowers, indexes, merges, division }: Arrangement): boolean {
-  const used = division.replicated.flatMap((handler) => stateFields(inferFootprint(role, handler)));
+function onlyAddsShares({ role }: PartitioningStep, { borrowers, indexes, merges, placement }: Arrangement): boolean {
+  const used = placement.replicated.flatMap((handler) => stateFields(inferFootprint(role, handler)));
   return borrowers.length === 0 && indexes.size === 0 && used.some((field) => merges.has(field));
 }

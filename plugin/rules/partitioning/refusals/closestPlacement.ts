@@ -1,11 +1,11 @@
 import { keyScopeOf } from "../../../analysis/dependencies/keyScope.ts";
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
-import { divisionsOf, isKeyless, type StatePlacement } from "../../../analysis/replication/divideState.ts";
+import { placementsOf, isKeyless, type StatePlacement } from "../../../analysis/replication/placeState.ts";
 import { checkReplicated } from "../../../analysis/replication/replicatedHandler.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { distinctBy } from "../../../model/lists.ts";
 import { effectsIn, type Handler } from "../../../model/protocol.ts";
-import { refuseDivision, refuseReplication, refuseSealing } from "./replicationRefusals.ts";
+import { refusePlacement, refuseReplication, refuseSealing } from "./replicationRefusals.ts";
 import type { SealBlocker } from "../sealing.ts";
 import { partitionByKeys } from "../partitionByKeys.ts";
 import type { PartitioningStep } from "../../rule.ts";
@@ -42,10 +42,10 @@ export function findIntended(step: PartitioningStep, check: Check): CheckedPlace
 
 /** Words the blockers of a placement, apart from those that follow from others. At least one remains, if there is any. */
 export function refuseBlockers(step: PartitioningStep, checked: CheckedPlacement): readonly Diagnostic[] {
-  const { division } = checked.candidate;
+  const { placement } = checked.candidate;
   return [
-    ...mainHandlerBlockers(checked).map((blocker) => refuseReplication(step, division, blocker)),
-    ...checked.placementBlockers.map((blocker) => refuseDivision(step, division, blocker)),
+    ...mainHandlerBlockers(checked).map((blocker) => refuseReplication(step, placement, blocker)),
+    ...checked.placementBlockers.map((blocker) => refusePlacement(step, placement, blocker)),
     ...mainSealBlockers(checked).map((blocker) => refuseSealing(step, blocker)),
   ];
 }
@@ -68,12 +68,12 @@ function mainSealBlockers({ sealBlockers, placementBlockers }: CheckedPlacement)
 
 /** Guesses whether the author meant the replicated handlers of a candidate to run on every partition. */
 function looksIntended(candidate: PlacementCandidate): boolean {
-  const { division, checks, everywhere } = candidate;
-  if (checks.some((check) => misusesCollection(division, check))) return false;
+  const { placement, checks, everywhere } = candidate;
+  if (checks.some((check) => misusesCollection(placement, check))) return false;
   // No placement allows a timer without a key, and the other rules explain that better.
   if (everywhere.some((check) => hasBlocker(check, "timer"))) return false;
-  if (division.replicas.size === 0 && !hasBlockedHandler(candidate)) return true;
-  return everywhere.some((check) => looksReplicated(division, check));
+  if (placement.replicas.size === 0 && !hasBlockedHandler(candidate)) return true;
+  return everywhere.some((check) => looksReplicated(placement, check));
 }
 
 /**
@@ -87,14 +87,14 @@ function misusesCollection({ replicas, state }: StatePlacement, check: CheckedHa
 }
 
 /** Tests whether a handler has the shape of a sweep, a listing or a change of settings. */
-function looksReplicated(division: StatePlacement, check: CheckedHandler): boolean {
+function looksReplicated(placement: StatePlacement, check: CheckedHandler): boolean {
   const { handler, sealed, blockers, isPerEntry } = check;
   if (isPerEntry === true || sealed.length > 0) return true;
   // A loop that updates its current entry is legal, so a single blocker lies inside it.
-  if (blockers.length === 1 && updatesCurrentEntry(division, handler)) return true;
+  if (blockers.length === 1 && updatesCurrentEntry(placement, handler)) return true;
   if (handler.trigger.kind === "every") return hasBlocker(check, "input", "throws", "opaque");
   if (handler.trigger.kind !== "message") return false;
-  return division.replicas.size > 0 || isRequest(handler) || hasBlocker(check, "opaque");
+  return placement.replicas.size > 0 || isRequest(handler) || hasBlocker(check, "opaque");
 }
 
 function updatesCurrentEntry({ state }: StatePlacement, handler: Handler): boolean {
@@ -121,7 +121,7 @@ function refuseKeyed(step: PartitioningStep, rule: string): readonly Diagnostic[
   for (const candidate of candidatesOf(step)) {
     if (hasBlockedHandler(candidate) && !looksIntended(candidate)) continue;
     const blockers = candidate.checks.flatMap((check) => check.blockers);
-    if (blockers.some(({ reason }) => preventsReplicas(candidate.division, reason))) continue;
+    if (blockers.some(({ reason }) => preventsReplicas(candidate.placement, reason))) continue;
     const rest = partitionByKeys({ ...step, ...candidate.keyed }, rule, candidate.scope, candidate.keyAnalysis());
     return rest.kind === "refused" ? rest.refusals : undefined;
   }
@@ -138,15 +138,17 @@ function preventsReplicas({ replicas }: StatePlacement, reason: ReplicationProbl
 
 /** Returns the refusals of the handlers that cannot run on every partition, if others can. */
 function refuseUnreplicable(step: PartitioningStep, rule: string): readonly Diagnostic[] | undefined {
-  const [division] = divisionsOf(step.role, step.handlers);
-  if (division === undefined) return undefined;
-  const blocked = division.replicated.filter((handler) => checkReplicated(handler, division.state).blockers.length > 0);
-  if (blocked.length === 0 || blocked.length === division.replicated.length) return undefined;
+  const [placement] = placementsOf(step.role, step.handlers);
+  if (placement === undefined) return undefined;
+  const blocked = placement.replicated.filter(
+    (handler) => checkReplicated(handler, placement.state).blockers.length > 0,
+  );
+  if (blocked.length === 0 || blocked.length === placement.replicated.length) return undefined;
   const written = blocked
     .flatMap((handler) => inferFootprint(step.role, handler).accesses)
     .flatMap(({ cell, write }) => (write === undefined ? [] : [cell.field]));
-  const replicas = new Set([...division.replicas].filter((field) => !written.includes(field)));
-  const rest = withoutReplicas(step, { ...division, replicas }, [...division.others, ...blocked]);
+  const replicas = new Set([...placement.replicas].filter((field) => !written.includes(field)));
+  const rest = withoutReplicas(step, { ...placement, replicas }, [...placement.others, ...blocked]);
   const decided = partitionByKeys(rest, rule, keyScopeOf(step));
   return decided.kind === "refused" ? decided.refusals : undefined;
 }

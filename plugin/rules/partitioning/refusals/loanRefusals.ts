@@ -183,13 +183,13 @@ function findMixedDurability({ role }: PartitioningStep, { handlers }: Arrangeme
 
 export function refuseOrder(
   step: PartitioningStep,
-  { scans, partitioned, division }: Arrangement,
+  { scans, partitioned, placement }: Arrangement,
 ): readonly Diagnostic[] {
   return scans.flatMap(({ handler, cell: { field }, span }) => {
     const canGiveUp = partitioned.has(field) && findStateField(step.role, field)?.copying?.isMapOrSet === true;
     if (canGiveUp && step.order !== undefined) return [];
     const code = findHandler(step.role, handler);
-    const reason = code && checkReplicated(code, division.state).blockers[0]?.reason;
+    const reason = code && checkReplicated(code, placement.state).blockers[0]?.reason;
     const sortBlocker = reason?.kind === "reply-order" ? reason.sortBlocker : undefined;
     return refuse(step, {
       code: "RVN335",
@@ -211,11 +211,11 @@ export function refuseOrder(
 export function refuseUnnamed(step: PartitioningStep, { borrowers }: Arrangement): readonly Diagnostic[] {
   return borrowers
     .filter(({ handler }) => !mayPause(step, handler))
-    .map(({ handler: { name, nameSpan }, strays }) =>
+    .map(({ handler: { name, nameSpan }, nonLocal }) =>
       refuse(step, {
         code: "RVN360",
         summary: `\`${name}\` needs a loan, and \`borrows\` does not name it`,
-        span: strays[0]?.span ?? nameSpan,
+        span: nonLocal[0]?.span ?? nameSpan,
         label: "no partition can do this alone",
         scenario: [],
         help: `let \`${name}\` use only the state under one key.`,

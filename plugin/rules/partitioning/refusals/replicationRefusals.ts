@@ -6,8 +6,8 @@ import { reasonParts, type ReasonKind } from "../../../model/reason.ts";
 import { printTerm } from "../../../model/printTerm.ts";
 import { ALL_INITIAL_TIMERS } from "../../../../decorators/schema.ts";
 import { isWhole } from "../../../analysis/replication/partitionedState.ts";
-import type { StatePlacement } from "../../../analysis/replication/divideState.ts";
-import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
+import type { StatePlacement } from "../../../analysis/replication/placeState.ts";
+import type { PlacementBlocker } from "../../../analysis/replication/placementBlockers.ts";
 import { type ReplicationBlocker, type ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -26,18 +26,21 @@ import { verbOf } from "../../wording.ts";
 
 export function refuseReplication(
   step: PartitioningStep,
-  division: StatePlacement,
+  placement: StatePlacement,
   blocker: ReplicationBlocker,
 ): Diagnostic {
   const { reason, span, handler } = blocker;
-  if (reason.kind === "opaque") return refuseUnclearReplication(step, division, { why: reason.why, span, handler });
+  if (reason.kind === "opaque") return refuseUnclearReplication(step, placement, { why: reason.why, span, handler });
   if (reason.kind === "per-entry") {
     const isPeriodic = findHandler(step.role, handler)?.trigger.kind === "every";
     const refusal = explainRecovery({ kind: "recovery", handler, span, reason: reason.problem }, isPeriodic);
-    return refuse(step, withReplicaWrite(step, division, handler, refusal));
+    return refuse(step, withReplicaWrite(step, placement, handler, refusal));
   }
-  const refusal = { ...(explainArray(division, blocker) ?? explainReplication(step, division, handler, reason)), span };
-  if (reason.kind !== "keyed") return refuse(step, withReplicaWrite(step, division, handler, refusal));
+  const refusal = {
+    ...(explainArray(placement, blocker) ?? explainReplication(step, placement, handler, reason)),
+    span,
+  };
+  if (reason.kind !== "keyed") return refuse(step, withReplicaWrite(step, placement, handler, refusal));
   return refuse(
     step,
     reason.write === undefined ? refusal : withSharing(step, reason.write, () => refusal, { isCause: true }),
@@ -94,17 +97,17 @@ function helpForInexact(kind: ReasonKind | undefined, { name, trigger }: Handler
 /**
  * An inexact handler does not prevent partitioning by key, so the refusal leads with the state that needs replication.
  */
-function refuseUnclearReplication(step: PartitioningStep, division: StatePlacement, unclear: Inexact): Diagnostic {
+function refuseUnclearReplication(step: PartitioningStep, placement: StatePlacement, unclear: Inexact): Diagnostic {
   const { role } = step;
   const handler = findHandler(role, unclear.handler);
-  const all = division.replicated
+  const all = placement.replicated
     .flatMap((replicated) => inferFootprint(role, replicated).accesses)
     .filter(({ cell }) => cell.keys.length === 0);
   const writesReplica = ({ cell, write }: StateAccess): boolean =>
-    write !== undefined && division.replicas.has(cell.field);
+    write !== undefined && placement.replicas.has(cell.field);
   // The inexact handler is at fault if it has a reason of its own to run on every partition.
   const own = all.filter(
-    (use) => use.handler === unclear.handler && (writesReplica(use) || !division.replicas.has(use.cell.field)),
+    (use) => use.handler === unclear.handler && (writesReplica(use) || !placement.replicas.has(use.cell.field)),
   );
   const access = own.find(writesReplica) ?? own[0] ?? all.find(writesReplica) ?? all[0];
   if (handler === undefined || access === undefined || inferFootprint(role, handler).opaque.length > 0)
@@ -115,7 +118,7 @@ function refuseUnclearReplication(step: PartitioningStep, division: StatePlaceme
   if (aliased !== undefined) return refuse(step, explainAlias(role, aliased));
   const { field } = access.cell;
   const { kind, what, fix } = reasonParts(unclear.why);
-  const isReplica = division.replicas.has(field);
+  const isReplica = placement.replicas.has(field);
   const label = `this would make \`${access.handler}\` run on every partition`;
   return refuse(step, {
     code: isReplica ? "RVN301" : "RVN302",
@@ -135,10 +138,17 @@ function refuseUnclearReplication(step: PartitioningStep, division: StatePlaceme
   });
 }
 
-export function refuseDivision(step: PartitioningStep, division: StatePlacement, blocker: DivisionBlocker): Diagnostic {
-  const refusal = { ...explainDivision(step, division, blocker), span: blocker.span };
+export function refusePlacement(
+  step: PartitioningStep,
+  placement: StatePlacement,
+  blocker: PlacementBlocker,
+): Diagnostic {
+  const refusal = { ...explainPlacement(step, placement, blocker), span: blocker.span };
   if (blocker.kind === "mixed-durability") return refuse(step, withVolatileWrite(step, blocker.volatile, refusal));
-  return refuse(step, "handler" in blocker ? withReplicaWrite(step, division, blocker.handler.name, refusal) : refusal);
+  return refuse(
+    step,
+    "handler" in blocker ? withReplicaWrite(step, placement, blocker.handler.name, refusal) : refusal,
+  );
 }
 
 const COMBINATIONS = {
@@ -167,11 +177,11 @@ const COMBINATIONS = {
 
 function explainReplication(
   step: PartitioningStep,
-  division: StatePlacement,
+  placement: StatePlacement,
   handler: string,
   reason: Exclude<ReplicationProblem, { readonly kind: "opaque" | "per-entry" }>,
 ): Omit<PartitioningRefusal, "span"> {
-  const everywhere = whyEverywhere(step, division, handler);
+  const everywhere = whyEverywhere(step, placement, handler);
   switch (reason.kind) {
     case "keyed": {
       const ties = `this access ties \`${handler}\` to one partition`;
@@ -336,26 +346,26 @@ function explainReplication(
 }
 
 /** Returns the note that explains why every partition must run a handler. */
-function whyEverywhere({ role }: PartitioningStep, division: StatePlacement, name: string): string {
+function whyEverywhere({ role }: PartitioningStep, placement: StatePlacement, name: string): string {
   const accesses = accessesBy(role, name);
-  const written = accesses.filter(({ cell, write }) => write !== undefined && division.replicas.has(cell.field));
+  const written = accesses.filter(({ cell, write }) => write !== undefined && placement.replicas.has(cell.field));
   const fields = [...new Set(written.map(({ cell }) => cell.field))];
   const why =
     fields.length === 0 ? "uses a whole collection" : `writes ${names(fields)}, which every partition replicates`;
   return `\`${name}\` must run on all partitions because it ${why}.`;
 }
 
-function explainDivision(
+function explainPlacement(
   step: PartitioningStep,
-  division: StatePlacement,
-  blocker: DivisionBlocker,
+  placement: StatePlacement,
+  blocker: PlacementBlocker,
 ): Omit<PartitioningRefusal, "span"> {
-  const replicated = names(division.replicated.map(({ name }) => name));
+  const replicated = names(placement.replicated.map(({ name }) => name));
   switch (blocker.kind) {
     case "mixed-durability": {
       const shape = shapeOf(step.role, blocker.volatile);
       const mayHoldTimers = (shape?.kind === "map" ? shape.value : shape)?.kind === "opaque";
-      const usesBoth = [...division.replicated, ...division.others].some((handler) => {
+      const usesBoth = [...placement.replicated, ...placement.others].some((handler) => {
         const fields = inferFootprint(step.role, handler).accesses.map(({ cell }) => cell.field);
         return fields.includes(blocker.volatile) && fields.includes(blocker.durable);
       });
@@ -438,7 +448,7 @@ function explainDivision(
         summary: `\`${name}\` is split across components`,
         label: "the plan runs some of this handler in another component",
         scenario: [
-          whyEverywhere(step, division, name),
+          whyEverywhere(step, placement, name),
           `each forward between its fragments would happen ${String(step.partitions)} times instead of once.`,
         ],
         help: `change \`moves\` so that all of \`${name}\` runs in one component.`,
@@ -463,7 +473,7 @@ function explainDivision(
         summary: `the start handler \`${name}\` needs all partitions`,
         label: "this handler must run before any message",
         scenario: [
-          whyEverywhere(step, division, name),
+          whyEverywhere(step, placement, name),
           `a partition could handle a message before the coordinator tells it to run \`${name}\`.`,
         ],
         help: `${blocker.handler.body?.continues === undefined ? "set these values in the field initialisers" : "make a periodic task an `@Every()` method"}.`,
@@ -475,7 +485,7 @@ function explainDivision(
         summary: `${blocker.handler.name === ALL_INITIAL_TIMERS ? "a timer of the constructor" : `a timer of \`${blocker.handler.name}\``} needs all partitions`,
         label: "this timer fires on one partition only",
         scenario: [
-          whyEverywhere(step, division, blocker.handler.name),
+          whyEverywhere(step, placement, blocker.handler.name),
           "a callback can run on every partition only if the constructor starts it, and starts only intervals that no handler clears or refreshes.",
         ],
         help: "start the task in the constructor with `setInterval`, and clear it in no handler. A node's timers end when the node stops.",

@@ -1,9 +1,9 @@
-import type { StatePlacement } from "../../../../../plugin/analysis/replication/divideState.ts";
-import type { DivisionBlocker } from "../../../../../plugin/analysis/replication/divisionBlockers.ts";
+import type { StatePlacement } from "../../../../../plugin/analysis/replication/placeState.ts";
+import type { PlacementBlocker } from "../../../../../plugin/analysis/replication/placementBlockers.ts";
 import type { ReplicationProblem } from "../../../../../plugin/analysis/replication/replicatedHandler.ts";
 import type { Effect, SendEffect } from "../../../../../plugin/model/effect.ts";
 import {
-  refuseDivision,
+  refusePlacement,
   refuseReplication,
 } from "../../../../../plugin/rules/partitioning/refusals/replicationRefusals.ts";
 import { handler, mapField, read, role, freshSpan, write } from "../../../../support/model.ts";
@@ -14,7 +14,7 @@ const raise = handler("raise", { writes: [write("epoch")] });
 const trim = handler("trim", { reads: [read("epoch"), read("rows")] });
 const node = role([mapField("epoch", 0), mapField("rows", 1)], [raise, trim]);
 
-const division = (...replicated: StatePlacement["replicated"]): StatePlacement => ({
+const placement = (...replicated: StatePlacement["replicated"]): StatePlacement => ({
   replicas: new Set(["epoch"]),
   state: { role: node, fields: new Set(["rows"]) },
   replicated,
@@ -57,29 +57,34 @@ it.each<[string, ReplicationProblem, string, string]>([
   ["trim", { kind: "not-a-union", effect: SEND }, "RVN302", "is not a plain collection"],
   ["trim", { kind: "timer", effect: ARM }, "RVN338", "must happen once"],
 ])("explains why `%s` cannot be replicated: %j", (name, reason, code, text) => {
-  const refusal = refuseReplication(partitioningStep(node), division(raise, trim), { handler: name, span, reason });
+  const refusal = refuseReplication(partitioningStep(node), placement(raise, trim), { handler: name, span, reason });
   expect(refusal.code).toBe(code);
   expect([refusal.label, ...refusal.scenario].join("\n")).toContain(text);
 });
 
-it.each<[DivisionBlocker, StatePlacement, string, string]>([
-  [{ kind: "initial-entries", field: "rows", isKnown: true, span }, division(trim), "RVN340", "`trim` must run on all"],
+it.each<[PlacementBlocker, StatePlacement, string, string]>([
+  [
+    { kind: "initial-entries", field: "rows", isKnown: true, span },
+    placement(trim),
+    "RVN340",
+    "`trim` must run on all",
+  ],
   [
     { kind: "initial-entries", field: "rows", isKnown: false, span },
-    division(raise, trim),
+    placement(raise, trim),
     "RVN340",
     "`raise` and `trim` must run on all",
   ],
   [
     { kind: "recovery", handler: trim, effect: SEND, span },
-    division(raise),
+    placement(raise),
     "RVN334",
     "does not belong to a single partitioned entry",
   ],
-  [{ kind: "one-shot", handler: raise, span }, division(raise), "RVN338", "fires on one partition only"],
-  [{ kind: "start", handler: raise, span }, division(raise), "RVN338", "must run before any message"],
-])("explains why a division is refused: %j", (blocker, divided, code, text) => {
-  const refusal = refuseDivision(partitioningStep(node), divided, blocker);
+  [{ kind: "one-shot", handler: raise, span }, placement(raise), "RVN338", "fires on one partition only"],
+  [{ kind: "start", handler: raise, span }, placement(raise), "RVN338", "must run before any message"],
+])("explains why a placement is refused: %j", (blocker, divided, code, text) => {
+  const refusal = refusePlacement(partitioningStep(node), divided, blocker);
   expect(refusal.code).toBe(code);
   expect([refusal.label, ...refusal.scenario].join("\n")).toContain(text);
 });

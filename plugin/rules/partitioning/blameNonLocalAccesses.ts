@@ -5,7 +5,8 @@
  *     @Ask() upload(m) { …; this.uploads++; } //          a summed counter, which co-hashing would blame
  *     @Ask() count(m) { if (++this.served > LIMIT) …; } // the blocker
  *
- * Borrowing accounts for every access, so the blockers are the stray accesses of the handlers that would need a loan.
+ * Borrowing accounts for every access, so the blockers are the non-local accesses of the handlers that would need a
+ * loan.
  */
 import { isOwn } from "../../analysis/borrowing/assignRoutes.ts";
 import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
@@ -33,8 +34,8 @@ type Borrower = Arrangement["borrowers"][number];
 /** The refusals that say no more than that an access has no key. */
 const LACKS_KEY: ReadonlySet<Diagnostic["code"]> = new Set(["RVN301", "RVN302", "RVN330"]);
 
-/** Returns the refusals of a step, or those of its stray accesses if the former blame something else. */
-export function blameStrays(step: PartitioningStep, refusals: readonly Diagnostic[]): readonly Diagnostic[] {
+/** Returns the refusals of a step, or those of its non-local accesses if the former blame something else. */
+export function blameNonLocalAccesses(step: PartitioningStep, refusals: readonly Diagnostic[]): readonly Diagnostic[] {
   // Opaque code rules out every loan, so the accesses that would have borrowed are not to blame.
   const isOpaque = step.role.handlers.some(
     (handler) => step.handlers.includes(handler.name) && inferFootprint(step.role, handler).opaque.length > 0,
@@ -47,8 +48,8 @@ export function blameStrays(step: PartitioningStep, refusals: readonly Diagnosti
   if (classified === undefined) return refusals;
   const arranged = arrangeLoans(step, classified);
   const culprits = arranged.borrowers.filter(({ handler }) => !mayPause(step, handler));
-  // A second path blurs every use of the fields that may hold the object, so the other strays may follow from it.
-  const aliased = culprits.flatMap(({ strays }) => strays).find((stray) => isDueToAlias(step.role, stray));
+  // A second path blurs every use of the fields that may hold the object, so the other accesses may follow from it.
+  const aliased = culprits.flatMap(({ nonLocal }) => nonLocal).find((access) => isDueToAlias(step.role, access));
   const isVague = step.borrows !== undefined || refusals.every(({ code }) => LACKS_KEY.has(code));
   if (aliased !== undefined && isVague) return [refuse(step, explainAlias(step.role, aliased))];
   const isMisled = step.borrows !== undefined || refusals.some((refusal) => blamesLegalCode(step, arranged, refusal));
@@ -61,12 +62,12 @@ export function blameStrays(step: PartitioningStep, refusals: readonly Diagnosti
 /** Tests whether a refusal rests on a handler that every partition can run, or on a value that can have shares. */
 function blamesLegalCode(
   { role }: PartitioningStep,
-  { handlers, merges, division }: Arrangement,
+  { handlers, merges, placement }: Arrangement,
   { code, span, related }: Diagnostic,
 ): boolean {
   const cause = related.find(({ step }) => step === 1)?.span ?? span;
   const isLegal = (handler: Handler, { cell }: StateAccess): boolean =>
-    merges.has(cell.field) || (LACKS_KEY.has(code) && division.replicated.includes(handler));
+    merges.has(cell.field) || (LACKS_KEY.has(code) && placement.replicated.includes(handler));
   const verdicts = handlers.flatMap((handler) =>
     inferFootprint(role, handler)
       .accesses.filter((access) => isSameSpan(access.span, cause))
@@ -79,14 +80,14 @@ function blamesLegalCode(
 function refuseBorrower(
   step: PartitioningStep,
   arranged: Arrangement,
-  { handler, strays }: Borrower,
+  { handler, nonLocal }: Borrower,
 ): readonly Diagnostic[] {
-  const { division, undivided, merges, indexes, borrowers } = arranged;
+  const { placement, undivided, merges, indexes, borrowers } = arranged;
   const { accesses } = inferFootprint(step.role, handler);
-  const usesOneEntry = accesses.some((access) => isOwn(arranged, access)) || strays.some(namesEntry);
+  const usesOneEntry = accesses.some((access) => isOwn(arranged, access)) || nonLocal.some(namesEntry);
   const shared = usesOneEntry
-    ? strays.find((stray) => undivided.has(stray.cell.field) && !namesEntry(stray))
-    : strays.find(({ cell }) => isMisusedShare(arranged, handler, cell.field));
+    ? nonLocal.find((access) => undivided.has(access.cell.field) && !namesEntry(access))
+    : nonLocal.find(({ cell }) => isMisusedShare(arranged, handler, cell.field));
   if (shared !== undefined) {
     const explain = (write: StateAccess, reader: string): PartitioningRefusal =>
       explainSharedField(step, write, reader);
@@ -96,14 +97,14 @@ function refuseBorrower(
   const leadsToLoan = usesOneEntry || arranged.scans.some((scan) => scan.handler === handler.name);
   if (step.borrows !== undefined && leadsToLoan) return [];
   if (!usesOneEntry) {
-    const inPlace = { ...division, replicated: [...division.replicated, handler] };
+    const inPlace = { ...placement, replicated: [...placement.replicated, handler] };
     const rest = { ...arranged, borrowers: borrowers.filter((other) => other.handler !== handler) };
     const checked = partitionAround(step, inPlace, keyedPart(step, rest));
     return checked === undefined ? [] : refuseBlockers(step, checked);
   }
-  const isStray = (field: string): boolean => strays.some(({ cell }) => cell.field === field);
-  const replicas = new Set([...undivided, ...merges.keys(), ...indexes].filter((field) => !isStray(field)));
-  const keyed = withoutReplicas(step, { ...division, replicas }, [...division.others, handler]);
+  const isNonLocal = (field: string): boolean => nonLocal.some(({ cell }) => cell.field === field);
+  const replicas = new Set([...undivided, ...merges.keys(), ...indexes].filter((field) => !isNonLocal(field)));
+  const keyed = withoutReplicas(step, { ...placement, replicas }, [...placement.others, handler]);
   const decided = partitionByKeys(keyed, borrowing.name, keyScopeOf(step));
   return decided.kind === "refused" ? decided.refusals : [];
 }
@@ -113,8 +114,8 @@ function namesEntry({ cell }: StateAccess): boolean {
 }
 
 /** Tests whether every partition could run a handler, if only it had all of a counter and not a share. */
-function isMisusedShare({ merges, division }: Arrangement, handler: Handler, field: string): boolean {
+function isMisusedShare({ merges, placement }: Arrangement, handler: Handler, field: string): boolean {
   const shares = new Map([...merges].filter(([name]) => name !== field));
   const runsWith = (state: PartitionedState): boolean => checkReplicated(handler, state).blockers.length === 0;
-  return merges.has(field) && !runsWith(division.state) && runsWith({ ...division.state, shares });
+  return merges.has(field) && !runsWith(placement.state) && runsWith({ ...placement.state, shares });
 }

@@ -1,5 +1,8 @@
-import type { StatePlacement } from "../../../../plugin/analysis/replication/divideState.ts";
-import { findStartingEntries, findDivisionBlockers } from "../../../../plugin/analysis/replication/divisionBlockers.ts";
+import type { StatePlacement } from "../../../../plugin/analysis/replication/placeState.ts";
+import {
+  findStartingEntries,
+  findPlacementBlockers,
+} from "../../../../plugin/analysis/replication/placementBlockers.ts";
 import type { Partitioning } from "../../../../plugin/model/component.ts";
 import { handlerOf, readSource, roleOf, type SourceModel } from "../../../support/protocolInMemory.ts";
 
@@ -28,7 +31,7 @@ export class Store {
   @OnRecover() back(): void { ${recovery} }
 }`);
 
-function divisionOf(
+function placementOf(
   { protocol }: SourceModel,
   replicated: readonly string[],
   others: readonly string[],
@@ -64,9 +67,9 @@ describe("fields that are used together must be partitioned by their first key",
     ["in one way, which is not by keys", ["join"], [], FIRST, { tags: part, rows: part }, []],
     ["in two ways, one by one", ["wipeRows"], ["put"], FIRST, { tags: part }, []],
   ])("%s", (_what, replicated, others, positions, owners, expected) => {
-    const division = divisionOf(store("for (const _ of this.rows) this.rows.clear();"), replicated, others);
+    const placement = placementOf(store("for (const _ of this.rows) this.rows.clear();"), replicated, others);
     const areTogether = (a: string, b: string): boolean => owners?.[a] === owners?.[b];
-    const found = findDivisionBlockers(division, positions, areTogether).map(({ kind }) => kind);
+    const found = findPlacementBlockers(placement, positions, areTogether).map(({ kind }) => kind);
     expect(found).toEqual(expected);
   });
 });
@@ -89,7 +92,7 @@ describe("a recovery handler may act only on the partition's own entries", () =>
     ["changes a replica for each entry", "for (const key of this.rows.keys()) this.epoch = key.length;", ["recovery"]],
   ])("%s", (_what, recovery, expected) => {
     const positions = { ...FIRST, "timers.due": [0] };
-    const found = findDivisionBlockers(divisionOf(store(recovery), [], ["back", "put"]), positions, () => true);
+    const found = findPlacementBlockers(placementOf(store(recovery), [], ["back", "put"]), positions, () => true);
     expect(found.map(({ kind }) => kind)).toEqual(expected);
   });
 });
@@ -101,6 +104,6 @@ it.each([
   ["accepted if each message uses one entry", ["raise", "wipeBoth"], ["put"], []],
 ])("checks for initial entries: %s", (_what, replicated, others, expected) => {
   const read = store("this.full.clear();");
-  const found = findStartingEntries(divisionOf(read, replicated, others)).blockers;
+  const found = findStartingEntries(placementOf(read, replicated, others)).blockers;
   expect(found.map((one) => "field" in one && one.field)).toEqual(expected);
 });

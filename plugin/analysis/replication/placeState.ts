@@ -32,10 +32,10 @@ export interface StatePlacement {
 const MAX_REPLICATED_CONTAINERS = 3;
 
 /**
- * Returns the candidate divisions, those with the fewest replicated fields first. State without keys cannot be
- * partitioned, so every division replicates it if messages access it.
+ * Returns the candidate placements, those with the fewest replicated fields first. State without keys cannot be
+ * partitioned, so every placement replicates it if messages access it.
  */
-export function divisionsOf(role: Role, handlers: readonly string[]): readonly StatePlacement[] {
+export function placementsOf(role: Role, handlers: readonly string[]): readonly StatePlacement[] {
   const selected = handlers.flatMap((name) => findHandler(role, name) ?? []);
   const all = new Set(usedFields(role, selected));
   const messages = selected.filter(({ trigger }) => trigger.kind === "message");
@@ -44,7 +44,7 @@ export function divisionsOf(role: Role, handlers: readonly string[]): readonly S
   const base = keyless.filter((field) => byMessages.has(field));
   const more = [...all].filter((field) => findTimer(role, field) === undefined && !base.includes(field));
   const sets = subsets(more, MAX_REPLICATED_CONTAINERS).map((extra) => new Set([...base, ...extra]));
-  return sets.flatMap((replicas) => divide(role, selected, byMessages, all, replicas) ?? []);
+  return sets.flatMap((replicas) => placementWith(role, selected, byMessages, all, replicas) ?? []);
 }
 
 export function isKeyless(role: Role, field: string): boolean {
@@ -52,7 +52,7 @@ export function isKeyless(role: Role, field: string): boolean {
   return shape?.kind === "scalar" || shape?.kind === "record";
 }
 
-function divide(
+function placementWith(
   role: Role,
   handlers: readonly Handler[],
   byMessages: ReadonlySet<string>,

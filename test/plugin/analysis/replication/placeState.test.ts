@@ -1,4 +1,4 @@
-import { divisionsOf } from "../../../../plugin/analysis/replication/divideState.ts";
+import { placementsOf } from "../../../../plugin/analysis/replication/placeState.ts";
 import { readSource, roleOf } from "../../../support/protocolInMemory.ts";
 
 const STORE = roleOf(
@@ -39,7 +39,7 @@ it.each([
     ["put", "raise"],
     ["epoch at: raise", "epoch at rows: put raise"],
   ],
-  ["skips divisions without a replicated handler", ["put"], ["epoch at rows: put"]],
+  ["skips placements without a replicated handler", ["put"], ["epoch at rows: put"]],
   [
     "does not replicate a timer with private state",
     ["raise", "beat"],
@@ -64,7 +64,7 @@ it.each([
     ),
   ],
 ])("%s", (_what, handlers, expected) => {
-  const found = divisionsOf(STORE, handlers).map(
+  const found = placementsOf(STORE, handlers).map(
     ({ replicas, replicated }) => `${[...replicas].join(" ")}: ${replicated.map(({ name }) => name).join(" ")}`,
   );
   expect(found).toEqual(expected);

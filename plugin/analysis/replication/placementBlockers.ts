@@ -26,14 +26,14 @@ import { contains, type Span } from "../../model/span.ts";
 import { findCombinedAccess } from "../footprints/combinedAccesses.ts";
 import { inferEffectFootprint, inferFootprint, stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import type { Effect } from "../../model/effect.ts";
-import type { StatePlacement } from "./divideState.ts";
+import type { StatePlacement } from "./placeState.ts";
 import { isAllEntries } from "./entryLists.ts";
 import { isDivided } from "./partitionedState.ts";
 import { isKeyed } from "./replicatedHandler.ts";
 import { isDurable } from "../footprints/unstableReads.ts";
 import { loopsOverEntries } from "./perEntry.ts";
 
-export type DivisionBlocker =
+export type PlacementBlocker =
   | { readonly kind: "mixed-durability"; readonly durable: string; readonly volatile: string; readonly span: Span }
   /** A round that a crash interrupts would run before the restart on some partitions, and after it on others. */
   | { readonly kind: "observed-restart"; readonly why: string; readonly span: Span }
@@ -56,13 +56,13 @@ export type DivisionBlocker =
  * @param positions The key positions of the fields that are not replicated.
  * @param areTogether Tests whether the entries of two such fields under the same key share a partition.
  */
-export function findDivisionBlockers(
-  division: StatePlacement,
+export function findPlacementBlockers(
+  placement: StatePlacement,
   positions: Partitioning["positions"],
   areTogether: (a: string, b: string) => boolean,
-): readonly DivisionBlocker[] {
-  const keys = deeperKeys(division, positions, areTogether);
-  return [...mixedDurability(division), ...keys, ...recovering(division)].slice(0, 1);
+): readonly PlacementBlocker[] {
+  const keys = deeperKeys(placement, positions, areTogether);
+  return [...mixedDurability(placement), ...keys, ...recovering(placement)].slice(0, 1);
 }
 
 /**
@@ -80,15 +80,15 @@ export function findSweepingTimer(handler: Handler, state: StatePlacement["state
   return handler.body?.timedWrites?.find(({ write }) => sweeps.some(({ span }) => contains(write, span)))?.timer;
 }
 
-function mixedDurability(division: StatePlacement): readonly DivisionBlocker[] {
-  const { replicas, replicated, state } = division;
+function mixedDurability(placement: StatePlacement): readonly PlacementBlocker[] {
+  const { replicas, replicated, state } = placement;
   const { fields, observesRestart } = state.role;
   const durable = fields.find(({ name, durable: is }) => is && (replicas.has(name) || isDivided(state, name)));
   if (durable === undefined) return [];
   const used = replicated.flatMap((handler) => {
-    if (isNeverRepeated(division, handler)) return [];
-    const cleared = clearedFields(division, handler);
-    return volatileFields(division, handler).filter(({ name }) => !cleared.includes(name));
+    if (isNeverRepeated(placement, handler)) return [];
+    const cleared = clearedFields(placement, handler);
+    return volatileFields(placement, handler).filter(({ name }) => !cleared.includes(name));
   });
   // A round may use volatile entries and shares, unless it also uses a volatile replica.
   const volatile = used.find(({ name }) => replicas.has(name)) ?? used[0];
@@ -108,12 +108,12 @@ function volatileFields({ state: { role } }: StatePlacement, handler: Handler): 
  * Tests for a round that uses volatile entries beside durable state, and stores nothing, so that a crash may simply end
  * it. Those entries must be plain data: through a promise or a function, the round could run code that does store.
  */
-export function isNeverRepeated(division: StatePlacement, handler: Handler): boolean {
-  const { state } = division;
+export function isNeverRepeated(placement: StatePlacement, handler: Handler): boolean {
+  const { state } = placement;
   const { role, fields, shares } = state;
   const { body, trigger } = handler;
-  const volatile = volatileFields(division, handler);
-  const all = [...fields, ...division.replicas, ...(shares?.keys() ?? [])];
+  const volatile = volatileFields(placement, handler);
+  const all = [...fields, ...placement.replicas, ...(shares?.keys() ?? [])];
   const hasLog = all.some((name) => findStateField(role, name)?.durable === true);
   if (body === undefined || trigger.kind === "recover") return false;
   const mixesDurability = hasLog && volatile.length > 0;
@@ -127,23 +127,23 @@ export function isNeverRepeated(division: StatePlacement, handler: Handler): boo
  * Lists the volatile collections that the only recovery handler uses. It finds them empty, also when its round is
  * repeated, provided that each repeat empties them again.
  */
-export function clearedFields(division: StatePlacement, handler: Handler): readonly string[] {
-  const { role, fields } = division.state;
-  const [only, other] = division.replicated.filter(({ trigger }) => trigger.kind === "recover");
+export function clearedFields(placement: StatePlacement, handler: Handler): readonly string[] {
+  const { role, fields } = placement.state;
+  const [only, other] = placement.replicated.filter(({ trigger }) => trigger.kind === "recover");
   if (handler !== only || other !== undefined) return [];
-  return volatileFields(division, handler)
+  return volatileFields(placement, handler)
     .map(({ name }) => name)
     .filter((name) => fields.has(name) && startsEmpty(role, name) && shapeOf(role, name)?.kind !== "array");
 }
 
 function deeperKeys(
-  division: StatePlacement,
+  placement: StatePlacement,
   positions: Partitioning["positions"],
   areTogether: (a: string, b: string) => boolean,
-): readonly DivisionBlocker[] {
-  const { state, replicated, others } = division;
+): readonly PlacementBlocker[] {
+  const { state, replicated, others } = placement;
   const concerned = [...replicated, ...others.filter(({ trigger }) => trigger.kind === "recover")];
-  return concerned.flatMap((handler): readonly DivisionBlocker[] => {
+  return concerned.flatMap((handler): readonly PlacementBlocker[] => {
     const accesses = inferFootprint(state.role, handler).accesses.filter(({ cell }) => state.fields.has(cell.field));
     const deep = accesses.find(
       ({ cell }) => lookUp(positions, cell.field)?.every((position) => position === 0) !== true,
@@ -154,7 +154,7 @@ function deeperKeys(
   });
 }
 
-function recovering({ replicas, state, others }: StatePlacement): readonly DivisionBlocker[] {
+function recovering({ replicas, state, others }: StatePlacement): readonly PlacementBlocker[] {
   const writesReplica = (effect: Effect): boolean => {
     const field = inferEffectFootprint(effect).writes?.field;
     return field !== undefined && replicas.has(field);
@@ -166,7 +166,7 @@ function recovering({ replicas, state, others }: StatePlacement): readonly Divis
     .flatMap((handler) =>
       (handler.body?.effects ?? [])
         .filter((effect) => writesReplica(effect) || !isInLoopOverEntries(effect))
-        .map((effect): DivisionBlocker => ({ kind: "recovery", handler, effect, span: effect.span })),
+        .map((effect): PlacementBlocker => ({ kind: "recovery", handler, effect, span: effect.span })),
     );
 }
 
@@ -175,7 +175,7 @@ function recovering({ replicas, state, others }: StatePlacement): readonly Divis
  * partition does no harm. Only the runtime can tell whether an injected collection is empty.
  */
 export function findStartingEntries({ state, replicated, others }: StatePlacement): {
-  readonly blockers: readonly DivisionBlocker[];
+  readonly blockers: readonly PlacementBlocker[];
   readonly injected: readonly string[];
 } {
   const concerned = [...replicated, ...others.filter(({ trigger }) => trigger.kind === "recover")];
@@ -190,7 +190,7 @@ export function findStartingEntries({ state, replicated, others }: StatePlacemen
   const injected = unknown.filter((field) => findStateField(state.role, field)?.mayStartEmpty === true);
   const blockers = unknown
     .filter((field) => !injected.includes(field))
-    .map((field): DivisionBlocker => ({
+    .map((field): PlacementBlocker => ({
       kind: "initial-entries",
       field,
       isKnown: hasInitialEntries(state.role, field),

@@ -1,4 +1,15 @@
-/** The result of applying a plan: which code runs in which component, by which rule, and how messages are routed. */
+/**
+ * The result of applying a plan: which code runs in which component, by which rule, and how messages are routed. If a
+ * plan moves the send of
+ *
+ *     @On() put(m: { id: string }) {
+ *       this.seen.add(m.id);
+ *       for (const client of this.clients) client.got({ text: m.id });
+ *     }
+ *
+ * then the role has two components. `main` lists `put` among its `handlers`, and the other has a `Forward` for the loop.
+ * If the plan partitions `main` by `id`, its `Partitioning` has that column as the routing key of `put`.
+ */
 import type { Operator } from "./operator.ts";
 import type { Predictor } from "./predictor.ts";
 import type { Access, ReplyExpression, LocalUse, Operand } from "./effect.ts";
@@ -59,7 +70,10 @@ export interface Forward {
   readonly references?: readonly NodeVariable[];
   /** The reads of upstream state that the fragment makes in its copy of an object. @defaultValue none */
   readonly copied?: readonly CopiedRead[];
-  /** The copied object may be missing. The sender then throws, because it forwards this property as `name` too. */
+  /**
+   * The copied object, in the variable `carrier`, may be missing. The sender also forwards `carrier.property` as `name`,
+   * and so throws where the original would.
+   */
   readonly probe?: { readonly name: string; readonly carrier: string; readonly property: string };
   readonly yields?: Yield;
   /** @defaultValue "once" */
@@ -82,7 +96,7 @@ export interface HandOff {
 
 export interface CopiedRead {
   readonly access: Access;
-  /** The place of the value in the forward, such as `entry.key`. It is absent if a step is computed. */
+  /** The path of the value in the forward, such as `entry.key`. It is absent if a step is computed. */
   readonly path?: readonly string[];
 }
 
@@ -128,7 +142,7 @@ export interface Partitioning {
   readonly positions: { readonly [field: string]: readonly number[] };
   /**
    * The function that maps the keys of an entry to its routing key. Column `["0"]` denotes the key in `field[key]`,
-   * and `["1"]` for the key in `field[x][key]`.
+   * and `["1"]` the key in `field[x][key]`.
    *
    * @defaultValue the keys at `positions`, unchanged
    */
@@ -304,16 +318,18 @@ export interface Rewrite {
 
 /** Returns the components that run the protocol's own code. */
 export function withoutFronts({ roles }: Rewrite): Rewrite {
-  return {
-    roles: roles.map((one) => ({ ...one, components: one.components.filter(({ ahead }) => ahead === undefined) })),
-  };
+  return { roles: roles.map((role) => ({ ...role, components: role.components.filter(runsHandlers) })) };
+}
+
+function runsHandlers({ ahead }: Component): boolean {
+  return ahead === undefined;
 }
 
 /** Tests whether generated classes replace that of a role. */
 export function isRewritten({ components }: RewrittenRole): boolean {
   const isOriginal = ({ forwards, partitioning, proofs }: Component): boolean =>
     forwards.length === 0 && partitioning === undefined && proofs.length === 0;
-  const running = components.filter(({ ahead }) => ahead === undefined);
+  const running = components.filter(runsHandlers);
   return running.length > 1 || !running.every(isOriginal);
 }
 
@@ -345,7 +361,7 @@ export function rotates(
   name: string,
 ): boolean {
   if (ahead !== undefined) return true;
-  const isHandOff = forwards.some((one) => one.name === name && one.handOff !== undefined);
+  const isHandOff = forwards.some((forward) => forward.name === name && forward.handOff !== undefined);
   return isHandOff ? partitioning?.keys[name]?.length === 0 : partitioning?.draws?.[name]?.rotates === true;
 }
 

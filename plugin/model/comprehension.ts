@@ -29,6 +29,7 @@
  * as its first `ofLoop` guard. In a comparison, the first argument has the smaller loop numbers. A comparison that
  * mentions the variable of an enclosing loop mentions at least two variables of its own, or is opaque.
  */
+import { isOneOf } from "./operator.ts";
 import { argumentsOf, termsWithin, type Term } from "./term.ts";
 
 export type LoopVariable = Extract<Term, { readonly kind: "element" }>;
@@ -47,22 +48,25 @@ export interface ComprehensionItem {
   readonly sorted: readonly Term[];
 }
 
-/** Parses a list, set, map or record with computed keys. Returns undefined for any other term. */
+/** Takes apart a list, set, map or record with computed keys. Returns undefined for any other term. */
 export function comprehensionOf(term: Term): Comprehension | undefined {
   if (term.kind !== "pure") return undefined;
   const { op: kind, args } = term;
-  const isCollection = kind === "array" || kind === "set" || kind === "map" || kind === "record";
-  return isCollection ? { kind, items: args.map(itemOf) } : undefined;
+  return isOneOf(kind, ["array", "set", "map", "record"]) ? { kind, items: args.map(itemOf) } : undefined;
 }
 
 function itemOf(term: Term): ComprehensionItem {
-  const [element = term, ...rest] = argumentsOf(term, "when");
-  return {
-    element,
-    loops: rest.flatMap((one) => loopOf(one) ?? []),
-    conditions: rest.filter((one) => loopOf(one) === undefined && sortOf(one) === undefined),
-    sorted: rest.filter((one) => sortOf(one) !== undefined),
-  };
+  const [element = term, ...clauses] = argumentsOf(term, "when");
+  const loops: LoopVariable[] = [];
+  const conditions: Term[] = [];
+  const sorted: Term[] = [];
+  for (const clause of clauses) {
+    const variable = loopOf(clause);
+    if (variable !== undefined) loops.push(variable);
+    else if (sortOf(clause) !== undefined) sorted.push(clause);
+    else conditions.push(clause);
+  }
+  return { element, loops, conditions, sorted };
 }
 
 /** Tests whether an item is exactly one element. */
@@ -72,8 +76,9 @@ export function isSingle({ loops, conditions, sorted }: ComprehensionItem): bool
 
 /** Returns the elements of a list of known length, or the key and value of an `entry`. */
 export function tupleOf(term: Term): readonly Term[] | undefined {
+  if (term.kind === "pure" && term.op === "entry") return term.args;
   const list = comprehensionOf(term);
-  if (list?.kind !== "array") return term.kind === "pure" && term.op === "entry" ? term.args : undefined;
+  if (list?.kind !== "array") return undefined;
   return list.items.every(isSingle) ? list.items.map(({ element }) => element) : undefined;
 }
 
@@ -93,5 +98,6 @@ export function sortOf(term: Term): { readonly list: Term; readonly comparison: 
 
 /** Lists the numbers of the loops whose variables a term uses. */
 export function loopsIn(term: Term): readonly number[] {
-  return [...new Set(termsWithin(term).flatMap((one) => (one.kind === "element" ? [one.loop] : [])))];
+  const variables = termsWithin(term).filter((subterm) => subterm.kind === "element");
+  return [...new Set(variables.map(({ loop }) => loop))];
 }

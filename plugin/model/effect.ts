@@ -1,7 +1,17 @@
 /**
- * Effects describe a handler after helpers are inlined and branches are converted to guards. They correspond to the
- * paper's rules: a field or an in-flight message is a relation, configuration and pure functions are extensional, a
- * negative membership test is negation, and sizes and loops over state are aggregation.
+ * Effects describe a handler after helpers are inlined and branches are converted to guards. The handler
+ *
+ *     @On() vote(m: { id: string }, from: Ref<Client>) {
+ *       if (this.seen.has(m.id)) return;
+ *       this.seen.add(m.id);
+ *       from.got({ text: m.id });
+ *     }
+ *
+ * has one `Access`, to `seen[m.id]`, and two effects: a write and a send, each with the guard "not has `seen[m.id]`". Each
+ * of its statements is a `Region`.
+ *
+ * Effects correspond to the paper's rules: a field or an in-flight message is a relation, configuration and pure
+ * functions are extensional, a negative membership test is negation, and sizes and loops over state are aggregation.
  */
 import { hasKind, type Reason } from "./reason.ts";
 import { contains, isSameSpan, type Span } from "./span.ts";
@@ -51,7 +61,7 @@ export const TRY: Reason = { kind: "try", what: "a `try` statement, whose effect
 /** The reason for which a read counts as a write: each instance would take a value of its own. */
 export const DRAWN: Reason = { kind: "drawn", what: "a value that the constructor takes from the clock or draws" };
 
-/** Tests whether the write at a span only stands for the use of such a value. */
+/** Tests whether the write at a span only stands for a use of a value that the constructor has drawn. */
 export function usesDrawn({ inexact }: HandlerBody, write: Span): boolean {
   return inexact.some(({ why, span }) => hasKind(why, "drawn") && isSameSpan(span, write));
 }
@@ -413,8 +423,9 @@ export interface Operand {
 
 /** Returns the largest regions inside a span. For the span of a slice, these are its statements. */
 export function regionsIn(region: Region, span: Span): readonly Region[] {
-  if (!contains(span, region.span) && region.answer && contains(span, region.answer.span)) return [region.answer];
-  return contains(span, region.span) ? [region] : region.children.flatMap((child) => regionsIn(child, span));
+  if (contains(span, region.span)) return [region];
+  if (region.answer && contains(span, region.answer.span)) return [region.answer];
+  return region.children.flatMap((child) => regionsIn(child, span));
 }
 
 /** Tests whether the text of a loop encloses a span. */
@@ -445,22 +456,32 @@ export function isFieldAccess({ form, reads, span }: Operand): boolean {
 /** Returns the facts that hold for a value that may be any of these. */
 export function joinValues(values: readonly ValueFacts[]): ValueFacts {
   const objects = values.filter(({ primitive }) => !primitive);
-  const node = values[0]?.node;
-  const isNode = node !== undefined && values.every((one) => one.node !== undefined && one.node.field === node.field);
-  const unserializable = values.find((one) => one.unserializable !== undefined)?.unserializable;
-  const state = [...new Set(values.flatMap((one) => one.state ?? []))];
-  return {
-    ...(values.some(({ isChangeable }) => isChangeable) && { isChangeable: true }),
-    ...(values.some(({ mayBeDeep }) => mayBeDeep) && { mayBeDeep: true }),
+  const node = commonNode(values);
+  const unserializable = whyUnserializable(values);
+  const state = [...new Set(values.flatMap((value) => value.state ?? []))];
+  const joined: { -readonly [Name in keyof ValueFacts]: ValueFacts[Name] } = {
     primitive: objects.length === 0,
     received: objects.every(({ received }) => received),
     flat: objects.every(({ flat }) => flat),
-    ...(isNode && { node }),
-    ...(unserializable === undefined
-      ? values.some((one) => one.node !== undefined) && { unserializable: "a reference to a node" }
-      : { unserializable }),
-    ...(state.length > 0 && { state }),
   };
+  if (values.some(({ isChangeable }) => isChangeable)) joined.isChangeable = true;
+  if (values.some(({ mayBeDeep }) => mayBeDeep)) joined.mayBeDeep = true;
+  if (node !== undefined) joined.node = node;
+  if (unserializable !== undefined) joined.unserializable = unserializable;
+  if (state.length > 0) joined.state = state;
+  return joined;
+}
+
+/** Returns the way to recover a node, if all values refer to nodes that are recovered in this way. */
+function commonNode(values: readonly ValueFacts[]): ValueFacts["node"] {
+  const first = values[0]?.node;
+  return values.every(({ node }) => node !== undefined && node.field === first?.field) ? first : undefined;
+}
+
+function whyUnserializable(values: readonly ValueFacts[]): string | undefined {
+  const explained = values.find(({ unserializable }) => unserializable !== undefined);
+  if (explained !== undefined) return explained.unserializable;
+  return values.some(({ node }) => node !== undefined) ? "a reference to a node" : undefined;
 }
 
 /**
@@ -526,7 +547,7 @@ export interface EntryLoops {
   readonly storesAtOnce: boolean;
 }
 
-/** The result of lowering a handler. */
+/** What the abstract interpreter has found out about a handler. */
 export interface HandlerBody {
   /** The body is a summary, and the precise analysis may find a race in it. */
   readonly mayHideWarning?: true;
@@ -612,17 +633,20 @@ export function printEffect(effect: Effect, print: TermPrinter = printTerm): str
   // Without parentheses, `not a === b and c || d` would read as another condition.
   const operand = (term: Term): string =>
     print === printTerm && print(term).includes(" ") ? `(${print(term)})` : print(term);
-  const guard = effect.guard.map((c) => (c.negated ? `not ${operand(c.term)}` : operand(c.term))).join(" and ");
+  const guard = effect.guard
+    .map(({ term, negated }) => (negated ? `not ${operand(term)}` : operand(term)))
+    .join(" and ");
   const when = guard === "" ? "" : `  when ${guard}`;
   switch (effect.kind) {
     case "write": {
       const value = effect.value === undefined ? "" : ` ${print(effect.value)}`;
       return `${effect.operation} ${printCell(effect.cell, print)}${value}${when}`;
     }
-    case "send":
-      return `send ${effect.roles.join("|")}.${effect.message} to ${printDestination(effect.destination, print)} ${
-        effect.payload === undefined ? "" : print(effect.payload)
-      }${when}`;
+    case "send": {
+      const destination = printDestination(effect.destination, print);
+      const payload = effect.payload === undefined ? "" : print(effect.payload);
+      return `send ${effect.roles.join("|")}.${effect.message} to ${destination} ${payload}${when}`;
+    }
     case "append":
       return `append to ${effect.journal}${effect.value === undefined ? "" : ` ${print(effect.value)}`}${when}`;
     case "timer": {
@@ -661,7 +685,7 @@ export function usesScheduler(body: HandlerBody | undefined): boolean {
 /** What a handler does with isolated entries, besides writing their cells. */
 export interface EntryUses {
   readonly first: Span;
-  /** The places where an entry could come to share a mutable object, or to run the role's code outside a handler. */
+  /** The expressions by which an entry could come to share a mutable object, or to run the role's code outside a handler. */
   readonly misuses: readonly { readonly why: Reason; readonly span: Span }[];
   /** The handler passes a function to an entry that sends or uses the state. */
   readonly hasListener: boolean;

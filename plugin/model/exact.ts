@@ -1,6 +1,14 @@
 /**
- * Separates exact code from summaries. An analysis that relies on guards, regions or the distinctness of cells takes
- * `Exact` code, which only the functions of this file return.
+ * Decides whether the analysis has described a handler exactly, or has only summarised it. An analysis that relies on
+ * guards, regions or the distinctness of cells takes `Exact` code, which only the functions of this file return.
+ *
+ * Accepted by `exactly`, because the one exception comes before every effect:
+ *
+ *     @On() put(m: { id: string; text: string }) { const n = BigInt(m.text); this.seen.add(m.id); this.big = n; }
+ *
+ * Refused, because the first write may happen without the second, although their guards are equal:
+ *
+ *     @On() put(m: { id: string; text: string }) { this.seen.add(m.id); this.big = BigInt(m.text); }
  */
 import type { HandlerBody, OpaqueConstruct } from "./effect.ts";
 import type { Handler, Role } from "./protocol.ts";
@@ -22,7 +30,7 @@ export type Exact<T extends Code> = T extends Role
     ? Omit<Handler, "body"> & { readonly body: Exact<HandlerBody> | undefined }
     : HandlerBody & { readonly [EXACT]: true };
 
-/** The first construct that prevents an exact analysis. For a handler or a role, `handler` names its place. */
+/** The first construct that prevents an exact analysis. For a handler or a role, `handler` says where it is. */
 export type Inexact<T extends Code = Handler> = OpaqueConstruct &
   (T extends HandlerBody ? unknown : { readonly handler: string });
 
@@ -81,7 +89,7 @@ export function sequentially(handler: Handler): Exact<Handler> | Inexact {
   );
 }
 
-/** Each of these constructs is recorded in every statement whose accesses, exceptions or variables it blurs. */
+/** Each of these constructs is recorded in every statement whose accesses, exceptions or variables it affects. */
 const LOCAL: readonly ReasonKind[] = ["reply", "continuation", "try", "aliased", "untracked", "generic"];
 
 /**
@@ -102,14 +110,14 @@ export function byStatement(handler: Handler, needsGuards: boolean): Exact<Handl
 
 /**
  * Admits a handler to the slicing of sends, which needs no guards, but must know in which activation a statement runs.
- * A second path blurs only the statements that use the object: in `this.log.push(entry); backup.prepare({ entry })`, the
- * send is exact whatever else holds `log`.
+ * An alias makes only the statements that use the object inexact: in
+ * `this.log.push(entry); backup.prepare({ entry })`, the send is exact whatever else holds `log`.
  */
 export function bySend(handler: Handler): Exact<Handler> | Inexact {
   const { body } = handler;
   if (body === undefined) return handler as Exact<Handler>;
-  const blursOnlyItsStatement = ({ why }: OpaqueConstruct): boolean =>
+  const affectsOnlyItsStatement = ({ why }: OpaqueConstruct): boolean =>
     hasKind(why, "aliased") || hasKind(why, "untracked");
-  const construct = body.opaque[0] ?? (body.sequence ?? body).inexact.find((other) => !blursOnlyItsStatement(other));
+  const construct = body.opaque[0] ?? (body.sequence ?? body).inexact.find((other) => !affectsOnlyItsStatement(other));
   return construct === undefined ? (handler as Exact<Handler>) : { ...construct, handler: handler.name };
 }

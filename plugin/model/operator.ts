@@ -134,7 +134,7 @@ type OtherLibraryCall =
   { readonly kind: "method"; readonly name: string } | { readonly kind: "function"; readonly name: string };
 
 /** A function of a module or, without arguments, the value of a module's constant. */
-export interface ModuleDeclaration {
+export interface ModuleMember {
   readonly kind: "module";
   readonly file: string;
   readonly name: string;
@@ -143,7 +143,7 @@ export interface ModuleDeclaration {
 }
 
 /** A function of the protocol: a module's declaration, or a result of `pure` that none holds. */
-export type ProtocolFunction = ModuleDeclaration | { readonly kind: "anonymousPure"; readonly id: number | undefined };
+export type ProtocolFunction = ModuleMember | { readonly kind: "anonymousPure"; readonly id: number | undefined };
 
 type ModuleOperator =
   | ProtocolFunction
@@ -305,7 +305,7 @@ export function operatorLabel(application: Application): string {
 }
 
 /** Qualifies a declaration by its module, because two modules may use the same name. */
-export function qualifiedName({ file, name, exported }: ModuleDeclaration): string {
+export function qualifiedName({ file, name, exported }: ModuleMember): string {
   return `${file}#${exported ? name : `(${name})`}`;
 }
 

@@ -1,6 +1,8 @@
 /**
- * A predictor makes the pure calls that a handler is likely to make for a message. It is a guess: no proof relies on it,
- * because the runtime compares the operands.
+ * A predictor makes the pure calls that a handler is likely to make for a message, so that a front can make them first.
+ * For a handler that begins with `if (!verify(m.text, m.signature)) return;`, it is `(m) => verify(m.text, m.signature)`.
+ *
+ * It is a guess: no proof relies on it, because the runtime compares the operands.
  */
 import type { Span } from "./span.ts";
 
@@ -21,7 +23,7 @@ export interface TopLevelName {
 export interface PureDeclaration extends TopLevelName {
   /** The top-level values that it reads, on which two processes must agree. */
   readonly captures: readonly TopLevelName[];
-  /** A place that shows why its result may differ between processes even so. */
+  /** The code that shows why its result may differ between processes even so. */
   readonly unstableAt?: Span;
 }
 

@@ -57,10 +57,9 @@ export function printApplication(
   const form = pureForm({ op, args });
   switch (form?.kind) {
     case "template": {
-      const holes = form.texts
-        .map(escapeTemplate)
-        .map((text, i) => (i === 0 ? text : `\${${arg(i - 1, LOOSE)}}${text}`));
-      return tight(`\`${holes.join("")}\``);
+      const [opening = "", ...texts] = form.texts.map(escapeTemplate);
+      const holes = texts.map((text, i) => `\${${arg(i, LOOSE)}}${text}`);
+      return tight(`\`${opening}${holes.join("")}\``);
     }
     case "binary": {
       const level = PRECEDENCE.findIndex((operators) => isOneOf(form.operator, operators));

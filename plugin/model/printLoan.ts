@@ -4,7 +4,8 @@ import type { BorrowingHandler, LoanKey } from "./component.ts";
 export function printLoan(loan: BorrowingHandler["loan"]): readonly string[] {
   return Object.entries(loan).map(([field, extent]) => {
     if (extent === "whole") return `\`${field}\``;
-    return extent === "on demand" ? `what it uses of \`${field}\`` : `\`${field}[${extent.map(printKey).join(", ")}]\``;
+    if (extent === "on demand") return `what it uses of \`${field}\``;
+    return `\`${field}[${extent.map(printKey).join(", ")}]\``;
   });
 }
 

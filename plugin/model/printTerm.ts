@@ -1,4 +1,4 @@
-/** Prints terms and cells. */
+/** Prints terms and cells, such as `totals[m.id]` for `this.totals.get(m.id)`. */
 import { comprehensionOf, type Comprehension } from "./comprehension.ts";
 import { operatorLabel, type Operator } from "./operator.ts";
 import { loose, printApplication, printLiteral, tight, type Printed } from "./printApplication.ts";
@@ -30,20 +30,25 @@ function printStep(name: string): string {
   return name.startsWith("#") ? `[${JSON.stringify(name)}]` : `.${name}`;
 }
 
+function printColumn({ path, forwarded }: Extract<Term, { readonly kind: "payload" }>, payloadName: string): string {
+  if (payloadName === "") return path.join(".") || "m";
+  // A plan writes `stops.0` and `filter.#e`, but an expression needs brackets.
+  const steps = path.map(printStep);
+  const needsBrackets = steps.some((step) => step.startsWith("["));
+  if (forwarded === true && !needsBrackets) return path.join(".") || "m";
+  return payloadName + steps.join("");
+}
+
 function printExpression(term: Term, printing: Printing): Printed {
-  if (printing.printed++ >= MAX_PRINTED) return tight("…");
+  printing.printed += 1;
+  if (printing.printed > MAX_PRINTED) return tight("…");
   const { payloadName, variables } = printing;
   const print = (subterm: Term): string => printExpression(subterm, printing).text;
   switch (term.kind) {
     case "literal":
       return typeof term.value === "number" ? printLiteral(term.value) : tight(termSignature(term));
     case "payload":
-      // A plan writes `stops.0` and `filter.#e`, but an expression needs brackets.
-      if (payloadName !== "" && term.path.some((name) => !printStep(name).startsWith(".")))
-        return tight(payloadName + term.path.map(printStep).join(""));
-      return tight(
-        [...(payloadName === "" || term.forwarded === true ? [] : [payloadName]), ...term.path].join(".") || "m",
-      );
+      return tight(printColumn(term, payloadName));
     case "sender":
     case "self":
     case "configuration":
@@ -127,7 +132,10 @@ function printSynthetic(op: Operator, args: readonly Printed[]): Printed | undef
 /** Prints the structure of a term in prefix notation, for comparisons and tests. Never show the result to users. */
 export function termSignature(term: Term): string {
   let printed = 0;
-  const print = (one: Term): string => (printed++ >= MAX_PRINTED ? "…" : signatureOf(one, print));
+  const print = (subterm: Term): string => {
+    printed += 1;
+    return printed > MAX_PRINTED ? "…" : signatureOf(subterm, print);
+  };
   return print(term);
 }
 

@@ -1,4 +1,14 @@
-/** A protocol as the compiler sees it: plain data, no syntax trees. */
+/**
+ * A protocol as the compiler sees it: plain data, no syntax trees. The class
+ *
+ *     class Server {
+ *       private totals = new Map<string, number>();
+ *       @On() reset(m: { id: string }) { this.totals.set(m.id, 0); }
+ *     }
+ *
+ * is a `Role`. Its `Field` `totals` is state, with the `Shape` of a map of numbers. Its `Handler` `reset` has the `Column`
+ * `id`, and a body with one effect (see effect.ts).
+ */
 import type { Omitted } from "../../decorators/schema.ts";
 import { regionsIn, type Effect, type HandlerBody, type SendEffect, type WriteEffect } from "./effect.ts";
 import { beginsWith } from "./lists.ts";
@@ -406,16 +416,24 @@ export function findColumn(handler: Handler | undefined, path: readonly string[]
   const { collection, isDictionary, positions = [] } = findColumn(handler, path.slice(0, -1)) ?? {};
   const required = positions.find((_, i) => String(i) === name);
   if (required) return { path, type: required, keyable: true, gives: required, optional: false };
-  const isIndex = collection?.kind === "array" && /^(0|[1-9]\d*)$/.test(name);
-  const isEntry = collection?.kind === "map" && isDictionary === true && name !== "__proto__" && !(name in {});
-  const element = isIndex || isEntry ? collection.value : undefined;
+  const element = shapeOfElement(collection, isDictionary === true, name);
   const gives = element?.kind === "scalar" && element.orNull !== true ? element.gives : undefined;
   return gives && { path, type: gives, keyable: true, gives, optional: true };
 }
 
+/** Returns the shape of `collection[name]`, if that can only be an element. */
+function shapeOfElement(collection: Shape | undefined, isDictionary: boolean, name: string): Shape | undefined {
+  if (collection?.kind === "array") return /^(0|[1-9]\d*)$/.test(name) ? collection.value : undefined;
+  if (collection?.kind !== "map" || !isDictionary) return undefined;
+  const isInherited = name === "__proto__" || name in {};
+  return isInherited ? undefined : collection.value;
+}
+
 /** Lists the columns that are properties of the object at a path. */
 export function columnsAt({ payload }: Handler, path: readonly string[]): readonly Column[] {
-  return (payload?.columns ?? []).filter((one) => one.path.length === path.length + 1 && beginsWith(one.path, path));
+  const isProperty = (column: Column): boolean =>
+    column.path.length === path.length + 1 && beginsWith(column.path, path);
+  return (payload?.columns ?? []).filter(isProperty);
 }
 
 /** Tests whether a message may lack a column, because the column or one of its ancestors is optional. */
@@ -430,7 +448,7 @@ export function isStored({ is, durable }: Field): boolean {
 
 /** Lists the decorators of a role that the analysis cannot follow. */
 export function opaqueDecorators({ opaque, foreignDecorators }: Role): Role["opaque"] {
-  return opaque.filter(({ span }) => foreignDecorators.some((one) => contains(one, span)));
+  return opaque.filter(({ span }) => foreignDecorators.some((decorator) => contains(decorator, span)));
 }
 
 /** Prints the element of a named import that binds a role's class to its own name. */

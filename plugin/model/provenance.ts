@@ -1,6 +1,6 @@
 import { isSameSpan, type Span } from "./span.ts";
 
-/** One place through which a fact passes. */
+/** One piece of code through which a fact passes. */
 export interface ProvenanceStep {
   /** What happens there, as a label: "`log` now holds the same array". */
   readonly what: string;
@@ -20,7 +20,7 @@ export interface ProvenanceStep {
  */
 export type Provenance = readonly ProvenanceStep[];
 
-/** Keeps the first step at each place. */
+/** Keeps the first step at each span. */
 export function distinctSteps(path: Provenance): Provenance {
   return path.filter((step, index) => path.findIndex(({ span }) => isSameSpan(span, step.span)) === index);
 }

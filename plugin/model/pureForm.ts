@@ -12,7 +12,7 @@ import {
   propertyName,
   type Application,
   type InfixOperator,
-  type ModuleDeclaration,
+  type ModuleMember,
   type PrefixOperator,
   type PrintableFunction,
   type PrintableMethod,
@@ -41,7 +41,7 @@ export type PureForm =
   /** `Math.floor(a)` */
   | { readonly kind: "language"; readonly name: PrintableFunction }
   /** `hash(a)`, `LIMIT` */
-  | ModuleDeclaration;
+  | ModuleMember;
 
 const INFIX_OPERATORS = PRECEDENCE.flat();
 

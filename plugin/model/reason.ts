@@ -24,19 +24,33 @@ export interface ReasonParts {
 export type CopyKind = "array" | "map" | "set" | "record";
 
 export type ReasonKind =
+  /** A mutable object may be reachable in two ways. */
   | "aliased"
+  /** A promise or a timer runs code after other messages. */
   | "continuation"
+  /** The constructor has taken a value from the clock or from a random source. */
   | "drawn"
+  /** Unanalysed code may have changed an object of a module. */
   | "escaped-module-object"
+  /** A function is recursive or called very often, so one analysis stands for all of its calls. */
   | "generic"
+  /** The code uses an isolated entry. */
   | "isolated"
+  /** An `@Ask` handler has a reply, which is not among its effects. */
   | "reply"
+  /** The properties of a function change while other code may use it. */
   | "stale-function"
+  /** The code calls a function that the state holds. */
   | "stored-call"
+  /** The code exceeds the budget of the analysis. */
   | "too-long"
+  /** The effects of a `try` statement depend on where it throws. */
   | "try"
+  /** The library table lacks a member, or its code is outside the project. */
   | "unknown-member"
+  /** The analysis does not know the path of a mutable object. */
   | "untracked"
+  /** A result depends on the time zone or the locale. */
   | "zone";
 
 export function reasonParts(reason: Reason): ReasonParts {
@@ -67,7 +81,7 @@ export function isSameReason(first: Reason | undefined, second: Reason): boolean
   return what === other.what && fix === other.fix;
 }
 
-/** Prints a reason with its fix, for a place that has no separate line of help. */
+/** Prints a reason with its fix, for output that has no separate line of help. */
 export function printReason(reason: Reason): string {
   const { what, fix } = reasonParts(reason);
   return fix === undefined ? what : `${what}; instead, ${fix}`;

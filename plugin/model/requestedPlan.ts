@@ -1,4 +1,7 @@
-/** A plan as the author wrote it, with source spans. Its names have not been resolved yet. */
+/**
+ * A plan as the author wrote it, with source spans. Its names have not been resolved yet. For example,
+ * `{ main: { by: "id", into: 3 } }` has one `RequestedComponent`, whose key is the column `id` for every handler.
+ */
 import type { Predictor } from "./predictor.ts";
 import type { Handler } from "./protocol.ts";
 import type { Span } from "./span.ts";
@@ -38,13 +41,13 @@ export interface RequestedComponent {
   readonly into: { readonly partitions: number; readonly span: Span } | undefined;
   /** The handlers that may borrow, or are otherwise expected to pause all partitions. */
   readonly borrows?: readonly RequestedMove[] | undefined;
-  /** The place of that list. */
+  /** The span of that list. */
   readonly borrowsSpan?: Span | undefined;
   /** The fields whose entries are isolated. They count for the whole role; see `Role.isolated`. */
   readonly isolated?: readonly RequestedMove[] | undefined;
-  /** The place of `order: "any"`. */
+  /** The span of `order: "any"`. */
   readonly order?: Span | undefined;
-  /** The place of `restart: "alone"`. */
+  /** The span of `restart: "alone"`. */
   readonly restart?: Span | undefined;
 }
 

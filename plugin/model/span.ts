@@ -20,8 +20,10 @@ export function printPlace(span: Span): string {
   return `${span.file}:${String(span.line)}:${String(span.column)}`;
 }
 
+const DISTINCTIVE_PROPERTIES: readonly (keyof Span)[] = ["file", "line", "column", "endColumn"];
+
 export function isSpan(value: object): value is Span {
-  return "file" in value && "line" in value && "column" in value && "endColumn" in value;
+  return DISTINCTIVE_PROPERTIES.every((property) => property in value);
 }
 
 export function isSameSpan(a: Span, b: Span): boolean {

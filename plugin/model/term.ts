@@ -1,6 +1,11 @@
 /**
  * Terms say where a value comes from. They are the counterpart of the attributes and functions in the paper's rules:
- * equal terms in one activation denote equal values, which is all that the rules may rely on.
+ * equal terms in one activation denote equal values, which is all that the rules may rely on. In
+ *
+ *     @On() add(m: { id: string; n: number }) { this.totals.set(m.id, (this.totals.get(m.id) ?? 0) + m.n); }
+ *
+ * `m.id` is a `payload` term, `this.totals.get(m.id)` is a `read` of the cell `totals[m.id]`, and the new value is a
+ * `pure` term: `+` of `??` and `m.n`.
  */
 import { samePath } from "./lists.ts";
 import { cached } from "./lookUp.ts";
@@ -66,7 +71,7 @@ export type Term =
       /** The result type of a module function, if known. */
       readonly gives?: Primitive;
       /**
-       * A place where a module function may fail for some values of its arguments, even if guards exclude them at this
+       * The code at which a module function may fail for some values of its arguments, even if guards exclude them at this
        * call.
        */
       readonly failsAt?: Span;
@@ -77,7 +82,10 @@ export type Term =
       readonly partialAt?: Span;
       /** For a message that the handler's guard or types exclude, the result may have another type than `gives`. */
       readonly givesOthers?: true;
-      /** In an ownership, the types of the arguments for which a module function was analysed. */
+      /**
+       * The types of the arguments for which a module function was analysed. Set only in a function that maps the key
+       * of an entry to its routing key.
+       */
       readonly takes?: readonly (Primitive | "unknown")[];
     }
   /** An object literal; `spreads` come first and are overridden by `fields`. */
@@ -194,14 +202,17 @@ export function sameTerms(a: readonly Term[], b: readonly Term[]): boolean {
 type LiteralValue = Extract<Term, { kind: "literal" }>["value"];
 
 function sameLiteral(a: LiteralValue, b: LiteralValue): boolean {
-  if (typeof a === "object" && a !== null && typeof b === "object" && b !== null) return a.bigint === b.bigint;
-  return Object.is(a, b);
+  return isBigint(a) && isBigint(b) ? a.bigint === b.bigint : Object.is(a, b);
+}
+
+function isBigint(value: LiteralValue): value is { readonly bigint: string } {
+  return typeof value === "object" && value !== null;
 }
 
 /** Returns the property name that a literal key denotes, or undefined if the key is not a literal. */
 export function writtenKey(key: Term): string | undefined {
   if (key.kind !== "literal") return undefined;
-  return typeof key.value === "object" && key.value !== null ? key.value.bigint : String(key.value);
+  return isBigint(key.value) ? key.value.bigint : String(key.value);
 }
 
 /** Tests whether two cells may be the same, or one may enclose the other. Only literal keys are known to differ. */
@@ -294,13 +305,14 @@ export function termsWithin(term: Term, inside: (term: Term) => readonly Term[] 
 }
 
 /** Returns every cell that a term is known to read, at any depth. See also {@link dependsOnAnything}. */
-export const cellsRead = memoise((term): readonly Cell[] => [
-  ...new Set(termsWithin(term).flatMap((one) => (one.kind === "read" ? [one.cell] : []))),
-]);
+export const cellsRead = memoise((term): readonly Cell[] => {
+  const reads = termsWithin(term).filter((subterm) => subterm.kind === "read");
+  return [...new Set(reads.map(({ cell }) => cell))];
+});
 
 /** Tests whether a term contains an opaque term with unknown inputs, which may read any cell. */
 export const dependsOnAnything = memoise((term) =>
-  termsWithin(term).some((one) => one.kind === "opaque" && one.inputs === undefined),
+  termsWithin(term).some((subterm) => subterm.kind === "opaque" && subterm.inputs === undefined),
 );
 
 /** Tests whether a term may have several values within one activation. */

@@ -1,6 +1,13 @@
 /**
- * A handler that switches on a discriminated union appears in the model once per variant, as `receive:deliver`. The
- * variants share a method and a message. Senders choose among them by the discriminant.
+ * A handler that switches on a discriminated union appears in the model once per variant. The variants share a method and
+ * a message. Senders choose among them by the discriminant. Here they are `receive:put` and `receive:drop`:
+ *
+ *     @On() receive(m: { type: "put"; id: string } | { type: "drop"; key: string }) {
+ *       if (m.type === "put") this.seen.add(m.id);
+ *       else this.seen.delete(m.key);
+ *     }
+ *
+ * The send `receive({ type: "put", id })` reaches only the first.
  */
 import type { SendEffect } from "./effect.ts";
 import { findHandler, findRole, type Handler, type Protocol, type Role, type Variant } from "./protocol.ts";
@@ -35,7 +42,11 @@ export function receiversOf(protocol: Protocol, sender: Handler | undefined, sen
   });
 }
 
-/** @param own The variant of the message that the sending handler received. */
+/**
+ * Tests whether the column at `path` of a payload may have a value.
+ *
+ * @param own The variant of the message that the sending handler received.
+ */
 function mayBe(term: Term | undefined, { path, value }: Omit<Variant, "message">, own: Variant | undefined): boolean {
   const [name, ...rest] = path;
   switch (term?.kind) {

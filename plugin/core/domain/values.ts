@@ -6,7 +6,7 @@
  * points to heap objects, and a function among those has captured values. `types.ts` and `heap.ts` operate on them.
  */
 import type { OpaqueConstruct } from "../../model/effect.ts";
-import type { ModuleDeclaration } from "../../model/operator.ts";
+import type { ModuleMember } from "../../model/operator.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import type { IrFunction, Slot } from "../ir/ir.ts";
@@ -215,7 +215,7 @@ export interface HeapObject {
   /** Set for `this`: the constructor's timers, with their callbacks and arguments. */
   callbacks?: readonly HeapObject[];
   /** The module-level name of a function, as in terms. */
-  name?: ModuleDeclaration;
+  name?: ModuleMember;
   handle?: Handle;
   regexp?: { readonly pattern: string; readonly flags: string };
 }

@@ -16,7 +16,7 @@
  * An instruction has the semantics of the strict-mode JavaScript in its comment. Any instruction may throw, to the
  * nearest `try` or out of the activation, unless the analysis proves otherwise.
  */
-import type { ModuleDeclaration } from "../../model/operator.ts";
+import type { ModuleMember } from "../../model/operator.ts";
 import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 
@@ -39,7 +39,7 @@ export interface Slot {
    */
   readonly global?: string;
   /** Set together with `global`. Terms denote the variable by it. */
-  readonly declaration?: ModuleDeclaration;
+  readonly declaration?: ModuleMember;
   /**
    * Set for a variable that a namespace exports. It is a property of an object, and can change even if it is `const`.
    */

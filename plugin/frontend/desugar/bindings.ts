@@ -4,7 +4,7 @@ import { cached } from "../../model/lookUp.ts";
 import { resolveAlias } from "../syntax/declarationOf.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import type { Slot } from "../../core/ir/ir.ts";
-import { qualifiedName, type ModuleDeclaration } from "../../model/operator.ts";
+import { qualifiedName, type ModuleMember } from "../../model/operator.ts";
 import { memoise } from "../../model/term.ts";
 import { isAssigned, referencedSymbol, unwrapped } from "../syntax/references.ts";
 import { visitTree } from "../syntax/walk.ts";
@@ -271,7 +271,7 @@ export class Bindings {
     const isValue = meant !== undefined && outside?.declarations?.some(ts.isTypeOnlyExportDeclaration) !== true;
     const isExported = name === "default" || (isValue && (meant === symbol || outside === symbol));
     // Two blocks of one namespace may each have a local variable of the same name.
-    let unique: ModuleDeclaration = { kind: "module", file: this.pathOf(file), name, exported: isExported };
+    let unique: ModuleMember = { kind: "module", file: this.pathOf(file), name, exported: isExported };
     if (this.globalNames.has(qualifiedName(unique)))
       unique = { ...unique, name: `${name}$${String(declaration.pos)}`, exported: false };
     const global = qualifiedName(unique);

@@ -1,3 +1,9 @@
+/**
+ * Formats source code and lists of names for the sentences of diagnostics and proofs. It decides nothing.
+ *
+ *     quote(protocol, write.span, "votes")   // `this.votes.add(from.id)`, or `votes` if that code is too long
+ *     names(["votes", "done"])               // `votes` and `done`
+ */
 import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 

@@ -1,6 +1,12 @@
 /**
  * Finds the values that the proofs of a plan compare. NaN is neither above, below nor equal to any number, so the
- * runtime must keep it out of them. It arrives in every other column.
+ * runtime must keep it out of them. It arrives in every other column. Take a plan whose proof relies on this sort:
+ *
+ *     @On() put(m: { id: string; score: number; weight: number }) { this.rows.set(m.id, m); }
+ *     @Ask() top(m: {}) { return [...this.rows.values()].sort((a, b) => b.score - a.score || (a.id < b.id ? -1 : 1)); }
+ *
+ * `score` is listed, so the runtime refuses a `put` with NaN there: the sort would no longer have one result. `weight`
+ * is not listed, because it is only stored and returned.
  */
 import type { ValuePath } from "../../../decorators/schema.ts";
 import type { Reliance } from "../../model/component.ts";
@@ -57,8 +63,9 @@ function isSentByServer(protocol: Protocol, { role, name }: Handler): boolean {
 
 function listTerms({ effects, throws, sequence }: HandlerBody): readonly Term[] {
   const ofThrows = throws.flatMap(({ guard = [], causes = [] }) => [...guard.map(({ term }) => term), ...causes]);
-  const roots = [...effects.flatMap(termsOf), ...ofThrows, ...(sequence?.reply ? [sequence.reply.value] : [])];
-  return [...new Set([...new Set(roots)].flatMap((root) => termsWithin(root)))];
+  const roots = new Set([...effects.flatMap(termsOf), ...ofThrows]);
+  if (sequence?.reply !== undefined) roots.add(sequence.reply.value);
+  return [...new Set([...roots].flatMap((root) => termsWithin(root)))];
 }
 
 /** Lists the conditions of a handler, and the operands of its comparisons, maxima and minima. */

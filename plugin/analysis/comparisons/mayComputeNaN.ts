@@ -1,4 +1,15 @@
-/** Decides whether a server may send NaN in a column that a proof compares, although no client can send it there. */
+/**
+ * Decides whether a server may send NaN in a column that a proof compares, although no client can send it there. In
+ * these examples, a proof compares the column `score` of `put`.
+ *
+ * Never NaN, because the column was checked when it arrived here, and adding a constant keeps it a number:
+ *
+ *     @On() rate(m: { id: string; points: number }) { this.board.put({ id: m.id, score: m.points + 1 }); }
+ *
+ * May be NaN, because 0 / 0 is:
+ *
+ *     @On() rate(m: { id: string; sum: number; n: number }) { this.board.put({ id: m.id, score: m.sum / m.n }); }
+ */
 import type { SendEffect } from "../../model/effect.ts";
 import { isOneOf, type Operator } from "../../model/operator.ts";
 import { findColumn, type Handler, type Protocol } from "../../model/protocol.ts";
@@ -71,9 +82,8 @@ function isElementOfMessage(term: Term): boolean {
 
 /** A literal, or the number of peers, is not zero by accident. */
 function mayVary(term: Term): boolean {
-  return termsWithin(term).some(
-    (part) => VARYING.has(part.kind) && !(part.kind === "opaque" && part.input !== undefined),
-  );
+  const isClockOrDraw = (part: Term): boolean => part.kind === "opaque" && part.input !== undefined;
+  return termsWithin(term).some((part) => VARYING.has(part.kind) && !isClockOrDraw(part));
 }
 
 const VARYING: ReadonlySet<Term["kind"]> = new Set(["payload", "read", "element", "opaque"]);

@@ -1,11 +1,15 @@
 /**
  * Follows a value back to the columns of messages from which it may come: through expressions, through the state, and
- * through the messages of other servers. For the score in
+ * through the messages of other servers. The runtime keeps NaN out of the columns that reach a comparison of a proof.
+ *
+ * Tracked exactly: `a.score` comes from the column `score` of `put`, and from no other.
  *
  *     @On() put(m: Row) { this.rows.set(m.id, { ...m, seen: true }); }
  *     @Ask() top() { return [...this.rows.values()].sort((a, b) => a.score - b.score); }
  *
- * it finds the column `score` of `put`, and no other. Where it cannot tell the parts of a value apart, it takes all.
+ * Where it cannot tell the parts of a value apart, it takes all. Here, `a.score` may come from any column of `put`:
+ *
+ *     @On() put(m: Row) { this.rows.set(m.id, normalise(m)); }
  */
 import type { ValuePath } from "../../../decorators/schema.ts";
 import { comprehensionOf, tupleOf } from "../../model/comprehension.ts";
@@ -159,7 +163,8 @@ export function findWritten(
   for (const [index, key] of cell.keys.entries()) {
     const step = path[index];
     if (step === undefined) {
-      const operands = [...cell.keys.slice(index), ...(value === undefined ? [] : [value])];
+      const operands = cell.keys.slice(index);
+      if (value !== undefined) operands.push(value);
       // The value of a lattice, such as a `Counter`, comes from the cells below it.
       const isLattice = operation === "max" || operation === "increment";
       return isDeep || isLattice ? operands.map((operand) => [operand, EVERYTHING]) : [];

@@ -1,13 +1,16 @@
 /**
- * Proves that two messages commute, by listing the conditions under which they may not. These two do, unless they have
- * the same key:
+ * Proves that two messages commute, by listing the conditions under which their order may matter. A plan may send two
+ * messages along different paths only if none of these conditions can then hold. An unknown term yields a condition
+ * that always holds.
  *
- * ```ts
- * @On() set(m: Row): void { this.rows.set(m.key, m.value); }
- * @On() drop(m: Row): void { this.rows.delete(m.key); }
- * ```
+ * Accepted with `by: "key"`, because these conflict only if their keys are equal, and then take one path:
  *
- * An unknown term yields a condition that always holds.
+ *     @On() set(m: { key: string; text: string }) { this.rows.set(m.key, m.text); }
+ *     @On() drop(m: { key: string }) { this.rows.delete(m.key); }
+ *
+ * Refused, because two of these conflict under any keys, in the state of `log`, whose `noted` stores the latest text:
+ *
+ *     @On() set(m: { key: string; text: string }) { this.rows.set(m.key, m.text); this.log.noted({ text: m.text }); }
  */
 import { effectsIn, sendsIn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { isSameSpan } from "../../model/span.ts";
@@ -93,8 +96,10 @@ export function* conflictsOfOutputs(
 export function* conflictsInState(role: Role, first: ReceivingCode, second: ReceivingCode): Generator<OrderConflict> {
   const [accesses, others] = [accessesOf(role, first), accessesOf(role, second)];
   for (const [a, b] of productOf(accesses, others)) {
-    if (!mayOverlap(a.cell, b.cell) || (a.write ?? b.write) === undefined) continue;
-    if (a.write === b.write && COMMUTATIVE.has(a.write) && a.cell.keys.length === b.cell.keys.length) continue;
+    const areBothReads = a.write === undefined && b.write === undefined;
+    if (!mayOverlap(a.cell, b.cell) || areBothReads) continue;
+    const areAlike = a.write === b.write && a.cell.keys.length === b.cell.keys.length;
+    if (areAlike && COMMUTATIVE.has(a.write)) continue;
     yield { observer: role, field: a.cell.field, equalities: a.cell.keys.map((key, i) => [key, b.cell.keys[i]]) };
   }
   const mayWriteAnything = ({ handler }: ReceivingCode): boolean =>
@@ -118,7 +123,8 @@ function* conflictsInSequence(role: Role, first: ReceivingCode, second: Receivin
   for (const [{ cell: a }, { cell: b }] of productOf(insertionsOf(first), insertionsOf(second))) {
     const depth = a.keys.length - 1;
     const [key, other] = [a.keys[depth], b.keys[depth]];
-    if (a.field !== b.field || b.keys.length !== a.keys.length || key === undefined || other === undefined) continue;
+    const mayShareCollection = a.field === b.field && a.keys.length === b.keys.length;
+    if (!mayShareCollection || key === undefined || other === undefined) continue;
     const areProperties = depth > 0 && writtenKey(key) !== undefined && writtenKey(other) !== undefined;
     if (areProperties || !isOrderRead(role, a.field, depth)) continue;
     yield { observer: role, field: a.field, equalities: a.keys.slice(0, depth).map((outer, i) => [outer, b.keys[i]]) };

@@ -1,4 +1,18 @@
-/** Finds a loop that sends both to a coordinator and to its partitions, and so waits at a fence in each iteration. */
+/**
+ * Finds a loop that sends both to a coordinator and to its partitions. To keep their order, the sender waits for a
+ * round trip (a fence) at each change between the two. The result is only a warning.
+ *
+ * In these examples, `put` goes to the partition of its key, and `setEpoch` writes state that all partitions hold.
+ *
+ * Not reported, because the sender changes from the partitions to the coordinator only once:
+ *
+ *     for (const key of m.keys) this.store.put({ key });
+ *     this.store.setEpoch({ epoch: m.epoch });
+ *
+ * Reported, because it changes in every iteration:
+ *
+ *     for (const key of m.keys) { this.store.put({ key }); this.store.setEpoch({ epoch: m.epoch }); }
+ */
 import type { Component } from "../../model/component.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -35,6 +49,7 @@ export function findAlternation({
   return undefined;
 }
 
+/** Tests whether every message of a handler goes to the coordinator, which runs a barrier for it. */
 function beginsRound({ partitioning }: Component, { name }: Handler): boolean {
   const { handlers, borrowing } = partitioning?.replication ?? {};
   const loan = lookUp(borrowing?.handlers, name);

@@ -1,4 +1,15 @@
-/** Describes the instances through which an activation passes inside its node. Only equal paths keep an order. */
+/**
+ * Lists the instances through which an activation passes inside its node, and decides whether two activations pass
+ * through the same ones. Only then do their messages keep their order. Take a role that is partitioned by `key`:
+ *
+ *     @On() put(m: { key: string; text: string }) { this.rows.set(m.key, m.text); this.log.noted(m); }
+ *
+ * The path of `put` has one hop, the partition at `m.key`. If `log` keeps the latest text for each `key`, the order of
+ * two activations matters only when their keys are equal. That implies one path, and the plan is accepted.
+ *
+ * If `log` keeps the latest text of all, nothing says that the keys are equal. The paths may fork at the first hop, and
+ * the plan is refused.
+ */
 import { rotates, runEverywhere, type Component, type Forward, type KeySegment } from "../../model/component.ts";
 import { sortOf } from "../../model/comprehension.ts";
 import type { SendEffect } from "../../model/effect.ts";
@@ -22,7 +33,7 @@ export interface Hop {
   readonly isParked?: true;
 }
 
-/** The first place at which two paths may part. A hop is undefined if its path has ended. */
+/** The first hop at which two paths may part. A hop is undefined if its path has ended. */
 export type Fork = readonly [Hop | undefined, Hop | undefined];
 
 /** Lists the front through which a message passes, if there is one. A reply passes through none. */
@@ -48,11 +59,13 @@ export function hopsAtEntry(
 export function pathsOf(components: readonly Component[], output: OutgoingMessage): readonly (readonly Hop[])[] {
   const { handler } = output;
   const direct = hopsAtEntry(components, handler, output);
-  const forwarded = components.flatMap((component) =>
-    component.forwards
-      .filter((forward) => forward.handler === handler.name && performs(forward, output))
-      .map((forward) => [...direct, { component, at: instanceOf(component, handler, output, forward) }]),
-  );
+  const forwarded: (readonly Hop[])[] = [];
+  for (const component of components) {
+    for (const forward of component.forwards) {
+      if (forward.handler !== handler.name || !performs(forward, output)) continue;
+      forwarded.push([...direct, { component, at: instanceOf(component, handler, output, forward) }]);
+    }
+  }
   // The handler may return before it forwards.
   const mayStay = output.kind === "opaque" || (output.kind === "reply" && !output.receiver.external);
   return forwarded.length === 0 || mayStay ? [direct, ...forwarded] : forwarded;
@@ -156,7 +169,10 @@ function areAllEqual(first: readonly Term[], second: readonly Term[], equalities
 }
 
 export function areEqual(a: Term, b: Term, equalities: Equalities): boolean {
-  if (equalities.some(([left, right]) => left && right && sameTerm(a, left) && sameTerm(b, right))) return true;
+  for (const [left, right] of equalities) {
+    if (left === undefined || right === undefined) continue;
+    if (sameTerm(a, left) && sameTerm(b, right)) return true;
+  }
   if (a.kind === "pure" && b.kind === "pure")
     return sameOperator(a.op, b.op) && areAllEqual(a.args, b.args, equalities);
   return a.kind === "literal" && sameTerm(a, b);

@@ -1,4 +1,14 @@
-/** Lists the messages that pass between roles, and says which of them have an order. */
+/**
+ * Lists the messages that pass between roles, and decides which of them have an order that a plan must keep.
+ *
+ * Ordered, because the original delivers the one-way messages of a client in sequence, and `log` can tell:
+ *
+ *     @On() put(m: { key: string; text: string }) { this.rows.set(m.key, m.text); this.log.noted({ text: m.text }); }
+ *
+ * Not ordered, because a client's requests that are in flight together have no order, and neither have their replies:
+ *
+ *     @Ask() put(m: { key: string; text: string }) { this.rows.set(m.key, m.text); return m.text; }
+ */
 import type { SendEffect } from "../../model/effect.ts";
 import {
   activeRoles,
@@ -32,7 +42,8 @@ export type OutgoingMessage = { readonly handler: Handler; readonly receiver: Ro
  * - `follows`: a request, or its reply, that passes on the order of one-way messages. In
  *   `@On() async put(m) { await this.auth.check(m); this.values.set(m.key, m.value); }`, two `put`s take effect in the
  *   order of the replies.
- * - `sequenced`: a request from a handler with state, at its receiver and wherever that passes it on. That state has put its activations in sequence, as in
+ * - `sequenced`: a request from a handler with state, at its receiver and wherever that passes it on. That state has
+ *   put its activations in sequence, as in
  *   `@Ask() async put(m) { this.rows.set(m.key, m.value); await this.replica.copy(m); }`, and the link keeps it.
  * - `none`: any other request or reply. Those that are in flight together have no order.
  */
@@ -134,7 +145,8 @@ const sendersIn = memoise((protocol: Protocol) => {
       reachableRoles(protocol, sender).some(({ name }) => name === receiver.role),
     );
     const isPublic = known.length === 0 || "external" in receiver.trigger;
-    return [...new Set([...(isPublic ? clients : []), ...[...known, ...unknown].map(({ role }) => role)])];
+    const servers = [...known, ...unknown].map(({ role }) => role);
+    return [...new Set(isPublic ? [...clients, ...servers] : servers)];
   });
 });
 

@@ -1,4 +1,16 @@
-/** Executes the effects of one handler on a concrete state. */
+/**
+ * Executes the effects of one handler on a concrete state, for the trials that compare two orders of the same messages.
+ * It interprets the model, and never runs the author's code.
+ *
+ *     @On() vote(m: { voter: string }) {
+ *       this.voters.add(m.voter);
+ *       if (this.voters.size >= 2) this.log.noted({ id: m.voter });
+ *     }
+ *
+ * With `voters` = {"1"} and the message `{ voter: "2" }`, the outcome is the state {"1", "2"} and the output
+ * `noted({"id": "2"})`. Each read sees the state at its own position among the effects, so `size` is 2 here, and would
+ * be 1 if it were read before the `add`.
+ */
 import { compareOrdered, type Ordered } from "../../../decorators/maxReg.ts";
 import type { LoopVariable } from "../../model/comprehension.ts";
 import type { Access, Condition, Effect, HandlerBody, SendEffect, ThrowSite, WriteEffect } from "../../model/effect.ts";
@@ -52,21 +64,25 @@ const programOf = memoise((body: HandlerBody) => ({
   steps: stepsOf(body.effects, 0),
   reads: new Map<Cell, Access>(body.reads.map((read) => [read.cell, read])),
   // A site does not say in which iteration it lies.
-  throws: body.throws.filter((site) =>
-    termsOfSite(site).every((term) => termsWithin(term).every(({ kind }) => kind !== "element")),
-  ),
+  throws: body.throws.filter((site) => !termsOfSite(site).some(usesLoopVariable)),
 }));
+
+function usesLoopVariable(term: Term): boolean {
+  return termsWithin(term).some(({ kind }) => kind === "element");
+}
 
 function termsOfSite({ guard = [], causes = [], unless }: ThrowSite): readonly Term[] {
   return [...guard.map(({ term }) => term), ...causes, ...(unless === undefined ? [] : [unless])];
 }
 
+/** Groups the consecutive effects of each loop into one step. `depth` loops enclose all the effects. */
 function stepsOf(effects: readonly Effect[], depth: number): readonly Step[] {
   return effects.flatMap((effect, i): readonly Step[] => {
     const { id, iterations = [], loops = [] } = effect;
     const iteration = iterations[depth];
     if (iteration === undefined) return [{ last: id, effect }];
-    if (effects[i - 1]?.iterations?.[depth] === iteration) return [];
+    const isInPreviousStep = effects[i - 1]?.iterations?.[depth] === iteration;
+    if (isInPreviousStep) return [];
     const end = effects.findIndex((other, j) => j > i && other.iterations?.[depth] !== iteration);
     const inside = effects.slice(i, end < 0 ? undefined : end);
     const outer = iterations[depth - 1] ?? -1;
@@ -100,35 +116,38 @@ export function activate(
   const { world, message, meter } = context;
   const scope: TrialScope = { world, message, meter, variables: new Map(), rounds: [], stateAt };
   const perform = (effect: Effect): void => {
-    if (effect.kind !== "write") outputs.push({ effect, text: describeOutput(effect, scope) });
-    else {
-      const keys = [effect.cell.field, ...effect.cell.keys.map((key) => evaluate(key, scope))];
-      const next = write(state, shape, keys, effect, scope);
-      if (next === undefined) hasThrown = true;
-      else state = next;
+    if (effect.kind !== "write") {
+      outputs.push({ effect, text: describeOutput(effect, scope) });
+      return;
+    }
+    const keys = [effect.cell.field, ...effect.cell.keys.map((key) => evaluate(key, scope))];
+    const next = write(state, shape, keys, effect, scope);
+    if (next === undefined) hasThrown = true;
+    else state = next;
+  };
+  const repeat = (variable: LoopVariable | undefined, runBody: () => void): void => {
+    if (variable !== undefined) return iterate(variable, scope, runBody);
+    for (let round = 0; round < ROUNDS && meter.steps < meter.limit; round++) {
+      scope.rounds.push(round);
+      runBody();
+      scope.rounds.pop();
     }
   };
-  const run = (all: readonly Step[], iteration: number | undefined): void => {
+  const run = (block: readonly Step[], iteration: number | undefined): void => {
     const states = [{ last: -1, state }];
     frames.push({ iteration, states });
     // Effects share their conditions, and each read has a fixed moment, so one evaluation serves them all.
     const tested = new Map<Term, boolean>();
     const holds = ({ term, negated }: Condition): boolean =>
       cached(tested, term, () => Boolean(evaluate(term, scope))) !== negated;
-    for (const step of all) {
-      if ("effect" in step) {
-        if (!hasThrown && step.effect.guard.every(holds)) perform(step.effect);
-      } else if (step.variable !== undefined) iterate(step.variable, scope, () => run(step.body, step.iteration));
-      else
-        for (let round = 0; round < ROUNDS && meter.steps < meter.limit; round++) {
-          scope.rounds.push(round);
-          run(step.body, step.iteration);
-          scope.rounds.pop();
-        }
+    for (const step of block) {
+      if (!("effect" in step)) repeat(step.variable, () => run(step.body, step.iteration));
+      else if (!hasThrown && step.effect.guard.every(holds)) perform(step.effect);
       states.push({ last: step.last, state });
     }
     const isReached = (site: ThrowSite): boolean => (site.guard ?? []).every(holds) && isThrown(site, scope);
     const thrown = iteration === undefined ? throws.find(isReached) : undefined;
+    // The effects after an exception have not happened.
     const kept = thrown && states.findLast(({ last }) => last < thrown.after);
     if (kept !== undefined) {
       state = kept.state;
@@ -178,7 +197,7 @@ function receiverOf({ destination, loops = [], span }: SendEffect, scope: TrialS
 
 /** Returns the container after a write at `keys` inside it, or undefined if the write throws. */
 function write(
-  around: Container,
+  container: Container,
   shape: Shape,
   [computed, ...rest]: readonly ConcreteValue[],
   effect: WriteEffect,
@@ -187,45 +206,46 @@ function write(
   // Such a key may be an object, which is a new one in each activation.
   const isNew = shape.kind === "opaque" && effect.cell.keys.at(-1 - rest.length)?.kind === "opaque";
   const key = isNew ? `object ${String(scope.meter.steps)}` : computed;
-  const old = get(around, key);
+  const old = get(container, key);
   const part = partOf(shape, String(isContainer(key) ? "" : key));
   const lattice = "lattice" in shape ? shape.lattice : undefined;
   if (rest.length > 0) {
     const inner = old ?? (lattice === "Tally" ? containerOf("set", []) : undefined);
     const next = isContainer(inner) ? write(inner, part, rest, effect, scope) : undefined;
-    return next && withEntry(around, key, next);
+    return next && withEntry(container, key, next);
   }
   const given = effect.value && evaluate(effect.value, scope);
-  const store = (value: ConcreteValue, at = key): Container => withEntry(around, at, scope.world.conform(value, part));
+  const store = (value: ConcreteValue, at = key): Container =>
+    withEntry(container, at, scope.world.conform(value, part));
   switch (effect.operation) {
     case "add":
-      return withEntry(around, key, true);
+      return withEntry(container, key, true);
     case "set":
       // The value may be an earlier version of the object that is there.
-      return isContainer(old) && isSame(old, given) ? around : store(given);
+      return isContainer(old) && isSame(old, given) ? container : store(given);
     case "putIfAbsent":
-      return has(around, key) && !isMissing(old) ? around : store(given);
+      return has(container, key) && !isMissing(old) ? container : store(given);
     case "append":
-      return store(given, around.entries.size);
+      return store(given, container.entries.size);
     case "increment":
-      return withEntry(around, key, (old as number) + (given as number));
+      return withEntry(container, key, (old as number) + (given as number));
     case "max": {
       const candidate = scope.world.conform(given, part);
       const isLarger =
         lattice === "Counter"
           ? Number(candidate) > Number(old ?? 0)
           : compareOrdered(orderedOf(old), orderedOf(candidate)) < 0;
-      return isLarger ? store(candidate) : around;
+      return isLarger ? store(candidate) : container;
     }
     case "delete":
-      return withoutEntry(around, key);
+      return withoutEntry(container, key);
     case "clear":
-      return isContainer(old) ? withEntry(around, key, { ...old, entries: new Map() }) : undefined;
+      return isContainer(old) ? withEntry(container, key, { ...old, entries: new Map() }) : undefined;
   }
 }
 
 function orderedOf(value: ConcreteValue): Ordered {
-  const scalar = (one: ConcreteValue): number | string =>
-    typeof one === "number" || typeof one === "string" ? one : print(one);
+  const scalar = (part: ConcreteValue): number | string =>
+    typeof part === "number" || typeof part === "string" ? part : print(part);
   return isContainer(value) ? elementsOf(value).map(scalar) : scalar(value);
 }

@@ -1,4 +1,12 @@
-/** Evaluates terms in one activation. */
+/**
+ * Computes the concrete value of a term in one activation of a trial, which executes a component's messages in several
+ * orders.
+ *
+ *     @On() put(m: { id: string }) { this.log.noted({ id: digest(m.id), value: this.seen.has(m.id) }); }
+ *
+ * `m.id` comes from the trial's message, and `this.seen.has(m.id)` from its state. The model does not say what `digest`
+ * computes, so the trial draws a result, and keeps it for that argument.
+ */
 import {
   comprehensionOf,
   type Comprehension,
@@ -71,15 +79,8 @@ export function evaluate(term: Term, scope: TrialScope): ConcreteValue {
       return scope.variables.has(term.loop) ? scope.variables.get(term.loop) : evaluate(term.of, scope);
     case "read":
       return read(term.cell, scope);
-    case "record": {
-      const spread = term.spreads.map((one) => evaluate(one, scope));
-      return containerOf("record", [
-        ...spread.flatMap((one, i): readonly (readonly [ConcreteValue, ConcreteValue])[] =>
-          isContainer(one) ? [...one.entries] : [[`...${String(i)}`, one]],
-        ),
-        ...Object.entries(term.fields).map(([name, one]) => [name, evaluate(one, scope)] as const),
-      ]);
-    }
+    case "record":
+      return buildRecord(term, scope);
     case "opaque": {
       const inputs = inputsOf(term).map((input) => evaluate(input, scope));
       const name = `opaque ${String(term.id)} at ${String(term.span.start)}`;
@@ -90,22 +91,34 @@ export function evaluate(term: Term, scope: TrialScope): ConcreteValue {
   }
 }
 
+function buildRecord({ spreads, fields }: Extract<Term, { kind: "record" }>, scope: TrialScope): Container {
+  const properties: (readonly [ConcreteValue, ConcreteValue])[] = [];
+  for (const [i, spread] of spreads.entries()) {
+    const source = evaluate(spread, scope);
+    // The properties of an unknown value are represented by that value.
+    if (isContainer(source)) properties.push(...source.entries);
+    else properties.push([`...${String(i)}`, source]);
+  }
+  for (const [name, field] of Object.entries(fields)) properties.push([name, evaluate(field, scope)]);
+  return containerOf("record", properties);
+}
+
 /** Lists the inputs of an opaque term. They may include further opaque terms, and through a loop the term itself. */
 const inputsOf = memoise((term): readonly Term[] => {
   const isInner = ({ kind }: Term): boolean => kind === "opaque" || kind === "pure" || kind === "record";
-  const isLeaf = (one: Term): boolean => !isInner(one) || isForwardedValue(one);
-  return termsWithin(term, (one) => (isLeaf(one) ? [] : subterms(one))).filter(isLeaf);
+  const isLeaf = (part: Term): boolean => !isInner(part) || isForwardedValue(part);
+  return termsWithin(term, (part) => (isLeaf(part) ? [] : subterms(part))).filter(isLeaf);
 });
 
 function read(cell: Cell, scope: TrialScope): ConcreteValue {
-  let around: ConcreteValue = scope.stateAt(cell);
+  let container: ConcreteValue = scope.stateAt(cell);
   let key: ConcreteValue = cell.field;
   for (const term of cell.keys) {
-    around = get(around, key);
+    container = get(container, key);
     key = evaluate(term, scope);
   }
-  if (cell.aspect === "has") return has(around, key);
-  const value = get(around, key);
+  if (cell.aspect === "has") return has(container, key);
+  const value = get(container, key);
   if (cell.aspect !== "size") return value;
   return isContainer(value) ? value.entries.size : 0;
 }
@@ -144,17 +157,19 @@ const applicationOf = memoise((term: Pure): ((scope: TrialScope) => ConcreteValu
 
 /** Lists the variables in a quantifier's condition that range over its source, outermost first. */
 const variablesOf = memoise(({ args: [source, ...condition] }: Pure): readonly LoopVariable[] => {
-  const isSource = (of: Term): boolean =>
-    of === source ||
-    (of.kind === "read" && source?.kind === "read" ? of.cell === source.cell : !!source && sameTerm(of, source));
+  const isSource = (of: Term): boolean => {
+    if (source === undefined) return false;
+    if (of === source) return true;
+    return of.kind === "read" && source.kind === "read" ? of.cell === source.cell : sameTerm(of, source);
+  };
   return condition
-    .flatMap((one) => termsWithin(one))
-    .filter((one): one is LoopVariable => one.kind === "element" && isSource(one.of))
+    .flatMap((part) => termsWithin(part))
+    .filter((part): part is LoopVariable => part.kind === "element" && isSource(part.of))
     .sort((a, b) => a.loop - b.loop);
 });
 
 function some(term: Pure, source: Term, condition: Term, scope: TrialScope): boolean {
-  const loop = variablesOf(term).find((one) => !scope.variables.has(one.loop))?.loop ?? -1;
+  const loop = variablesOf(term).find((variable) => !scope.variables.has(variable.loop))?.loop ?? -1;
   let found = false;
   iterate({ kind: "element", loop, of: source }, scope, () => {
     found ||= Boolean(evaluate(condition, scope));
@@ -167,13 +182,14 @@ function build({ kind, items }: Comprehension, scope: TrialScope): Container {
   const add = (item: ComprehensionItem, depth: number): void => {
     const variable = item.loops[depth];
     if (variable !== undefined) iterate(variable, scope, () => add(item, depth + 1));
-    else if (item.conditions.every((one) => evaluate(one, scope))) elements.push(evaluate(item.element, scope));
+    else if (item.conditions.every((condition) => evaluate(condition, scope)))
+      elements.push(evaluate(item.element, scope));
   };
   for (const item of items) add(item, 0);
   if (kind === "array") return listOf(elements);
   return containerOf(
     kind,
-    elements.map((one) => (kind === "set" ? [one, true] : [get(one, 0), get(one, 1)])),
+    elements.map((element) => (kind === "set" ? [element, true] : [get(element, 0), get(element, 1)])),
   );
 }
 
@@ -181,8 +197,7 @@ function build({ kind, items }: Comprehension, scope: TrialScope): Container {
 export function iterate({ loop, of }: LoopVariable, scope: TrialScope, body: () => void): void {
   const { variables, rounds, world } = scope;
   const source = world.asCollection(evaluate(of, scope));
-  const keys = [...source.entries.keys()];
-  const values = of.kind !== "read" ? elementsOf(source) : source.kind === "array" ? keys.map(Number) : keys;
+  const values = of.kind === "read" ? keysOf(source) : elementsOf(source);
   const [wasBound, outer] = [variables.has(loop), variables.get(loop)];
   for (const [i, value] of values.entries()) {
     variables.set(loop, value);
@@ -192,4 +207,9 @@ export function iterate({ loop, of }: LoopVariable, scope: TrialScope, body: () 
   }
   if (wasBound) variables.set(loop, outer);
   else variables.delete(loop);
+}
+
+function keysOf({ kind, entries }: Container): readonly ConcreteValue[] {
+  const keys = [...entries.keys()];
+  return kind === "array" ? keys.map(Number) : keys;
 }

@@ -1,6 +1,18 @@
 /**
  * Tests by execution what `analysis/monotonicity` proves: that a component's outputs are a function of the set of its
- * messages.
+ * messages, whatever their order and however often a forward is repeated.
+ *
+ * Accepted, because every order sends one message for each id:
+ *
+ *     @On() put(m: { id: string; text: string }) {
+ *       if (!this.done.has(m.id)) { this.done.add(m.id); this.log.noted({ id: m.id }); }
+ *     }
+ *
+ * Refused, because a trial draws two texts for one id, and the first to arrive is sent:
+ *
+ *     @On() put(m: { id: string; text: string }) {
+ *       if (!this.done.has(m.id)) { this.done.add(m.id); this.log.noted({ id: m.text }); }
+ *     }
  *
  * The proof has many side conditions, and a missing one is easily overlooked. This check has none, and shares no code
  * with the proof, so a wrong acceptance needs a fault in both. Each trial draws a few messages, executes the
@@ -44,7 +56,7 @@ interface Trial extends DeliveryPolicy {
   readonly meter: Meter;
   readonly shape: Shape;
   readonly initial: Container;
-  /** The places of the outputs that no trial has reached yet. Handlers that share a helper share its places. */
+  /** The source positions of the outputs that no trial has reached yet. Handlers that share a helper share those. */
   readonly unreached: Set<string>;
 }
 
@@ -63,23 +75,27 @@ export function findDivergence(role: Role, delivery: DeliveryPolicy): Divergence
   const fields = role.fields.flatMap(({ name, is, initial }) =>
     is.kind === "state" ? [{ name, initial, ...is }] : [],
   );
-  const shape: Shape = { kind: "record", fields: Object.fromEntries(fields.map((one) => [one.name, one.shape])) };
+  const shape: Shape = { kind: "record", fields: Object.fromEntries(fields.map((field) => [field.name, field.shape])) };
   const meter: Meter = { steps: 0, limit: 0 };
-  const unreached = new Set(
-    handlers.flatMap(({ body }) => body?.effects.filter(({ kind }) => kind !== "write") ?? []).map(placeOf),
-  );
+  const effects = handlers.flatMap(({ body }) => body?.effects ?? []);
+  const unreached = new Set(effects.filter(({ kind }) => kind !== "write").map(positionOf));
   if (unreached.size === 0) return undefined;
-  for (let i = 0; Math.max(i / TRIALS, meter.steps / BUDGET) < (unreached.size > 0 ? PERSISTENCE : 1); i++) {
+  const mayStartTrial = (finished: number): boolean => {
+    const effort = unreached.size > 0 ? PERSISTENCE : 1;
+    return finished < effort * TRIALS && meter.steps < effort * BUDGET;
+  };
+  for (let i = 0; mayStartTrial(i); i++) {
     meter.limit = meter.steps + BUDGET;
     const world = new TrialWorld(random, constants);
     const initial = containerOf(
       "record",
-      fields.map((one) => [one.name, world.initial(one.initial, one.shape)]),
+      fields.map((field) => [field.name, world.initial(field.initial, field.shape)]),
     );
     const trial: Trial = { ...delivery, world, meter, shape, initial, unreached };
     // Further messages often repair a difference, so most trials are short, and some leave out handlers.
-    const some = i % 3 === 0 ? shuffled(random, handlers).slice(0, 1 + random(3)) : handlers;
-    const inputs = drawInputs(trial, random, some, 2 + random(1 + random(MAX_MESSAGES - 1)));
+    const active = i % 3 === 0 ? shuffled(random, handlers).slice(0, 1 + random(3)) : handlers;
+    const count = 2 + random(1 + random(MAX_MESSAGES - 1));
+    const inputs = drawInputs(trial, random, active, count);
     const divergence = compareOrders(trial, random, inputs);
     const { name, nameSpan } = inputs[0]?.handler ?? role;
     if (meter.steps > meter.limit) return { kind: "too-large", handler: name, span: nameSpan };
@@ -88,7 +104,7 @@ export function findDivergence(role: Role, delivery: DeliveryPolicy): Divergence
   return undefined;
 }
 
-const placeOf = memoise(({ span }: Effect): string => `${span.file}:${String(span.start)}`);
+const positionOf = memoise(({ span }: Effect): string => `${span.file}:${String(span.start)}`);
 
 function compareOrders(trial: Trial, random: Random, inputs: readonly Input[]): Divergence | undefined {
   const repeated = inputs.filter(({ handler }) => trial.forwarded.includes(handler.name));
@@ -101,6 +117,7 @@ function compareOrders(trial: Trial, random: Random, inputs: readonly Input[]): 
   return undefined;
 }
 
+/** Finds an output that the order `more` yields more often than the order `fewer`. */
 function findSurplus(
   outputs: readonly TrialOutput[],
   more: readonly Input[],
@@ -108,13 +125,14 @@ function findSurplus(
   fewer: readonly Input[],
 ): Divergence | undefined {
   const count = (among: readonly TrialOutput[], { text }: TrialOutput): number =>
-    among.filter((one) => one.text === text).length;
+    among.filter((output) => output.text === text).length;
   const names = (order: readonly Input[]): readonly string[] => order.map(({ handler }) => handler.name);
-  const effect = outputs.find((one) => count(outputs, one) > count(others, one))?.effect;
-  const handler = effect && more.find((one) => one.handler.body?.effects.includes(effect))?.handler;
-  return (
-    handler && { kind: "outputs", handler: handler.name, span: effect.span, more: names(more), fewer: names(fewer) }
-  );
+  const surplus = outputs.find((output) => count(outputs, output) > count(others, output));
+  if (surplus === undefined) return undefined;
+  const { effect } = surplus;
+  const cause = more.find(({ handler }) => handler.body?.effects.includes(effect));
+  if (cause === undefined) return undefined;
+  return { kind: "outputs", handler: cause.handler.name, span: effect.span, more: names(more), fewer: names(fewer) };
 }
 
 /** Draws messages, and drops those that contradict `@Determines` or repeat a unique key. */
@@ -132,9 +150,19 @@ function drawInputs(trial: Trial, random: Random, handlers: readonly Handler[], 
     ]);
     if (handler.identifiedBy !== undefined)
       facts.push([`${handler.name} ${print(valueIn(trial, input, handler.identifiedBy))}`, String(number)]);
-    if (facts.every(([key, value]) => cached(known, key, () => value) === value)) inputs.push(input);
+    const contradiction = recordFacts(known, facts);
+    if (contradiction === undefined) inputs.push(input);
   }
   return inputs;
+}
+
+/** Records facts up to the first that contradicts a known one, and returns the key of that fact. */
+function recordFacts(known: Map<string, string>, facts: readonly (readonly [string, string])[]): string | undefined {
+  for (const [key, value] of facts) {
+    const recorded = cached(known, key, () => value);
+    if (recorded !== value) return key;
+  }
+  return undefined;
 }
 
 function valueIn({ world, meter, initial }: Trial, message: TrialMessage, term: Term): ConcreteValue {
@@ -155,7 +183,7 @@ function outputsOf(trial: Trial, order: readonly Input[], rest: "handled" | "par
     const outcome = activate(body, state, shape, { world, meter, message });
     state = outcome.state;
     outputs.push(...outcome.outputs);
-    for (const { effect } of outcome.outputs) trial.unreached.delete(placeOf(effect));
+    for (const { effect } of outcome.outputs) trial.unreached.delete(positionOf(effect));
   };
   const isReady = (input: Input): boolean => {
     const park = lookUp(parks, input.handler.name);

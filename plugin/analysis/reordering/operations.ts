@@ -1,4 +1,16 @@
-/** The meaning of the operators and built-in functions whose laws a proof may use. Any other function is unknown. */
+/**
+ * Gives operators and built-in functions their meaning in the trials that compare orders of messages. It computes those
+ * whose laws a proof may use. Any other function is unknown: a trial draws its results, which are equal for equal
+ * arguments.
+ *
+ * Computed as in JavaScript, because a proof relies on `*` and `>` to keep this threshold true:
+ *
+ *     if (this.voters.size * 2 > this.others.size) …
+ *
+ * Unknown, because a proof relies on nothing about `trim` but that it is a function:
+ *
+ *     this.done.add(m.id.trim());
+ */
 import { entryFor, isOneOf, MATH_FUNCTIONS, operatorId, type OperatorTable } from "../../model/operator.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
@@ -46,7 +58,8 @@ const index: Operation = ([of, key], world) => {
 function plain(value: ConcreteValue): unknown {
   if (!isContainer(value)) return value;
   if (value.kind === "array") return elementsOf(value).map(plain);
-  return Object.fromEntries(value.kind === "record" ? [...value.entries].map(([key, one]) => [key, plain(one)]) : []);
+  if (value.kind !== "record") return {};
+  return Object.fromEntries([...value.entries].map(([name, property]) => [name, plain(property)]));
 }
 
 const WITH_ONE_ARGUMENT: OperatorTable<Operation> = {
@@ -64,7 +77,7 @@ const WITH_ONE_ARGUMENT: OperatorTable<Operation> = {
     [...world.asCollection(of).entries.values()]
       .map(Number)
       .sort((a, b) => a - b)
-      .reduce((total, one) => total + one, 0),
+      .reduce((total, summand) => total + summand, 0),
 };
 
 const WITH_TWO_ARGUMENTS: OperatorTable<Operation> = {

@@ -1,4 +1,11 @@
-/** The concrete values of a trial. They are immutable, so a state is a snapshot. */
+/**
+ * The concrete values of the trials that compare orders of messages. They are immutable, so a state is a snapshot.
+ *
+ *     @On() vote(m: { voter: string }) { this.voters.add(m.voter); }
+ *
+ * After one vote, the state is a container of kind "record" that holds a container of kind "set", and prints as
+ * `{"voters": Set {"1"}}`. The next vote makes new versions of both, which keep their `identity`.
+ */
 
 export type Scalar = string | number | boolean | null | undefined;
 
@@ -77,6 +84,6 @@ export function print(value: ConcreteValue): string {
   const { kind, entries } = value;
   if (kind === "array") return `[${[...entries.values()].map(print).join(", ")}]`;
   if (kind === "set") return `Set {${[...entries.keys()].map(print).join(", ")}}`;
-  const pairs = [...entries].map(([key, one]) => `${print(key)}: ${print(one)}`);
+  const pairs = [...entries].map(([key, entry]) => `${print(key)}: ${print(entry)}`);
   return `${kind === "map" ? "Map " : ""}{${pairs.join(", ")}}`;
 }

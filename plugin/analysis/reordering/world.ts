@@ -1,7 +1,14 @@
 /**
- * Chooses everything that the model leaves open: configuration, initial entries, messages and the results of unknown
- * functions. A proof holds for every such choice, so any choice is a fair test of it. Each trial has its own world with
- * very few values, so that keys collide.
+ * Chooses everything that the model leaves open in a trial, which executes a component's messages in several orders:
+ * configuration, initial entries, messages and the results of unknown functions. A proof holds for every such choice,
+ * so any choice is a fair test of it. Each trial has its own world with very few values, so that keys collide.
+ *
+ *     @On() vote(m: { id: string }, from: Ref<Other>) {
+ *       this.voters.add(from.id);
+ *       if (this.voters.size >= this.quorum) this.log.noted({ id: digest(m.id) });
+ *     }
+ *
+ * One world may draw the senders and `m.id` from "1" and "2", set `quorum` to 2, and let `digest` map both ids to "1".
  */
 import { cached, lookUp } from "../../model/lookUp.ts";
 import type { Column, Shape } from "../../model/protocol.ts";
@@ -50,13 +57,13 @@ export class TrialWorld {
     const special = this.#pick([[], [], ["", ...constants.strings], constants.composed]);
     const own = shuffled(random, special).slice(0, 1 + random(2));
     this.#strings = [...new Set([...shuffled(random, [...own, "1"]), ...IDS])];
-    this.#words = this.#strings.filter((one) => IDS.includes(one) || /^[a-z]+$/i.test(one));
-    const near = constants.numbers.map((one) => this.#number(one) + random(3) - 1);
+    this.#words = this.#strings.filter((text) => IDS.includes(text) || /^[a-z]+$/i.test(text));
+    const near = constants.numbers.map((constant) => this.#number(constant) + random(3) - 1);
     const numbers = shuffled(random, [...new Set([...NUMBERS, ...near])]);
-    this.#numbers =
-      random(4) > 0
-        ? numbers
-        : [...shuffled(random, [this.#pick(UNUSUAL), ...numbers.slice(0, 1)]), ...numbers.slice(1)];
+    const hasUnusualNumber = random(4) === 0;
+    this.#numbers = hasUnusualNumber
+      ? [...shuffled(random, [this.#pick(UNUSUAL), ...numbers.slice(0, 1)]), ...numbers.slice(1)]
+      : numbers;
   }
 
   literal(term: Extract<Term, { readonly kind: "literal" }>): ConcreteValue {
@@ -122,16 +129,15 @@ export class TrialWorld {
     if (term.kind !== "record" || shape.kind === "scalar") return this.#draw(shape);
     const keys = shuffled(this.#random, this.#strings.slice(0, 3));
     const isKeyed = shape.kind === "map" || shape.kind === "set";
-    return containerOf(
-      shape.kind === "opaque" ? "record" : shape.kind,
-      Object.entries(term.fields).map(([name, part], i) => [
-        isKeyed ? (keys[i] ?? `key ${String(i)}`) : name,
-        shape.kind === "set" || this.initial(part, partOf(shape, name)),
-      ]),
-    );
+    const entries = Object.entries(term.fields).map(([name, part], i) => {
+      const key = isKeyed ? (keys[i] ?? `key ${String(i)}`) : name;
+      const value = shape.kind === "set" ? true : this.initial(part, partOf(shape, name));
+      return [key, value] as const;
+    });
+    return containerOf(shape.kind === "opaque" ? "record" : shape.kind, entries);
   }
 
-  /** Replaces the parts of a value that cannot be stored at a place of this shape. They stem from unknown functions. */
+  /** Replaces the parts of a value that cannot be stored in a cell of this shape. They stem from unknown functions. */
   conform(value: ConcreteValue, shape: Shape): ConcreteValue {
     if (shape.kind === "opaque" || (isMissing(value) && shape.optional === true)) return value;
     if (shape.kind === "scalar" && (shape.gives === undefined || typeof value === typeOf(shape.gives))) return value;
@@ -150,10 +156,9 @@ export class TrialWorld {
     if (optional && this.#random(4) === 0) return orNull === true && this.#random(2) === 0 ? null : undefined;
     if (collection !== undefined) return this.#draw(collection) ?? listOf([]);
     if (!keyable && gives === undefined) return this.payload(columns, path);
-    const compared =
-      this.#constants.byColumn
-        .get(name)
-        ?.filter((one) => (gives === undefined ? !isMissing(one) : typeof one === typeOf(gives))) ?? [];
+    const fitsColumn = (constant: ConcreteValue): boolean =>
+      gives === undefined ? !isMissing(constant) : typeof constant === typeOf(gives);
+    const compared = this.#constants.byColumn.get(name)?.filter(fitsColumn) ?? [];
     const type = gives ?? this.#pick<Primitive>(["string", "number"]);
     if (compared.length === 0 || this.#random(3) === 0) return this.#scalar(name, type, this.#strings);
     const value = this.#pick(compared);

@@ -1,5 +1,18 @@
 /**
- * Decides whether a component can wait for each entry that another component hands over. Every forward has a unique
+ * Decides whether a component can wait for each entry that another component hands over. Here, `open` runs upstream and
+ * forwards its write of `pending`, and `finish` runs downstream:
+ *
+ *     @On() open(m: { text: string }) { this.pending.set(this.next++, m.text); }
+ *
+ * Accepted, because `finish` has no effect without its entry, so its message can wait for the forward:
+ *
+ *     @On() finish(m: { id: number }) { if (this.pending.delete(m.id)) this.log.noted({ id: "done" }); }
+ *
+ * Refused, because `finish` also sends while the entry is absent, which may only mean that the forward is late:
+ *
+ *     @On() finish(m: { id: number }) { this.log.noted({ id: this.pending.delete(m.id) ? "done" : "unknown" }); }
+ *
+ * Every forward has a unique
  * key, and accesses only state under that key. That state is **fed**. Other code accesses fed state only under a key
  * for which the forward has certainly been applied: the key of an entry without which the handler has no effect, which
  * is its **gate**, or the key of a timer that only such code arms. A gate need only be necessary for the effects, so an
@@ -13,7 +26,7 @@ import { sameTerm, type Cell, type Term } from "../../model/term.ts";
 import { inferFootprint, stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { hasKeysAt } from "../keys/keyTerms.ts";
 import type { ParkingKey } from "../monotonicity/orderBlocker.ts";
-import { formulaOf, type Formula } from "../monotonicity/terms/formula.ts";
+import { formulaOf, type CellMeaning, type Formula } from "../monotonicity/terms/formula.ts";
 import { inheritsEntries } from "../monotonicity/terms/initialValues.ts";
 import { meaningOf, shapeAt } from "../monotonicity/terms/locations.ts";
 
@@ -57,22 +70,29 @@ export function inferGates(
       parks.set(name, gate);
     }
     const key = keys.get(name) ?? parks.get(name)?.key ?? (trigger.kind === "after" ? TIMER_KEY : undefined);
-    const stray = accesses.find(({ cell }) => key === undefined || !isUnder(receiver, cell, key));
-    if (stray !== undefined) return { blocker: blockerAt("other-entry", stray) };
+    const toOtherEntry = accesses.find(({ cell }) => key === undefined || !isUnder(receiver, cell, key));
+    if (toOtherEntry !== undefined) return { blocker: blockerAt("other-entry", toOtherEntry) };
   }
   const gates = new Set([...parks.values()].map(({ field }) => field));
-  const creation = receiver.handlers
-    .filter(({ name }) => !keys.has(name))
-    .flatMap(accessesOf)
-    .find(({ handler, cell: { field, keys: path }, write }) => {
-      const shape = shapeAt(receiver, { field, keys: [] });
-      const mayCreate = write !== undefined && write !== "delete" && (path.length < 2 || (shape && "lattice" in shape));
-      return mayCreate === true && gates.has(field) && parks.get(handler)?.field !== field;
-    });
+  const mayOpenGate = (access: StateAccess): boolean => {
+    const { field } = access.cell;
+    const hasWaitedForEntry = parks.get(access.handler)?.field === field;
+    return gates.has(field) && !hasWaitedForEntry && mayCreateEntry(receiver, access);
+  };
+  const directHandlers = receiver.handlers.filter(({ name }) => !keys.has(name));
+  const creation = directHandlers.flatMap(accessesOf).find(mayOpenGate);
   return creation === undefined ? { parks: Object.fromEntries(parks) } : { blocker: blockerAt("creates", creation) };
 }
 
 const TIMER_KEY: Term = { kind: "timerKey" };
+
+function mayCreateEntry(role: Role, { cell: { field, keys }, write }: StateAccess): boolean {
+  if (write === undefined || write === "delete") return false;
+  if (keys.length < 2) return true;
+  // A write inside an entry needs that entry, unless a lattice creates it on demand.
+  const shape = shapeAt(role, { field, keys: [] });
+  return shape !== undefined && "lattice" in shape;
+}
 
 function blockerAt(kind: GateBlocker["kind"], { handler, cell, span }: StateAccess): GateBlocker {
   return { kind, handler, field: cell.field, span };
@@ -87,7 +107,7 @@ function fedFields(role: Role, keys: ReadonlyMap<string, Term>): ReadonlySet<str
     for (const handler of role.handlers) {
       const { trigger } = handler;
       if (trigger.kind !== "after" || !fieldsOf(handler).includes(field)) continue;
-      for (const one of fieldsOf(handler)) if (one.endsWith(`.${trigger.timer}`)) fed.add(one);
+      for (const accessed of fieldsOf(handler)) if (accessed.endsWith(`.${trigger.timer}`)) fed.add(accessed);
     }
   }
   return fed;
@@ -109,18 +129,9 @@ function findGate(
   if (whole !== undefined) return blockerAt("other-entry", whole);
   const candidates = accesses.flatMap(({ cell: { field, keys } }) => {
     const [key] = keys;
-    const kind = shapeAt(role, { field, keys: [] })?.kind;
-    const isTable =
-      (kind === "map" || kind === "set") && startsEmpty(role, field) && !inheritsEntries(role, [field, "*"]);
-    if (key === undefined || !isTable) return [];
-    const isGated = ({ guard }: Effect): boolean =>
-      guard.some(({ term, negated, ofLoop }) => {
-        return ofLoop !== true && needsEntry(formulaOf(term, negated, meaning), { field, key });
-      });
-    // Deleting an absent entry changes nothing, as in `if (pending.delete(id))`.
-    const deletesIt = (effect: Effect): boolean =>
-      effect.kind === "write" && effect.operation === "delete" && isEntry(effect.cell, { field, key });
-    return [{ field, key, ungated: effects.filter((effect) => !isGated(effect) && !deletesIt(effect)) }];
+    if (key === undefined || !isEmptyTable(role, field)) return [];
+    const ungated = effects.filter((effect) => !isGatedBy(effect, { field, key }, meaning));
+    return [{ field, key, ungated }];
   });
   const [best] = candidates.toSorted((a, b) => a.ungated.length - b.ungated.length);
   if (best === undefined) return blockerAt("no-table", accesses[0] as StateAccess);
@@ -128,8 +139,24 @@ function findGate(
   return ungated[0] === undefined ? { field, key } : { kind: "ungated", field, span: ungated[0].span };
 }
 
+/** Tests whether a field is a map or set in which no lookup finds an entry before a handler has created it. */
+function isEmptyTable(role: Role, field: string): boolean {
+  const kind = shapeAt(role, { field, keys: [] })?.kind;
+  if (kind !== "map" && kind !== "set") return false;
+  return startsEmpty(role, field) && !inheritsEntries(role, [field, "*"]);
+}
+
+/** Tests whether an effect does nothing while an entry is absent. */
+function isGatedBy(effect: Effect, entry: ParkingKey, meaning: CellMeaning): boolean {
+  const conditions = effect.guard.filter(({ ofLoop }) => ofLoop !== true);
+  if (conditions.some(({ term, negated }) => needsEntry(formulaOf(term, negated, meaning), entry))) return true;
+  // Deleting an absent entry changes nothing, as in `if (pending.delete(id))`.
+  return effect.kind === "write" && effect.operation === "delete" && isEntry(effect.cell, entry);
+}
+
 function isEntry({ field, keys: [key, deeper] }: Cell, entry: ParkingKey): boolean {
-  return field === entry.field && key !== undefined && deeper === undefined && sameTerm(key, entry.key);
+  if (key === undefined || deeper !== undefined) return false;
+  return field === entry.field && sameTerm(key, entry.key);
 }
 
 /** Tests whether a condition is false while an entry is absent. */
@@ -140,5 +167,6 @@ function needsEntry(formula: Formula, entry: ParkingKey): boolean {
   }
   const { test } = formula;
   if (test.kind === "present") return !test.negated && isEntry(test.cell, entry);
-  return test.kind === "truth" && !test.negated && test.term.kind === "read" && isEntry(test.term.cell, entry);
+  if (test.kind !== "truth" || test.negated) return false;
+  return test.term.kind === "read" && isEntry(test.term.cell, entry);
 }

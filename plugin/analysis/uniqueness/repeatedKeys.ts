@@ -1,7 +1,17 @@
 /**
- * Explains why a key that comes from a counter, or that a mark guards, is not unique. The result only words a refusal,
- * so it proves nothing.
+ * Explains why a key that looks unique is not: it comes from a counter, or is guarded by a mark, which records the keys
+ * that have been used. The result only words a refusal, so it proves nothing.
+ *
+ * Explained as "goes-back", at the write in `reset`:
+ *
+ *     @On() open(m: { text: string }) { this.pending.set(this.next++, m.text); }
+ *     @On() reset(m: {}) { this.next = 0; }
+ *
+ * Not explained, because nothing suggests that the author meant this key to be unique:
+ *
+ *     @On() open(m: { id: number; text: string }) { this.pending.set(m.id, m.text); }
  */
+import type { WriteEffect } from "../../model/effect.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, type Term } from "../../model/term.ts";
@@ -24,12 +34,10 @@ export function explainRepeatedKey(
   const component = { ...whole, writes: whole.writes.filter(({ effect }) => !moved.includes(effect.cell.field)) };
   const view = component.handlers.find(({ handler }) => handler.name === name);
   const write = view?.effects.find(({ effect }) => effect.id === id);
-  const [key] = write?.effect.kind === "write" ? write.effect.cell.keys : [];
-  return (
-    write &&
-    key &&
-    (explainCounter(component, write, key) ?? explainMark(component, write) ?? explainFlag(component, write))
-  );
+  if (write?.effect.kind !== "write") return undefined;
+  const [key] = write.effect.cell.keys;
+  if (key === undefined) return undefined;
+  return explainCounter(component, write, key) ?? explainMark(component, write) ?? explainFlag(component, write);
 }
 
 type Explanation = ReturnType<typeof explainRepeatedKey>;
@@ -37,16 +45,18 @@ type Explanation = ReturnType<typeof explainRepeatedKey>;
 function explainCounter({ writes }: ComponentView, write: EffectView, key: Term): Explanation {
   const fields = cellsRead(key).flatMap(({ field, keys }) => (keys.length === 0 ? [field] : []));
   const own = writes.find(
-    ({ handler, effect: { cell, operation, value } }) =>
-      handler === write.handler &&
-      fields.includes(cell.field) &&
-      (operation === "increment" || (value !== undefined && cellsRead(value).some((one) => isSamePlace(one, cell)))),
+    ({ handler, effect }) => handler === write.handler && fields.includes(effect.cell.field) && usesOldValue(effect),
   )?.effect;
   if (own === undefined) return undefined;
   const { field } = own.cell;
   const back = writes.find(({ effect }) => effect.cell.field === field && stepOf(effect) <= 0);
   if (back !== undefined) return { source: field, why: "goes-back", span: back.effect.span };
   return { source: field, why: accompanies(own, [write]) ? "obscured" : "stands-still", span: own.span };
+}
+
+function usesOldValue({ cell, operation, value }: WriteEffect): boolean {
+  if (operation === "increment") return true;
+  return value !== undefined && cellsRead(value).some((read) => isSamePlace(read, cell));
 }
 
 function explainMark({ writes }: ComponentView, write: EffectView): Explanation {
@@ -58,7 +68,7 @@ function explainMark({ writes }: ComponentView, write: EffectView): Explanation 
   if (own === undefined) return undefined;
   const { field } = own.cell;
   if (tested.some((cell) => cell.field === field && cell.aspect !== "has")) return undefined;
-  const removal = writes.find((one) => !keepsPresent(one, own.cell));
+  const removal = writes.find((other) => !keepsPresent(other, own.cell));
   if (removal !== undefined) return { source: field, why: "unmarked", span: removal.effect.span };
   return { source: field, why: accompanies(own, [write]) ? "other-key" : "not-marked", span: own.span };
 }

@@ -1,6 +1,16 @@
 /**
- * Finds keys that identify an activation: no two activations of a node run a slice under the same key, within one
- * incarnation. Whatever the slice stores under that key is written once. A key is unique for one of three reasons.
+ * Finds keys that identify an activation: no two activations of a node run the moved statements (the slice) under the
+ * same key, within one incarnation. Whatever the slice stores under that key is written once.
+ *
+ * Accepted, because each activation takes a new value of `next`:
+ *
+ *     @On() open(m: { text: string }) { this.pending.set(this.next++, m.text); }
+ *
+ * Refused, because the ninth activation takes the key of the first:
+ *
+ *     @On() open(m: { text: string }) { this.pending.set(this.next++ % 8, m.text); }
+ *
+ * A key is unique for one of three reasons.
  *
  * - **A counter.** The key determines a value of a counter that never decreases. An activation that starts with the
  *   value s uses s + `offset` and leaves at least s + 1 behind, so no later activation uses the same value.
@@ -59,19 +69,19 @@ export function findUniqueKey(
       fromDraw(key) ??
       fromCounter(component, handler.handler, effects, key) ??
       fromMark(component, effects, key, moved);
-    if (found !== undefined && !moved.includes(found.field) && !unclear(found.field))
-      return { write: effect.id, ...found };
+    if (found === undefined || moved.includes(found.field) || unclear(found.field)) continue;
+    return { write: effect.id, ...found };
   }
   return undefined;
 }
 
 export const viewOf = memoise((role: Exact<Role>) => viewComponent(role, [], {}));
 
-type Reason = Omit<UniqueKey, "write">;
+type Uniqueness = Omit<UniqueKey, "write">;
 
 const MIN_RANDOM_BITS = 122;
 
-function fromDraw(key: Term): Reason | undefined {
+function fromDraw(key: Term): Uniqueness | undefined {
   const input = key.kind === "opaque" ? key.input : undefined;
   return input !== undefined && input.bits >= MIN_RANDOM_BITS ? { field: input.name, source: "chance" } : undefined;
 }
@@ -81,21 +91,24 @@ function fromCounter(
   handler: Handler,
   effects: readonly EffectView[],
   key: Term,
-): Reason | undefined {
+): Uniqueness | undefined {
   for (const { cell, offset, form } of countersIn(handler, withNumericReads(key))) {
-    const all = writes.filter(({ effect }) => effect.cell.field === cell.field);
-    const [own, second] = all.filter((write) => write.handler.handler === handler).map(({ effect }) => effect);
+    const steps = writes.filter(({ effect }) => effect.cell.field === cell.field);
+    const [own, second] = steps.filter((write) => write.handler.handler === handler).map(({ effect }) => effect);
+    if (own === undefined || second !== undefined) continue;
     const start = findStateField(role, cell.field)?.initial;
-    const after = handler.body?.reads.find((read) => read.cell === cell)?.after;
-    if (own === undefined || second !== undefined || after === undefined || !isSmallInteger(start)) continue;
-    if (!all.every(({ effect }) => stepOf(effect) > 0) || !accompanies(own, effects)) continue;
-    const drawn = offset + (after > own.id ? stepOf(own) : 0);
+    const onlyGrows = isSmallInteger(start) && steps.every(({ effect }) => stepOf(effect) > 0);
+    if (!onlyGrows || !accompanies(own, effects)) continue;
+    const effectsBeforeRead = handler.body?.reads.find((read) => read.cell === cell)?.after;
+    if (effectsBeforeRead === undefined) continue;
+    const isReadAfterStep = effectsBeforeRead > own.id;
+    const drawn = offset + (isReadAfterStep ? stepOf(own) : 0);
     return { field: cell.field, source: `${cell.field} + ${String(drawn)} as ${form}` };
   }
   return undefined;
 }
 
-interface Drawn {
+interface CounterInKey {
   readonly cell: Cell;
   readonly offset: number;
   /** Says how the key is built around the value. */
@@ -103,21 +116,22 @@ interface Drawn {
 }
 
 /** Lists the reads of numeric fields that can be recovered from a key. */
-function countersIn(handler: Handler, key: Term): readonly Drawn[] {
+function countersIn(handler: Handler, key: Term): readonly CounterInKey[] {
   const drawn = offsetOf(key);
   if (drawn !== undefined) return [{ ...drawn, form: "itself" }];
   const compound = compoundOf(handler, key);
-  return (compound?.segments ?? []).flatMap(({ term, reason }, i) =>
+  if (compound === undefined) return [];
+  return compound.segments.flatMap(({ term, reason }, i) => {
     // JSON confuses only infinite numbers, which a counter never reaches.
-    (reason === undefined || reason === "number-in-json" ? countersIn(handler, term) : []).map((one) => ({
-      ...one,
-      form: `${one.form} in segment ${String(i)} of ${compound?.id ?? ""}`,
-    })),
-  );
+    const isRecoverable = reason === undefined || reason === "number-in-json";
+    if (!isRecoverable) return [];
+    const position = `in segment ${String(i)} of ${compound.id}`;
+    return countersIn(handler, term).map((counter) => ({ ...counter, form: `${counter.form} ${position}` }));
+  });
 }
 
 /** Matches a field, and a field plus or minus a constant. */
-function offsetOf(term: Term): Omit<Drawn, "form"> | undefined {
+function offsetOf(term: Term): Omit<CounterInKey, "form"> | undefined {
   if (term.kind === "read")
     return term.cell.keys.length === 0 && term.cell.aspect === "value" ? { cell: term.cell, offset: 0 } : undefined;
   const [first, second] = term.kind === "pure" ? term.args : [];
@@ -158,7 +172,7 @@ function fromMark(
   effects: readonly EffectView[],
   key: Term,
   moved: readonly string[],
-): Reason | undefined {
+): Uniqueness | undefined {
   const [first] = effects;
   if (first === undefined) return undefined;
   const handler = withoutAssumptions(first.handler.handler);
@@ -169,26 +183,29 @@ function fromMark(
   const ignoresSigns = (term: Term): boolean =>
     parts.some((part) => sameTerm(part, term)) ||
     parts.every((part) => primitiveOfTerm(handler, part) === "string" || ignoresSignOfZero(term, part));
-  const isMark = (cell: Cell): boolean =>
-    !moved.includes(cell.field) &&
-    effects.every(({ guards }) => guards.some(({ formula }) => isAbsenceOf(formula, cell))) &&
-    cell.keys.every((one) => isOfKey(handler, one, [key], [Infinity]) && ignoresSigns(one)) &&
-    staysPresent(component, cell) &&
+  const followsFromKey = (term: Term): boolean => isOfKey(handler, term, [key], [Infinity]) && ignoresSigns(term);
+  const guardsSlice = (cell: Cell): boolean =>
+    effects.every(({ guards }) => guards.some(({ formula }) => isAbsenceOf(formula, cell)));
+  const isSetWithSlice = (cell: Cell): boolean =>
     component.writes.some(
       ({ handler: view, effect }) =>
         view === first.handler && isSamePlace(effect.cell, cell) && accompanies(effect, effects),
     );
+  const isMark = (cell: Cell): boolean => {
+    if (moved.includes(cell.field) || !guardsSlice(cell)) return false;
+    return cell.keys.every(followsFromKey) && staysPresent(component, cell) && isSetWithSlice(cell);
+  };
   const mark = first.guards.flatMap(({ formula }) => absentCell(formula) ?? []).find(isMark);
   if (mark === undefined || type === "unknown") return undefined;
-  const keys = mark.keys.map((one) => nameTerm(one, bindKeys(handler, [key])));
+  const keys = mark.keys.map((markKey) => nameTerm(markKey, bindKeys(handler, [key])));
   return { field: mark.field, source: `${mark.field} at ${keys.join()} of a ${type}` };
 }
 
 /** Tests whether every write to a cell makes it present, and no write to its field can make it absent. */
 function staysPresent({ role, writes }: ComponentView, cell: Cell): boolean {
   const shape = shapeAt(role, cell);
-  if (cell.aspect !== "has" && (shape === undefined || shape.kind === "opaque" || shape.optional === true))
-    return false;
+  const mayHoldNothing = shape === undefined || shape.kind === "opaque" || shape.optional === true;
+  if (cell.aspect !== "has" && mayHoldNothing) return false;
   return writes.every((write) => keepsPresent(write, cell));
 }
 

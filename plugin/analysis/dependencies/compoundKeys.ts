@@ -1,6 +1,16 @@
 /**
  * Decides which segments of a compound key can be recovered from the whole key. Messages may be routed by such a
- * segment, because equal keys have equal values of it. There are three kinds of compound keys:
+ * segment, because equal keys have equal values of it.
+ *
+ * Accepted with `by: "user"`, because a printed number contains no "/", so the key reveals the user:
+ *
+ *     @On() put(m: { user: string; slot: number }) { this.seen.add(`${m.user}/${m.slot}`); }
+ *
+ * Refused, because the users "a/b" and "a" can both make the key "a/b/c":
+ *
+ *     @On() put(m: { user: string; file: string }) { this.seen.add(`${m.user}/${m.file}`); }
+ *
+ * There are three kinds of compound keys:
  *
  * - A template (`${slot}/${ballot}`) with at most one string segment. A printed number consists of digits, signs,
  *   points and the letters of `e`, `Infinity` and `NaN`; a bigint of digits and a sign; a boolean of the letters of
@@ -78,9 +88,9 @@ export function compoundOf(handler: Handler | undefined, term: Term): Compound |
   }
   const [tuple] = term.op === "JSON.stringify" && term.args.length === 1 ? term.args.map(tupleOf) : [];
   if (tuple !== undefined) return compoundOfJson(handler, tuple);
-  const [on, yes, no] = term.op === "?:" ? term.args : [];
-  if (on !== undefined && yes !== undefined && no !== undefined && isConfigured(on))
-    return compoundOfChoice(handler, on, yes, no);
+  const [on, yes, no] = argumentsOf(term, "?:");
+  const isChoice = on !== undefined && yes !== undefined && no !== undefined;
+  if (isChoice && isConfigured(on)) return compoundOfChoice(handler, on, yes, no);
   const pieces = piecesOf(handler, term);
   if (pieces === undefined) return undefined;
   const whole = compoundOfTemplate(handler, pieces);
@@ -126,22 +136,10 @@ function withoutConfiguredEnds(handler: Handler | undefined, { texts, values }: 
   return { id: `${id} within ${ends}`, family: `${family} within ${ends}`, segments, texts: [] };
 }
 
-function compoundOfChoice(
-  handler: Handler | undefined,
-  on: Term,
-  ...sides: readonly [Term, Term]
-): Compound | undefined {
-  const [yes, no] = sides.map((term): Compound => {
-    const type = primitiveOfTerm(handler, term);
-    const bare = {
-      id: type,
-      family: type,
-      segments: [{ term, type, reason: type === "unknown" ? "type" : undefined }],
-      texts: [],
-    } as const;
-    return compoundOf(handler, term) ?? bare;
-  });
-  if (yes === undefined || no === undefined || !isRecoverable(yes) || !isRecoverable(no)) return undefined;
+function compoundOfChoice(handler: Handler | undefined, on: Term, ifTrue: Term, ifFalse: Term): Compound | undefined {
+  const yes = compoundOf(handler, ifTrue) ?? asSingleSegment(handler, ifTrue);
+  const no = compoundOf(handler, ifFalse) ?? asSingleSegment(handler, ifFalse);
+  if (!isRecoverable(yes) || !isRecoverable(no)) return undefined;
   const agrees =
     yes.segments.length === no.segments.length &&
     yes.segments.every(({ term }, i) => sameTerm(term, no.segments[i]?.term ?? on));
@@ -149,11 +147,29 @@ function compoundOfChoice(
   return agrees ? { id: name("id"), family: name("family"), segments: yes.segments, texts: [] } : undefined;
 }
 
+function asSingleSegment(handler: Handler | undefined, term: Term): Compound {
+  const type = primitiveOfTerm(handler, term);
+  const reason = type === "unknown" ? "type" : undefined;
+  return { id: type, family: type, segments: [{ term, type, reason }], texts: [] };
+}
+
+function ambiguityInJson(type: InferredPrimitive): Ambiguity | undefined {
+  switch (type) {
+    case "string":
+    case "boolean":
+      return undefined;
+    case "number":
+      return "number-in-json";
+    case "bigint":
+    case "unknown":
+      return "type";
+  }
+}
+
 function compoundOfJson(handler: Handler | undefined, args: readonly Term[]): Compound {
   const segments = args.map((term): CompoundSegment => {
     const type = primitiveOfTerm(handler, term);
-    const reason = type === "number" ? "number-in-json" : type === "string" || type === "boolean" ? undefined : "type";
-    return { term, type, reason };
+    return { term, type, reason: ambiguityInJson(type) };
   });
   const id = `JSON of ${String(args.length)}`;
   return { id, family: id, segments, texts: [] };
@@ -190,7 +206,8 @@ function piecesOf(handler: Handler | undefined, term: Term): Pieces | undefined 
     });
   }
   const [left, right] = term.args;
-  if (form?.kind !== "binary" || form.operator !== "+" || left === undefined || right === undefined) return undefined;
+  const isAddition = form?.kind === "binary" && form.operator === "+";
+  if (!isAddition || left === undefined || right === undefined) return undefined;
   if (![left, right].some((side) => primitiveOfTerm(handler, side) === "string")) return undefined;
   const begun = appendHole(handler, EMPTY_TEMPLATE, left, "");
   return appendHole(handler, begun, right, "");
@@ -208,9 +225,11 @@ function appendHole(handler: Handler | undefined, { texts, values }: Pieces, val
   // A key that is built from another key has that key's segments.
   const inner = piecesOf(handler, value);
   if (inner !== undefined) {
-    const joined = inner.texts.map(
-      (one, i) => `${i === 0 ? (texts.at(-1) ?? "") : ""}${one}${i === inner.values.length ? text : ""}`,
-    );
+    const joined = inner.texts.map((innerText, i) => {
+      const prefix = i === 0 ? (texts.at(-1) ?? "") : "";
+      const suffix = i === inner.values.length ? text : "";
+      return `${prefix}${innerText}${suffix}`;
+    });
     return { texts: [...texts.slice(0, -1), ...joined], values: [...values, ...inner.values] };
   }
   if (value.kind !== "literal") return { texts: [...texts, text], values: [...values, value] };
@@ -254,21 +273,27 @@ function tagsOf(texts: readonly string[]): {
       : undefined;
   const [first = "", last = ""] = [texts[0], texts.at(-1)];
   const [before, after] = [tag(first, first.at(-1)), tag(last, last.at(0))];
-  const isTag = (i: number): boolean =>
-    (i === 0 && before !== undefined) || (i === texts.length - 1 && after !== undefined);
-  return { before, after, inner: texts.map((text, i) => (isTag(i) ? "" : text)) };
+  const inner = [...texts];
+  if (before !== undefined) inner[0] = "";
+  if (after !== undefined) inner[inner.length - 1] = "";
+  return { before, after, inner };
 }
 
 /** Says which characters a segment prints. A `day` is the part of an ISO date before its time, or a prefix of that. */
 type Spelling = InferredPrimitive | "day";
 
 function spellingOf({ term, type }: Pick<CompoundSegment, "term" | "type">): Spelling {
+  return argumentsOf(textCutToDay(term), ".toISOString").length > 0 ? "day" : type;
+}
+
+/** Returns `text` of `text.split("T")[0]`, or of `text.slice(0, 10)` and the shorter slices for a month or a year. */
+function textCutToDay(term: Term): Term | undefined {
   const valueOf = (of: Term | undefined): unknown => (of?.kind === "literal" ? of.value : undefined);
   const [sliced, from, to] = argumentsOf(term, ".slice", ".substring");
-  const [split, separator, limit] = argumentsOf(ownerOf(term, "0"), ".split");
   const isPrefix = valueOf(from) === 0 && [4, 7, 10].some((length) => length === valueOf(to));
-  const text = isPrefix ? sliced : valueOf(separator) === "T" && limit === undefined ? split : undefined;
-  return argumentsOf(text, ".toISOString").length > 0 ? "day" : type;
+  if (isPrefix) return sliced;
+  const [split, separator, limit] = argumentsOf(ownerOf(term, "0"), ".split");
+  return valueOf(separator) === "T" && limit === undefined ? split : undefined;
 }
 
 /** Returns the characters that a printed value of the type may contain, or undefined if it may contain any. */

@@ -1,7 +1,21 @@
 /**
- * Dependencies that a handler declares. `@Determines("a", "b")` states that messages with equal `a` have equal `b`, so
- * `b` is an unknown function of `a`, specific to the handlers that the declaration names. State that only they access
- * may then be keyed by `a` although its messages are routed by `b`.
+ * Decides whether a plan may rely on a dependency that a handler declares. `@Determines("a", "b")` states that messages
+ * with equal `a` have equal `b`, so `b` is an unknown function of `a`, specific to the handlers that the declaration
+ * names. State that only they access may then be keyed by `a` although its messages are routed by `b`.
+ *
+ * Accepted with `by: "user"`, because the clients learn nothing from `orders`:
+ *
+ *     @Determines("order", "user")
+ *     @On() buy(m: { order: string; user: string }) { this.users.add(m.user); this.orders.add(m.order); }
+ *
+ * Refused, because a client may keep to the declaration only by asking whether the order is taken:
+ *
+ *     @Determines("order", "user")
+ *     @On() buy(m: { order: string; user: string }, from: Ref<Client>) {
+ *       if (this.orders.has(m.order)) from.got({ text: "taken" });
+ *       this.users.add(m.user);
+ *       this.orders.add(m.order);
+ *     }
  *
  * The senders guarantee the assumption. However, they may be able to do so only because the component gives all of them
  * the same answer, as when the first writer wins. Partitioning would then break it, because each partition would have
@@ -61,11 +75,11 @@ export function findStateDependentPath(
   const { protocol, role, original, handlers } = component;
   const own = role.handlers
     .filter(({ name }) => handlers.includes(name))
-    .flatMap((one) => stateFields(inferFootprint(role, one)));
+    .flatMap((handler) => stateFields(inferFootprint(role, handler)));
   const fields = dependingOn(original, own);
-  const causes = original.handlers.map((one): Causes => ({
-    handler: one.name,
-    effects: effectsBy(original, one, fields).map(({ id }) => id),
+  const causes = original.handlers.map((handler): Causes => ({
+    handler: handler.name,
+    effects: effectsBy(original, handler, fields).map(({ id }) => id),
   }));
   return findPath(
     inferMessageFlow(protocol),
@@ -92,11 +106,7 @@ function effectsBy(role: Role, handler: Handler, fields: ReadonlySet<string>): r
   const isFired = touches && handler.trigger.kind === "after";
   // A summary does not say which of its reads an effect depends on.
   const isUnclear = touches && "why" in exactlyUntilThrow(handler);
-  return (handler.body?.effects ?? []).filter(
-    (effect) =>
-      mayBeSkipped ||
-      isFired ||
-      isUnclear ||
-      inferEffectFootprint(effect).reads.some(({ cell }) => fields.has(cell.field)),
-  );
+  const effects = handler.body?.effects ?? [];
+  if (mayBeSkipped || isFired || isUnclear) return effects;
+  return effects.filter((effect) => inferEffectFootprint(effect).reads.some(({ cell }) => fields.has(cell.field)));
 }

@@ -1,6 +1,11 @@
 /**
- * Equations that hold between the columns of every message to a handler. They are the functional dependencies of Chu et
- * al., section 4.2, but they also record the function, so that terms can be compared.
+ * Compares terms under the equations that hold between the columns of every message to a handler. These are the
+ * functional dependencies of Chu et al., section 4.2, but they also record the function. If every sender writes
+ *
+ *     this.store.put({ text: m.text, digest: hash(m.text) });
+ *
+ * then `m.digest` = `hash(m.text)` is an equation of `put`. In that handler, `m.digest % 4` and `hash(m.text) % 4` are
+ * two forms of one value, so they are equal. `m.digest` and `m.text.length` have no common form, so they may differ.
  */
 import { mapSubterms, sameTerm, type Term } from "../../model/term.ts";
 
@@ -34,7 +39,7 @@ export function formsOf(term: Term, equations: readonly Equation[]): readonly Te
 export function areEqual(a: Term, b: Term, equations: readonly Equation[]): boolean {
   if (sameTerm(a, b)) return true;
   const others = formsOf(b, equations);
-  return formsOf(a, equations).some((one) => others.some((other) => sameTerm(one, other)));
+  return formsOf(a, equations).some((form) => others.some((other) => sameTerm(form, other)));
 }
 
 /** Replaces `target` wherever it is the whole term or a nested function argument. */

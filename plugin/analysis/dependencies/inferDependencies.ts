@@ -1,6 +1,15 @@
 /**
  * Infers equations between the columns of messages. A column equals a function of other columns, or of the sender, if
- * every send statement computes it that way. (Chu et al., appendix B.2.1, union and intersection.)
+ * every send statement computes it that way. (Chu et al., appendix B.2.1, union and intersection.) State under either
+ * column can then be partitioned by the same routing key.
+ *
+ * Established, if this is the only send of `put`: its `digest` is `hash` of its `text`.
+ *
+ *     @On() add(m: { text: string }) { this.store.put({ text: m.text, digest: hash(m.text) }); }
+ *
+ * Refuted by this handler beside it, which passes on any digest:
+ *
+ *     @On() copy(m: { text: string; digest: number }) { this.store.put({ text: m.text, digest: m.digest }); }
  *
  * The result is a greatest fixpoint. The analysis first assumes every equation that any send suggests. It then
  * repeatedly removes each equation that some send does not justify, given the remaining assumptions about the message
@@ -11,7 +20,7 @@
  * wrote it. Functions are compared by their module-qualified names.
  */
 import { distinct } from "../../model/lists.ts";
-import { lookUp } from "../../model/lookUp.ts";
+import { cached, lookUp } from "../../model/lookUp.ts";
 import { findHandler, findRole, sendsIn, type Handler, type Protocol } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import { sameTerm, type Term } from "../../model/term.ts";
@@ -44,7 +53,17 @@ const MAX_EQUATIONS = 48;
 
 export function inferDependencies(protocol: Protocol): Dependencies {
   const sites = sitesOf(protocol);
-  let known = new Map<string, readonly Equation[]>([...sites].map(([name]) => [name, []]));
+  const { known, refuted } = removeUnjustified(sites, assumeSuggested(sites));
+  return new Map(
+    [...sites.keys()].map((name) => [name, { established: known.get(name) ?? [], refuted: refuted.get(name) ?? [] }]),
+  );
+}
+
+type EquationsByMessage = ReadonlyMap<string, readonly Equation[]>;
+
+/** Collects every equation that some send suggests, given those that its handler's own message may satisfy. */
+function assumeSuggested(sites: ReadonlyMap<string, Sites>): EquationsByMessage {
+  const known = new Map<string, readonly Equation[]>([...sites].map(([name]) => [name, []]));
   for (let grown = true; grown;) {
     grown = false;
     for (const [name, { handler, sends }] of sites) {
@@ -56,29 +75,34 @@ export function inferDependencies(protocol: Protocol): Dependencies {
       grown = true;
     }
   }
+  return known;
+}
+
+/** Removes equations until every send justifies all that remain. */
+function removeUnjustified(
+  sites: ReadonlyMap<string, Sites>,
+  assumed: EquationsByMessage,
+): { readonly known: EquationsByMessage; readonly refuted: ReadonlyMap<string, readonly RefutedEquation[]> } {
+  let known = assumed;
   const refuted = new Map<string, RefutedEquation[]>();
   for (let shrunk = true; shrunk;) {
     shrunk = false;
-    const next = new Map(known);
+    const next = new Map<string, readonly Equation[]>();
     for (const [name, { sends }] of sites) {
-      const before = known.get(name) ?? [];
-      const failing = before.flatMap((equation) => {
-        const site = sends.find((one) => !isJustified(one, equation, equationsAt(known, one)));
-        return site === undefined ? [] : [{ equation, by: site.by }];
-      });
-      if (failing.length === 0) continue;
-      refuted.set(name, [...(refuted.get(name) ?? []), ...failing.map(({ equation, by }) => ({ ...equation, by }))]);
-      next.set(
-        name,
-        before.filter((one) => !failing.some(({ equation }) => equation === one)),
-      );
-      shrunk = true;
+      const justified: Equation[] = [];
+      for (const equation of known.get(name) ?? []) {
+        const violator = sends.find((site) => !isJustified(site, equation, equationsAt(known, site)));
+        if (violator === undefined) justified.push(equation);
+        else {
+          cached(refuted, name, () => []).push({ ...equation, by: violator.by });
+          shrunk = true;
+        }
+      }
+      next.set(name, justified);
     }
     known = next;
   }
-  return new Map(
-    [...sites.keys()].map((name) => [name, { established: known.get(name) ?? [], refuted: refuted.get(name) ?? [] }]),
-  );
+  return { known, refuted };
 }
 
 export function messageName(role: string, handler: string): string {
@@ -113,7 +137,7 @@ function siteOf(protocol: Protocol, by: Sender): SendSite {
 /**
  * Returns the equations assumed of the message that the sending handler received. Timer and start handlers have none.
  */
-function equationsAt(known: ReadonlyMap<string, readonly Equation[]>, { from }: SendSite): readonly Equation[] {
+function equationsAt(known: EquationsByMessage, { from }: SendSite): readonly Equation[] {
   return from === undefined ? [] : (known.get(messageName(from.role, from.name)) ?? []);
 }
 
@@ -154,8 +178,8 @@ function inColumns(
 function isJustified(site: SendSite, { of, is }: Equation, equations: readonly Equation[]): boolean {
   const left = sentAs(site, of);
   const right = sentAs(site, is);
-  if (left === undefined || right === undefined || !isFunction(left) || !isFunction(right)) return false;
-  return areEqual(left, right, equations);
+  if (left === undefined || right === undefined) return false;
+  return isFunction(left) && isFunction(right) && areEqual(left, right, equations);
 }
 
 /** Translates a term over the message into a term of the sending handler, if possible. */

@@ -1,3 +1,15 @@
+/**
+ * Gathers the equations between columns on which the partitioning of a component may rely: those that the senders' code
+ * establishes, and those that its handlers declare. It also keeps the rejected ones, so that a refusal can explain
+ * them.
+ *
+ *     @Determines("order", "user")
+ *     @On() buy(m: { order: string; user: string; digest: number }) { … }
+ *
+ * If every sender computes `digest: hash(order)`, then `buy` has two equations: that one, and that `user` is a function
+ * of `order`. The first is unreliable if one sender passes another digest. The second is unreliable if the senders may
+ * learn from the component's state which user to send.
+ */
 import { findHandler } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
 import type { MessageHop, Sender } from "../footprints/inferMessageFlow.ts";
@@ -31,13 +43,13 @@ export interface KeyedComponent extends ComponentSends {
 export function keyScopeOf(component: KeyedComponent): KeyScope {
   const { protocol, original, handlers, fragments } = component;
   const dependencies = dependenciesOf(protocol);
-  const originalOf = (name: string): string => fragments.find((one) => one.name === name)?.handler ?? name;
+  const originalOf = (name: string): string => fragments.find((fragment) => fragment.name === name)?.handler ?? name;
   const known = handlers.map((name) => {
     const handler = findHandler(original, originalOf(name));
     if (handler?.trigger.kind !== "message") return { name, established: [], unreliable: [] };
     const inferred = dependencies.get(messageName(original.name, handler.name)) ?? { established: [], refuted: [] };
     const declared = declaredDependencies(handler);
-    const targets = declared.flatMap((one) => one.handlers);
+    const targets = declared.flatMap((equation) => equation.handlers);
     const path = declared.length === 0 ? undefined : findStateDependentPath(component, targets);
     const refuted = inferred.refuted.map(({ of, is, by }) => ({ of, is, why: { kind: "sender", by } }) as const);
     if (path === undefined) return { name, established: [...inferred.established, ...declared], unreliable: refuted };

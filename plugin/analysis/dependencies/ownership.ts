@@ -1,7 +1,16 @@
 /**
- * An ownership is the function that maps an entry's key to its routing key: the identity, a segment of a compound key,
- * or a function of the key or of its segments. An entry has one key, so it has one partition under any ownership. The
- * rules must show that every handler that accesses the entry is routed by the value of this function.
+ * Finds the functions that map an entry's key to its routing key. Such a function is called an ownership: the identity,
+ * a segment of a compound key, or a function of the key or of its segments. An entry has one key, so it has one
+ * partition under any ownership. The rules must show that every handler that accesses the entry is routed by the value
+ * of this function.
+ *
+ * Accepted with `by: "user"`, because the ownership "segment 0" maps the key to `m.user`:
+ *
+ *     @On() put(m: { user: string; slot: number }) { this.seen.add(`${m.user}/${m.slot}`); }
+ *
+ * Refused, because no function recovers `m.user` from its lower case:
+ *
+ *     @On() put(m: { user: string }) { this.seen.add(m.user.toLowerCase()); }
  */
 import { distinct } from "../../model/lists.ts";
 import { operatorId, type Operator } from "../../model/operator.ts";
@@ -36,7 +45,10 @@ export function isIdentity({ segments, image }: Ownership): boolean {
 /** Returns a string that identifies an ownership. It is internal notation, not for users. */
 export function ownershipId({ segments, image }: Ownership): string {
   const taken = segments.map(({ id, index }) => `segment ${String(index)} of ${id}`).join(", ");
-  return [...(taken === "" ? [] : [taken]), ...(sameTerm(image, KEY) ? [] : [termSignature(image)])].join(", then ");
+  const steps: string[] = [];
+  if (taken !== "") steps.push(taken);
+  if (!sameTerm(image, KEY)) steps.push(termSignature(image));
+  return steps.join(", then ");
 }
 
 const MAX_SEGMENT_DEPTH = 2;
@@ -106,20 +118,28 @@ export function recoverableSegments(
   let level: readonly RecoveredSegment[] = formsOf(key, equations).map((term) => ({ segments: [], term }));
   const all: RecoveredSegment[] = [...level];
   for (let depth = 0; depth < MAX_SEGMENT_DEPTH; depth += 1) {
-    level = level.flatMap(({ segments, term }) => {
-      const compound = compoundOf(handler, term);
-      return (compound?.segments ?? []).flatMap((segment, index) =>
-        compound === undefined || segment.reason !== undefined
-          ? []
-          : formsOf(segment.term, equations).map((form) => ({
-              segments: [...segments, { id: compound.family, index }],
-              term: form,
-            })),
-      );
-    });
+    level = level.flatMap((outer) => segmentsInside(handler, outer, equations));
     all.push(...level);
   }
   return all;
+}
+
+function segmentsInside(
+  handler: Handler | undefined,
+  outer: RecoveredSegment,
+  equations: readonly Equation[],
+): readonly RecoveredSegment[] {
+  const compound = compoundOf(handler, outer.term);
+  if (compound === undefined) return [];
+  return compound.segments.flatMap(({ term, reason }, index) => {
+    if (reason !== undefined) return [];
+    const segments = [...outer.segments, { id: compound.family, index }];
+    return formsOf(term, equations).map((form) => ({ segments, term: form }));
+  });
+}
+
+function isSameSegmentPath(a: readonly SegmentIndex[], b: readonly SegmentIndex[]): boolean {
+  return a.length === b.length && a.every(({ id, index }, i) => id === b[i]?.id && index === b[i].index);
 }
 
 /**
@@ -133,16 +153,13 @@ export function applyOwnership(
 ): readonly Term[] {
   const { segments, image } = ownership;
   const taken = recoverableSegments(handler, key, equations).filter(
-    (one) =>
-      one.segments.length === segments.length &&
-      one.segments.every(({ id, index }, i) => id === segments[i]?.id && index === segments[i].index) &&
-      isZeroSafe(handler, one.term, image),
+    (recovered) => isSameSegmentPath(recovered.segments, segments) && isZeroSafe(handler, recovered.term, image),
   );
   // The handler that armed the timer knew the segments. The timer has only the whole key, and fires on the partition
   // that owns it.
   if (taken.length === 0 && key.kind === "timerKey") {
     // The id prints functions without their modules.
-    const functions = termsWithin(image).flatMap((one) => (one.kind === "pure" ? [operatorId(one)] : []));
+    const functions = termsWithin(image).flatMap((part) => (part.kind === "pure" ? [operatorId(part)] : []));
     const op: Operator = { kind: "timerOwner", ownership: ownershipId(ownership), functions };
     return [{ kind: "pure", op, args: [key], injective: false, display: "timerKey" }];
   }
@@ -151,7 +168,7 @@ export function applyOwnership(
     const parts = extractions(handler, term, term);
     // The types of the segments may differ between handlers, so each handler needs its own test.
     if (!parts.every(({ of, is }) => isZeroSafe(handler, of, applied, is))) return [];
-    const owner = parts.reduce((one, { of, is }) => replaceTerm(one, is, of), applied);
+    const owner = parts.reduce((replaced, { of, is }) => replaceTerm(replaced, is, of), applied);
     return formsOf(owner, equations);
   });
   return distinct(owners, sameTerm);
@@ -174,7 +191,7 @@ export function toOwner(
   let whole: Term = column;
   let terms: readonly Term[] = formsOf(key, equations);
   for (const { id, index } of segments) {
-    const compound = terms.map((term) => compoundOf(handler, term)).find((one) => one?.family === id);
+    const compound = terms.map((term) => compoundOf(handler, term)).find((candidate) => candidate?.family === id);
     const segment: Term | undefined = compound === undefined ? undefined : readSegment(compound, index, whole);
     if (compound === undefined || segment === undefined) return undefined;
     whole = segment;

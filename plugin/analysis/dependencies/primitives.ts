@@ -1,5 +1,18 @@
+/**
+ * Infers the primitive type of a term from the declared type of the message, ignoring casts. A key's type decides how
+ * it prints, and so whether it can be parsed again, and whether computing it can throw. With the message
+ * `m: { user: string; slot: number; note?: string }`:
+ *
+ * Known, as a string, a number and a string:
+ *
+ *     m.user.toLowerCase()      m.slot % 4      m.note ?? "none"
+ *
+ * Unknown, because the first may be missing, and the second has either of two types:
+ *
+ *     m.note      m.note ?? m.slot
+ */
 import { isOneOf, MATH_FUNCTIONS, type Operator } from "../../model/operator.ts";
-import { findColumn, type Handler, mayBeMissing, type Shape } from "../../model/protocol.ts";
+import { findColumn, type Column, type Handler, mayBeMissing, type Shape } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import {
   mapSubterms,
@@ -100,15 +113,14 @@ function primitiveOfResult(handler: Handler | undefined, term: PureTerm): Inferr
     case "template":
       return "string";
     case "method":
-      if (form.name === ".join" && (isTuple(args[0]) || isTextOfList(handler, term))) return "string";
+      if (form.name === ".join" && printsList(handler, term)) return "string";
       if (types[0] === "number" && NUMBER_FORMATS.has(form.name)) return "string";
       return types[0] === "string" && STRING_METHODS.has(form.name) ? "string" : "unknown";
     case "property":
       return types[0] === "string" && form.name === "length" ? "number" : primitiveOfElement(handler, term);
     case "language":
       if (form.name === "String") return "string";
-      if (form.name === "JSON.stringify" && args.length === 1 && (isTuple(args[0]) || isTextOfList(handler, term)))
-        return "string";
+      if (form.name === "JSON.stringify" && args.length === 1 && printsList(handler, term)) return "string";
       return isOneOf(form.name, MATH_FUNCTIONS) || form.name === "Number" ? "number" : "unknown";
     case "binary":
       if (COMPARISONS.has(form.operator)) return "boolean";
@@ -141,15 +153,24 @@ export function isTextOfList(handler: Handler | undefined, { op, args: [list, ..
   const isConversion =
     op === ".join" ? rest.every(({ kind }) => kind === "literal") : op === "JSON.stringify" && rest.length === 0;
   if (!isConversion || list?.kind !== "payload" || mayBeMissing(handler, list.path)) return false;
-  const { collection, isDictionary } = findColumn(handler, list.path) ?? {};
+  return elementShapesOf(findColumn(handler, list.path))?.every(isJsonPrimitive) === true;
+}
+
+/** Returns the shapes of the elements of a list or tuple, or undefined for any other column. */
+function elementShapesOf(column: Column | undefined): readonly Shape[] | undefined {
+  const { collection, isDictionary } = column ?? {};
+  if (collection?.kind === "array") return [collection.value];
   // The shape of a tuple is a record.
-  const elements =
-    collection?.kind === "array"
-      ? [collection.value]
-      : collection?.kind === "record" && isDictionary !== true
-        ? Object.values(collection.fields)
-        : undefined;
-  return elements?.every((one) => one.kind === "scalar" && one.gives !== undefined && one.gives !== "bigint") === true;
+  return collection?.kind === "record" && isDictionary !== true ? Object.values(collection.fields) : undefined;
+}
+
+function isJsonPrimitive(shape: Shape): boolean {
+  return shape.kind === "scalar" && shape.gives !== undefined && shape.gives !== "bigint";
+}
+
+/** Tests whether a `join` or `JSON.stringify` certainly applies to a list. */
+function printsList(handler: Handler | undefined, conversion: PureTerm): boolean {
+  return isTuple(conversion.args[0]) || isTextOfList(handler, conversion);
 }
 
 function isTuple(term: Term | undefined): boolean {
@@ -157,8 +178,8 @@ function isTuple(term: Term | undefined): boolean {
 }
 
 /** Returns the type of a value that may have either of two types. */
-function common(one: InferredPrimitive | undefined, other: InferredPrimitive | undefined): InferredPrimitive {
-  return one !== undefined && one === other ? one : "unknown";
+function common(first: InferredPrimitive | undefined, second: InferredPrimitive | undefined): InferredPrimitive {
+  return first !== undefined && first === second ? first : "unknown";
 }
 
 /** Wraps each read of a number in `Number`, so that the term has a type. A missing value then counts as NaN. */

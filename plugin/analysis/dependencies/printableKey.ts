@@ -1,4 +1,16 @@
-/** Senders can compute a key only if the emitter can print it outside the handler. */
+/**
+ * Decides whether the emitter can print a key outside its handler. Only then can senders compute it to choose a
+ * partition.
+ *
+ * Accepted, because the routing table can import `hash`:
+ *
+ *     export function hash(text: string): number { … }
+ *     @On() put(m: { text: string }) { this.buckets.add(hash(m.text)); }
+ *
+ * Refused as a routing key if `hash` is not exported, and likewise if the key uses what only the receiver has:
+ *
+ *     @On() put(m: { text: string }) { this.buckets.add(hash(m.text) + this.offset); }
+ */
 import { pureForm, type PureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 
@@ -16,7 +28,7 @@ export function isPrintable(term: Term): boolean {
       return typeof term.value !== "object";
     case "pure": {
       const form = pureForm(term);
-      return form !== undefined && !(form.kind === "module" && !form.exported) && term.args.every(isPrintable);
+      return form !== undefined && !isUnexported(form) && term.args.every(isPrintable);
     }
     default:
       return false;
@@ -27,6 +39,10 @@ export function isPrintable(term: Term): boolean {
 export function unexportedIn(term: Term): readonly Unexported[] {
   if (term.kind !== "pure") return [];
   const form = pureForm(term);
-  const own = form?.kind === "module" && !form.exported ? [form] : [];
+  const own = form?.kind === "module" && isUnexported(form) ? [form] : [];
   return [...own, ...term.args.flatMap(unexportedIn)];
+}
+
+function isUnexported(form: PureForm): boolean {
+  return form.kind === "module" && !form.exported;
 }

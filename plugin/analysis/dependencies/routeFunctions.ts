@@ -1,5 +1,15 @@
 /**
- * The functions that senders may evaluate to choose a partition. The sender must compute the value that the receiver
+ * Decides whether senders may evaluate a function to choose a partition.
+ *
+ * Accepted as a routing key, because `slice` returns a string for any message:
+ *
+ *     @On() put(m: { name: string; n: number }) { this.seen.add(m.name.slice(m.n)); }
+ *
+ * Refused, because `repeat` throws for a negative count:
+ *
+ *     @On() put(m: { name: string; n: number }) { this.seen.add(m.name.repeat(m.n)); }
+ *
+ * The sender must compute the value that the receiver
  * would compute, and it should not fail, because all messages without a key share one partition. These functions are
  * therefore total and printable (printableKey.ts), and take only strings, numbers, bigints and booleans, or the text of
  * a list of those, which serialization preserves. The term of a module function says whether it may fail for any values
@@ -63,17 +73,17 @@ function isTotal(handler: Handler, term: Term): boolean {
       return true;
     case "module":
       return term.args.every((arg) => hasOneType(handler, arg)); // `thrownByFunctions` checks their bodies
-    case "method":
+    case "method": {
       // With constant arguments, as in `replace(/\s/g, "")` or `toFixed(2)`, no message makes a method of a primitive
       // fail.
-      if (
-        term.args.slice(1).every(isConstant) &&
-        (types[0] !== "unknown" || (form.name === ".join" && holdsPrimitives(handler, term.args[0])))
-      )
-        return true;
+      const isOfPrimitives =
+        types[0] !== "unknown" || (form.name === ".join" && holdsPrimitives(handler, term.args[0]));
+      if (isOfPrimitives && term.args.slice(1).every(isConstant)) return true;
       return types[0] === "string" && TOTAL_METHODS.has(form.name);
+    }
     case "property":
-      return (types[0] === "string" && form.name === "length") || (isList(term.args[0]) && /^\d+$/.test(form.name));
+      if (form.name === "length") return types[0] === "string";
+      return isList(term.args[0]) && /^\d+$/.test(form.name);
     case "element":
       return isList(term.args[0]) || types[0] === "string";
     case "language":
@@ -96,7 +106,7 @@ function isTotal(handler: Handler, term: Term): boolean {
  * otherwise.
  */
 function hasOneType(handler: Handler, term: Term): boolean {
-  if (termsWithin(term).some((one) => one.kind === "pure" && one.givesOthers === true)) return false;
+  if (termsWithin(term).some((part) => part.kind === "pure" && part.givesOthers === true)) return false;
   if (term.kind !== "pure" || term.args.length === 0 || primitiveOfTerm(handler, term) !== "unknown") return true;
   const form = pureForm(term);
   // A function is analysed again for all values of a column that is its argument, but not of a column inside an
@@ -113,7 +123,7 @@ function isConstant(term: Term): boolean {
 }
 
 function isOf(type: InferredPrimitive, types: readonly InferredPrimitive[]): boolean {
-  return types.every((one) => one === type);
+  return types.every((actual) => actual === type);
 }
 
 function isList(term: Term | undefined): boolean {
@@ -126,26 +136,29 @@ function holdsPrimitives(handler: Handler, list: Term | undefined): boolean {
 
 function isPlainTuple(handler: Handler, term: Term | undefined): boolean {
   const elements = term === undefined ? undefined : tupleOf(term);
-  return elements?.every((one) => ["string", "number", "boolean"].includes(primitiveOfTerm(handler, one))) === true;
+  return (
+    elements?.every((element) => ["string", "number", "boolean"].includes(primitiveOfTerm(handler, element))) === true
+  );
 }
 
-/** Returns a place where a module function in a term may fail. */
+/** Returns the code at which a module function in a term may fail. */
 export function thrownByFunctions(term: Term): Span | undefined {
-  return termsWithin(term).flatMap((one) => (one.kind === "pure" ? (one.failsAt ?? []) : []))[0];
+  return termsWithin(term).flatMap((part) => (part.kind === "pure" ? (part.failsAt ?? []) : []))[0];
 }
 
 /** Returns a function as it applies to the messages of a handler that does not call it, which may have other values. */
 export function inAnyHandler<T extends Term>(term: T): T {
   if (term.kind !== "pure") return term;
-  return { ...term, args: term.args.map(inAnyHandler), ...(term.partialAt && { failsAt: term.partialAt }) };
+  const applied = { ...term, args: term.args.map(inAnyHandler) };
+  return term.partialAt === undefined ? applied : { ...applied, failsAt: term.partialAt };
 }
 
 /** Records the types of the arguments that a handler passes to the module functions in a term. */
 export function withArgumentTypes(handler: Handler | undefined, term: Term): Term {
   if (term.kind !== "pure") return term;
   const args = term.args.map((arg) => withArgumentTypes(handler, arg));
-  const isFunction = pureForm(term)?.kind === "module";
-  return { ...term, args, ...(isFunction && { takes: args.map((arg) => primitiveOfTerm(handler, arg)) }) };
+  if (pureForm(term)?.kind !== "module") return { ...term, args };
+  return { ...term, args, takes: args.map((arg) => primitiveOfTerm(handler, arg)) };
 }
 
 /**
@@ -157,5 +170,5 @@ export function forOtherTypes(handler: Handler | undefined, term: Term, span: Sp
   const args = term.args.map((arg) => forOtherTypes(handler, arg, span));
   const types = args.map((arg) => primitiveOfTerm(handler, arg));
   const isKnown = term.takes?.every((type, i) => type !== "unknown" && type === types[i]) ?? true;
-  return { ...term, args, ...(!isKnown && { failsAt: term.failsAt ?? span }) };
+  return isKnown ? { ...term, args } : { ...term, args, failsAt: term.failsAt ?? span };
 }

@@ -1,6 +1,12 @@
 /**
- * Collections and routing treat 0 and -0 as the same key, but a function such as `1 / x` does not. Routing by such a
- * function would put one entry on two partitions.
+ * Decides whether a function of a key has one result for 0 and -0. Collections and routing treat these as the same key,
+ * so routing by a function that tells them apart would put one entry on two partitions. Take
+ *
+ *     @On() put(m: { n: number }) { this.numbers.add(m.n); }
+ *
+ * The routing key `m.n % 3` is accepted, because it is 0 or -0, which are routed alike.
+ *
+ * The routing key `1 / m.n` is refused, because it is Infinity for 0, and -Infinity for -0.
  */
 import { isOfKind, type InfixOperator, type Operator } from "../../model/operator.ts";
 import { pureForm } from "../../model/pureForm.ts";
@@ -44,7 +50,7 @@ function changeOf(term: Term, variable: Term): Change {
       if (form.name === "String" || form.name === "JSON.stringify") return "none";
       return KEEPS_SIGN.has(form.name) ? "sign" : "unknown";
     case "prefix":
-      return form.operator === "~" || form.operator === "!" ? "none" : form.operator === "typeof" ? "none" : "sign";
+      return form.operator === "+" || form.operator === "-" ? "sign" : "none";
     case "binary":
       return changeOfOperation(form.operator, term.args, changes);
     case "pattern":

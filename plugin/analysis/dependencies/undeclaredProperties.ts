@@ -1,7 +1,17 @@
 /**
- * TypeScript lets a sender pass an object with more properties than the handler declares. The runtime rejects them only
- * in external messages, so the columns of an object describe all of it only if every server that sends it lists its
- * properties.
+ * Decides whether the declared columns of a message describe all of it. TypeScript lets a sender pass an object with
+ * more properties than the handler declares, and the runtime rejects them only in external messages. It matters to a
+ * handler that passes its whole message on, once for each id:
+ *
+ *     @On() put(m: { id: string }) { if (!this.done.has(m.id)) { this.done.add(m.id); this.log.noted(m); } }
+ *
+ * Accepted, because this sender lists the properties, so `m.id` determines `m`:
+ *
+ *     @On() add(m: { id: string; text: string }) { this.store.put({ id: m.id }); }
+ *
+ * Refused, because this one also passes `text`, of which `log` would get whichever came first:
+ *
+ *     @On() add(m: { id: string; text: string }) { this.store.put(m); }
  */
 import { columnsAt, findHandler, findRole, type Column, type Handler, type Protocol } from "../../model/protocol.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -30,7 +40,8 @@ export function withUndeclaredProperties(
       if (edge.kind === "unknown") return false;
       if (edge.kind === "external") {
         const declared = columnsAt(handler, path);
-        return declared.length > 0 && declared.every((one) => one.partial !== true && names.includes(nameOf(one)));
+        const isListed = (column: Column): boolean => column.partial !== true && names.includes(nameOf(column));
+        return declared.length > 0 && declared.every(isListed);
       }
       const from = findRole(protocol, edge.role);
       const sender = from && findHandler(from, edge.handler);
@@ -39,12 +50,12 @@ export function withUndeclaredProperties(
         const [name, ...rest] = inside;
         if (term?.kind === "payload" && sender !== undefined)
           return receivesOnly(sender, [...term.path, ...inside], names, [...via, handler]);
-        if (term?.kind === "pure" && term.op === "?:") return term.args.slice(1).every((one) => hasOnly(one, inside));
+        if (term?.kind === "pure" && term.op === "?:")
+          return term.args.slice(1).every((branch) => hasOnly(branch, inside));
         if (term?.kind !== "record") return term?.kind === "literal";
         if (name !== undefined) return term.spreads.length === 0 && hasOnly(lookUp(term.fields, name), rest);
-        return (
-          Object.keys(term.fields).every((one) => names.includes(one)) && term.spreads.every((one) => hasOnly(one, []))
-        );
+        const areFieldsListed = Object.keys(term.fields).every((field) => names.includes(field));
+        return areFieldsListed && term.spreads.every((spread) => hasOnly(spread, []));
       };
       return send?.kind === "send" && hasOnly(send.payload, path);
     });
@@ -53,7 +64,7 @@ export function withUndeclaredProperties(
     const { payload, nameSpan, variant } = handler;
     if (payload === undefined) return handler;
     const original = findRole(protocol, role)?.handlers.find(
-      (one) => isSameSpan(one.nameSpan, nameSpan) && one.variant?.value === variant?.value,
+      (candidate) => isSameSpan(candidate.nameSpan, nameSpan) && candidate.variant?.value === variant?.value,
     );
     const columns = payload.columns.map((column): Column => {
       const path = column.path.slice(0, -1);

@@ -1,17 +1,35 @@
-/** The handlers of a component, with their writes classified. */
+/**
+ * Collects the handlers of a component with their writes classified, and decides which write may change the result of
+ * which test. The proof that the order of messages does not matter requires every such write to be followed by that
+ * test.
+ *
+ *     @On() vote(m: { voter: string }) {
+ *       this.voters.add(m.voter);
+ *       if (this.voters.size >= 2 && !this.told) { this.told = true; this.log.noted({ id: "quorum" }); }
+ *     }
+ *
+ * This handler beside it is accepted, because its write cannot change `voters.size`:
+ *
+ *     @On() watch(m: { id: string }) { this.seen.add(m.id); }
+ *
+ * This one is refused, because its write may complete the quorum unnoticed:
+ *
+ *     @On() appoint(m: { id: string }) { this.voters.add(m.id); }
+ */
 import { lookUp } from "../../model/lookUp.ts";
+import type { Effect } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
 import type { Role } from "../../model/protocol.ts";
 import { cellsRead, mayOverlap, sameTerm, type Cell, type Term } from "../../model/term.ts";
 import { classifyWrite, elementsOf, isContainerTerm, type ClassifiedWrite } from "./joins.ts";
 import { monotoneStateOf } from "./monotoneState.ts";
-import { isInside, locationOf, meaningOf, sameLocation, shapeAt } from "./terms/locations.ts";
+import { isInside, isStrictlyInside, locationOf, meaningOf, sameLocation, shapeAt } from "./terms/locations.ts";
 import type { ParkingKey } from "./orderBlocker.ts";
-import { cellsTested, type MonotoneState } from "./monotoneGuards.ts";
+import { cellsTested, type MonotoneState, type TestedCell } from "./monotoneGuards.ts";
 import { isWrite, viewHandler, type EffectView, type GuardView, type HandlerView, isAmong } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 import { isRanging } from "./terms/ranges.ts";
-import { isSamePlace } from "./terms/normaliseTerms.ts";
+import { isSameCell } from "./terms/normaliseTerms.ts";
 
 export interface ComponentView {
   readonly role: Role;
@@ -44,29 +62,33 @@ export function viewComponent(
 
 /** Reclassifies a write that creates an entry if it is absent, when the activation has certainly done so already. */
 function withoutRepeatedCreation(write: ClassifiedWrite, i: number, all: readonly ClassifiedWrite[]): ClassifiedWrite {
+  if (write.effect.operation !== "putIfAbsent") return write;
   const earlier = all.slice(0, i).filter(({ effect }) => effect.cell.field === write.effect.cell.field);
-  const isRepeated =
-    write.effect.operation === "putIfAbsent" &&
-    earlier.every(({ update }) => update.kind !== "delete" && update.kind !== "blocker") &&
-    earlier.some(
-      ({ effect, update }) =>
-        update.kind === "create" &&
-        effect.operation === "putIfAbsent" &&
-        isSamePlace(effect.cell, write.effect.cell) &&
-        effect.guard.every((one) => isAmong(one, write.effect.guard)) &&
-        (effect.iterations ?? []).every((loop) => write.effect.iterations?.includes(loop) === true),
-    );
+  const mayRemoveEntry = earlier.some(({ update }) => update.kind === "delete" || update.kind === "blocker");
+  if (mayRemoveEntry) return write;
+  const isRepeated = earlier.some(({ effect, update }) => {
+    const createsIfAbsent = update.kind === "create" && effect.operation === "putIfAbsent";
+    return createsIfAbsent && isSameCell(effect.cell, write.effect.cell) && happensWhenever(effect, write.effect);
+  });
   return isRepeated ? { ...write, update: { kind: "nothing" } } : write;
+}
+
+/** Tests whether every condition and loop around `effect` also encloses `other`. */
+function happensWhenever({ guard, iterations = [] }: Effect, other: Effect): boolean {
+  return (
+    guard.every((condition) => isAmong(condition, other.guard)) &&
+    iterations.every((loop) => other.iterations?.includes(loop) === true)
+  );
 }
 
 /** Lists the cells that an effect depends on through parking, guards or operands. */
 export function cellsTouched(component: ComponentView, { effect, guards, handler }: EffectView): readonly Cell[] {
   const { parking } = handler;
-  return [
-    ...(parking === undefined ? [] : [{ field: parking.field, keys: [parking.key], aspect: "has" } as const]),
-    ...guards.flatMap(({ formula }) => cellsTested(formula, component.monotoneState.meaning)),
-    ...termsOf({ ...effect, guard: [] }).flatMap(cellsRead),
-  ];
+  const tested = guards.flatMap(({ formula }) => cellsTested(formula, component.monotoneState.meaning));
+  const inOperands = termsOf({ ...effect, guard: [] }).flatMap(cellsRead);
+  if (parking === undefined) return [...tested, ...inOperands];
+  const awaited: Cell = { field: parking.field, keys: [parking.key], aspect: "has" };
+  return [awaited, ...tested, ...inOperands];
 }
 
 /** Tests whether a write other than a deletion may change the result of reading a cell. */
@@ -76,11 +98,10 @@ export function mayChange(component: ComponentView, write: ClassifiedWrite, test
   const at = locationOf(component.role, write.effect.cell);
   const here = locationOf(component.role, tested);
   if (!mayOverlap(write.effect.cell, tested)) return false;
-  const isCreatedWith = (path: readonly string[]): boolean =>
-    (update.kind === "create" || update.kind === "value") &&
-    at.length < path.length &&
-    isInside(path, at) &&
-    hasInside(update.value, path.slice(at.length));
+  const isCreatedWith = (path: readonly string[]): boolean => {
+    if (update.kind !== "create" && update.kind !== "value") return false;
+    return isStrictlyInside(path, at) && hasInside(update.value, path.slice(at.length));
+  };
   switch (tested.aspect) {
     case "has":
       if (sameLocation(at, here) || isCreatedWith(here)) return true;
@@ -133,25 +154,22 @@ export function isSharedGuard(
   guard: GuardView,
   others: readonly GuardView[],
 ): boolean {
+  const countChangesBefore = (cell: TestedCell): number => {
+    const effectsBeforeRead = handler.after(cell.observed ?? cell);
+    const earlier = component.writes.filter(
+      (write) => write.handler === handler && write.effect.id < effectsBeforeRead,
+    );
+    const ofField = earlier.filter(({ effect }) => effect.cell.field === cell.field);
+    return ofField.filter((write) => write.update.kind === "delete" || mayChange(component, write, cell)).length;
+  };
   const changesBefore = ({ formula }: GuardView): string =>
-    cellsTested(formula, component.monotoneState.meaning)
-      .map((cell) => {
-        const seen = handler.after(cell.observed ?? cell);
-        return component.writes.filter(
-          (write) =>
-            write.handler === handler &&
-            write.effect.id < seen &&
-            write.effect.cell.field === cell.field &&
-            (write.update.kind === "delete" || mayChange(component, write, cell)),
-        ).length;
-      })
-      .join();
+    cellsTested(formula, component.monotoneState.meaning).map(countChangesBefore).join();
   return others.some(
-    (one) => one === guard || (one.name === guard.name && changesBefore(one) === changesBefore(guard)),
+    (other) => other === guard || (other.name === guard.name && changesBefore(other) === changesBefore(guard)),
   );
 }
 
 /** Returns the guards of an effect as written, including those that write classification absorbs into a join. */
 export function writtenGuards({ handler, effect }: EffectView): readonly GuardView[] {
-  return handler.effects.find((one) => one.effect === effect)?.guards ?? [];
+  return handler.effects.find((view) => view.effect === effect)?.guards ?? [];
 }

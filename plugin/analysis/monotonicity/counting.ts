@@ -1,6 +1,20 @@
 /**
- * Exact thresholds such as `size === n`. They are safe only if no value is skipped and exactly one activation observes
- * each value.
+ * Decides whether an exact threshold, such as `size === n`, is independent of the order of messages. It is only if no
+ * value is skipped, and exactly one activation observes each value.
+ *
+ * Accepted, because the size is tested after each addition:
+ *
+ *     @On() vote(m: { voter: string }) {
+ *       this.voters.add(m.voter);
+ *       if (this.voters.size === 2 && !this.told) { this.told = true; this.log.noted({ id: "quorum" }); }
+ *     }
+ *
+ * Refused, because one message may take the size from 1 to 3:
+ *
+ *     @On() vote(m: { voters: string[] }) {
+ *       for (const voter of m.voters) this.voters.add(voter);
+ *       if (this.voters.size === 2 && !this.told) { this.told = true; this.log.noted({ id: "quorum" }); }
+ *     }
  */
 import type { WriteEffect } from "../../model/effect.ts";
 import { findStateField } from "../../model/protocol.ts";
@@ -10,12 +24,12 @@ import type { ClassifiedWrite } from "./joins.ts";
 import { initialValuesAt } from "./terms/initialValues.ts";
 import { initiallyPresent, locationOf, sameLocation } from "./terms/locations.ts";
 import { isMarkFor, type Once } from "./marks.ts";
-import { isSamePlace } from "./terms/normaliseTerms.ts";
+import { isSameCell } from "./terms/normaliseTerms.ts";
 import { exactSize } from "./monotoneGuards.ts";
 import { impliedBy, type EffectView, type GuardView } from "./views.ts";
 
 /** Tests whether the count increases by one at a time and is tested after each step, so that no value is skipped. */
-export function increasesByOne(component: ComponentView, item: EffectView, { formula }: GuardView): boolean {
+export function increasesByOne(component: ComponentView, guarded: EffectView, { formula }: GuardView): boolean {
   const sides = exactSize(formula, component.monotoneState);
   if (sides?.size.kind !== "read") return false;
   const { cell } = sides.size;
@@ -30,17 +44,15 @@ export function increasesByOne(component: ComponentView, item: EffectView, { for
   if (isSize && component.writes.some((write) => !writes.includes(write) && mayChange(component, write, cell)))
     return false;
   // Any other handler that writes here must test the same condition, and is checked for its own writes.
-  const own = writes.filter(({ handler }) => handler === item.handler);
+  const own = writes.filter(({ handler }) => handler === guarded.handler);
   const isTestedEachTime = ({ effect }: ClassifiedWrite): boolean =>
-    (effect.iterations ?? []).every((loop) => item.effect.iterations?.includes(loop) === true);
-  return isSize
-    ? writes.every(({ update }) => update.kind !== "max" && update.kind !== "delete") &&
-        own.every(
-          (write) =>
-            (isTestedEachTime(write) || isLoopInvariant(write.effect.cell.keys.at(-1))) &&
-            own.every((other) => isSamePlace(other.effect.cell, write.effect.cell)),
-        )
-    : writes.every(isCountOfOne) && own.length <= 1 && own.every(isTestedEachTime);
+    (effect.iterations ?? []).every((loop) => guarded.effect.iterations?.includes(loop) === true);
+  if (!isSize) return writes.every(isCountOfOne) && own.length <= 1 && own.every(isTestedEachTime);
+  const onlyAdds = writes.every(({ update }) => update.kind !== "max" && update.kind !== "delete");
+  const addsOneElementPerTest = (write: ClassifiedWrite): boolean =>
+    (isTestedEachTime(write) || isLoopInvariant(write.effect.cell.keys.at(-1))) &&
+    own.every((other) => isSameCell(other.effect.cell, write.effect.cell));
+  return onlyAdds && own.every(addsOneElementPerTest);
 }
 
 /**
@@ -61,7 +73,7 @@ export function mayMatchInitially(
   const here = locationOf(component.role, size.cell);
   const isStep = ({ id, cell }: WriteEffect): boolean =>
     id < handler.after(size.cell) &&
-    isSamePlace({ field: cell.field, keys: aspect === "size" ? cell.keys.slice(0, -1) : cell.keys }, { field, keys });
+    isSameCell({ field: cell.field, keys: aspect === "size" ? cell.keys.slice(0, -1) : cell.keys }, { field, keys });
   if (component.writes.some((write) => write.handler === handler && isStep(write.effect) && accompanies(write)))
     return false;
   if (aspect === "size") return !isAboveInitialSize(component, [...here, "*"], is);
@@ -100,7 +112,7 @@ function isCountOfOne({ update }: ClassifiedWrite): boolean {
  */
 export function countOf(
   component: ComponentView,
-  item: EffectView,
+  guarded: EffectView,
   guards: readonly GuardView[],
   exact: GuardView,
 ): Once | undefined {
@@ -108,14 +120,13 @@ export function countOf(
   if (size?.kind !== "read" || size.cell.aspect !== "value") return undefined;
   const { cell } = size;
   const others = guards.filter((guard) => guard !== exact);
-  const mark = component.writes.find(
-    (write) =>
-      write.handler === item.handler &&
-      isSamePlace(write.effect.cell, cell) &&
-      isCountOfOne(write) &&
-      write.effect.id < item.handler.after(cell) &&
-      impliedBy(write.guards, item.guards) &&
-      isMarkFor(component, write, item, others, cell.keys),
+  const incrementsBeforeTest = (write: ClassifiedWrite): boolean =>
+    isSameCell(write.effect.cell, cell) && isCountOfOne(write) && write.effect.id < guarded.handler.after(cell);
+  const increments = component.writes.filter(
+    (write) => write.handler === guarded.handler && incrementsBeforeTest(write),
+  );
+  const mark = increments.find(
+    (write) => impliedBy(write.guards, guarded.guards) && isMarkFor(component, write, guarded, others, cell.keys),
   );
   return mark === undefined ? undefined : { keys: cell.keys, mark };
 }

@@ -1,3 +1,12 @@
+/**
+ * Words the proof that a component is independent of the order of its messages. It decides nothing. For
+ *
+ *     @On() put(m: { id: string }) {
+ *       if (!this.done.has(m.id)) { this.done.add(m.id); this.log.noted({ id: m.id }); }
+ *     }
+ *
+ * it says "Writes to `done[…]` only add elements", and "`done` ensures that `Log.noted` is sent once per `m.id`".
+ */
 import { printTerm } from "../../model/printTerm.ts";
 import { names } from "../quote.ts";
 import type { ComponentView } from "./component.ts";
@@ -9,15 +18,15 @@ export function describeSensitivity(
   { role, writes, handlers }: ComponentView,
   rules: readonly GuardedEffect[],
 ): readonly string[] {
-  const places = new Map<string, Set<string>>();
+  const kindsByLocation = new Map<string, Set<string>>();
   for (const { effect, update } of writes) {
     const name = printLocation(locationOf(role, effect.cell));
-    const kinds = places.get(name) ?? new Set();
-    places.set(name, kinds.add(update.kind));
+    const kinds = kindsByLocation.get(name) ?? new Set();
+    kindsByLocation.set(name, kinds.add(update.kind));
   }
   const byUpdate = new Map<string, readonly string[]>();
-  for (const [name, kinds] of places) {
-    const hasNested = [...places.keys()].some((other) => other !== name && other.startsWith(name));
+  for (const [name, kinds] of kindsByLocation) {
+    const hasNested = [...kindsByLocation.keys()].some((other) => other !== name && other.startsWith(name));
     const update = describeUpdate(kinds, hasNested);
     if (update !== undefined) byUpdate.set(update, [...(byUpdate.get(update) ?? []), name]);
   }

@@ -1,5 +1,20 @@
 /**
- * Decides whether a component gives the same result regardless of the order and repetition of its inputs.
+ * Decides whether a component gives the same result regardless of the order and repetition of its inputs. Monotonic
+ * decoupling needs that, because its forwards may be reordered and repeated.
+ *
+ * Accepted, because any order of two or more voters sends the same message, once:
+ *
+ *     @On() vote(m: { voter: string }) {
+ *       this.voters.add(m.voter);
+ *       if (this.voters.size >= 2 && !this.told) { this.told = true; this.log.noted({ id: "quorum" }); }
+ *     }
+ *
+ * Refused, because the message names the voter that happened to come second:
+ *
+ *     @On() vote(m: { voter: string }) {
+ *       this.voters.add(m.voter);
+ *       if (this.voters.size >= 2 && !this.told) { this.told = true; this.log.noted({ id: m.voter }); }
+ *     }
  *
  * The state must be a join of the inputs: every write adds a contribution that does not depend on the state, and adding
  * it again changes nothing. The same set of inputs then yields the same state.
@@ -41,12 +56,12 @@ export function inferOrderSensitivity(role: Role, input: { readonly forwarded: r
   const ambiguous = findAmbiguousPresence(written);
   if (ambiguous.length > 0) return { blockers: ambiguous, parks: {}, facts: [] };
   const exact = substituteReads(viewComponent(exposeLoops(written), input.forwarded, {}));
-  const plain = analyse(exact, input.forwarded, {});
-  if (plain.blockers.length === 0) return plain;
-  const blocked = new Set(plain.blockers.map(({ handler }) => handler));
+  const withoutParking = analyse(exact, input.forwarded, {});
+  if (withoutParking.blockers.length === 0) return withoutParking;
+  const blocked = new Set(withoutParking.blockers.map(({ handler }) => handler));
   const parkings = Object.entries(findParkings(exact, input.forwarded));
   const parks = Object.fromEntries(parkings.filter(([handler]) => blocked.has(handler)));
-  return Object.keys(parks).length === 0 ? plain : analyse(exact, input.forwarded, parks);
+  return Object.keys(parks).length === 0 ? withoutParking : analyse(exact, input.forwarded, parks);
 }
 
 function analyse(
@@ -58,8 +73,8 @@ function analyse(
   const rules = component.handlers.flatMap(({ effects }) =>
     effects.map((view): GuardedEffect => {
       const write = component.writes.find(({ effect }) => effect === view.effect);
-      const item = write ?? view;
-      return { ...item, control: controlDependenceOf(component, item) };
+      const guarded = write ?? view;
+      return { ...guarded, control: controlDependenceOf(component, guarded) };
     }),
   );
   const thrown = component.handlers.flatMap((handler) => checkThrows(component, handler));
@@ -71,20 +86,19 @@ function analyse(
     const marks = isBare ? "nothing" : "something else";
     return { kind: "not-a-join", handler, span, cell, why: "first-wins", other: other.effect.span, marks };
   });
-  const all = [
-    ...blockers,
-    ...[...conflicts, ...markConflicts].filter(({ span }) => !blockers.some((one) => one.span === span)),
-  ];
+  const isReported = ({ span }: OrderBlocker): boolean => blockers.some((blocker) => blocker.span === span);
+  const further = [...conflicts, ...markConflicts].filter((conflict) => !isReported(conflict));
+  const all = [...blockers, ...further];
   return { blockers: all, parks, facts: all.length > 0 ? [] : describeSensitivity(component, rules) };
 }
 
 /** Returns blockers for opaque code, inputs and timer handlers, which cannot be analysed effect by effect. */
 function findUnanalysable(role: Role, handler: Handler): readonly OrderBlocker[] {
-  const { opaque: everything } = inferFootprint(role, handler);
-  const place = { handler: handler.name, other: undefined } as const;
-  return [
-    ...everything.map(({ why, span }): OrderBlocker => ({ kind: "opaque", ...place, why, span })),
-    ...(handler.body?.inputs ?? []).map(({ span }): OrderBlocker => ({ kind: "random", ...place, span })),
-    ...(handler.trigger.kind === "after" ? [{ kind: "timer", ...place, span: handler.nameSpan } as const] : []),
-  ];
+  const inHandler = { handler: handler.name, other: undefined } as const;
+  const blockers: OrderBlocker[] = [];
+  for (const { why, span } of inferFootprint(role, handler).opaque)
+    blockers.push({ kind: "opaque", ...inHandler, why, span });
+  for (const { span } of handler.body?.inputs ?? []) blockers.push({ kind: "random", ...inHandler, span });
+  if (handler.trigger.kind === "after") blockers.push({ kind: "timer", ...inHandler, span: handler.nameSpan });
+  return blockers;
 }

@@ -1,3 +1,15 @@
+/**
+ * Decides whether some keys determine a term: whether it has the same value in all activations with those keys. An
+ * effect that happens once per key needs that of its operands, or it would reveal which message came first.
+ *
+ * Accepted, because the key contains `m.slot`, so equal keys have equal slots:
+ *
+ *     @On() put(m: { slot: number; round: number }) { this.slots.set(`${m.slot}/${m.round}`, m.slot); }
+ *
+ * Refused, because two messages with one `id` may have different slots, unless `@Determines("id", "slot")` denies that:
+ *
+ *     @On() put(m: { id: string; slot: number }) { this.slots.set(m.id, m.slot); }
+ */
 import { comprehensionOf } from "../../model/comprehension.ts";
 import { columnsAt, mayBeMissing, type Handler } from "../../model/protocol.ts";
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
@@ -7,8 +19,13 @@ import { compoundOf } from "../dependencies/compoundKeys.ts";
 import { requestedColumn } from "../../model/requestedPlan.ts";
 
 /** Tests whether a term reads no state and has the same value in all activations of the handler with these keys. */
-export function isOfKey(handler: Handler, term: Term, keys: readonly Term[], iterations?: readonly number[]): boolean {
-  return findNotOfKey(handler, term, keys, iterations) === undefined;
+export function isDeterminedBy(
+  handler: Handler,
+  term: Term,
+  keys: readonly Term[],
+  iterations?: readonly number[],
+): boolean {
+  return findUndeterminedPart(handler, term, keys, iterations) === undefined;
 }
 
 /**
@@ -18,7 +35,7 @@ export function isOfKey(handler: Handler, term: Term, keys: readonly Term[], ite
  *   over a constant list, because guards and exits decide which iteration performs the write. Loops inside that
  *   iteration run over all their elements.
  */
-export function findNotOfKey(
+export function findUndeterminedPart(
   handler: Handler,
   term: Term,
   keys: readonly Term[],
@@ -26,46 +43,53 @@ export function findNotOfKey(
 ): Term | undefined {
   const known = bindKeys(handler, keys);
   const { identifiedBy } = handler;
-  const isIdentified = identifiedBy !== undefined && isOfKey(withoutIdentity(handler), identifiedBy, keys, iterations);
-  const variesByIteration = (one: Term): boolean =>
-    one.kind === "element" && iterations.some((iteration) => one.loop < iteration);
+  const keysIdentifyMessage =
+    identifiedBy !== undefined && isDeterminedBy(withoutIdentity(handler), identifiedBy, keys, iterations);
+  const variesByIteration = (part: Term): boolean =>
+    part.kind === "element" && iterations.some((iteration) => part.loop < iteration);
   /** The columns being visited. Two columns may determine each other. */
   const visiting = new Set<string>();
   const determined = { asValue: new Set<Term>(), asOperand: new Set<Term>() };
   /** @param use A function can tell the order of a record's properties, which the record's columns do not determine. */
-  const find = (one: Term, use: keyof typeof determined = "asValue"): Term | undefined => {
-    if (determined[use].has(one) || known.some((key) => sameTerm(key.term, one))) return undefined;
-    if (isIdentified && (one.kind === "payload" || one.kind === "sender" || isForwardedValue(one))) return undefined;
-    if (isForwardedValue(one) || variesByIteration(one)) return one;
-    switch (one.kind) {
+  const find = (part: Term, use: keyof typeof determined = "asValue"): Term | undefined => {
+    if (determined[use].has(part) || known.some((key) => sameTerm(key.term, part))) return undefined;
+    if (keysIdentifyMessage && arrivesWithMessage(part)) return undefined;
+    if (isForwardedValue(part) || variesByIteration(part)) return part;
+    switch (part.kind) {
       case "payload": {
-        const name = one.path.join(".");
-        if (visiting.has(name)) return one;
+        const name = part.path.join(".");
+        if (visiting.has(name)) return part;
         visiting.add(name);
-        const isKnown = isDetermined(handler, one.path, find, use === "asValue");
+        const isKnown = isColumnDetermined(handler, part.path, find, use === "asValue");
         visiting.delete(name);
-        return isKnown ? undefined : one;
+        return isKnown ? undefined : part;
       }
       case "sender":
       case "timerKey":
       case "read":
       case "opaque":
-        return one;
+        return part;
       case "literal":
       case "self":
       case "configuration":
       case "element":
       case "pure":
-      case "record":
-        for (const part of subterms(one)) {
-          const found = find(part, one.kind === "pure" && comprehensionOf(one) === undefined ? "asOperand" : use);
+      case "record": {
+        const isFunction = part.kind === "pure" && comprehensionOf(part) === undefined;
+        for (const subterm of subterms(part)) {
+          const found = find(subterm, isFunction ? "asOperand" : use);
           if (found !== undefined) return found;
         }
-        determined[use].add(one);
+        determined[use].add(part);
         return undefined;
+      }
     }
   };
   return find(term);
+}
+
+function arrivesWithMessage(term: Term): boolean {
+  return term.kind === "payload" || term.kind === "sender" || isForwardedValue(term);
 }
 
 /**
@@ -110,15 +134,15 @@ export function nameAssumptions(handler: Handler, terms: readonly Term[], keys: 
   const { determines = [], identifiedBy, nameSpan } = handler;
   if (determines.length === 0 && identifiedBy === undefined) return "";
   const bare = withoutAssumptions(handler);
-  const relying = terms.filter((term) => isOfKey(handler, term, keys) && !isOfKey(bare, term, keys));
+  const relying = terms.filter((term) => isDeterminedBy(handler, term, keys) && !isDeterminedBy(bare, term, keys));
   if (relying.length === 0) return "";
   const scope = determines
     .map(({ handlers }) => handlers)
     .toSorted((a, b) => b.length - a.length)
     .map(String)
-    .find((one) => {
-      const declared = { ...bare, determines: determines.filter(({ handlers }) => String(handlers) === one) };
-      return relying.every((term) => isOfKey(declared, term, keys));
+    .find((sharing) => {
+      const declared = { ...bare, determines: determines.filter(({ handlers }) => String(handlers) === sharing) };
+      return relying.every((term) => isDeterminedBy(declared, term, keys));
     });
   // Fragments of one handler have different names but the same source position.
   const own = identifiedBy === undefined ? `${nameSpan.file}:${String(nameSpan.start)}` : `the forward ${handler.name}`;
@@ -131,7 +155,7 @@ export function nameAssumptions(handler: Handler, terms: readonly Term[], keys: 
  * Tests whether a column is assumed to be a function of determined columns, or is an object whose columns are all
  * determined.
  */
-function isDetermined(
+function isColumnDetermined(
   handler: Handler,
   path: readonly string[],
   find: (term: Term) => Term | undefined,
@@ -141,14 +165,12 @@ function isDetermined(
     sameTerm(requestedColumn(to), { kind: "payload", path }),
   );
   if (assumptions.some(({ from }) => from.every((column) => find(requestedColumn(column)) === undefined))) return true;
+  // The columns of an object do not tell whether it is missing, null or has none of them.
+  if (!ignoresOrder || mayBeMissing(handler, path)) return false;
   const inside = columnsAt(handler, path);
-  return (
-    ignoresOrder &&
-    // The columns of an object do not tell whether it is missing, null or has none of them.
-    !mayBeMissing(handler, path) &&
-    inside.length > 0 &&
-    // `{ note: undefined }` and `{}` have equal columns too.
-    inside.every(({ optional }) => !optional) &&
-    inside.every((column) => column.partial !== true && find({ kind: "payload", path: column.path }) === undefined)
+  // `{ note: undefined }` and `{}` have equal columns too.
+  if (inside.length === 0 || inside.some(({ optional }) => optional)) return false;
+  return inside.every(
+    (column) => column.partial !== true && find({ kind: "payload", path: column.path }) === undefined,
   );
 }

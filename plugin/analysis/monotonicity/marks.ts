@@ -1,14 +1,26 @@
 /**
- * A mark is a write that is guarded by its own absence. It records that an effect has happened, so the effect fires
- * once.
+ * Decides whether an effect fires once per key because of a mark: a write that is guarded by its own absence, and so
+ * records that the effect has happened.
+ *
+ * Accepted, because the activation that adds an id to `done` is the one that sends:
+ *
+ *     @On() put(m: { id: string; size: number }) {
+ *       if (!this.done.has(m.id)) { this.done.add(m.id); this.log.noted({ id: m.id }); }
+ *     }
+ *
+ * Refused, because a small message sets the mark without sending, and so suppresses a later large one:
+ *
+ *     @On() put(m: { id: string; size: number }) {
+ *       if (!this.done.has(m.id)) { this.done.add(m.id); if (m.size > 3) this.log.noted({ id: m.id }); }
+ *     }
  */
 import { type Cell, type Term, termsWithin } from "../../model/term.ts";
 import { isSharedGuard, writtenGuards, type ComponentView } from "./component.ts";
 import { absentCell, isAbsenceOf, termsIn } from "./terms/formula.ts";
 import { isOutdated } from "./isOutdated.ts";
-import type { ClassifiedWrite } from "./joins.ts";
-import { isSamePlace, readsState } from "./terms/normaliseTerms.ts";
-import { isOfKey } from "./keyDetermined.ts";
+import { makesPresent, type ClassifiedWrite } from "./joins.ts";
+import { isSameCell, readsState } from "./terms/normaliseTerms.ts";
+import { isDeterminedBy } from "./keyDetermined.ts";
 import { type EffectView, type GuardView } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 import { isMember } from "./terms/ranges.ts";
@@ -22,30 +34,23 @@ export interface Once {
 
 /** Tests whether a write is its own mark: it is guarded by an up-to-date test that its cell is absent. */
 export function isMarking(write: ClassifiedWrite): boolean {
-  const { cell } = write.effect;
+  const { handler, effect, update } = write;
+  if (update.kind !== "element" && update.kind !== "value") return false;
   return writtenGuards(write).some(({ formula }) => {
     const absent = absentCell(formula);
-    return (
-      absent !== undefined &&
-      isSamePlace(absent, cell) &&
-      ["element", "value"].includes(write.update.kind) &&
-      !isOutdated(write.handler, absent, write.effect)
-    );
+    return absent !== undefined && isSameCell(absent, effect.cell) && !isOutdated(handler, absent, effect);
   });
 }
 
 /** Finds another write of the same activation that makes `cell` present after its test, whenever the effect happens. */
-export function findMark(component: ComponentView, item: EffectView, cell: Cell): ClassifiedWrite | undefined {
-  return component.writes.find(
-    ({ handler, effect, update, guards }) =>
-      handler === item.handler &&
-      effect !== item.effect &&
-      ["element", "value", "create"].includes(update.kind) &&
-      isSamePlace(effect.cell, cell) &&
-      handler.after(cell) <= effect.id &&
-      guards.every((guard) => isSharedGuard(component, handler, guard, item.guards)) &&
-      !isOutdated(handler, cell, effect),
-  );
+export function findMark(component: ComponentView, guarded: EffectView, cell: Cell): ClassifiedWrite | undefined {
+  const { handler } = guarded;
+  const otherWrites = component.writes.filter((write) => write.handler === handler && write.effect !== guarded.effect);
+  return otherWrites.find(({ effect, update, guards }) => {
+    if (!makesPresent(update) || !isSameCell(effect.cell, cell)) return false;
+    const followsCurrentTest = handler.after(cell) <= effect.id && !isOutdated(handler, cell, effect);
+    return followsCurrentTest && guards.every((guard) => isSharedGuard(component, handler, guard, guarded.guards));
+  });
 }
 
 /**
@@ -55,27 +60,25 @@ export function findMark(component: ComponentView, item: EffectView, cell: Cell)
 export function isMarkFor(
   component: ComponentView,
   mark: ClassifiedWrite,
-  item: EffectView,
+  guarded: EffectView,
   others: readonly GuardView[],
   keys: Cell["keys"],
 ): boolean {
-  const isOfMark = (term: Term): boolean => isOfKey(item.handler.handler, term, keys, mark.effect.iterations);
+  const followsFromKeys = (term: Term): boolean =>
+    isDeterminedBy(guarded.handler.handler, term, keys, mark.effect.iterations);
   const isInOtherLoop =
-    item.effect.iterations?.some((loop) => mark.effect.iterations?.includes(loop) !== true) === true;
-  // Two loops over one collection have the same guard, but their iterations are distinct.
-  const loops = isInOtherLoop
-    ? item.effect.guard.filter(
-        ({ term, span }) => !readsState(term) && !mark.effect.guard.some((one) => one.span === span),
-      )
-    : [];
-  const isPerMember = isInOtherLoop && termsOf(item.effect).some((term) => termsWithin(term).some(isMember));
-  return (
-    !isPerMember &&
-    loops.every(({ term }) => isOfMark(term)) &&
-    others
-      .filter((guard) => !isSharedGuard(component, item.handler, guard, mark.guards))
-      .every(({ formula, readsState: isState }) => !isState && termsIn(formula).every(isOfMark))
-  );
+    guarded.effect.iterations?.some((loop) => mark.effect.iterations?.includes(loop) !== true) === true;
+  if (isInOtherLoop) {
+    const isPerMember = termsOf(guarded.effect).some((term) => termsWithin(term).some(isMember));
+    if (isPerMember) return false;
+    // Two loops over one collection have the same guard, but their iterations are distinct.
+    const unshared = guarded.effect.guard.filter(
+      ({ span }) => !mark.effect.guard.some((shared) => shared.span === span),
+    );
+    if (!unshared.every(({ term }) => readsState(term) || followsFromKeys(term))) return false;
+  }
+  const further = others.filter((guard) => !isSharedGuard(component, guarded.handler, guard, mark.guards));
+  return further.every((guard) => !guard.readsState && termsIn(guard.formula).every(followsFromKeys));
 }
 
 /** Removes the tests that `absent` is absent. */

@@ -1,3 +1,15 @@
+/**
+ * Decides whether a value from a message may be neither above nor below a stored maximum. A component may drop forwards
+ * that do not exceed an earlier one, but only if all such values are ordered.
+ *
+ * Ordered, because the default replaces a missing element:
+ *
+ *     @On() raise(m: { list: number[] }) { const n = m.list[0] ?? 0; if (n > this.high) this.high = n; }
+ *
+ * May be incomparable, because an empty list yields undefined, whatever the type says:
+ *
+ *     @On() raise(m: { list: number[] }) { const n = m.list[0]!; if (n > this.high) this.high = n; }
+ */
 import { literal, pure, sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isFixed, isUndefined } from "./terms/normaliseTerms.ts";
 import { payloadShapeOf, wholeOf } from "./terms/payloadPaths.ts";
@@ -34,8 +46,8 @@ export function mayBeIncomparable(view: WriteView, term: Term, covered?: "null" 
   if (shape.kind === "scalar" && shape.gives === undefined) return true;
   if (shape.kind !== "scalar") return lacks(term, true);
   return accessPath(term).some((part) => {
-    const one = payloadShapeOf(columns, part);
-    return one.kind !== "opaque" && one.optional === true && lacks(part, one.orNull === true);
+    const declared = payloadShapeOf(columns, part);
+    return declared.kind !== "opaque" && declared.optional === true && lacks(part, declared.orNull === true);
   });
 }
 
@@ -54,15 +66,14 @@ function ensuresPresent({ formula }: GuardView, column: Term, orNull: boolean): 
   if (test.kind === "truth") return !test.negated && sameTerm(test.term, column);
   if (test.kind !== "compare") return false;
   const { left, is, right } = test;
-  const isSomething = is === "===" && right.kind === "literal" && !isUndefined(right);
-  if (left.kind === "pure" && left.op === "typeof")
-    return (
-      isSomething &&
-      right.value !== "undefined" &&
-      right.value !== "object" &&
-      left.args.some((arg) => sameTerm(arg, column))
-    );
-  const isNotNothing =
-    is === "!==" && right.kind === "literal" && right.value === undefined && (test.loose === true || !orNull);
-  return sameTerm(left, column) && (isSomething || isNotNothing);
+  if (right.kind !== "literal") return false;
+  const equalsSomething = is === "===" && !isUndefined(right);
+  if (left.kind === "pure" && left.op === "typeof") {
+    const excludesMissing = right.value !== "undefined" && right.value !== "object";
+    return equalsSomething && excludesMissing && left.args.some((arg) => sameTerm(arg, column));
+  }
+  if (!sameTerm(left, column)) return false;
+  const excludesUndefined = is === "!==" && right.value === undefined;
+  const excludesNull = test.loose === true || !orNull;
+  return equalsSomething || (excludesUndefined && excludesNull);
 }

@@ -1,4 +1,21 @@
-/** Recognises monotone guards: conditions that no join can make false once they are true. */
+/**
+ * Recognises monotone guards: conditions that stay true once they are true, because the state only grows. Whether such
+ * a guard ever holds does not depend on the order of messages.
+ *
+ * Accepted, because further votes keep a majority:
+ *
+ *     @On() vote(m: { voter: string }) {
+ *       this.voters.add(m.voter);
+ *       if (this.voters.size * 2 > this.others.size && !this.told) { this.told = true; this.log.noted({ id: "won" }); }
+ *     }
+ *
+ * Refused, because a further vote makes an even count odd:
+ *
+ *     @On() vote(m: { voter: string }) {
+ *       this.voters.add(m.voter);
+ *       if (this.voters.size % 2 < 1 && !this.told) { this.told = true; this.log.noted({ id: "even" }); }
+ *     }
+ */
 import { comprehensionOf } from "../../model/comprehension.ts";
 import { cached } from "../../model/lookUp.ts";
 import { isOneOf, type SimpleOperator } from "../../model/operator.ts";
@@ -12,7 +29,7 @@ import {
   type Formula,
   type AtomicFormula,
 } from "./terms/formula.ts";
-import { isFixed, isSamePlace, isUndefined, readsState } from "./terms/normaliseTerms.ts";
+import { isFixed, isSameCell, isUndefined, readsState } from "./terms/normaliseTerms.ts";
 import { isRanging } from "./terms/ranges.ts";
 
 /**
@@ -36,22 +53,22 @@ export interface MonotoneState {
 }
 
 /** Tests whether a condition stays true once it is true. A condition that reads no state never changes. */
-export function isMonotoneGuard(formula: Formula, monotoneState: MonotoneState): boolean {
+export function isMonotoneGuard(formula: Formula, state: MonotoneState): boolean {
   return formula.kind === "test"
-    ? isMonotoneTest(formula.test, monotoneState)
-    : formula.of.every((part) => isMonotoneGuard(part, monotoneState));
+    ? isMonotoneTest(formula.test, state)
+    : formula.of.every((part) => isMonotoneGuard(part, state));
 }
 
-function isMonotoneTest(test: AtomicFormula, monotoneState: MonotoneState): boolean {
+function isMonotoneTest(test: AtomicFormula, state: MonotoneState): boolean {
   switch (test.kind) {
     case "present":
       return !test.negated && !test.cell.keys.some(readsState);
     case "compare":
       if (!readsState(test.left) && !readsState(test.right)) return true;
       if (test.is !== ">=" && test.is !== ">") return false;
-      return !readsState(test.right) && isThreshold(test, monotoneState) && !holdsWhileMissing(test, monotoneState);
+      return !readsState(test.right) && isThreshold(test, state) && !holdsWhileMissing(test, state);
     case "each":
-      return isRanging({ kind: "element", loop: 0, of: test.over }) && isMonotoneGuard(test.of, monotoneState);
+      return isRanging({ kind: "element", loop: 0, of: test.over }) && isMonotoneGuard(test.of, state);
     case "truth":
       return !readsState(test.term);
   }
@@ -64,24 +81,26 @@ function isThreshold(
 ): boolean {
   // Beside a number, a string is converted, and "9" is then below "10".
   if (isText(left, state) && primitiveOfTerm(undefined, right) !== "string") return false;
-  return isMonotoneValue(left, state) || (isShare(left, state) && (orMissing !== true || isFiniteConstant(right)));
+  if (isMonotoneValue(left, state)) return true;
+  return isRatio(left, state) && (orMissing !== true || isFiniteConstant(right));
 }
 
 /**
  * Matches `size / total`, perhaps in percent. If the total is zero, that is first NaN and then infinite, which is
  * monotone only as a whole side of a comparison.
  */
-function isShare(term: Term, state: MonotoneState): boolean {
+function isRatio(term: Term, state: MonotoneState): boolean {
   const [first, second] = term.kind === "pure" ? term.args : [];
   if (term.kind !== "pure" || first === undefined || second === undefined) return false;
-  if (term.op === "*")
-    return (isShare(first, state) && isPositive(second)) || (isPositive(first) && isShare(second, state));
-  return term.op === "/" && isCount(second) && isMonotoneValue(first, state) && lowerBound(first, state) >= 0;
+  const isScaledRatio = (ratio: Term, factor: Term): boolean => isRatio(ratio, state) && isPositive(factor);
+  if (term.op === "*") return isScaledRatio(first, second) || isScaledRatio(second, first);
+  if (term.op !== "/" || !isCount(second)) return false;
+  return isMonotoneValue(first, state) && lowerBound(first, state) >= 0;
 }
 
 function isText(term: Term, state: MonotoneState): boolean {
   if (term.kind === "read") return state.range(term.cell) === "text";
-  return term.kind === "pure" && term.op === "?:" && term.args.slice(1).some((one) => isText(one, state));
+  return term.kind === "pure" && term.op === "?:" && term.args.slice(1).some((branch) => isText(branch, state));
 }
 
 /**
@@ -89,7 +108,7 @@ function isText(term: Term, state: MonotoneState): boolean {
  */
 function holdsWhileMissing(
   { left, orMissing }: Extract<AtomicFormula, { kind: "compare" }>,
-  monotoneState: MonotoneState,
+  state: MonotoneState,
 ): boolean {
   const holds = (value: null | undefined): boolean => value === null || orMissing === true; // `null >= 0` is true
   const mayHold = (term: Term): boolean => {
@@ -97,7 +116,7 @@ function holdsWhileMissing(
       case "literal":
         return (term.value === undefined || term.value === null) && holds(term.value);
       case "read": {
-        const missing = monotoneState.missing(term.cell);
+        const missing = state.missing(term.cell);
         return missing !== undefined && holds(missing === "null" ? null : undefined);
       }
       case "pure":
@@ -114,75 +133,87 @@ function holdsWhileMissing(
  * Tests whether a term never decreases under joins. Arithmetic applies only to numbers, and never turns a number into
  * NaN as the state grows.
  */
-export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boolean {
-  const isMonotone = (one: Term): boolean => isMonotoneValue(one, monotoneState) && !isText(one, monotoneState);
-  const mayBeInfinite = (one: Term): boolean => cellsRead(one).some((cell) => monotoneState.range(cell) !== "finite");
-  const isScaled = (value: Term, factor: Term): boolean =>
-    isMonotone(value) && (isPositive(factor) || (isCount(factor) && !mayBeInfinite(value)));
-  const isConstant = (one: Term): boolean => !readsState(one);
-  const isBelow = (initial: Term, later: Term): boolean =>
-    initial.kind === "literal" &&
-    typeof initial.value === "number" &&
-    initial.value <= 0 &&
-    initial.value <= lowerBound(later, monotoneState) &&
-    !isMaximum(later, monotoneState);
-  // Once a value is infinite, the opposite infinity would turn a sum into NaN.
-  const staysOrdered = (operands: readonly Term[]): boolean =>
-    !operands.some(mayBeInfinite) ||
-    operands.filter((one) => mayBeInfinite(one) || !isBounded(one, monotoneState)).length === 1;
+export function isMonotoneValue(term: Term, state: MonotoneState): boolean {
   if (term.kind === "read") {
     const { cell } = term;
     if (cell.keys.some(readsState)) return false;
-    return cell.aspect === "size" || (cell.aspect === "value" && monotoneState.value(cell) !== undefined);
+    return cell.aspect === "size" || (cell.aspect === "value" && state.value(cell) !== undefined);
   }
   if (term.kind !== "pure") return false;
+  const rises = (operand: Term): boolean => isMonotoneValue(operand, state) && !isText(operand, state);
+  const neverFalls = (operand: Term): boolean => rises(operand) || !readsState(operand);
+  const isScaled = (value: Term, factor: Term): boolean => {
+    if (!rises(value)) return false;
+    // A count may be zero, and infinity times zero is NaN.
+    return isPositive(factor) || (isCount(factor) && !mayBeInfinite(value, state));
+  };
   const [first, second, third] = term.args;
   if (first === undefined) return false;
   switch (term.op) {
     case "??":
-      return second !== undefined && isMonotone(first) && isBelow(second, first);
-    case "?:": {
-      if (second === undefined || third === undefined) return false;
-      const present = isMonotoneGuard(formulaOf(first, false, monotoneState.meaning), monotoneState);
-      const rises = isMonotoneValue(second, monotoneState);
-      // A default that gives way to a missing value would fall to NaN.
-      const staysAbove = (): boolean =>
-        isBelow(third, second) && !mayBeMissing(second, presentIf(first, monotoneState), monotoneState);
-      return present && readsState(first) && rises && (isUndefined(third) || staysAbove());
-    }
+      return second !== undefined && rises(first) && isLowDefault(second, first, state);
+    case "?:":
+      return second !== undefined && third !== undefined && isMonotoneChoice(first, second, third, state);
     case "+":
+      if (second === undefined) return false;
       // On strings, `+` concatenates, which does not preserve order.
-      return (
-        second !== undefined &&
-        [first, second].every((one) => isNumber(one) && (isMonotone(one) || isConstant(one))) &&
-        (staysOrdered(term.args) || lowerBound(term, monotoneState) >= 0)
-      );
+      if (![first, second].every((summand) => isNumber(summand) && neverFalls(summand))) return false;
+      return avoidsOppositeInfinities(term.args, state) || lowerBound(term, state) >= 0;
     case "-":
-      return second !== undefined && isMonotone(first) && isConstant(second) && staysOrdered(term.args);
+      if (second === undefined || readsState(second)) return false;
+      return rises(first) && avoidsOppositeInfinities(term.args, state);
     case "/":
-      return second !== undefined && isMonotone(first) && isPositive(second);
+      return second !== undefined && rises(first) && isPositive(second);
     case "*":
       return second !== undefined && (isScaled(first, second) || isScaled(second, first));
     case "sum":
-      return first.kind === "read" && first.cell.aspect === "entries" && monotoneState.value(first.cell) === "count";
+      return first.kind === "read" && first.cell.aspect === "entries" && state.value(first.cell) === "count";
     case "Math.max":
     case "Math.min":
-      return term.args.every((one) => isMonotone(one) || isConstant(one));
+      return term.args.every(neverFalls);
     case "Math.floor":
     case "Math.ceil":
-      return isMonotone(first);
+      return rises(first);
     case ".length": {
       const list = comprehensionOf(first);
-      const staysPresent = (one: Term): boolean =>
-        isMonotoneGuard(formulaOf(one, false, monotoneState.meaning), monotoneState);
-      return (
-        list?.kind === "array" &&
-        list.items.every(({ loops, conditions }) => loops.every(isFixed) && conditions.every(staysPresent))
+      if (list?.kind !== "array") return false;
+      return list.items.every(
+        ({ loops, conditions }) => loops.every(isFixed) && conditions.every((condition) => staysTrue(condition, state)),
       );
     }
     default:
       return false;
   }
+}
+
+function staysTrue(condition: Term, state: MonotoneState): boolean {
+  return isMonotoneGuard(formulaOf(condition, false, state.meaning), state);
+}
+
+/** Matches `entry ? entry.count : 0`, in which a default gives way to a value that only rises. */
+function isMonotoneChoice(condition: Term, value: Term, fallback: Term, state: MonotoneState): boolean {
+  const becomesTrueForGood = readsState(condition) && staysTrue(condition, state);
+  if (!becomesTrueForGood || !isMonotoneValue(value, state)) return false;
+  if (isUndefined(fallback)) return true;
+  // A default that gives way to a missing value would fall to NaN.
+  return isLowDefault(fallback, value, state) && !mayBeMissing(value, presentIf(condition, state), state);
+}
+
+/** Tests whether a default is a number that the later values never fall below. */
+function isLowDefault(fallback: Term, later: Term, state: MonotoneState): boolean {
+  if (fallback.kind !== "literal" || typeof fallback.value !== "number") return false;
+  return fallback.value <= 0 && fallback.value <= lowerBound(later, state) && !isMaximum(later, state);
+}
+
+function mayBeInfinite(term: Term, state: MonotoneState): boolean {
+  return cellsRead(term).some((cell) => state.range(cell) !== "finite");
+}
+
+/** Once a value is infinite, the opposite infinity would turn a sum into NaN. */
+function avoidsOppositeInfinities(operands: readonly Term[], state: MonotoneState): boolean {
+  if (!operands.some((operand) => mayBeInfinite(operand, state))) return true;
+  const unbounded = operands.filter((operand) => mayBeInfinite(operand, state) || !isBounded(operand, state));
+  return unbounded.length === 1;
 }
 
 /** Tests whether a value may be missing or NaN although these cells are present. */
@@ -191,12 +222,13 @@ function mayBeMissing(term: Term, present: readonly Cell[], state: MonotoneState
   if (term.kind !== "pure" || term.op === ".length") return isUndefined(term);
   const [first, second, third] = term.args;
   if (term.op === "??" && second !== undefined) return mayBeMissing(second, present, state);
-  if (term.op !== "?:" || first === undefined || second === undefined || third === undefined)
-    return term.args.some((one) => mayBeMissing(one, present, state));
+  const hasThreeOperands = first !== undefined && second !== undefined && third !== undefined;
+  if (term.op !== "?:" || !hasThreeOperands) return term.args.some((operand) => mayBeMissing(operand, present, state));
   const tested = presentIf(first, state);
-  const holds =
-    first.kind === "read" && tested.length > 0 && tested.every((cell) => present.some((one) => isSamePlace(one, cell)));
-  return mayBeMissing(second, [...present, ...tested], state) || (!holds && mayBeMissing(third, present, state));
+  if (mayBeMissing(second, [...present, ...tested], state)) return true;
+  const isKnownPresent = (cell: Cell): boolean => present.some((other) => isSameCell(other, cell));
+  const conditionHolds = first.kind === "read" && tested.length > 0 && tested.every(isKnownPresent);
+  return !conditionHolds && mayBeMissing(third, present, state);
 }
 
 /** Lists the cells that are present whenever a condition holds. */
@@ -205,16 +237,16 @@ function presentIf(condition: Term, { meaning }: MonotoneState): readonly Cell[]
 }
 
 /** Tests whether a term reads a maximum of inputs, which may be below any default. */
-function isMaximum(term: Term, monotoneState: MonotoneState): boolean {
-  return cellsRead(term).some((cell) => cell.aspect === "value" && monotoneState.value(cell) === "max");
+function isMaximum(term: Term, state: MonotoneState): boolean {
+  return cellsRead(term).some((cell) => cell.aspect === "value" && state.value(cell) === "max");
 }
 
 /** Returns a number below which a monotone term never is while it is present. */
-function lowerBound(term: Term, monotoneState: MonotoneState): number {
-  if (term.kind === "literal")
-    return typeof term.value === "number" ? term.value : isUndefined(term) ? Infinity : -Infinity;
-  if (term.kind !== "pure") return isBounded(term, monotoneState) ? 0 : -Infinity;
-  const bounds = term.args.map((one) => lowerBound(one, monotoneState));
+function lowerBound(term: Term, state: MonotoneState): number {
+  if (isUndefined(term)) return Infinity;
+  if (term.kind === "literal") return typeof term.value === "number" ? term.value : -Infinity;
+  if (term.kind !== "pure") return isBounded(term, state) ? 0 : -Infinity;
+  const bounds = term.args.map((operand) => lowerBound(operand, state));
   switch (term.op) {
     case "sum":
     case ".length":
@@ -237,9 +269,9 @@ function lowerBound(term: Term, monotoneState: MonotoneState): number {
 }
 
 /** Tests for a finite literal, a size or a counter. */
-function isBounded(term: Term, monotoneState: MonotoneState): boolean {
+function isBounded(term: Term, state: MonotoneState): boolean {
   if (isFiniteConstant(term)) return true;
-  return term.kind === "read" && (term.cell.aspect === "size" || monotoneState.value(term.cell) === "count");
+  return term.kind === "read" && (term.cell.aspect === "size" || state.value(term.cell) === "count");
 }
 
 /** Tests whether a term must be a number when it is present. */
@@ -253,7 +285,7 @@ function isNumber(term: Term): boolean {
       return term.cell.aspect === "size" || term.gives === "number";
     case "pure":
       if (term.op === "??" || term.op === "?:")
-        return term.args.slice(-2).every((one) => isNumber(one) || isUndefined(one));
+        return term.args.slice(-2).every((choice) => isNumber(choice) || isUndefined(choice));
       return term.op === "+" ? term.args.every(isNumber) : isOneOf(term.op, NUMBERS);
     default:
       return false;
@@ -288,11 +320,11 @@ function isFiniteConstant(term: Term): boolean {
 /** Matches `size === n`, which is true only temporarily, and returns the monotone side and the threshold. */
 export function exactSize(
   formula: Formula,
-  monotoneState: MonotoneState,
+  state: MonotoneState,
 ): { readonly size: Term; readonly is: Term } | undefined {
   if (formula.kind !== "test" || formula.test.kind !== "compare" || formula.test.is !== "===") return undefined;
   const { left, right } = formula.test;
-  const size = left.kind === "read" && isMonotoneValue(left, monotoneState);
+  const size = left.kind === "read" && isMonotoneValue(left, state);
   return size && !readsState(right) ? { size: left, is: right } : undefined;
 }
 
@@ -321,10 +353,10 @@ export function cellsTested(formula: Formula, meaning: CellMeaning): readonly Te
   }
 }
 
-const known = new WeakMap<CellMeaning, (term: Term) => readonly TestedCell[]>();
+const cellsByMeaning = new WeakMap<CellMeaning, (term: Term) => readonly TestedCell[]>();
 
 function cellsOf(term: Term, meaning: CellMeaning): readonly TestedCell[] {
-  return cached(known, meaning, () => memoise((one) => [...new Set(findCells(one, meaning))]))(term);
+  return cached(cellsByMeaning, meaning, () => memoise((root) => [...new Set(findCells(root, meaning))]))(term);
 }
 
 function findCells(term: Term, meaning: CellMeaning): readonly TestedCell[] {

@@ -1,18 +1,38 @@
-/** Derives from a component's writes which of its values are monotone. */
+/**
+ * Decides from all of a component's writes which stored numbers only rise, and which may be missing. A threshold on
+ * such a number stays true once it is true.
+ *
+ * Accepted, because every write to `high` takes a maximum:
+ *
+ *     private readonly high = new MaxReg(0);
+ *     @On() raise(m: { n: number }) {
+ *       this.high.merge(m.n);
+ *       if (this.high.value >= 10 && !this.told) { this.told = true; this.log.noted({ id: "ten" }); }
+ *     }
+ *
+ * Refused, because a constant is a join too, but may lower the number:
+ *
+ *     private high = 20;
+ *     @On() settle(m: {}) {
+ *       this.high = 5;
+ *       if (this.high >= 10 && !this.told) { this.told = true; this.log.noted({ id: "ten" }); }
+ *     }
+ */
 import type { Role } from "../../model/protocol.ts";
 import type { Cell, Term } from "../../model/term.ts";
 import type { CellMeaning } from "./terms/formula.ts";
 import type { ClassifiedWrite, LatticeUpdate } from "./joins.ts";
 import {
+  mayBeNullish,
   initiallyPresent,
-  isInside,
   isOptional,
+  isStrictlyInside,
   locationOf,
   valuesAt,
   sameLocation,
   shapeAt,
 } from "./terms/locations.ts";
-import { isSamePlace } from "./terms/normaliseTerms.ts";
+import { isWithinCell } from "./terms/normaliseTerms.ts";
 import type { MonotoneState } from "./monotoneGuards.ts";
 
 export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], meaning: CellMeaning): MonotoneState {
@@ -39,7 +59,8 @@ export function monotoneStateOf(role: Role, writes: readonly ClassifiedWrite[], 
       const updates = updatesOf(cell);
       const [first] = updates;
       if (first === undefined || updates.some(({ kind }) => kind !== first.kind)) return undefined;
-      if (first.kind === "max") return updates.every((one) => one.kind === "max" && one.rises) ? "max" : undefined;
+      if (first.kind === "max")
+        return updates.every((update) => update.kind === "max" && update.rises) ? "max" : undefined;
       if (first.kind !== "count") return undefined;
       const hasNonNegativeDefault = updates.every((update) => update.kind === "count" && Number(update.from) >= 0);
       return hasNonNegativeDefault && startsNonNegative(role, writes, cell) ? "count" : "max";
@@ -59,12 +80,9 @@ function alwaysHolds(role: Role, entry: Cell, { field, keys }: Cell): boolean {
   const location = locationOf(role, { field, keys });
   const isRequired = (i: number): boolean => {
     const shape = shapeAt(role, { field, keys: keys.slice(0, i + 1) });
-    return location[i + 1] !== "*" && shape !== undefined && shape.kind !== "opaque" && shape.optional !== true;
+    return location[i + 1] !== "*" && !mayBeNullish(shape);
   };
-  return (
-    isSamePlace(entry, { field, keys: keys.slice(0, entry.keys.length) }) &&
-    keys.every((_, i) => i < entry.keys.length || isRequired(i))
-  );
+  return isWithinCell({ field, keys }, entry) && keys.every((_, i) => i < entry.keys.length || isRequired(i));
 }
 
 /**
@@ -79,7 +97,7 @@ function startsNonNegative(role: Role, writes: readonly ClassifiedWrite[], cell:
     writes.every(({ effect, update }) => {
       const at = locationOf(role, effect.cell);
       if ((update.kind !== "create" && update.kind !== "value") || update.value.kind !== "record") return true;
-      if (at.length >= here.length || !isInside(here, at)) return true;
+      if (!isStrictlyInside(here, at)) return true;
       return valuesAt(update.value, here.slice(at.length)).every(isCount);
     })
   );

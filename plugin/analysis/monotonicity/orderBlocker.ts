@@ -1,16 +1,22 @@
-/** The reasons why a component's result may depend on the order or repetition of its messages. */
+/**
+ * The reasons why a component's result may depend on the order or repetition of its messages. For example,
+ *
+ *     @On() put(m: { id: string; name: string }) { this.names.set(m.id, m.name); }
+ *
+ * has the blocker `{ kind: "not-a-join", why: "overwrites" }` at its write, because the last name to arrive wins.
+ */
 import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import type { Cell, Term } from "../../model/term.ts";
 
-interface Place {
+interface Site {
   readonly handler: string;
   /** The offending effect or condition. */
   readonly span: Span;
 }
 
-/** The location of an effect that depends on state. */
-interface StateDependent extends Place {
+/** The site of an effect that depends on state. */
+interface StateDependent extends Site {
   /** The read or write of state that makes the effect sensitive. */
   readonly other: Span;
 }
@@ -31,7 +37,7 @@ export type OrderBlocker =
   /**
    * The result of a write depends on the order of writes: the first or last writer wins, or a list records the order.
    */
-  | (Place & {
+  | (Site & {
       readonly kind: "not-a-join";
       readonly cell: Cell;
       readonly why: "overwrites" | "first-wins" | "appends" | "copies" | "separate-assumptions";
@@ -41,9 +47,9 @@ export type OrderBlocker =
       readonly marks?: "something else" | "nothing";
     })
   /** Increments commute, but a duplicate message is counted twice. `other` is a read of the counter. */
-  | (Place & { readonly kind: "counts"; readonly cell: Cell; readonly other: Span | undefined })
+  | (Site & { readonly kind: "counts"; readonly cell: Cell; readonly other: Span | undefined })
   /** Another activation may run before or after a deletion. `other` is its access to the deleted entry. */
-  | (Place & { readonly kind: "deletes"; readonly cell: Cell; readonly other: Span | undefined })
+  | (Site & { readonly kind: "deletes"; readonly cell: Cell; readonly other: Span | undefined })
   /** The current state flows into an output or a write. */
   | (StateDependent & {
       readonly kind: "state-in-output";
@@ -71,12 +77,12 @@ export type OrderBlocker =
   /** Iteration exposes the order of arrival. */
   | (StateDependent & { readonly kind: "order-observed"; readonly cell: Cell })
   /** A timer is set, is cancelled or fires. */
-  | (Place & { readonly kind: "timer"; readonly other: undefined })
+  | (Site & { readonly kind: "timer"; readonly other: undefined })
   /** An exception may leave only some effects of a handler. */
-  | (Place & { readonly kind: "late-throw"; readonly other: undefined; readonly why: Reason })
+  | (Site & { readonly kind: "late-throw"; readonly other: undefined; readonly why: Reason })
   /** A value differs between executions, as a random number does. */
-  | (Place & { readonly kind: "random"; readonly other: undefined })
-  | (Place & { readonly kind: "opaque"; readonly why: Reason; readonly other: undefined });
+  | (Site & { readonly kind: "random"; readonly other: undefined })
+  | (Site & { readonly kind: "opaque"; readonly why: Reason; readonly other: undefined });
 
 /** The entry that a parked message waits for. The handler has no effect without it. */
 export interface ParkingKey {

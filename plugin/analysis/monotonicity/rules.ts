@@ -1,15 +1,30 @@
 /**
- * A state-dependent effect acts like a Datalog rule: whenever its conditions hold for a key, it fires. The rule must
- * appear in every handler that can make its conditions true, so this module compares rules across handlers, up to
- * renaming of the key.
+ * Decides whether every handler that can make the conditions of an effect true also tests them, and then performs the
+ * same effect. Such an effect acts like a Datalog rule: whenever its conditions hold for a key, it fires. "Rule" has
+ * that sense in this folder. Rules are compared across handlers by canonical names, up to renaming of the key.
+ *
+ *     private check(id: string) {
+ *       const isReady = this.paid.has(id) && this.packed.has(id);
+ *       if (isReady && !this.done.has(id)) { this.done.add(id); this.log.noted({ id }); }
+ *     }
+ *
+ * Accepted, because the second of the two messages fires the rule, whichever it is:
+ *
+ *     @On() pay(m: { id: string }) { this.paid.add(m.id); this.check(m.id); }
+ *     @On() pack(m: { order: string }) { this.packed.add(m.order); this.check(m.order); }
+ *
+ * Refused, because nothing is sent if `pack` comes last:
+ *
+ *     @On() pay(m: { id: string }) { this.paid.add(m.id); this.check(m.id); }
+ *     @On() pack(m: { order: string }) { this.packed.add(m.order); }
  */
 import { termsWithin, type Cell, type Term, sameTerm } from "../../model/term.ts";
 import { mayChange, writtenGuards, type ComponentView, isTestedAt } from "./component.ts";
 import { nameFormula, termsIn } from "./terms/formula.ts";
-import type { ClassifiedWrite } from "./joins.ts";
+import { makesPresent, type ClassifiedWrite } from "./joins.ts";
 import { locationOf, sameLocation } from "./terms/locations.ts";
 import { isFixed, nameTerm, simplify, type TermSubstitution } from "./terms/normaliseTerms.ts";
-import { bindKeys, findNotOfKey, isOfKey, nameAssumptions } from "./keyDetermined.ts";
+import { bindKeys, findUndeterminedPart, isDeterminedBy, nameAssumptions } from "./keyDetermined.ts";
 import type { ControlDependence } from "./controlDependence.ts";
 import { cellsTested, type TestedCell } from "./monotoneGuards.ts";
 import { impliedBy, type EffectView } from "./views.ts";
@@ -30,21 +45,19 @@ export function cellsOfRule({ monotoneState }: ComponentView, { control }: Guard
  * location. The variables of the loops around the effect follow, numbered from the innermost.
  */
 function bindingsOf(component: ComponentView, rule: GuardedEffect): readonly TermSubstitution[] {
-  return (rule.effect.loops ?? []).reduce(
-    (known, { variable }, i, all) => [
-      ...known,
-      { term: variable, name: `loop${String(all.length - i)}(${nameTerm(variable.of, known)})` },
-    ],
-    bindKeys(rule.handler.handler, distinctKeysOf(component, rule)).filter(({ term }) => !isFixed(term)),
-  );
+  const { loops = [] } = rule.effect;
+  const bindings = bindKeys(rule.handler.handler, distinctKeysOf(component, rule)).filter(({ term }) => !isFixed(term));
+  for (const [i, { variable }] of loops.entries()) {
+    const source = nameTerm(variable.of, bindings);
+    bindings.push({ term: variable, name: `loop${String(loops.length - i)}(${source})` });
+  }
+  return bindings;
 }
 
 /** Lists the keys that vary between activations, in canonical order. */
 function distinctKeysOf(component: ComponentView, rule: GuardedEffect): readonly Term[] {
-  const cells = cellsOfRule(component, rule).toSorted((a, b) => {
-    const [left, right] = [a, b].map((cell) => `${locationOf(component.role, cell).join()} ${cell.aspect}`);
-    return (left ?? "") < (right ?? "") ? -1 : 1;
-  });
+  const sortKeyOf = (cell: Cell): string => `${locationOf(component.role, cell).join()} ${cell.aspect}`;
+  const cells = cellsOfRule(component, rule).toSorted((a, b) => (sortKeyOf(a) < sortKeyOf(b) ? -1 : 1));
   const keys = [...(rule.control.once?.keys ?? []), ...cells.flatMap((cell) => cell.keys)];
   return keys.filter((key, i) => !isFixed(key) && !keys.slice(0, i).some((other) => sameTerm(key, other)));
 }
@@ -68,7 +81,7 @@ function nameFromCell(
   // The cell's keys keep their canonical positions.
   const known = keys.map((key) => (cellKeys.some((other) => sameTerm(key, other)) ? key : UNUSED_KEY));
   const others = bindingsOf(component, rule).filter(
-    ({ term }) => term.kind === "element" || !isOfKey(handler, term, known),
+    ({ term }) => term.kind === "element" || !isDeterminedBy(handler, term, known),
   );
   const given = bindKeys(handler, known).filter(({ term }) => !isFixed(term));
   // A loop variable takes every value of its list, so two handlers must agree on the list of each key.
@@ -97,19 +110,21 @@ export function nameRule(component: ComponentView, rule: GuardedEffect): RuleNam
   const { monotone, exact, once, filters } = rule.control;
   const ofKey = filters.filter((filter) => isOfRule(component, rule, filter));
   const key = (once?.keys ?? []).map((term) => nameTerm(term, bindings));
-  const put = component.writes.filter(
+  const certainWrites = component.writes.filter(
     ({ handler, update, guards }) =>
-      handler === rule.handler &&
-      ["element", "value", "create"].includes(update.kind) &&
-      impliedBy(guards, writtenGuards(rule)),
+      handler === rule.handler && makesPresent(update) && impliedBy(guards, writtenGuards(rule)),
   );
   const conditions = [...monotone, ...exact, ...ofKey];
-  const keySets = [...(once === undefined ? [] : [once.keys]), ...cellsOfRule(component, rule).map(({ keys }) => keys)];
-  const terms = [...termsOf({ ...rule.effect, guard: [] }), ...conditions.flatMap(({ formula }) => termsIn(formula))];
+  const keySets = cellsOfRule(component, rule).map(({ keys }) => keys);
+  if (once !== undefined) keySets.unshift(once.keys);
   const { effect } = rule;
-  const replied: readonly Term[] =
-    effect.kind === "send" && effect.destination.kind === "reply" ? [{ kind: "sender" }] : [];
-  const used = [...terms, ...keySets.flat(), ...replied].flatMap(columnsIn);
+  const terms = [
+    ...termsOf({ ...effect, guard: [] }),
+    ...conditions.flatMap(({ formula }) => termsIn(formula)),
+    ...keySets.flat(),
+  ];
+  if (effect.kind === "send" && effect.destination.kind === "reply") terms.push({ kind: "sender" });
+  const used = terms.flatMap(columnsIn);
   const fromCells = [...new Set(keySets.map((keys) => nameFromCell(component, rule, keys, used)))].sort();
   // The loops that the mark does not share decide how often the effect happens.
   const shared = (once?.mark ?? rule).effect.loops ?? [];
@@ -119,7 +134,9 @@ export function nameRule(component: ComponentView, rule: GuardedEffect): RuleNam
   return {
     effect: `${nameEffect(rule, bindings)} once(${key.join(",")}) for(${repeats.join(",")})${fromCells.join("")}`,
     conditions: conditions.map(({ formula, ofLoop }) => `${ofLoop ? "turn of " : ""}${nameFormula(formula, bindings)}`),
-    facts: put.map((write) => nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings)),
+    facts: certainWrites.map((write) =>
+      nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings),
+    ),
   };
 }
 
@@ -131,8 +148,8 @@ function columnsIn(term: Term): readonly Term[] {
  * Tests whether rules of two handlers are equivalent. A handler need not test for an entry that it has just written.
  */
 function isSameRule(a: RuleName, b: RuleName): boolean {
-  const covers = (one: RuleName, other: RuleName): boolean =>
-    one.conditions.every((condition) => other.conditions.includes(condition) || other.facts.includes(condition));
+  const covers = (required: RuleName, other: RuleName): boolean =>
+    required.conditions.every((condition) => other.conditions.includes(condition) || other.facts.includes(condition));
   return a.effect === b.effect && covers(a, b) && covers(b, a);
 }
 
@@ -196,14 +213,14 @@ function isEvaluatedAfter(
   const isInLoop = write.effect.iterations?.some((loop) => rule.effect.iterations?.includes(loop) === true) === true;
   const ranging = isInLoop ? keysOf(component, rule).filter(isRanging) : [];
   const covers = ({ keys }: Cell): boolean =>
-    ranging.every((one) => keys.some((key) => sameTerm(key, one))) &&
+    ranging.every((rangingKey) => keys.some((key) => sameTerm(key, rangingKey))) &&
     isTestedAt(keys, write.effect.cell.keys, isInLoop ? () => false : isRanging);
   if (matching.length > 0)
     return matching.every((cell) => covers(cell) && write.handler.after(cell.observed ?? cell) > write.effect.id);
   // The write may complete the conditions for all keys that it does not determine, but the rule runs for only one of
   // them.
   return (
-    keysOf(component, rule).every((key) => isOfKey(rule.handler.handler, key, write.effect.cell.keys)) &&
+    keysOf(component, rule).every((key) => isDeterminedBy(rule.handler.handler, key, write.effect.cell.keys)) &&
     impliedBy(write.guards, writtenGuards(rule)) &&
     nameTerm({ kind: "read", cell: { ...write.effect.cell, aspect: "has" } }, bindings) === tested
   );
@@ -220,7 +237,9 @@ function isOfRule(
   filter: ControlDependence["filters"][number],
 ): boolean {
   const keys = keysOf(component, rule);
-  return !filter.readsState && termsIn(filter.formula).every((term) => isOfKey(rule.handler.handler, term, keys));
+  return (
+    !filter.readsState && termsIn(filter.formula).every((term) => isDeterminedBy(rule.handler.handler, term, keys))
+  );
 }
 
 /** Finds a term in the rule's conditions or fire-once key that the keys of some tested cell do not determine. */
@@ -237,7 +256,7 @@ export function findUndetermined(
   ];
   for (const cell of cells) {
     for (const part of parts) {
-      const term = findNotOfKey(handler.handler, part, cell.keys);
+      const term = findUndeterminedPart(handler.handler, part, cell.keys);
       if (term !== undefined) return { cell, term };
     }
   }
@@ -266,9 +285,9 @@ export function findConflictingMarks(
   const isCounting = (write: ClassifiedWrite): boolean =>
     write.update.kind === "count" && rules.some(({ control }) => control.once?.mark === write && !control.blocker);
   const marks = component.writes.filter(
-    (write) => (["element", "value", "create"].includes(write.update.kind) && isMarked(write)) || isCounting(write),
+    (write) => (makesPresent(write.update) && isMarked(write)) || isCounting(write),
   );
-  const group = (mark: ClassifiedWrite): readonly RuleName[] =>
+  const rulesOfMark = (mark: ClassifiedWrite): readonly RuleName[] =>
     rules
       .filter(({ effect, control }) =>
         // An increment has several spellings, which `findConflicts` compares.
@@ -276,18 +295,22 @@ export function findConflictingMarks(
       )
       .map((rule) => nameRule(component, rule));
   const agree = (a: ClassifiedWrite, b: ClassifiedWrite): boolean => {
-    const [left, right] = [group(a), group(b)];
+    const [left, right] = [rulesOfMark(a), rulesOfMark(b)];
     // Marks that guard only their own insertion are plain additions.
     if (left.length === 1 && right.length === 1 && [a, b].every(({ update }) => update.kind === "element")) return true;
-    const count = (one: RuleName, among: readonly RuleName[]): number =>
-      among.filter((other) => isSameRule(one, other)).length;
-    return left.length === right.length && [...left, ...right].every((one) => count(one, left) === count(one, right));
+    const count = (name: RuleName, among: readonly RuleName[]): number =>
+      among.filter((other) => isSameRule(name, other)).length;
+    return (
+      left.length === right.length && [...left, ...right].every((name) => count(name, left) === count(name, right))
+    );
   };
   return marks.flatMap((mark, i) => {
     const here = locationOf(component.role, mark.effect.cell);
     const other = marks
       .slice(0, i)
-      .find((one) => sameLocation(locationOf(component.role, one.effect.cell), here) && !agree(one, mark));
-    return other === undefined ? [] : [{ mark, other, isBare: [mark, other].some((one) => group(one).length < 2) }];
+      .find((earlier) => sameLocation(locationOf(component.role, earlier.effect.cell), here) && !agree(earlier, mark));
+    if (other === undefined) return [];
+    const guardsNothing = (write: ClassifiedWrite): boolean => rulesOfMark(write).length < 2;
+    return [{ mark, other, isBare: guardsNothing(mark) || guardsNothing(other) }];
   });
 }

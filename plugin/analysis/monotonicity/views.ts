@@ -1,4 +1,16 @@
-/** The analysis's view of a handler: each effect with the guards that must hold for it. */
+/**
+ * The form in which the proofs about the order of messages see a handler: each effect with the separate guards that
+ * must hold for it, and each read with its position among the effects.
+ *
+ *     @On() vote(m: { voter: string }) {
+ *       this.voters.add(m.voter);
+ *       if (this.voters.size < 2 || this.done.has("quorum")) return;
+ *       this.done.add("quorum");
+ *     }
+ *
+ * The first effect has no guard. The second has two: `voters.size >= 2` and `!done.has("quorum")`. `after` says that
+ * one effect precedes the read of `voters.size`.
+ */
 import type { Exact } from "../../model/exact.ts";
 import type { Condition, Effect, WriteEffect } from "../../model/effect.ts";
 import { writesTo, type Handler } from "../../model/protocol.ts";
@@ -50,12 +62,10 @@ export function viewHandler(
     if (effect.kind === "write" && effect.operation === "set" && effect.value?.kind === "pure")
       written.set(effect.value, { cell: { ...effect.cell }, after: effect.id + 1, by: effect });
   const after = memoise((cell: Cell): number => {
-    const stored = [...written.values()].find((one) => one.cell === cell);
+    const stored = [...written.values()].find((candidate) => candidate.cell === cell);
     if (stored !== undefined) return stored.after;
     const known = reads.filter((access) => access.cell === sourceOf(cell));
-    const here = reads.filter(
-      (access) => access.cell.field === cell.field && namePlace(access.cell) === namePlace(cell),
-    );
+    const here = reads.filter((access) => access.cell.field === cell.field && namePath(access.cell) === namePath(cell));
     const matching = here.filter(({ cell: { aspect } }) => aspect === cell.aspect);
     const alike = [known, matching, here].find((accesses) => accesses.length > 0) ?? [];
     return alike.length === 0 ? 0 : Math.min(...alike.map((access) => access.after ?? 0));
@@ -70,16 +80,17 @@ export function viewHandler(
       .join(),
   );
   const plainGuards = memoise((condition: Condition) => guardsOf(handler, condition, meaning));
-  const storedIn = memoise((term) => termsWithin(term).filter((one) => written.has(one)));
+  const storedIn = memoise((term) => termsWithin(term).filter((part) => written.has(part)));
   /**
    * Splits a condition of an effect, in which the values that are stored whenever it is tested count as reads. A value
    * that is stored only if the condition holds is being compared with the old state.
    */
   const guardsAt = (condition: Condition, effect: Effect): readonly GuardView[] => {
     const stored = storedIn(condition.term).flatMap((term) => {
-      const one = written.get(term);
-      const isBefore = one?.by.guard.every((other) => isAmong(other, effect.guard)) === true;
-      return isBefore && !isAmong(condition, one.by.guard) ? [[term, one] as const] : [];
+      const store = written.get(term);
+      if (store === undefined) return [];
+      const isAlwaysStored = store.by.guard.every((other) => isAmong(other, effect.guard));
+      return isAlwaysStored && !isAmong(condition, store.by.guard) ? [[term, store] as const] : [];
     });
     if (stored.length === 0) return plainGuards(condition);
     return guardsOf(handler, { ...condition, term: asStored(condition.term, new Map(stored)) }, meaning);
@@ -89,15 +100,13 @@ export function viewHandler(
   const waits = parking === undefined ? undefined : nameOfPresence(parking);
   for (const effect of handler.body?.effects ?? []) {
     const seen = new Set<string>();
-    const distinct = effect.guard
-      .flatMap((condition) => guardsAt(condition, effect))
-      .filter((guard) => {
-        // The same test before and after a write is two conditions: `had && this.seen.has(id)`.
-        const test = `${writtenBefore(guard)} ${guard.name}`;
-        const isNew = !seen.has(test);
-        seen.add(test);
-        return isNew && guard.name !== waits;
-      });
+    const distinct: GuardView[] = [];
+    for (const guard of effect.guard.flatMap((condition) => guardsAt(condition, effect))) {
+      // The same test before and after a write is two conditions: `had && this.seen.has(id)`.
+      const test = `${writtenBefore(guard)} ${guard.name}`;
+      if (!seen.has(test) && guard.name !== waits) distinct.push(guard);
+      seen.add(test);
+    }
     effects.push({ handler: view, effect, guards: distinct });
   }
   return view;
@@ -119,13 +128,13 @@ export function guardOf(handler: Handler, formula: Formula, span: Span): GuardVi
 }
 
 /** Names each loop's variable apart. Two loops over one collection are at different elements, so their tests differ. */
-const loopVariablesOf = memoise(({ body }: Handler): readonly TermSubstitution[] =>
-  [...new Map(body?.effects.flatMap(({ loops = [] }) => loops.map(({ variable }) => [variable.loop, variable])))].map(
-    ([loop, term]) => ({ term, name: `variable ${String(loop)}` }),
-  ),
-);
+const loopVariablesOf = memoise(({ body }: Handler): readonly TermSubstitution[] => {
+  const loops = body?.effects.flatMap((effect) => effect.loops ?? []) ?? [];
+  const variables = new Map(loops.map(({ variable }) => [variable.loop, variable]));
+  return [...variables].map(([loop, term]) => ({ term, name: `variable ${String(loop)}` }));
+});
 
-const namePlace = memoise((cell: Cell) => nameCell({ ...cell, aspect: "value" }));
+const namePath = memoise((cell: Cell) => nameCell({ ...cell, aspect: "value" }));
 
 /** The cell that stores a computed value, and the first effect that can observe it there. */
 interface Stored {
@@ -137,7 +146,7 @@ interface Stored {
 export function isAmong(condition: Condition, others: readonly Condition[]): boolean {
   return (
     others.includes(condition) ||
-    others.some((one) => one.negated === condition.negated && isSameCondition(one, condition))
+    others.some((other) => other.negated === condition.negated && isSameCondition(other, condition))
   );
 }
 

@@ -19,7 +19,7 @@ import { exactPartOf } from "../footprints/exactPart.ts";
 import type { ComponentView } from "../monotonicity/component.ts";
 import type { RepeatedKey } from "../monotonicity/orderBlocker.ts";
 import { absentCell } from "../monotonicity/terms/formula.ts";
-import { isSamePlace } from "../monotonicity/terms/normaliseTerms.ts";
+import { isSameCell } from "../monotonicity/terms/normaliseTerms.ts";
 import type { EffectView } from "../monotonicity/views.ts";
 import { accompanies, keepsPresent, stepOf, viewOf } from "./uniqueKeys.ts";
 
@@ -56,14 +56,14 @@ function explainCounter({ writes }: ComponentView, write: EffectView, key: Term)
 
 function usesOldValue({ cell, operation, value }: WriteEffect): boolean {
   if (operation === "increment") return true;
-  return value !== undefined && cellsRead(value).some((read) => isSamePlace(read, cell));
+  return value !== undefined && cellsRead(value).some((read) => isSameCell(read, cell));
 }
 
 function explainMark({ writes }: ComponentView, write: EffectView): Explanation {
   const tested = write.guards.flatMap(({ formula }) => absentCell(formula) ?? []);
   const own = writes.find(
     ({ handler, effect, update }) =>
-      handler === write.handler && update.kind !== "delete" && tested.some((cell) => isSamePlace(effect.cell, cell)),
+      handler === write.handler && update.kind !== "delete" && tested.some((cell) => isSameCell(effect.cell, cell)),
   )?.effect;
   if (own === undefined) return undefined;
   const { field } = own.cell;
@@ -79,7 +79,7 @@ function explainMark({ writes }: ComponentView, write: EffectView): Explanation 
 function explainFlag({ writes }: ComponentView, write: EffectView): Explanation {
   const tested = write.effect.guard.flatMap(({ term }) => cellsRead(term)).filter(({ keys }) => keys.length > 0);
   const own = writes.find(
-    ({ handler, effect }) => handler === write.handler && tested.some((cell) => isSamePlace(effect.cell, cell)),
+    ({ handler, effect }) => handler === write.handler && tested.some((cell) => isSameCell(effect.cell, cell)),
   )?.effect;
   if (own === undefined) return undefined;
   const other = writes.find(({ effect }) => effect !== own && effect.cell.field === own.cell.field)?.effect;

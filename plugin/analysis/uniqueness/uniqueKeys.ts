@@ -32,10 +32,10 @@ import { primitiveOfTerm, withNumericReads } from "../dependencies/primitives.ts
 import { ignoresSignOfZero } from "../dependencies/signOfZero.ts";
 import { viewComponent, type ComponentView } from "../monotonicity/component.ts";
 import type { ClassifiedWrite } from "../monotonicity/joins.ts";
-import { bindKeys, isOfKey, withoutAssumptions } from "../monotonicity/keyDetermined.ts";
+import { bindKeys, isDeterminedBy, withoutAssumptions } from "../monotonicity/keyDetermined.ts";
 import { absentCell, isAbsenceOf } from "../monotonicity/terms/formula.ts";
-import { shapeAt } from "../monotonicity/terms/locations.ts";
-import { isSamePlace, nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
+import { mayBeNullish, shapeAt } from "../monotonicity/terms/locations.ts";
+import { isSameCell, nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { isAmong, type EffectView } from "../monotonicity/views.ts";
 import { exactPartOf } from "../footprints/exactPart.ts";
 
@@ -183,13 +183,14 @@ function fromMark(
   const ignoresSigns = (term: Term): boolean =>
     parts.some((part) => sameTerm(part, term)) ||
     parts.every((part) => primitiveOfTerm(handler, part) === "string" || ignoresSignOfZero(term, part));
-  const followsFromKey = (term: Term): boolean => isOfKey(handler, term, [key], [Infinity]) && ignoresSigns(term);
+  const followsFromKey = (term: Term): boolean =>
+    isDeterminedBy(handler, term, [key], [Infinity]) && ignoresSigns(term);
   const guardsSlice = (cell: Cell): boolean =>
     effects.every(({ guards }) => guards.some(({ formula }) => isAbsenceOf(formula, cell)));
   const isSetWithSlice = (cell: Cell): boolean =>
     component.writes.some(
       ({ handler: view, effect }) =>
-        view === first.handler && isSamePlace(effect.cell, cell) && accompanies(effect, effects),
+        view === first.handler && isSameCell(effect.cell, cell) && accompanies(effect, effects),
     );
   const isMark = (cell: Cell): boolean => {
     if (moved.includes(cell.field) || !guardsSlice(cell)) return false;
@@ -203,9 +204,7 @@ function fromMark(
 
 /** Tests whether every write to a cell makes it present, and no write to its field can make it absent. */
 function staysPresent({ role, writes }: ComponentView, cell: Cell): boolean {
-  const shape = shapeAt(role, cell);
-  const mayHoldNothing = shape === undefined || shape.kind === "opaque" || shape.optional === true;
-  if (cell.aspect !== "has" && mayHoldNothing) return false;
+  if (cell.aspect !== "has" && mayBeNullish(shapeAt(role, cell))) return false;
   return writes.every((write) => keepsPresent(write, cell));
 }
 

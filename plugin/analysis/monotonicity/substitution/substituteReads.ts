@@ -1,11 +1,22 @@
 /**
- * Replaces two kinds of reads by terms without state, so that the rest of the analysis needs no case for them.
+ * Replaces two kinds of reads by terms without state, so that the proof that the order of messages does not matter
+ * needs no case for them.
  *
  * - **A settled entry** is write-once: every write stores the same function of its key, and nothing changes it
  *   afterwards. In an effect that happens only if the entry is present, its contents are that function of the key. The
  *   presence test remains.
  * - **A loop over a set or map** runs its body for each member. If nothing passes between the iterations, an effect in
  *   it is a rule with one more key, which holds for all members at once. The loop becomes a presence test of that key.
+ *
+ * Accepted, because each id only ever has one name, so the payload is a function of `m.id`:
+ *
+ *     @On() learn(m: { id: string }) { this.names.set(m.id, m.id.toUpperCase()); }
+ *     @On() ask(m: { id: string }) { if (this.names.has(m.id)) this.log.noted({ id: this.names.get(m.id)! }); }
+ *
+ * Refused, because the read stays a read of state if a name can change:
+ *
+ *     @On() learn(m: { id: string; name: string }) { this.names.set(m.id, m.name); }
+ *     @On() ask(m: { id: string }) { if (this.names.has(m.id)) this.log.noted({ id: this.names.get(m.id)! }); }
  */
 import type { Access, Condition, Effect } from "../../../model/effect.ts";
 import { loopOf } from "../../../model/comprehension.ts";
@@ -17,9 +28,10 @@ import { printCell } from "../../../model/printTerm.ts";
 import { mapEffect } from "../../footprints/mapEffect.ts";
 import { termsOf } from "../../footprints/inferFootprints.ts";
 import type { ComponentView } from "../component.ts";
+import type { LatticeUpdate } from "../joins.ts";
 import { initialValuesAt } from "../terms/initialValues.ts";
 import { isInside, isOptional, locationOf, sameLocation, shapeAt } from "../terms/locations.ts";
-import { isSamePlace, isUndefined, readsState } from "../terms/normaliseTerms.ts";
+import { isSameCell, isUndefined, readsState } from "../terms/normaliseTerms.ts";
 import { membersTerm, settledTerm } from "../terms/ranges.ts";
 import type { EffectView, HandlerView } from "../views.ts";
 
@@ -43,11 +55,20 @@ function substituteIn(component: ComponentView, view: HandlerView): Handler {
   // Effects of one loop share its condition, which is compared by identity.
   const memberships = new Map<Cell, Term>();
   const all = body.effects.flatMap(termsOf).flatMap((term) => termsWithin(term));
-  const effects = view.effects.map((item): Effect => {
-    const within = termsOf(item.effect).flatMap((term) => termsWithin(term));
-    const loops = new Map(item.effect.guard.flatMap((one) => memberLoop(component, item.effect, one, all, within)));
-    const settled = new Map(within.flatMap((one) => (one.kind === "read" ? settledBy(component, item, one.cell) : [])));
-    if (loops.size + settled.size === 0) return item.effect;
+  const effects = view.effects.map((guarded): Effect => {
+    const within = termsOf(guarded.effect).flatMap((term) => termsWithin(term));
+    const loops = new Map<Condition, Member>();
+    for (const condition of guarded.effect.guard) {
+      const member = memberOfLoop(component, guarded.effect, condition, all, within);
+      if (member !== undefined) loops.set(condition, member);
+    }
+    const settled = new Map<Cell, Presence>();
+    for (const { cell } of within.filter((term) => term.kind === "read")) {
+      const presence = findSettledEntry(component, guarded, cell);
+      if (presence !== undefined) settled.set(cell, presence);
+    }
+    if (loops.size + settled.size === 0) return guarded.effect;
+    /** Substitutes in a term whose value is used. */
     const value = memoise((term): Term => {
       const member = [...loops.values()].find(({ loop }) => term.kind === "element" && term.loop === loop);
       if (member !== undefined) return member;
@@ -61,6 +82,7 @@ function substituteIn(component: ComponentView, view: HandlerView): Handler {
         printCell(term.cell),
       );
     });
+    /** Substitutes in a condition, but keeps its tests that a settled entry is present. */
     const test = (term: Term): Term => {
       if (term.kind !== "read") return keepsTests(term) ? mapSubterms(term, test) : value(term);
       const isEntry = settled.get(term.cell)?.entry.keys.length === term.cell.keys.length;
@@ -69,7 +91,7 @@ function substituteIn(component: ComponentView, view: HandlerView): Handler {
       const mapped = mapSubterms(term, value);
       return mapped.kind === "read" && mapped !== term ? alias(term.cell, mapped.cell) : term;
     };
-    const guard = item.effect.guard.map((condition): Condition => {
+    const guard = guarded.effect.guard.map((condition): Condition => {
       const { term, negated, span, ofLoop } = condition;
       const member = loops.get(condition);
       if (member === undefined || term.kind !== "read") {
@@ -87,7 +109,7 @@ function substituteIn(component: ComponentView, view: HandlerView): Handler {
       const cell: Cell = { field: entry.field, keys: entry.keys.map(value), aspect: "has" };
       return { term: alias(observed, cell), negated: false, span };
     });
-    return { ...mapEffect(item.effect, value), guard: [...guard, ...present] };
+    return { ...mapEffect(guarded.effect, value), guard: [...guard, ...present] };
   });
   return { ...view.handler, body: { ...body, effects, reads } };
 }
@@ -104,37 +126,38 @@ function keepsTests(term: Term): boolean {
 type Member = Extract<Term, { readonly kind: "element" }>;
 
 /**
- * Pairs a loop over a set or map with its variable, unless the effect could reveal the order of the iterations.
+ * Returns the variable of a loop over a set or map, unless the effect could reveal the order of the iterations.
  *
  * @param all The terms in the handler.
  * @param within The terms in the effect.
  */
-function memberLoop(
+function memberOfLoop(
   { role }: ComponentView,
   effect: Effect,
-  condition: Condition,
+  { term, ofLoop, negated }: Condition,
   all: readonly Term[],
   within: readonly Term[],
-): readonly (readonly [Condition, Member])[] {
-  const { term, ofLoop, negated } = condition;
-  if (ofLoop !== true || negated || term.kind !== "read" || term.cell.keys.some(readsState)) return [];
+): Member | undefined {
+  if (ofLoop !== true || negated || term.kind !== "read") return undefined;
   const { cell } = term;
   const { kind } = shapeAt(role, cell) ?? {};
-  const variables = all.filter(
-    (one): one is Member => one.kind === "element" && one.of.kind === "read" && one.of.cell === cell,
-  );
+  const isSetOrMap = kind === "set" || kind === "map";
+  if (!isSetOrMap || cell.keys.some(readsState)) return undefined;
+  const readsCollection = (source: Term): boolean => source.kind === "read" && source.cell === cell;
+  const variables = all.filter((part): part is Member => part.kind === "element" && readsCollection(part.of));
   const [variable] = variables;
+  if (variable === undefined) return undefined;
   const isOnlyLoop =
-    variables.every(({ loop }) => loop === variable?.loop) &&
-    effect.guard.filter((one) => one.term.kind === "read" && one.term.cell === cell).length === 1;
+    variables.every(({ loop }) => loop === variable.loop) &&
+    effect.guard.filter((condition) => readsCollection(condition.term)).length === 1;
   // An opaque term may depend on earlier iterations, as the condition after a `break` does. A journal records their
   // order.
   const isIndependent =
     (effect.kind === "write" || effect.kind === "send") &&
-    within.every((one) => one.kind !== "opaque" && loopOf(one)?.loop !== variable?.loop);
-  if (variable === undefined || (kind !== "set" && kind !== "map") || !isOnlyLoop || !isIndependent) return [];
+    within.every((part) => part.kind !== "opaque" && loopOf(part)?.loop !== variable.loop);
+  if (!isOnlyLoop || !isIndependent) return undefined;
   const of = membersTerm(locationOf(role, cell).join(""), cell.keys, printCell({ ...cell, aspect: "value" }));
-  return [[condition, { ...variable, of }]];
+  return { ...variable, of };
 }
 
 /** The test that shows that a settled entry is present. */
@@ -143,46 +166,48 @@ interface Presence extends Pick<Condition, "span"> {
   readonly observed: Cell;
 }
 
-/** Pairs a cell in a settled entry with the guard that ensures that the entry was present when the cell was read. */
-function settledBy(
+/** If a cell lies in a settled entry, finds the guard that ensures that the entry was present when the cell was read. */
+function findSettledEntry(
   { role, writes }: ComponentView,
   { guards, handler, effect }: EffectView,
   cell: Cell,
-): readonly (readonly [Cell, Presence])[] {
-  if (effect.kind === "write" && effect.cell.field === cell.field) return [];
+): Presence | undefined {
+  if (effect.kind === "write" && effect.cell.field === cell.field) return undefined;
   const here = locationOf(role, cell);
-  const around = writes.filter((write) => {
+  const overlapping = writes.filter((write) => {
     const at = locationOf(role, write.effect.cell);
     return isInside(here, at) || isInside(at, here);
   });
-  const depth = around[0]?.effect.cell.keys.length ?? Infinity;
+  const depth = overlapping[0]?.effect.cell.keys.length ?? Infinity;
   const location = here.slice(0, depth + 1);
-  const isWrittenOnce = around.every(
-    ({ update, effect: write }) =>
-      (update.kind === "value" ? !update.replacesInitial : ["create", "nothing"].includes(update.kind)) &&
-      sameLocation(locationOf(role, write.cell), location),
+  const isWrittenOnce = overlapping.every(
+    (write) => keepsFirstValue(write.update) && sameLocation(locationOf(role, write.effect.cell), location),
   );
-  if (!isWrittenOnce || cell.keys.length < depth + Number(cell.aspect === "has")) return [];
+  // The test for the entry itself is no read of its contents.
+  const leastKeys = cell.aspect === "has" ? depth + 1 : depth;
+  if (!isWrittenOnce || cell.keys.length < leastKeys) return undefined;
+  const settledEntry = { field: cell.field, keys: cell.keys.slice(0, depth) };
   // A cell that starts without a value exists before its write, so only a test of a named property's value reveals that
   // write.
   const startsBlank = initialValuesAt(role, location).some(
-    (one) =>
-      isUndefined(one) || (one.kind === "opaque" && isOptional(role, { ...cell, keys: cell.keys.slice(0, depth) })),
+    (start) => isUndefined(start) || (start.kind === "opaque" && isOptional(role, settledEntry)),
   );
   const revealsWrite = (entry: Cell): boolean =>
     !startsBlank || (entry.aspect === "value" && locationOf(role, entry).at(-1) !== "*");
-  return guards
-    .flatMap(({ formula, span }): readonly (readonly [Cell, Presence])[] => {
-      if (formula.kind !== "test" || formula.test.kind !== "present" || formula.test.negated) return [];
-      const { cell: entry, observed = entry } = formula.test;
-      const isWrittenBetween = around.some(
-        (write) =>
-          write.handler === handler &&
-          handler.after(cell) <= write.effect.id &&
-          write.effect.id < handler.after(observed),
-      );
-      const isEntry = isSamePlace(entry, { field: cell.field, keys: cell.keys.slice(0, depth) });
-      return isEntry && !isWrittenBetween && revealsWrite(entry) ? [[cell, { entry, observed, span }]] : [];
-    })
-    .slice(0, 1);
+  const ownWrites = overlapping.filter((write) => write.handler === handler);
+  for (const { formula, span } of guards) {
+    if (formula.kind !== "test" || formula.test.kind !== "present" || formula.test.negated) continue;
+    const { cell: entry, observed = entry } = formula.test;
+    if (!isSameCell(entry, settledEntry) || !revealsWrite(entry)) continue;
+    const isWrittenBetween = ownWrites.some(
+      ({ effect: { id } }) => handler.after(cell) <= id && id < handler.after(observed),
+    );
+    if (!isWrittenBetween) return { entry, observed, span };
+  }
+  return undefined;
+}
+
+function keepsFirstValue(update: LatticeUpdate): boolean {
+  if (update.kind === "value") return !update.replacesInitial;
+  return update.kind === "create" || update.kind === "nothing";
 }

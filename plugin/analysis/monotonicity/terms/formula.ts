@@ -1,4 +1,15 @@
-/** Conditions in negation normal form: `and` and `or` over tests, with negation only at the tests. */
+/**
+ * Puts conditions into negation normal form: `and` and `or` over tests, with negation only at the tests. The proofs
+ * about the order of messages then need not know the many spellings of one condition.
+ *
+ * Tracked exactly, as the two tests "the size of `voters` is at least 2" and "`done` lacks `m.id`":
+ *
+ *     if (!(2 > this.voters.size || this.done.has(m.id) === true)) …
+ *
+ * Given up on, as the mere truthiness of a value that depends on state, which no proof accepts:
+ *
+ *     if (this.voters.size % 2) …
+ */
 import type { Condition } from "../../../model/effect.ts";
 import { entryFor, isOneOf, type OperatorTable, type SimpleOperator } from "../../../model/operator.ts";
 import { argumentsOf, memoise, writtenKey, type Cell, type Term } from "../../../model/term.ts";
@@ -6,7 +17,7 @@ import { isSameValue } from "../../footprints/mutualExclusion.ts";
 import {
   hasAmbiguousVariables,
   isFixed,
-  isSamePlace,
+  isSameCell,
   isUndefined,
   nameTerm,
   readsState,
@@ -38,7 +49,10 @@ export type Formula =
   | { readonly kind: "and" | "or"; readonly of: readonly Formula[] }
   | { readonly kind: "test"; readonly test: AtomicFormula };
 
-/** Interprets tests of a cell's value as tests of whether the cell holds its mark. */
+/**
+ * Interprets tests of a cell's value as tests of whether the cell holds its mark: the only constant that handlers ever
+ * write to it, such as `true` for a flag.
+ */
 export interface CellMeaning {
   /** Returns what a truthy value implies about the mark, or undefined if the two are not equivalent. */
   truth(cell: Cell): "present" | "absent" | undefined;
@@ -107,28 +121,21 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
       if (first !== undefined && second?.kind === "literal" && !second.value) return of(first);
       break;
     case "?:":
+      if (first === undefined || second === undefined || third === undefined) break;
       // Both branches repeat the condition, so each nested choice in it doubles the formula.
-      if (first !== undefined && second !== undefined && third !== undefined && choicesIn(first) <= MAX_CHOICES) {
-        const both = (condition: boolean, value: Term): Formula => ({
-          kind: negated ? "or" : "and",
-          of: [of(first, condition === negated), of(value)],
-        });
-        const kind = negated ? "and" : "or";
-        // `a && b` and `a || b` take this form when their operands are not plain data.
-        if (isSameValue(first, third) || entails(first, third, false)) return both(true, second);
-        if (isSameValue(first, second) || entails(first, second, true)) return { kind, of: [of(first), of(third)] };
-        return { kind, of: [both(true, second), both(false, third)] };
-      }
+      if (choicesIn(first) <= MAX_CHOICES) return formulaOfChoice([first, second, third], negated, meaning);
       break;
     case "in":
-      if (term.args.length > 0 && term.args.every((one) => one.kind === "read" && one.cell.aspect === "has"))
+      if (
+        term.args.length > 0 &&
+        term.args.every((operand) => operand.kind === "read" && operand.cell.aspect === "has")
+      )
         return { kind: negated ? "and" : "or", of: term.args.map((part) => of(part)) };
       break;
     case ".some":
-      if (first !== undefined && second !== undefined && !readsState(first) && !hasAmbiguousVariables(term)) {
-        return test({ kind: "each", quantifier: negated ? "every" : "some", over: first, of: of(second) });
-      }
-      break;
+      if (first === undefined || second === undefined) break;
+      if (readsState(first) || hasAmbiguousVariables(term)) break;
+      return test({ kind: "each", quantifier: negated ? "every" : "some", over: first, of: of(second) });
     default: {
       const is = entryFor(COMPARISONS, term.op);
       const missing = negated && !isEquality(is) ? ({ orMissing: true } as const) : {};
@@ -141,6 +148,25 @@ export function formulaOf(given: Term, negated: boolean, meaning: CellMeaning): 
   return test({ kind: "truth", term, negated });
 }
 
+function formulaOfChoice(
+  [condition, ifTrue, ifFalse]: readonly [Term, Term, Term],
+  negated: boolean,
+  meaning: CellMeaning,
+): Formula {
+  const of = (part: Term, not = negated): Formula => formulaOf(part, not, meaning);
+  const branch = (isTaken: boolean, value: Term): Formula => ({
+    kind: negated ? "or" : "and",
+    of: [of(condition, isTaken === negated), of(value)],
+  });
+  const kind = negated ? "and" : "or";
+  // `a && b` and `a || b` take this form when their operands are not plain data.
+  const isConjunction = isSameValue(condition, ifFalse) || entails(condition, ifFalse, false);
+  if (isConjunction) return branch(true, ifTrue);
+  const isDisjunction = isSameValue(condition, ifTrue) || entails(condition, ifTrue, true);
+  if (isDisjunction) return { kind, of: [of(condition), of(ifFalse)] };
+  return { kind, of: [branch(true, ifTrue), branch(false, ifFalse)] };
+}
+
 const MAX_CHOICES = 4;
 
 /** Returns how deeply `?:` is nested in the conditions of other `?:`. */
@@ -149,8 +175,8 @@ const choicesIn = memoise((term): number => {
   return Math.max(0, ...term.args.map((arg, i) => choicesIn(arg) + (term.op === "?:" && i === 0 ? 1 : 0)));
 });
 
-function test(one: AtomicFormula): Formula {
-  return { kind: "test", test: one };
+function test(atom: AtomicFormula): Formula {
+  return { kind: "test", test: atom };
 }
 
 /** Replaces null by undefined, because `== null` also matches a missing value, unlike `=== null`. */
@@ -202,7 +228,8 @@ function compare(given: Omit<Extract<AtomicFormula, { kind: "compare" }>, "kind"
     return formulaOf(left, (is === "===") !== right.value, meaning);
   const [entry, inner, missing] = argumentsOf(left, "?:");
   // `entry?.state === "busy"` and `entry?.state !== undefined` hold only if the entry exists.
-  if (entry !== undefined && inner !== undefined && isUndefined(missing) && right.kind === "literal") {
+  const isOptionalChain = entry !== undefined && inner !== undefined && isUndefined(missing);
+  if (isOptionalChain && right.kind === "literal") {
     const isNull = [missing, right].some((side) => side?.kind === "literal" && side.value === null);
     const ifMissing = (right.value === undefined) === (is === "===");
     const parts = [formulaOf(entry, ifMissing, meaning), compare({ ...given, left: inner }, meaning)];
@@ -210,8 +237,8 @@ function compare(given: Omit<Extract<AtomicFormula, { kind: "compare" }>, "kind"
   }
   if (left.kind !== "read") return plain;
   if (left.cell.aspect !== "value" && isUndefined(right)) return { kind: is === "===" ? "or" : "and", of: [] };
-  if (left.cell.aspect === "size" && is === "!==" && right.kind === "literal" && right.value === 0)
-    return test({ kind: "compare", left, is: ">", right });
+  const isNotZero = is === "!==" && right.kind === "literal" && right.value === 0;
+  if (left.cell.aspect === "size" && isNotZero) return test({ kind: "compare", left, is: ">", right });
   if (left.cell.aspect !== "value") return plain;
   if (right.kind === "literal" && right.value === undefined) {
     const [{ cell }, negated] = [left, is === "==="];
@@ -248,21 +275,21 @@ export function absentCell(formula: Formula): Cell | undefined {
 
 export function isAbsenceOf(formula: Formula, cell: Cell): boolean {
   const absent = absentCell(formula);
-  return absent !== undefined && isSamePlace(absent, cell);
+  return absent !== undefined && isSameCell(absent, cell);
 }
 
 export function termsIn(formula: Formula): readonly Term[] {
   if (formula.kind !== "test") return formula.of.flatMap(termsIn);
-  const { test: one } = formula;
-  switch (one.kind) {
+  const { test: atom } = formula;
+  switch (atom.kind) {
     case "present":
-      return [{ kind: "read", cell: one.cell }];
+      return [{ kind: "read", cell: atom.cell }];
     case "compare":
-      return [one.left, one.right];
+      return [atom.left, atom.right];
     case "each":
-      return [one.over, ...termsIn(one.of)];
+      return [atom.over, ...termsIn(atom.of)];
     case "truth":
-      return [one.term];
+      return [atom.term];
   }
 }
 
@@ -272,24 +299,24 @@ export function nameFormula(formula: Formula, bindings: readonly TermSubstitutio
     const parts = formula.of.map((part) => nameFormula(part, bindings)).toSorted();
     return parts.length === 1 ? (parts[0] ?? "") : `${formula.kind}(${parts.join(",")})`;
   }
-  const { test: one } = formula;
+  const { test: atom } = formula;
   const name = (term: Term): string => nameTerm(term, bindings);
-  switch (one.kind) {
+  switch (atom.kind) {
     case "present": {
-      const cell: Cell = { ...one.cell, aspect: "has" };
-      return `${one.negated ? "not " : ""}${name({ kind: "read", cell })}`;
+      const cell: Cell = { ...atom.cell, aspect: "has" };
+      return `${atom.negated ? "not " : ""}${name({ kind: "read", cell })}`;
     }
     case "compare": {
       // Message data may be missing or null. Then `!(n < 3)` differs from `n >= 3`, and `==` from `===`.
-      const isOfMessage = [one.left, one.right].some((side) => !readsState(side) && !isFixed(side));
-      const mayBeUnordered = one.orMissing === true && ![one.left, one.right].every(isOrdered);
-      const manner = mayBeUnordered || (isOfMessage && one.loose === true) ? "~" : "";
-      return `${name(one.left)}${manner}${one.is}${name(one.right)}`;
+      const isOfMessage = [atom.left, atom.right].some((side) => !readsState(side) && !isFixed(side));
+      const mayBeUnordered = atom.orMissing === true && ![atom.left, atom.right].every(isOrdered);
+      const manner = mayBeUnordered || (isOfMessage && atom.loose === true) ? "~" : "";
+      return `${name(atom.left)}${manner}${atom.is}${name(atom.right)}`;
     }
     case "each":
-      return `${one.quantifier}(${name(one.over)},${nameFormula(one.of, bindings)})`;
+      return `${atom.quantifier}(${name(atom.over)},${nameFormula(atom.of, bindings)})`;
     case "truth":
-      return `${one.negated ? "not " : ""}${name(one.term)}`;
+      return `${atom.negated ? "not " : ""}${name(atom.term)}`;
   }
 }
 

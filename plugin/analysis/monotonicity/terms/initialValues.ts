@@ -1,4 +1,11 @@
-/** The entries and values that a class starts with. They count as writes that precede every activation. */
+/**
+ * Lists the entries and values that a class starts with. They count as writes that precede every activation, so a proof
+ * must not take a field to be empty or zero.
+ *
+ *     private readonly rounds = new Map([["first", { votes: 1 }]]);
+ *
+ * Here the location `rounds[*].votes` may start as 1. If the initialiser is not known, it may start as anything.
+ */
 import { findStateField, type Role } from "../../../model/protocol.ts";
 import type { Term } from "../../../model/term.ts";
 
@@ -28,7 +35,6 @@ function partsOf(value: Term, step: string): readonly Term[] {
   if (value.kind === "literal") return [];
   if (value.kind !== "record") return [value];
   if (step === "*") return Object.values(value.fields);
-  return [
-    Object.entries(value.fields).find(([name]) => `.${name}` === step)?.[1] ?? { kind: "literal", value: undefined },
-  ];
+  const property = Object.entries(value.fields).find(([name]) => `.${name}` === step)?.[1];
+  return [property ?? { kind: "literal", value: undefined }];
 }

@@ -1,6 +1,15 @@
 /**
- * Casts cannot be trusted. A string cast to a number is still a string: `Math.max` may turn it into NaN, and `>`
- * compares two strings lexicographically.
+ * Decides whether a value has a primitive type, from the declared type of the message alone. Casts cannot be trusted. A
+ * string cast to a number is still a string: `Math.max` may turn it into NaN, and `>` compares two strings
+ * lexicographically.
+ *
+ * A number, because both alternatives are:
+ *
+ *     @On() raise(m: { n?: number }) { const n = m.n ?? 0; if (n > this.high) this.high = n; }
+ *
+ * Not a number, whatever the cast says:
+ *
+ *     @On() raise(m: { text: string }) { const n = m.text as any as number; if (n > this.high) this.high = n; }
  */
 import { comprehensionOf } from "../../../model/comprehension.ts";
 import { isOfKind } from "../../../model/operator.ts";

@@ -1,4 +1,13 @@
-/** Normal forms for terms, and canonical names that make the terms of different handlers comparable. */
+/**
+ * Gives terms normal forms, and canonical names by which a proof can compare the terms of different handlers.
+ *
+ *     @On() pay(m: { id: string }) { this.done.add(`${m.id}!`); }
+ *     @On() pack(m: { order: string }) { this.done.add(`${m.order}!`); }
+ *
+ * With `m.id` and `m.order` both bound to the key, these two elements get the same name. Likewise,
+ * `[...this.done].length` is simplified to `this.done.size`. An opaque term gets a name of its own, so no proof relies
+ * on it.
+ */
 import { comprehensionOf } from "../../../model/comprehension.ts";
 import { operatorId } from "../../../model/operator.ts";
 import { termSignature } from "../../../model/printTerm.ts";
@@ -82,13 +91,13 @@ export function sourceOf(cell: Cell): Cell {
  * a variable, so its name could equal that of a term with the variables swapped.
  */
 export const hasAmbiguousVariables = memoise((term): boolean => {
-  const listOf = (one: Term): Term | undefined => argumentsOf(one, ".some")[0];
+  const listOf = (quantifier: Term): Term | undefined => argumentsOf(quantifier, ".some")[0];
   const list = listOf(term);
   if (list === undefined) return false;
-  const inner = subterms(term)
+  const inCondition = subterms(term)
     .slice(1)
-    .flatMap((part) => termsWithin(part))
-    .flatMap((one) => listOf(one) ?? []);
+    .flatMap((part) => termsWithin(part));
+  const inner = inCondition.flatMap((part) => listOf(part) ?? []);
   return inner.some((other) => nameTerm(other, []) === nameTerm(list, []));
 });
 
@@ -106,53 +115,53 @@ export interface TermSubstitution {
  */
 export function nameTerm(term: Term, bindings: readonly TermSubstitution[]): string {
   const loops: number[] = [];
-  const name = memoise((one): string => {
-    const text = spell(one);
+  const name = memoise((part): string => {
+    const text = spell(part);
     // Shared subterms can make a name exponentially long. Such a term is equal only to itself.
-    const context = [one, ...bindings.map((binding) => binding.term)];
-    return text.length <= MAX_NAME_LENGTH && !hasAmbiguousVariables(one)
+    const context = [part, ...bindings.map((binding) => binding.term)];
+    return text.length <= MAX_NAME_LENGTH && !hasAmbiguousVariables(part)
       ? text
       : `term ${context.map(serialOf).join()}`;
   });
-  const spell = (one: Term): string => {
-    const bound = bindings.find((binding) => sameTerm(binding.term, one));
+  const spell = (part: Term): string => {
+    const bound = bindings.find((binding) => sameTerm(binding.term, part));
     if (bound !== undefined) return bound.name;
-    switch (one.kind) {
+    switch (part.kind) {
       case "literal":
-        return Object.is(one.value, -0) ? "-0" : termSignature(one);
+        return Object.is(part.value, -0) ? "-0" : termSignature(part);
       case "payload": {
         // Two handlers may bind the columns of one object to different keys, or to different segments of a key.
         const columns = bindings.flatMap(({ term: column, name: key }) =>
-          column.kind === "payload" && one.path.every((part, i) => part === column.path[i])
+          column.kind === "payload" && part.path.every((step, i) => step === column.path[i])
             ? ` with ${JSON.stringify(column.path)}=${key}`
             : [],
         );
-        return `payload${JSON.stringify(one.path)}${columns.sort().join("")}`;
+        return `payload${JSON.stringify(part.path)}${columns.sort().join("")}`;
       }
       case "sender":
       case "timerKey":
       case "self":
-        return one.kind;
+        return part.kind;
       case "configuration":
-        return `this.${one.field}:${one.path}`;
+        return `this.${part.field}:${part.path}`;
       case "element": {
-        const known = loops.indexOf(one.loop);
-        const position = known < 0 ? loops.push(one.loop) - 1 : known;
-        return `each${String(position)}(${name(one.of)})`;
+        const known = loops.indexOf(part.loop);
+        const position = known < 0 ? loops.push(part.loop) - 1 : known;
+        return `each${String(position)}(${name(part.of)})`;
       }
       case "read":
-        return nameCellBy(one.cell, name);
+        return nameCellBy(part.cell, name);
       case "pure":
-        return `${operatorId(one)}(${one.args.map(name).join(",")})`;
+        return `${operatorId(part)}(${part.args.map(name).join(",")})`;
       case "record": {
         // Property order matters, because a receiver can observe it by iterating.
-        const fields = Object.entries(one.fields).map(
+        const fields = Object.entries(part.fields).map(
           ([field, value]) => `${/^\w+$/.test(field) ? field : JSON.stringify(field)}:${name(value)}`,
         );
-        return `{${[...one.spreads.map((spread) => `...${name(spread)}`), ...fields].join(",")}}`;
+        return `{${[...part.spreads.map((spread) => `...${name(spread)}`), ...fields].join(",")}}`;
       }
       case "opaque":
-        return `opaque ${String(serialOf(one))}`;
+        return `opaque ${String(serialOf(part))}`;
     }
   };
   return name(term);
@@ -166,7 +175,15 @@ function nameCellBy(cell: Cell, name: (key: Term) => string): string {
   return `${cell.aspect} of ${cell.field}${cell.keys.map((key) => `[${name(key)}]`).join("")}`;
 }
 
+/** A cell without the aspect of it that is accessed. */
+export type CellPath = Pick<Cell, "field" | "keys">;
+
 /** Tests whether two cells must be the same within one activation, ignoring their aspects. */
-export function isSamePlace(a: Pick<Cell, "field" | "keys">, b: Pick<Cell, "field" | "keys">): boolean {
+export function isSameCell(a: CellPath, b: CellPath): boolean {
   return a.field === b.field && sameTerms(a.keys, b.keys);
+}
+
+/** Tests whether a cell must be `outer`, or lie inside it, within one activation. */
+export function isWithinCell({ field, keys }: CellPath, outer: CellPath): boolean {
+  return isSameCell({ field, keys: keys.slice(0, outer.keys.length) }, outer);
 }

@@ -1,6 +1,14 @@
 /**
- * NaN is neither above nor below any number, so keeping the larger of two values is not a join if one may be NaN.
- * `Math.max` keeps NaN forever, and `!(a <= b)` accepts NaN and then any later value.
+ * Decides whether a value cannot be NaN. NaN is neither above nor below any number, so keeping the larger of two values
+ * is not a join if one may be NaN. `Math.max` keeps NaN forever, and `!(a <= b)` accepts NaN and then any later value.
+ *
+ * Never NaN, because the runtime checks the column, and adding a finite number keeps it a number:
+ *
+ *     @On() raise(m: { n: number }) { const n = m.n + 1; if (n <= this.high) return; this.high = n; }
+ *
+ * May be NaN, because Infinity - Infinity is:
+ *
+ *     @On() raise(m: { a: number; b: number }) { const n = m.a - m.b; if (n <= this.high) return; this.high = n; }
  */
 import { lookUp } from "../../../model/lookUp.ts";
 import { isOfKind, isOneOf, memberName, propertyOperator, type Operator } from "../../../model/operator.ts";
@@ -42,7 +50,8 @@ export function isNeverNaN(term: Term): boolean {
 function cannotProduceNaN(op: Operator, args: readonly Term[]): boolean {
   if (NEVER_NAN.has(op) || isOfKind(op, "template")) return true;
   if (op === "..." || memberName(op) !== undefined) return args.length === 1;
-  return (op === "+" || op === "-") && args.length === 2 && args.some(isNeverInfinite);
+  const isSumOrDifference = (op === "+" || op === "-") && args.length === 2;
+  return isSumOrDifference && args.some(isNeverInfinite);
 }
 
 const NEVER_NAN: ReadonlySet<Operator> = new Set([
@@ -63,9 +72,8 @@ const NEVER_NAN: ReadonlySet<Operator> = new Set([
 
 function isNeverInfinite(term: Term): boolean {
   if (term.kind === "literal") return term.value !== Infinity && term.value !== -Infinity;
-  return (
-    term.kind === "pure" && (term.op === "Math.sign" || (term.op === "?:" && term.args.slice(1).every(isNeverInfinite)))
-  );
+  if (term.kind !== "pure") return false;
+  return term.op === "Math.sign" || (term.op === "?:" && term.args.slice(1).every(isNeverInfinite));
 }
 
 /**
@@ -73,15 +81,16 @@ function isNeverInfinite(term: Term): boolean {
  * of casts. A missing number behaves like NaN in sums and comparisons.
  */
 export function holdsNumber(handler: Handler, term: Term, path: readonly Term[] = []): boolean {
-  const holds = (one: Term): boolean => holdsNumber(handler, one, path);
+  const holds = (operand: Term): boolean => holdsNumber(handler, operand, path);
   const columns = handler.payload?.columns ?? [];
-  const shapeOf = (one: Term) => payloadShapeOf(columns, one);
   const [key, ...rest] = path;
+  const isNumberIfPresent = (operand: Term): boolean =>
+    key === undefined && isNumeric(payloadShapeOf(columns, operand));
   // An initialiser may compute NaN for any setting but a size.
   if (term.kind === "configuration") return term.isCount === true && key === undefined;
   if (term.kind === "pure" && term.op === "?:") return term.args.slice(1).every(holds);
   if (term.kind === "pure" && term.op === "??")
-    return term.args.every((one, i) => holds(one) || (i === 0 && key === undefined && isNumeric(shapeOf(one))));
+    return term.args.every((operand, i) => holds(operand) || (i === 0 && isNumberIfPresent(operand)));
   if (key === undefined) {
     if (term.kind === "literal") return typeof term.value === "number";
     if (term.kind === "pure" && isOneOf(term.op, ["+", "-", "Math.sign"])) return term.args.every(holds);

@@ -1,4 +1,12 @@
-/** Resolves terms to paths in a message and to their declared types, ignoring casts. */
+/**
+ * Resolves terms to paths in a message and to their declared types, ignoring casts. Proofs that compare values need to
+ * know what really arrives.
+ *
+ *     @On() put(m: { rows: { n: number }[]; extra?: { n: number } }) { … }
+ *
+ * `m.rows.length` is always a number, and so is `row.n` in a loop over `m.rows`. `m.extra?.n` and `m.rows[0]?.n` are
+ * numbers that may be missing.
+ */
 import { lookUp } from "../../../model/lookUp.ts";
 import { memberName } from "../../../model/operator.ts";
 import type { Column, Shape } from "../../../model/protocol.ts";

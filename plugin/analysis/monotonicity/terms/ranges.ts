@@ -1,5 +1,12 @@
 /**
- * Terms that the analysis substitutes for reads of state, once it has shown that they behave like constants of a key.
+ * The terms that stand for two kinds of reads of state, once the proof about the order of messages has shown that they
+ * behave like functions of a key.
+ *
+ *     @On() learn(m: { id: string }) { this.names.set(m.id, m.id.toUpperCase()); }
+ *
+ * An entry of `names` is settled: it never changes once it exists. `this.names.get(id)` then becomes a `settledTerm` of
+ * `id`. In `for (const id of this.names.keys())`, the variable ranges over a `membersTerm`: all ids that will ever
+ * arrive.
  */
 import { isOfKind } from "../../../model/operator.ts";
 import type { Term } from "../../../model/term.ts";
@@ -21,7 +28,10 @@ export function isMember(term: Term): boolean {
 
 /** Tests whether a key takes every value that matters to a rule, because a loop or a quantifier enumerates them. */
 export function isRanging(key: Term): boolean {
-  if (key.kind === "element") return isFixed(key) || isMember(key) || isSettled(key.of) || isRanging(key.of);
+  if (key.kind === "element") {
+    const hasUnchangingSource = isFixed(key) || isSettled(key.of);
+    return hasUnchangingSource || isMember(key) || isRanging(key.of);
+  }
   return key.kind === "pure" && isSettled(key) && key.args.some(isRanging);
 }
 

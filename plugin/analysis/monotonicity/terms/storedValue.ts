@@ -1,28 +1,37 @@
-/** Recognises the current value of a counter in the term that increments it, as in `(counts.get(k) ?? 0) + 1`. */
+/**
+ * Recognises the current value of a counter in the term that increments it. Increments commute, whereas other writes
+ * that read state do not.
+ *
+ * Accepted, because the default is the same for every message:
+ *
+ *     @On() hit(m: { id: string }) { this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1); }
+ *
+ * Refused, because the first message would choose where the count starts:
+ *
+ *     @On() hit(m: { id: string; start: number }) { this.counts.set(m.id, (this.counts.get(m.id) ?? m.start) + 1); }
+ */
 import { memberName } from "../../../model/operator.ts";
-import { argumentsOf, literal, sameTerm, subterms, termsWithin, type Cell, type Term } from "../../../model/term.ts";
-import { isSamePlace, isUndefined } from "./normaliseTerms.ts";
-
-type Stored = Pick<Cell, "field" | "keys">;
+import { argumentsOf, literal, sameTerm, subterms, termsWithin, type Term } from "../../../model/term.ts";
+import { isSameCell, isUndefined, isWithinCell, type CellPath } from "./normaliseTerms.ts";
 
 /** Tests whether a term reads the stored value, possibly with a constant default. */
-export function isStoredValue(term: Term, stored: Stored): boolean {
+export function isStoredValue(term: Term, stored: CellPath): boolean {
   const fallback = defaultOf(term, stored);
   if (fallback !== undefined) return isConstant(fallback);
-  if (term.kind === "read") return isSamePlace(term.cell, stored);
+  if (term.kind === "read") return isSameCell(term.cell, stored);
   const [entry, inside, otherwise] = argumentsOf(term, "?:");
   if (entry === undefined || inside === undefined || otherwise === undefined) return false;
   return isEnclosingEntry(entry, stored) && sameTerm(otherwise, literal(undefined)) && isStoredValue(inside, stored);
 }
 
 /** Collects the constants that stand in for the stored value while it is missing. */
-export function defaultsIn(term: Term, stored: Stored): readonly Term[] {
+export function defaultsIn(term: Term, stored: CellPath): readonly Term[] {
   const parts = termsWithin(term, (part) => (defaultOf(part, stored) === undefined ? subterms(part) : []));
   return parts.flatMap((part) => defaultOf(part, stored) ?? []);
 }
 
 /** Returns `d` of `stored ?? d`. */
-function defaultOf(term: Term, stored: Stored): Term | undefined {
+function defaultOf(term: Term, stored: CellPath): Term | undefined {
   const [value, fallback] = argumentsOf(term, "??");
   return value !== undefined && isStoredValue(value, stored) ? fallback : undefined;
 }
@@ -31,9 +40,8 @@ function defaultOf(term: Term, stored: Stored): Term | undefined {
  * Tests whether a term reads an entry that encloses the cell, as in `entry?.n`. Any other condition may hold for only
  * some messages.
  */
-function isEnclosingEntry(term: Term, { field, keys }: Stored): boolean {
-  if (term.kind !== "read" || term.cell.keys.length >= keys.length) return false;
-  return isSamePlace(term.cell, { field, keys: keys.slice(0, term.cell.keys.length) });
+function isEnclosingEntry(term: Term, stored: CellPath): boolean {
+  return term.kind === "read" && term.cell.keys.length < stored.keys.length && isWithinCell(stored, term.cell);
 }
 
 /**

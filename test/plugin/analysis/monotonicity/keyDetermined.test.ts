@@ -1,4 +1,4 @@
-import { isOfKey } from "../../../../plugin/analysis/monotonicity/keyDetermined.ts";
+import { isDeterminedBy } from "../../../../plugin/analysis/monotonicity/keyDetermined.ts";
 import type { Column } from "../../../../plugin/model/protocol.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { cell, column, handler, sender, freshSpan } from "../../../support/model.ts";
@@ -84,10 +84,10 @@ const DIFFERENT: typeof SAME = {
 
 describe("activations with the same key", () => {
   test.each(Object.entries(SAME))("agree on: %s", (_, [term, ...keys]) => {
-    expect(isOfKey(ask, term, keys)).toBe(true);
+    expect(isDeterminedBy(ask, term, keys)).toBe(true);
   });
 
   test.each(Object.entries(DIFFERENT))("may differ in: %s", (_, [term, ...keys]) => {
-    expect(isOfKey(ask, term, keys)).toBe(false);
+    expect(isDeterminedBy(ask, term, keys)).toBe(false);
   });
 });

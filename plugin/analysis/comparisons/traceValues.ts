@@ -9,7 +9,7 @@
  *
  * Where it cannot tell the parts of a value apart, it takes all. Here, `a.score` may come from any column of `put`:
  *
- *     @On() put(m: Row) { this.rows.set(m.id, normalise(m)); }
+ *     @On() put(m: Row) { this.rows.set(m.id, JSON.parse(JSON.stringify(m))); }
  */
 import type { ValuePath } from "../../../decorators/schema.ts";
 import { comprehensionOf, tupleOf } from "../../model/comprehension.ts";

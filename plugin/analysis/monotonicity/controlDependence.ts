@@ -23,7 +23,7 @@ import { absentCell, termsIn } from "./terms/formula.ts";
 import { isPresenceOf, type ClassifiedWrite } from "./joins.ts";
 import { isInside, isOptional, locationOf, sameLocation } from "./terms/locations.ts";
 import { findMark, isMarkFor, isMarking, withoutTestOf, type Once } from "./marks.ts";
-import { isSameCell, isWithinCell, type CellPath } from "./terms/normaliseTerms.ts";
+import { isSameCell, isWithinCell, type CellAddress } from "./terms/normaliseTerms.ts";
 import { isDeterminedBy, nameBy, withoutAssumptions, withoutIdentity } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { exactSize, isMonotoneGuard, type MonotoneState, cellsTested } from "./monotoneGuards.ts";
@@ -193,16 +193,16 @@ function isDefinitelyPresent(component: ComponentView, guarded: EffectView, cell
   const { handler } = guarded;
   const { parking } = handler;
   const guards = writtenGuards(guarded);
-  const isAwaited = (target: CellPath): boolean =>
+  const isAwaited = (target: CellAddress): boolean =>
     parking !== undefined && isSameCell({ field: parking.field, keys: [parking.key] }, target);
-  const isTested = (target: CellPath): boolean => guards.some(({ formula }) => isPresenceOf(formula, target));
-  const isWritten = (target: CellPath): boolean =>
+  const isTested = (target: CellAddress): boolean => guards.some(({ formula }) => isPresenceOf(formula, target));
+  const isWritten = (target: CellAddress): boolean =>
     component.writes.some((write) => {
       if (write.handler !== handler || write.update.kind === "delete") return false;
       const precedesRead = handler.after(cell) > write.effect.id;
       return isWithinCell(write.effect.cell, target) && precedesRead && impliedBy(write.guards, guards);
     });
-  const isPresent = (target: CellPath): boolean => isAwaited(target) || isTested(target) || isWritten(target);
+  const isPresent = (target: CellAddress): boolean => isAwaited(target) || isTested(target) || isWritten(target);
   if (isPresent(cell)) return true;
   const depthOfEntry = locationOf(component.role, cell).lastIndexOf("*");
   const isRequiredByEntry = depthOfEntry > 0 && !isOptional(component.role, cell);

@@ -95,7 +95,8 @@ export function outlivesMark({ role, monotoneState }: ComponentView, { formula }
 function isAboveInitialSize({ role }: ComponentView, elements: readonly string[], size: Term): boolean {
   const initial = initiallyPresent(role, elements);
   const isKnown = initial.every(({ kind }) => kind !== "opaque");
-  return isKnown && size.kind === "literal" && typeof size.value === "number" && size.value > initial.length;
+  if (!isKnown || size.kind !== "literal") return false;
+  return typeof size.value === "number" && size.value > initial.length;
 }
 
 /** Tests whether an element is the same in every iteration that adds it. */

@@ -30,7 +30,7 @@ import {
   valuesAt,
 } from "./terms/locations.ts";
 import { defaultsIn, isStoredValue } from "./terms/storedValue.ts";
-import { isSameCell, isUndefined, isWithinCell, nameTerm, simplify, type CellPath } from "./terms/normaliseTerms.ts";
+import { isSameCell, isUndefined, isWithinCell, nameTerm, simplify, type CellAddress } from "./terms/normaliseTerms.ts";
 import { isDeterminedBy, nameAssumptions, nameBy } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { guardOf, impliedBy, isWrite, type GuardView, type WriteView } from "./views.ts";
@@ -296,7 +296,7 @@ function isAddedAnyway(view: WriteView, element: Term, guards: readonly GuardVie
   });
 }
 
-export function isPresenceOf(formula: Formula, cell: CellPath): boolean {
+export function isPresenceOf(formula: Formula, cell: CellAddress): boolean {
   if (formula.kind !== "test" || formula.test.kind !== "present" || formula.test.negated) return false;
   return isSameCell(formula.test.cell, cell);
 }

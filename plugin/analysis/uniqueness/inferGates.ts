@@ -2,7 +2,11 @@
  * Decides whether a component can wait for each entry that another component hands over. Here, `open` runs upstream and
  * forwards its write of `pending`, and `finish` runs downstream:
  *
- *     @On() open(m: { text: string }) { this.pending.set(this.next++, m.text); }
+ *     @On() open(m: { text: string }, from: Ref<Client>) {
+ *       const id = this.next++;
+ *       this.pending.set(id, m.text);
+ *       from.got({ text: `ticket ${id}` });
+ *     }
  *
  * Accepted, because `finish` has no effect without its entry, so its message can wait for the forward:
  *

@@ -21,10 +21,10 @@ import { mayBeMissing, shapeOf, writesIn, type Handler, type Role, type Shape } 
 import { sameTerm, writtenKey, type Cell, type Term } from "../../../model/term.ts";
 import { initialValuesAt } from "./initialValues.ts";
 import type { CellMeaning } from "./formula.ts";
-import { isUndefined, simplify, type CellPath } from "./normaliseTerms.ts";
+import { isUndefined, simplify, type CellAddress } from "./normaliseTerms.ts";
 
 /** Returns the shape of a cell's value, or undefined if the field's type does not determine it. */
-export function shapeAt(role: Role, cell: CellPath): Shape | undefined {
+export function shapeAt(role: Role, cell: CellAddress): Shape | undefined {
   let shape = shapeOf(role, cell.field);
   for (const key of cell.keys) {
     switch (shape?.kind) {
@@ -51,13 +51,13 @@ export function mayBeNullish(shape: Shape | undefined): boolean {
 }
 
 /** Tests whether a cell, or an object that encloses it, may be missing even though its entry exists. */
-export function isOptional(role: Role, { field, keys }: CellPath): boolean {
+export function isOptional(role: Role, { field, keys }: CellAddress): boolean {
   const around = [undefined, ...keys].map((_, i) => shapeAt(role, { field, keys: keys.slice(0, i) }));
   return around.some((shape) => shape !== undefined && shape.kind !== "opaque" && shape.optional === true);
 }
 
 /** Returns the location of a cell: `.name` for each record property and `*` for each collection key. */
-export function locationOf(role: Role, { field, keys }: CellPath): readonly string[] {
+export function locationOf(role: Role, { field, keys }: CellAddress): readonly string[] {
   return [
     field,
     ...keys.map((key, i) => {

@@ -176,14 +176,14 @@ function nameCellBy(cell: Cell, name: (key: Term) => string): string {
 }
 
 /** A cell without the aspect of it that is accessed. */
-export type CellPath = Pick<Cell, "field" | "keys">;
+export type CellAddress = Pick<Cell, "field" | "keys">;
 
 /** Tests whether two cells must be the same within one activation, ignoring their aspects. */
-export function isSameCell(a: CellPath, b: CellPath): boolean {
+export function isSameCell(a: CellAddress, b: CellAddress): boolean {
   return a.field === b.field && sameTerms(a.keys, b.keys);
 }
 
 /** Tests whether a cell must be `outer`, or lie inside it, within one activation. */
-export function isWithinCell({ field, keys }: CellPath, outer: CellPath): boolean {
+export function isWithinCell({ field, keys }: CellAddress, outer: CellAddress): boolean {
   return isSameCell({ field, keys: keys.slice(0, outer.keys.length) }, outer);
 }

@@ -12,10 +12,10 @@
  */
 import { memberName } from "../../../model/operator.ts";
 import { argumentsOf, literal, sameTerm, subterms, termsWithin, type Term } from "../../../model/term.ts";
-import { isSameCell, isUndefined, isWithinCell, type CellPath } from "./normaliseTerms.ts";
+import { isSameCell, isUndefined, isWithinCell, type CellAddress } from "./normaliseTerms.ts";
 
 /** Tests whether a term reads the stored value, possibly with a constant default. */
-export function isStoredValue(term: Term, stored: CellPath): boolean {
+export function isStoredValue(term: Term, stored: CellAddress): boolean {
   const fallback = defaultOf(term, stored);
   if (fallback !== undefined) return isConstant(fallback);
   if (term.kind === "read") return isSameCell(term.cell, stored);
@@ -25,13 +25,13 @@ export function isStoredValue(term: Term, stored: CellPath): boolean {
 }
 
 /** Collects the constants that stand in for the stored value while it is missing. */
-export function defaultsIn(term: Term, stored: CellPath): readonly Term[] {
+export function defaultsIn(term: Term, stored: CellAddress): readonly Term[] {
   const parts = termsWithin(term, (part) => (defaultOf(part, stored) === undefined ? subterms(part) : []));
   return parts.flatMap((part) => defaultOf(part, stored) ?? []);
 }
 
 /** Returns `d` of `stored ?? d`. */
-function defaultOf(term: Term, stored: CellPath): Term | undefined {
+function defaultOf(term: Term, stored: CellAddress): Term | undefined {
   const [value, fallback] = argumentsOf(term, "??");
   return value !== undefined && isStoredValue(value, stored) ? fallback : undefined;
 }
@@ -40,7 +40,7 @@ function defaultOf(term: Term, stored: CellPath): Term | undefined {
  * Tests whether a term reads an entry that encloses the cell, as in `entry?.n`. Any other condition may hold for only
  * some messages.
  */
-function isEnclosingEntry(term: Term, stored: CellPath): boolean {
+function isEnclosingEntry(term: Term, stored: CellAddress): boolean {
   return term.kind === "read" && term.cell.keys.length < stored.keys.length && isWithinCell(stored, term.cell);
 }
 

@@ -1,6 +1,16 @@
 /**
  * The entry of the analysis. It evaluates the modules and each role's constructor, which gives the initial heap, and
- * then repeats the handlers until the heap stops changing.
+ * then repeats the handlers until the heap stops changing. A *world* is one evaluation of the modules, with its heap.
+ *
+ * This file decides whether each role gets a world of its own, and which arguments its constructor is analysed for.
+ * Accepted, because the analysis follows the default, and the system then refuses any other argument:
+ *
+ *     constructor(private now: () => number = Date.now) {}
+ *     @On() put(m: { id: string }) { this.totals.set(m.id, this.now()); }
+ *
+ * `put` is opaque with this constructor, because the application may pass any code:
+ *
+ *     constructor(private now: () => number) {}
  */
 import { omitting, type Omitted, type Schema } from "../../decorators/schema.ts";
 import type { Span } from "../model/span.ts";

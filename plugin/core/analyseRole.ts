@@ -1,4 +1,16 @@
-/** Constructs one role, runs its handlers for each round of `fixpoint.ts`, and describes the result. */
+/**
+ * Constructs one role, runs its handlers for each round of `fixpoint.ts`, and describes the result: the effects of each
+ * handler, and whether each field is state or configuration.
+ *
+ * Here `limit` is configuration, so every component may have a copy:
+ *
+ *     private limit = 3;
+ *     @On() put(m: { id: string }) { this.totals.set(m.id, this.limit); }
+ *
+ * With this further handler it is state, and `put` reads a cell that it shares with `raise`:
+ *
+ *     @On() raise() { this.limit++; }
+ */
 import { ALL_INITIAL_TIMERS, isPlainSchema, omitting, type Definitions } from "../../decorators/schema.ts";
 import { hasKind, withDefaultFix, type Reason } from "../model/reason.ts";
 import { causeOf } from "../model/effect.ts";
@@ -101,7 +113,7 @@ interface Constructed {
   readonly durable: readonly string[];
   readonly stored: LoggedClasses;
   readonly escapedBefore: ReadonlySet<HeapObject>;
-  /** The places where the constructor lets a module's object escape, and where it loses track of an input. */
+  /** The code by which the constructor lets a module's object escape, and by which it loses track of an input. */
   readonly written: AnalysedRole["opaque"];
   readonly untracked: AnalysedRole["opaque"];
   readonly undescribed: AnalysedRole["opaque"];

@@ -1,4 +1,13 @@
-/** The input and the result of the analysis. */
+/**
+ * The input and the result of the analysis. For this class, the front end supplies a {@link RoleDeclaration} with one
+ * field and one handler. The {@link AnalysedRole} says that `totals` is state, and that `put` writes `m.n` to
+ * `totals[m.id]`:
+ *
+ *     @Role() class Server {
+ *       private totals = new Map<string, number>();
+ *       @On() put(m: { id: string; n: number }) { this.totals.set(m.id, m.n); }
+ *     }
+ */
 import type { Definitions, Omitted, Schema } from "../../decorators/schema.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
 import type { Field, Role, Variant } from "../model/protocol.ts";
@@ -192,7 +201,7 @@ export interface Analysis extends Coverage {
   /** The result holds only if these never change. A constant that several roles use may be listed for each. */
   readonly constants: readonly FrozenConstant[];
   readonly loading: Loading;
-  /** Returns a place where a function changes a module variable or a static property, or an object in it. */
+  /** Returns an expression by which a function changes a module variable or a static property, or an object in it. */
   modifiedAt(slot: Slot, property?: string): Span | undefined;
   /** Tests whether the application can influence a module variable, through its data or the environment. */
   dependsOnApplication(slot: Slot): boolean;

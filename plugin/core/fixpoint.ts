@@ -1,6 +1,13 @@
 /**
  * The fixpoint of one role. The analysis begins with optimistic hypotheses, and runs the handlers until the heap is
  * stable. If their results refute a hypothesis, a widening gives it up for good, and the handlers run again.
+ *
+ * One hypothesis is that the entries which recovery restores hold their own keys. This store upholds it:
+ *
+ *     @Durable() private users = new Map<string, { id: string }>();
+ *     @On() save(m: { id: string; name: string }) { this.users.set(m.id, { id: m.id }); }
+ *
+ * A store of `{ id: m.name }` refutes it, and the next round no longer takes `this.users.get(key).id` for `key`.
  */
 import type { OpaqueConstruct } from "../model/effect.ts";
 import { memberOfField } from "../model/protocol.ts";

@@ -1,6 +1,14 @@
 /**
  * What the interpreter observed in each statement and call of a handler. `frontend/regions` combines a trace with the
  * syntax and the types of its code, and obtains the regions that slicing reads.
+ *
+ * The trace of this handler is a call with two statements. The first has the effect. The second uses the variable `n`,
+ * which a forward must capture if a plan moves that statement:
+ *
+ *     @On() hit(m: { id: string }, from: Ref<Client>) {
+ *       const n = ++this.hits;
+ *       from.counted({ n });
+ *     }
  */
 import type { Access, LocalUse, OpaqueConstruct, ThrowSite, ValueFacts, VariableFacts } from "../model/effect.ts";
 import type { Span } from "../model/span.ts";

@@ -1,4 +1,10 @@
-/** Sets of primitives and of kinds of objects, as bits. */
+/**
+ * Sets of primitives and of kinds of objects, as bits. Each primitive type has a falsy and a truthy bit, so that a test
+ * can narrow it. Here `m.n` begins as `NUMBER | UNDEFINED`, and is a truthy number in the branch, so the 5 is dead
+ * code:
+ *
+ *     @On() put(m: { id: string; n?: number }) { if (m.n) this.totals.set(m.id, m.n ?? 5); }
+ */
 import type { Constant } from "../ir/ir.ts";
 
 export const UNDEFINED = 1;

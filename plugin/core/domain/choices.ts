@@ -1,4 +1,17 @@
-/** Builds choices between values, and resolves them under a guard. */
+/**
+ * A choice is a value that depends on a condition. This file builds choices, and decides which of their alternatives
+ * remain under the guard of a later use.
+ *
+ * Accepted, because the guard of the access leaves only `m.id`:
+ *
+ *     const key = m.all ? "all" : m.id;
+ *     if (!m.all) this.totals.delete(key);
+ *
+ * Refused, because both alternatives remain, and a partitioning by `m.id` cannot allow the key "all":
+ *
+ *     const key = m.all ? "all" : m.id;
+ *     this.totals.delete(key);
+ */
 import type { Term } from "../../model/term.ts";
 import { decide, termOfConjunct, type Conjunct, type Guard } from "./guard.ts";
 import type { Terms } from "./terms.ts";

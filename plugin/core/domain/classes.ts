@@ -1,4 +1,16 @@
-/** Facts about the author's classes, which the heap knows by their prototypes. */
+/**
+ * Answers questions about the author's classes, such as whether one has methods, getters or a `toString`. The heap
+ * knows a class by its prototype.
+ *
+ * A `Point` can be sent as a record, because its class has no methods:
+ *
+ *     class Point { x = 0; }
+ *     @Ask() origin(): unknown { return new Point(); }
+ *
+ * With this class, the same reply may throw, because the codec refuses the instance:
+ *
+ *     class Point { x = 0; move() { this.x++; } }
+ */
 import type { Reason } from "../../model/reason.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
 import { isClassPrototype, type HeapObject } from "./heap.ts";

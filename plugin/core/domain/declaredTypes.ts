@@ -1,6 +1,15 @@
 /**
- * Turns declared types into abstract types. This is sound only where the runtime validates values: for messages,
- * constructor arguments and restored durable state.
+ * Decides which values a declared type admits, and creates heap objects for them. This is sound only where the runtime
+ * validates values: for messages, constructor arguments and restored durable state.
+ *
+ * Accepted, because validation lets only numbers in, so the access to all keys is dead code:
+ *
+ *     @On() drop(m: { id: string; n: number }) {
+ *       if (typeof m.n === "string") this.totals.clear();
+ *       else this.totals.delete(m.id);
+ *     }
+ *
+ * With `n: unknown`, the same handler is refused, because `clear` may run.
  */
 import {
   alternativesOf,

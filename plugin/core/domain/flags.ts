@@ -1,6 +1,7 @@
 /**
  * The facts known about an object besides its content. Each comment shows protocol code that establishes the fact,
- * and what would go wrong without it. In the examples, `parse` is a `pure` function whose code is not analysed.
+ * and, after "Unmarked", what would go wrong without the flag.
+ * In the examples, `parse` is a `pure` function whose code is not analysed.
  */
 import type { Span } from "../../model/span.ts";
 
@@ -84,14 +85,15 @@ export type Flag =
   //   const value = JSON.parse(m.text);
   | "parsed"
 
-  // It may be a constant, an argument, or another part of the result. Unmarked, this write would seem to be local.
+  // A `pure` function has returned it, so it may be a constant, an argument, or another part of the result. Unmarked,
+  // this write would seem to be local.
   //   const options = parse(m.text);
   //   options.count++;
   | "pureResult"
-  // It is borrowed by a module. Unmarked, it would not count as an object that all nodes of a process share.
+  // It is such a result in a module. Unmarked, it would not count as an object that all nodes of a process share.
   //   const DEFAULTS = parse("{}");
   | "pureResultInModule"
-  // It is a borrowed open record, or an undeclared value in one. Unmarked, this send would seem unable to fail.
+  // It is such a result that is `open`, or an undeclared value in one. Unmarked, this send would seem unable to fail.
   //   from.parsed(parse(m.text)); // an undeclared property may hold a function
   | "openPureResult"
   // It is the cell of a stored function whose result some caller uses. Unmarked, the result would count as undefined.
@@ -128,15 +130,15 @@ export type Flag =
   | "nameRead";
 
 /**
- * The facts that a message must point at, each with one place that has established it. An analysis asks only whether
- * there is a witness; which place it is never changes a verdict.
+ * The facts that a diagnostic must point at, each with one expression that has established it. An analysis asks only
+ * whether there is such an expression; which one it is never changes a verdict.
  */
 export interface Witnesses {
   /** `this.current === job`: a forward or a restart that copies the object would change the result. */
   comparedAt?: Span;
   /** `parse(job)`: the function may make such a comparison unseen. */
   passedAt?: Span;
-  /** `this.parsed instanceof Job`: a restart may turn a borrowed instance into a record. */
+  /** `this.parsed instanceof Job`: a restart may turn an instance from a `pure` function into a record. */
   testedAt?: Span;
   /** `this.anything[m.name] = 1`: a restart drops that property if the value is an array. */
   namedAt?: Span;
@@ -144,7 +146,7 @@ export interface Witnesses {
   refusedAt?: Span;
   /** `this.head = this.bytes.subarray(0, 4)`: a restart separates the view from its bytes. */
   viewedAt?: Span;
-  /** `this.b = this.a` in a handler. An object that starts with two paths has no such place. */
+  /** `this.b = this.a` in a handler. An object that starts with two paths has no such store. */
   sharedAt?: Span;
   /** The expressions that store the object; see secondPaths.ts. */
   stores?: Map<Span, Store>;

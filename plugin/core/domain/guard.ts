@@ -1,4 +1,15 @@
-/** Path conditions, and what they imply about values. */
+/**
+ * A guard is the path condition of an instruction: the conjunction of the tests that lead to it. This file decides what
+ * a guard implies about a value, and whether it settles another test.
+ *
+ * This write cannot throw, because its guard excludes `undefined`:
+ *
+ *     if (m.note !== undefined) this.totals.set(m.id, m.note.length);
+ *
+ * This one may throw, because its guard says nothing about `m.note`:
+ *
+ *     if (m.id !== "") this.totals.set(m.id, m.note!.length);
+ */
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { constantOf, isUnique, type Implication, type Iteration, type Terms } from "./terms.ts";

@@ -1,6 +1,19 @@
 /**
- * The abstract heap: everything that outlives an expression's precise treatment. It is flow-insensitive and only grows,
- * and the interpreter repeats the handlers until it stops changing.
+ * The abstract heap says which values each property of an object may ever hold. One heap object stands for all objects
+ * that one expression creates. The heap is flow-insensitive and only grows, and the interpreter repeats the handlers
+ * until it stops changing.
+ *
+ * Accepted, because `rules` only ever holds an `Own`, whose `key(id)` returns `id`:
+ *
+ *     @On() add(m: { id: string }) { this.rules.set(m.id, new Own()); }
+ *     @On() hit(m: { id: string }) {
+ *       const rule = this.rules.get(m.id);
+ *       if (rule) this.totals.set(rule.key(m.id), 1);
+ *     }
+ *
+ * `hit` is refused once any handler stores an `All`, whose `key` returns "all", whether or not it runs first:
+ *
+ *     @On() merge(m: { id: string }) { this.rules.set(m.id, new All()); }
  */
 import { holdsBigints } from "../../../decorators/constants.ts";
 import { ABSENT, BIGINT, isEmpty, NOTHING, NUMBER, PRIMITIVE, present, primitive, union, type Type } from "./types.ts";

@@ -1,4 +1,15 @@
-/** Builds terms. Equal pure terms are one object, and each read, element and opaque term is a new one. */
+/**
+ * Builds and simplifies terms, which say where a value comes from. Equal pure terms are one object, so `===` on terms
+ * decides whether two expressions have one value. Each read, element of a loop and opaque term is a new object.
+ *
+ * Accepted, because both keys are the term `m.id.trim()`:
+ *
+ *     this.totals.set(m.id.trim(), this.totals.get(m.id.trim().trim()) ?? 0);
+ *
+ * Refused, because the keys are different terms, and may lie on different partitions:
+ *
+ *     this.totals.set(m.id.trim(), this.totals.get(m.id.toLowerCase()) ?? 0);
+ */
 import { methodName, operatorId, propertyOperator, type Operator } from "../../model/operator.ts";
 import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";

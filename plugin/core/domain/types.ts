@@ -1,4 +1,10 @@
-/** Abstract types: sets of values, as a bit set of primitives and a points-to set. */
+/**
+ * Abstract types: sets of values, as a bit set of primitives and a points-to set. Here the type of `job` has the bit
+ * `UNDEFINED`, and points to the heap object of the literal:
+ *
+ *     @On() add(m: { id: string }) { this.jobs.set(m.id, { done: false }); }
+ *     @On() finish(m: { id: string }) { const job = this.jobs.get(m.id); … }
+ */
 import { ABSENT, UNDEFINED } from "./bits.ts";
 import type { HeapObject, Type } from "./values.ts";
 

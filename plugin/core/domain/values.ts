@@ -1,6 +1,12 @@
 /**
- * Abstract values. Execution is predicated: an assignment under a condition yields a {@link Choice} between the new and
- * the old value, and a read resolves the choices that its own guard decides. No state is copied or merged at branches.
+ * Abstract values, of which there are three kinds:
+ *
+ *     const job = this.jobs.get(m.id);    // Data: a term, a type, and the location `jobs[m.id]`
+ *     const reply = { id: m.id };         // LocalReference: a new object, known by the log of its writes
+ *     const key = m.all ? "all" : m.id;   // Choice: one of two values, by a condition
+ *
+ * Execution is predicated: an assignment under a condition yields a {@link Choice} between the new and the old value,
+ * and a read resolves the choices that its own guard decides. No state is copied or merged at branches.
  *
  * Types and heap objects are declared here too, because the three are mutually recursive: a value has a type, a type
  * points to heap objects, and a function among those has captured values. `types.ts` and `heap.ts` operate on them.
@@ -32,6 +38,7 @@ export interface Data extends Type {
   readonly typeOf?: Value;
 }
 
+/** Where in the state an object was found, and when. */
 export interface StateLocation {
   /** The name of a field, followed by keys. `this` has the empty path. */
   readonly path: readonly Term[];
@@ -67,6 +74,7 @@ export interface Binding {
   value: Value | undefined;
   /** The guard of the initialisation. Assignments are predicated on the conjuncts beyond it. */
   guard: Guard;
+  /** The value of `ProgramContext.clock` when the variable was created. */
   readonly creationTime: number;
   /** The time of the last read, by which a loop notices that it depends on its own assignments. */
   read: number;
@@ -107,8 +115,9 @@ export interface LocalObject {
   readonly creationTime: number;
   /** The call sites in user code, outermost first, followed by the expression that has created the object. */
   readonly creation: readonly Span[];
+  /** The time of the last read. */
   read: number;
-  /** The object itself, or its place in the state on the paths that have stored it. */
+  /** The object itself, or its location in the state on the paths that have stored it. */
   readonly stored: Binding;
   /** Another description of the same object exists, so this one must not change. */
   mustNotChange?: true;
@@ -205,9 +214,9 @@ export interface HeapObject {
   helper?: string | undefined;
   /** The properties whose initial value comes from the clock or from a draw. */
   drawn?: Set<string | typeof EVERY_KEY>;
-  /** For a borrowed object, the unanalysed `pure` functions that return it, and the constants among their arguments. */
+  /** For a result of `pure`, the unanalysed functions that return it, and the constants among their arguments. */
   pureSources?: Type;
-  /** The clones that may have kept an alias of the object, each with the place that creates it. */
+  /** The clones that may have kept an alias of the object, each with the code that creates it. */
   clones?: Map<HeapObject, Span>;
   /** Set for an arrow member of the instances that handlers create. This variable of `callee` is the instance. */
   self?: Slot;

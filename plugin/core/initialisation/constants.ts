@@ -1,7 +1,13 @@
 /**
- * Lists the constants and classes on which an analysis relies. The compiler does not prove that they stay as their
+ * Decides which constants and classes the analysis relies on. The compiler does not prove that they stay as their
  * modules have left them: runtime/kernel/constants freezes them. Both must agree on which parts of a constant that
  * covers.
+ *
+ * `LIMITS` is listed, because a handler reads it. `BANNER` is not, and the application may change it:
+ *
+ *     export const LIMITS = { max: 3 };
+ *     export const BANNER = { text: "hello" };
+ *     @On() put(m: { id: string }) { this.totals.set(m.id, LIMITS.max); }
  */
 import { ANY_KEY } from "../../../decorators/constants.ts";
 import { contains, type Span } from "../../model/span.ts";

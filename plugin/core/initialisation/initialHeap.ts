@@ -1,4 +1,17 @@
-/** Evaluates the modules and a role's constructor, and turns what they leave behind into the initial heap. */
+/**
+ * Evaluates the modules and a role's constructor, and turns what they leave behind into the initial heap. It decides
+ * which fields hold each initial object, and whether an object starts with two paths.
+ *
+ * A plan may put these fields into different components:
+ *
+ *     private users = new Set<string>();
+ *     private admins = new Set<string>();
+ *
+ * It may not separate these, because a write to either changes both:
+ *
+ *     private users = new Set<string>();
+ *     private admins = this.users;
+ */
 import type { Definitions, NamedSchema } from "../../../decorators/schema.ts";
 import { isOfKind, operatorId, type Operator } from "../../model/operator.ts";
 import { isSameReason } from "../../model/reason.ts";

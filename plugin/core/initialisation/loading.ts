@@ -1,5 +1,16 @@
 /**
- * Reports what the top level of the modules has done, so that a component can repeat exactly the part that it needs.
+ * Reports what the top level of the modules has done, so that a component can repeat exactly the part that it needs. It
+ * also decides whether a constant depends on the order in which modules load.
+ *
+ * A handler may read `PLANS`, because its own module completes it:
+ *
+ *     export const PLANS = ["free"];
+ *     PLANS.push("pro");
+ *
+ * That handler is opaque if another module does, because a process need not load that module:
+ *
+ *     import { PLANS } from "./tables.ts";
+ *     PLANS.push("pro");
  */
 import { contains, type Span } from "../../model/span.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";

@@ -1,6 +1,17 @@
 /**
- * Finds the module state that the application may change by calling exported code. It executes nothing, because the
- * runtime freezes constants; see constants.ts. Two cases remain for the compiler:
+ * Decides which state of a module the application may change by calling exported code. In the examples, `LIMITS` is
+ * `{ max: 3 }`, and a handler reads `LIMITS.max`.
+ *
+ * Accepted, because this function only reads the constant:
+ *
+ *     export function limit() { return LIMITS.max; }
+ *
+ * Refused, because a call would change it in one process only:
+ *
+ *     export function raise() { LIMITS.max++; }
+ *
+ * This file executes nothing, because the runtime freezes constants; see constants.ts. Two cases remain for the
+ * compiler:
  *
  * - A function plainly writes to a constant, as in `LIMITS.perUser = n`. The author learns that in the editor, and not
  *   from an exception in production.
@@ -25,8 +36,9 @@ export function distrustModuleState(world: ProgramContext, topLevel: TopLevel): 
 }
 
 /**
- * Prepares the objects of modules that an isolated entry receives, such as its options or its own class. Their functions
- * are not executed, so they count as exported. Returns the reason why one of them could share state between entries:
+ * Prepares the objects of modules that an isolated entry receives, such as its options or its own class. Their
+ * functions are not executed, so they count as exported. Returns the reason why one of them could share state between
+ * entries:
  *
  *     let nextId = 0;
  *     class Book { add() { return nextId++; } }
@@ -283,7 +295,8 @@ function whyUnfrozen(object: HeapObject): Reason {
 }
 
 /**
- * Returns a place where a function assigns a module variable, or changes an object in it or in one of its properties.
+ * Returns an expression by which a function assigns a module variable, or changes an object in it or in one of its
+ * properties.
  */
 export function modifiedAt(world: ProgramContext, slot: Slot, property?: string): Span | undefined {
   const objects = objectsIn(world.globals.get(slot));

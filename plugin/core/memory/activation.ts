@@ -1,4 +1,12 @@
-/** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
+/**
+ * The state of one abstract execution: of a handler, a constructor, or the top level of the modules. Every operation
+ * receives it as `run`, asks it for the current guard, and records events in its log. For this handler, the log ends
+ * with one `effect` event, whose guard is `m.n > 0`:
+ *
+ *     @On() put(m: { id: string; n: number }) { if (m.n > 0) this.totals.set(m.id, m.n); }
+ *
+ * State that outlives an `Activation` lies in its `Instance`, for one role, or in its `ProgramContext`, for all roles.
+ */
 import { printReason, reasonParts, type Reason } from "../../model/reason.ts";
 import {
   causeOf,
@@ -193,6 +201,7 @@ export interface CoveredCall {
   readonly bindings: ReadonlyMap<Slot, Binding>;
 }
 
+/** A point of an execution, to which `rewind` can return. */
 export interface Checkpoint extends EventLogPosition {
   readonly exits: number;
   readonly creationTime: number;
@@ -275,7 +284,7 @@ export class Activation {
   #probes = false;
   /** The outcome of an `@Ask` handler. */
   reply: Omit<Reply, "reads"> | undefined;
-  /** The time of `World.clock` at which the activation began. */
+  /** The time of `ProgramContext.clock` at which the activation began. */
   readonly startedAt: number;
   /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
@@ -605,7 +614,7 @@ export class Activation {
     };
   }
 
-  /** Takes back everything that has happened since a mark, except what the heap has learned. */
+  /** Takes back everything that has happened since a checkpoint, except what the heap has learned. */
   rewind(checkpoint: Checkpoint): void {
     this.log.rewind(checkpoint);
     this.control.exits.length = checkpoint.exits;

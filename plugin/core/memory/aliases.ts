@@ -1,6 +1,15 @@
 /**
- * Finds the values whose objects do not form a tree. Neither a term nor a decoded copy shows that an object occurs
- * twice.
+ * Decides whether one object may occur twice within some values. Neither a term nor a decoded copy shows that, although
+ * code can tell it with `===`. In the examples, `same` is a `pure` function whose code is not analysed.
+ *
+ * This call has an exact term, because its arguments are distinct objects:
+ *
+ *     same([m.id], [m.id]);
+ *
+ * The result of this one is an opaque term, because the call has equal terms as arguments, but may give another result:
+ *
+ *     const ids = [m.id];
+ *     same(ids, ids);
  */
 import { leavesOf } from "../domain/choices.ts";
 import { coinciding, isAsReceived, isNode, reachable, type HeapObject } from "../domain/heap.ts";

@@ -1,4 +1,13 @@
-/** Splits and joins control flow. Only the guard changes: values are predicated, so nothing needs merging. */
+/**
+ * Runs both sides of a branch, and decides the guard of the code after it. Only the guard changes: each value carries
+ * the conditions under which it was assigned, so nothing needs merging.
+ *
+ *     @On() put(m: { id: string; n: number }) {
+ *       if (m.n < 0) return;                      // this side exits, so `!(m.n < 0)` guards all that follows
+ *       if (m.n > 9) this.totals.delete(m.id);    // both sides arrive, so `m.n > 9` guards only this write
+ *       this.totals.set(m.id, m.n);
+ *     }
+ */
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { under } from "../domain/choices.ts";

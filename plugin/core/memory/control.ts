@@ -1,4 +1,10 @@
-/** Where an activation stands: in its control flow, and in its calls. */
+/**
+ * Where an activation stands: in its control flow, and in its calls. At the write below, the guard is `!(m.n < 0)`, the
+ * `return` is an exit that has not reached its target yet, and the stack ends with the call of `save`:
+ *
+ *     @On() put(m: { id: string; n: number }) { if (m.n < 0) return; this.save(m.id, m.n); }
+ *     private save(id: string, n: number) { this.totals.set(id, n); }
+ */
 import type { Span } from "../../model/span.ts";
 import type { Guard } from "../domain/guard.ts";
 import type { Value } from "../domain/values.ts";

@@ -1,4 +1,16 @@
-/** Splits a value into cases that one operation can handle: a local object, or values of one kind and prototype. */
+/**
+ * Splits a value into cases that one operation can handle: a local object, or values of one kind and prototype. The
+ * operation then runs once for each case, under the condition of that case.
+ *
+ * Tracked exactly, as a write to `urgent` if `m.isUrgent`, and to `normal` otherwise:
+ *
+ *     (m.isUrgent ? this.urgent : this.normal).add(m.id);
+ *
+ * Opaque, because unanalysed code has received the object, so no list of its cases is complete:
+ *
+ *     register(LIMITS); // at the top level; `register` has no source
+ *     @On() put(m: { id: string }) { this.totals.set(m.id, LIMITS.max); }
+ */
 import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { prototypesOf } from "../domain/classes.ts";

@@ -1,10 +1,22 @@
 /**
- * Finds out whether a handler is nothing but loops over fields, whose iterations know nothing of each other.
+ * Decides whether a periodic handler is nothing but loops over fields, whose iterations know nothing of each other.
+ * Each partition can then run it over its own entries.
  *
- * The effects of a summary cannot show that, because a value loses its dependences in a promise, a `try` or the heap.
- * The check is therefore on what *enters* an iteration. Information enters as the result of one of the author's
- * expressions, as a condition, or through a shared variable, and it still has its term then. What an iteration does
- * with its own values does not matter.
+ * Accepted, because each iteration uses only its own entry:
+ *
+ *     @Every(1000) sweep() { for (const [id, n] of this.totals) if (n === 0) this.totals.delete(id); }
+ *
+ * Refused, because the iterations share `left`, and each partition would delete ten entries:
+ *
+ *     @Every(1000) sweep() {
+ *       let left = 10;
+ *       for (const id of this.totals.keys()) if (left-- > 0) this.totals.delete(id);
+ *     }
+ *
+ * The effects of an inexact handler cannot show that, because a value loses its dependences in a promise, a `try` or
+ * the heap. The check is therefore on what *enters* an iteration. Information enters as the result of one of the
+ * author's expressions, as a condition, or through a shared variable, and it still has its term then. What an
+ * iteration does with its own values does not matter.
  */
 import type { Coupling, EntryLoops } from "../../model/effect.ts";
 import { loopOf } from "../../model/comprehension.ts";
@@ -29,14 +41,15 @@ export function noteUse(run: Activation, used: Value | Binding): void {
   else for (const object of heapObjectsOf(run, used)) loopWatch.outerObjects.add(object);
 }
 
-/** Lists the objects of a value that are neither local nor at a known place in the state. */
+/** Lists the objects of a value that are neither local nor at a known location in the state. */
 function heapObjectsOf(run: Activation, used: Value | Binding): readonly HeapObject[] {
   const leaves = "kind" in used ? leavesOf(run.terms, used) : [];
   return leaves.flatMap((leaf) => (leaf.kind === "data" && leaf.location === undefined ? leaf.objects : []));
 }
 
 /**
- * Tests for an object from before the loop whose changes no term shows. Here, each match starts where the last one ended:
+ * Tests for an object from before the loop whose changes no term shows. Here, each match starts where the last one
+ * ended:
  *
  *     const pattern = /x/g;
  *     for (const id of this.ids) if (pattern.test(id)) …
@@ -192,6 +205,7 @@ function storesAtOnce(run: Activation, { requests }: LoopWatch): boolean {
   });
 }
 
+/** Tests for an event that may change the state, send, or leave code to run later. */
 function acts(event: Event): boolean {
   if (event.kind === "inexact") return event.hidesAccesses === true || hasKind(event.construct.why, "stored-call");
   if (event.kind === "accessWithoutPath") return event.writes;

@@ -1,3 +1,10 @@
+/**
+ * The log of an activation, which can be taken back to an earlier position. The first pass over this loop assumes that
+ * `sum` is 0. The interpreter then undoes the assignment, and runs the body again with any number:
+ *
+ *     let sum = 0;
+ *     for (const n of m.amounts) sum += n;
+ */
 import type { Event } from "./events.ts";
 
 /** A position in a log: the numbers of events and of effects before it. */
@@ -29,7 +36,7 @@ export class EventLog {
     return this.events.slice(events);
   }
 
-  /** Removes the events since a mark, and undoes their changes to variables and local objects. */
+  /** Removes the events since a checkpoint, and undoes their changes to variables and local objects. */
   rewind(checkpoint: EventLogPosition): void {
     for (const event of this.events.splice(checkpoint.events).reverse()) {
       if (event.kind === "assign") event.binding.value = event.before;

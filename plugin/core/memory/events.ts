@@ -1,4 +1,10 @@
-/** The events that an activation records. */
+/**
+ * The events that an activation records. The effects of a handler, its reads and its exceptions all derive from them.
+ *
+ *     const job = this.jobs.get(m.id)!;   // read
+ *     job.done = true;                    // throw, if the entry is missing; then effect and replace
+ *     setTimeout(() => {}, 10);           // continuation and inexact
+ */
 import type { Reason } from "../../model/reason.ts";
 import type {
   Access,
@@ -67,7 +73,9 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
       /** Set once a `try`, or the promise of an `async` function, has received the exception. */
       isCaught?: true;
     }
+  /** A result depends on the identity of objects, as in `this.current === job`. */
   | { readonly kind: "comparison" }
+  /** A call of a sink, such as `console.log`. */
   | { readonly kind: "sink" }
   /** A call has resolved one of `promises`, with a value that has these `objects`. */
   | { readonly kind: "resolve"; readonly promises: readonly HeapObject[]; readonly objects: readonly HeapObject[] }
@@ -78,11 +86,12 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
   | { readonly kind: "environmentDependence"; readonly why?: Reason }
   /**
    * A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began
-   * after `born`.
+   * after `creationTime`.
    */
   | { readonly kind: "otherSideEffect"; readonly creationTime: number; readonly objects: readonly HeapObject[] }
   /** The statement that has just ended has had no effect but these; see `InertStatement`. */
   | { readonly kind: "inert"; readonly events: readonly Event[] }
+  /** A reading of the clock or of the environment, or a random draw. */
   | { readonly kind: "input"; readonly input: Input; readonly term: Term }
   /** A timer has been started, a request sent, or a function stored. */
   | { readonly kind: "continuation"; readonly stored?: StoredFunction; readonly timer?: InitialTimer }
@@ -91,6 +100,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
    * `isQueued` is set if the state may hold the promise, as it holds that of a lock.
    */
   | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; readonly promise: Term; until?: number }
+  /** A construct that the analysis cannot follow, or for which it lists only the accesses. */
   | {
       readonly kind: "opaque" | "inexact";
       readonly construct: OpaqueConstruct;
@@ -102,6 +112,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
       /** Set once a `try` is known to receive any exception of the construct. */
       isCaught?: true;
     }
+  /** An assignment to a variable. */
   | {
       readonly kind: "assign";
       readonly binding: Binding;
@@ -110,6 +121,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
       readonly guard: Guard;
       readonly isOuter: boolean;
     }
+  /** A write to an object that this activation has created. */
   | {
       readonly kind: "mutate";
       readonly object: LocalObject;

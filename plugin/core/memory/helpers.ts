@@ -1,7 +1,18 @@
 /**
- * A **helper** is an instance of a class that the constructor has created once, and that stays at one path from `this`.
- * Its properties count as fields of the role, with names such as `rack.coats`, so each is state or configuration on its
- * own. Any reference to a helper denotes that path, however it was obtained, so a helper may be shared without loss of
+ * Decides which objects are **helpers**: instances that the constructor has created once, and that stay at one path
+ * from `this`. The properties of a helper count as fields of the role, so each is state or configuration on its own.
+ *
+ * A plan can move `order` to another component, because `store.users` and `store.orders` are two fields:
+ *
+ *     private store = new Store();
+ *     @On() join(m: { id: string }) { this.store.users.add(m.id); }
+ *     @On() order(m: { id: string }) { this.store.orders.add(m.id); }
+ *
+ * With this further handler, the plan is refused, because `store` is one field that all three share:
+ *
+ *     @On() reset() { this.store = new Store(); }
+ *
+ * Any reference to a helper denotes its path, however it was obtained, so a helper may be shared without loss of
  * precision.
  *
  * A plain record that groups collections or instances is a helper too. The runtime knows such a record, and what lies
@@ -99,8 +110,8 @@ export function demoteShared(run: Context, objects: Iterable<HeapObject>): void 
 }
 
 /**
- * Lists the captured objects that the runtime may not anchor, so that their changes would bypass its views. It cannot
- * anchor a frozen instance, and it anchors nothing unless it sees a function, which the method of a class is not.
+ * Lists the captured objects whose changes may bypass the runtime's views. The runtime can turn a captured instance
+ * into its own view, unless it is frozen. It does so only if it sees a function, which the method of a class is not.
  */
 function bypassingViews(root: HeapObject): ReadonlySet<HeapObject> {
   const captured = usableFrom([...usableFrom([root], [])].flatMap(heldWithoutPath).filter(isInitial), [root]);

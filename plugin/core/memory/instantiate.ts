@@ -1,6 +1,15 @@
 /**
- * A value that a finished loop has produced is a template: it stands for one value per iteration. Taking an element
- * from a collection therefore copies the template, with new names for everything that the iteration created.
+ * Describes an element that code takes from a list which a loop has built. The loop's body has run once, so its value
+ * is a template for all iterations. Taking an element copies the template, with new terms for everything that the
+ * iteration created, so that a fact about one element says nothing about another.
+ *
+ * Here the key is exactly `id.trim()` for each `id` of `m.ids`, because the second loop replaces the variable of the
+ * first:
+ *
+ *     const keys = m.ids.map((id) => id.trim());
+ *     for (const key of keys) this.totals.delete(key);
+ *
+ * Where nothing says which iteration is meant, the copy has an opaque term in place of that variable.
  */
 import type { Span } from "../../model/span.ts";
 import { subterms, type Term } from "../../model/term.ts";

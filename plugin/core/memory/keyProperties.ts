@@ -1,7 +1,18 @@
 /**
- * A **key property** of a map is a property that every entry has, and that equals the entry's key, as `id` does in a
- * repository whose `save(entity)` calls `set(entity.id, entity)`. A key that is read from such a property is the key of
- * that entry.
+ * Decides which properties are **key properties** of a map: every entry has them, and they equal the entry's key. A key
+ * that is read from such a property is the key of that entry.
+ *
+ * Accepted, because every store puts the key into `id`, so `user.id` is `m.id`:
+ *
+ *     @On() save(m: { id: string; name: string }) { this.users.set(m.id, { id: m.id }); }
+ *     @On() visit(m: { id: string }) {
+ *       const user = this.users.get(m.id);
+ *       if (user) this.totals.set(user.id, 1);
+ *     }
+ *
+ * `visit` is refused with this store, because `user.id` may then be the key of another partition:
+ *
+ *     @On() save(m: { id: string; name: string }) { this.users.set(m.id, { id: m.name }); }
  *
  * The proof is an induction over the stores. Each store keeps only the key properties that its value is known to have,
  * and may assume them for the entries that it has read. A property that any code changes is none, so an object keeps
@@ -207,6 +218,7 @@ interface Target {
   readonly field: string | undefined;
 }
 
+/** Tests whether a stored value has `key` in a property. Records what that assumes, and what it establishes. */
 function holdsKey(run: Activation, target: Target, given: Value, name: string, key: Term): boolean {
   const value = run.refine(given);
   if (isPrimitive(value)) return false;

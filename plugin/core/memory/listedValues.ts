@@ -1,4 +1,14 @@
-/** Lists the values of a term that can have only a few, such as the name in `this[m.op](m.id)`. */
+/**
+ * Decides whether a computed member name is one of a few known strings, and lists them.
+ *
+ * Accepted, because the runtime validates `m.op`, so the call is either `add` or `delete`:
+ *
+ *     @On() apply(m: { id: string; op: "add" | "delete" }) { this.seen[m.op](m.id); }
+ *
+ * Opaque, because nothing checks a cast, and the name could be "clear":
+ *
+ *     @On() apply(m: { id: string; op: string }) { this.seen[m.op as "add"](m.id); }
+ */
 import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { isAsReceived, type HeapObject } from "../domain/heap.ts";

@@ -1,4 +1,17 @@
-/** Looks up keys in local objects, and follows a local object to its place in the state. */
+/**
+ * Decides what a property of a local object holds. A local object is one that the running activation has created, and
+ * is known by the log of its writes. Once it is stored, this file follows it to its location in the state.
+ *
+ * Accepted, because no later write concerns `own`, so the key is `m.id`:
+ *
+ *     const keys: Record<string, string> = { own: m.id };
+ *     keys.other = "all";
+ *     this.totals.delete(keys.own);
+ *
+ * Refused with this second line, because `m.name` may be "own":
+ *
+ *     keys[m.name] = "all";
+ */
 import type { Term } from "../../model/term.ts";
 import { at, flatten, under, withIdentityOf } from "../domain/choices.ts";
 import { conjunct, holds, isExhaustive, type Conjunct } from "../domain/guard.ts";
@@ -16,8 +29,8 @@ export function nameOf({ term }: Pick<Data, "term">): Name {
 }
 
 /**
- * Replaces each local object that has been stored in the state by the object at its place, unless nothing can change it
- * there. Alternatives with the same place become one.
+ * Replaces each local object that has been stored in the state by the object at its location, unless nothing can
+ * change it there. Alternatives with the same location become one.
  */
 export function resolve(run: Activation, given: Value, writes = false): Value {
   const value = run.refine(given);
@@ -230,7 +243,7 @@ function fold(
   return { value, isExact: layers.every(({ when }) => when !== undefined) };
 }
 
-/** Describes a property that a spread has copied. An object in it keeps its place below the source. */
+/** Describes a property that a spread has copied. An object in it keeps its location below the source. */
 export function copied(run: Activation, { term, location }: Data, key: Data, type: Type): Data {
   const name = nameOf(key);
   const part = name === undefined ? run.terms.pure("[]", [term, key.term]) : run.terms.project(term, name);

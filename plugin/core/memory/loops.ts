@@ -1,11 +1,22 @@
 /**
- * Loops. The body runs as one pass that stands for every iteration. If it reads a variable or a local object that it
- * also changes, the pass is taken back and repeated with that value widened, until the values stop growing.
+ * Executes a loop, and decides which values depend on earlier iterations. The body runs as one pass that stands for
+ * every iteration. If it reads a variable or a local object that it also changes, the pass is taken back and repeated
+ * with that value widened, until the values stop growing.
+ *
+ * Accepted, because `key` is `m.id` in every iteration:
+ *
+ *     let key = m.id;
+ *     for (const next of m.ids) this.totals.delete(key);
+ *
+ * Refused, because `key` comes from an earlier iteration, so its term is opaque:
+ *
+ *     let key = m.id;
+ *     for (const next of m.ids) { this.totals.delete(key); key = next; }
  */
 import type { Span } from "../../model/span.ts";
 import { memoise, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
+import { assume, conjunct, type Conjunct, type Guard } from "../domain/guard.ts";
 import { isWithin, type Iteration, type Pending } from "../domain/terms.ts";
 import { NUMBER } from "../domain/types.ts";
 import { bitsOf, isPrimitive, valuesOf, type Binding, type LocalObject, type Value } from "../domain/values.ts";
@@ -171,6 +182,7 @@ function beginPass(run: Activation, { over, span, leading = [] }: ActiveLoop): P
   return { iteration, marker, pending, unknown, isCarried };
 }
 
+/** Leaves a loop after its last pass: describes the variables that it has changed, and the conditions of its exits. */
 function finish(
   run: Activation,
   loop: ActiveLoop,
@@ -182,7 +194,7 @@ function finish(
   const { terms } = run;
   const { iteration, marker, pending } = pass;
   const exits = run.control.exits.splice(start.exits);
-  const inside = ({ conjuncts }: Exit["guard"]): readonly Conjunct[] => conjuncts.slice(conjuncts.indexOf(marker) + 1);
+  const inside = (guard: Guard): readonly Conjunct[] => conjunctsInside(pass, guard);
   const isChange = (event: Event): boolean =>
     event.kind === "effect" || changedBy(event).some(({ creationTime }) => creationTime < start.creationTime);
   const changes = events.filter(isChange);
@@ -193,18 +205,13 @@ function finish(
   ];
   run.control.guard = assume(terms, start.guard, marker);
   // The body sees only widened values. The events before it have replaced those with which the loop began.
-  const inputs = !terms.tracksDependences
-    ? []
-    : closeOver(run, iteration, [
-        ...decisions,
-        ...run.log
-          .since(start)
-          .filter(isChange)
-          .flatMap((event) => dependencesOf(run, event, inside)),
-      ]);
-  const deciding = decisions.some((term) => termsWithin(term).some((part) => terms.isPending(part)))
-    ? inputs
-    : closeOver(run, iteration, decisions);
+  const dependencesOfChanges = (): readonly Term[] => {
+    const allChanges = run.log.since(start).filter(isChange);
+    return allChanges.flatMap((event) => dependencesOf(run, event, inside));
+  };
+  const inputs = terms.tracksDependences ? closeOver(run, iteration, [...decisions, ...dependencesOfChanges()]) : [];
+  const areCarried = decisions.some((term) => termsWithin(term).some((part) => terms.isPending(part)));
+  const deciding = areCarried ? inputs : closeOver(run, iteration, decisions);
   // The condition of a `while` loop needs no such conjunct, because it precedes all effects and is their guard.
   const isHeader = (exit: Exit): boolean => {
     const [only, other] = inside(exit.guard);
@@ -238,17 +245,47 @@ function finish(
   carried.widenVariables(run, () => terms.opaque("a loop", inputs), run.scope);
   for (const [binding, total] of totals) run.assign(binding, total, false);
 
+  const onlySearches = changes.length === 0 && !events.some(({ kind }) => kind === "throw");
+  repeatExits(run, loop, pass, { exits, deciding, onlySearches });
+}
+
+/** Lists the conditions that a guard has gained inside the body of a loop. */
+function conjunctsInside({ marker }: Pass, { conjuncts }: Guard): readonly Conjunct[] {
+  return conjuncts.slice(conjuncts.indexOf(marker) + 1);
+}
+
+interface LoopExits {
+  readonly exits: readonly Exit[];
+  /** The terms that decide whether an exit is taken. */
+  readonly deciding: readonly Term[];
+  /** The loop changes nothing, and cannot throw. */
+  readonly onlySearches: boolean;
+}
+
+/**
+ * Takes the exits of the body again after the loop, under the condition that some iteration has taken them. That
+ * condition is exact for a single exit, as in `for (const id of m.ids) if (id === "") return`.
+ */
+function repeatExits(
+  run: Activation,
+  loop: ActiveLoop,
+  pass: Pass,
+  { exits, deciding, onlySearches }: LoopExits,
+): void {
+  const { terms } = run;
   run.control.reachable = true;
   exits.forEach((exit, i) => {
-    const value = exitValue(run, iteration, exit.value, deciding);
+    const value = exitValue(run, pass.iteration, exit.value, deciding);
     if (loop.over === undefined && i === exits.length - 1) return run.exit(exit.target, value, exit.span);
-    const conjuncts = [...(loop.leading ?? []).filter(({ ofLoop }) => ofLoop !== true), ...inside(exit.guard)];
+    const conjuncts = [
+      ...(loop.leading ?? []).filter(({ ofLoop }) => ofLoop !== true),
+      ...conjunctsInside(pass, exit.guard),
+    ];
     const isExact =
       loop.over !== undefined && exits.length === 1 && !conjuncts.some(({ term }) => pass.isCarried(term));
     const test = isExact
       ? terms.pure(".some", [loop.over.term, conjunction(run, conjuncts)])
       : terms.opaque("some iteration", deciding);
-    const onlySearches = changes.length === 0 && !events.some(({ kind }) => kind === "throw");
     const isOrderFree = isExact && value === exit.value && onlySearches;
     if (isOrderFree && loop.over.isOwnRead && loop.over.term.kind === "read")
       (loop.over.term.cell as { aspect: Cell["aspect"] }).aspect = "entries";
@@ -263,11 +300,7 @@ function finish(
 }
 
 /** Lists the terms on which a change to a variable or a local object depends. */
-function dependencesOf(
-  run: Activation,
-  event: Event,
-  inside: (guard: Exit["guard"]) => readonly Conjunct[],
-): readonly Term[] {
+function dependencesOf(run: Activation, event: Event, inside: (guard: Guard) => readonly Conjunct[]): readonly Term[] {
   if (event.kind === "assign") {
     return [
       peek(run, event.value),

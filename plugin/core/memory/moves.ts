@@ -1,6 +1,14 @@
 /**
- * A handler may move a collection to another field, as in `this.old = this.young; this.young = new Map()`. That gives
- * it no second path, provided that no code uses it between the two statements or by its old path afterwards.
+ * Decides whether a handler moves a collection to another field, or gives it a second path. It is a move if the old
+ * field is replaced, and no code uses the collection between the two statements or by its old path afterwards.
+ *
+ * After this move, a write to `young` is still exact, and leaves `old` alone:
+ *
+ *     @Every(1000) rotate() { this.old = this.young; this.young = new Set(); }
+ *
+ * After this store, every write to `young` is inexact, because both fields hold one set:
+ *
+ *     @Every(1000) rotate() { this.old = this.young; }
  */
 import type { Term } from "../../model/term.ts";
 import { beyond } from "../domain/guard.ts";

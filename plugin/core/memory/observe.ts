@@ -1,4 +1,18 @@
-/** Describes a value as data: by a term for its content, and by the kinds of values inside it. */
+/**
+ * Describes a value that code uses as a whole, as a send or a library function does. It decides which term stands for
+ * the content, and what lies inside: state, cycles, or objects that the codec cannot send.
+ *
+ * The term of this list is exactly `[m.id, m.to]`:
+ *
+ *     const ids = [m.id, m.to];
+ *     from.got({ text: ids.join() });
+ *
+ * That of this one is opaque, and only lists `m.id` and `m.to` as its inputs, because no term expresses the change:
+ *
+ *     const ids = [m.id, m.to];
+ *     ids.shift();
+ *     from.got({ text: ids.join() });
+ */
 import { cached } from "../../model/lookUp.ts";
 import type { Operator } from "../../model/operator.ts";
 import type { Reason } from "../../model/reason.ts";
@@ -300,7 +314,7 @@ export interface Contents {
   readonly inner: readonly (LocalObject | HeapObject)[];
   /** The heap values that the value is, or that its local objects hold. */
   readonly data: readonly Data[];
-  /** Those of them that have a place. */
+  /** Those of them that have a location in the state. */
   readonly located: readonly Data[];
   readonly mayBeCyclic: boolean;
   readonly hasHoles: boolean;
@@ -469,20 +483,7 @@ function findFacts(run: Activation, value: Value): ValueFacts {
   const [field] = fields.size === 1 ? fields : [];
   const isAltered = contents.hasHoles || [...locals, ...objects].some(isAlteredByCodec);
   const unserializable = encodingFailure(contents) ?? (isAltered ? "an object that the codec would alter" : undefined);
-  const helpers = located.some(({ location }) => location?.path.length === 0)
-    ? []
-    : [...objects].flatMap(({ helper }) => helper ?? []);
-  const isBehindThis = helpers.length > 0 && [...objects].some((object) => object === run.instance.root);
-  const state = [
-    ...new Set([
-      ...located.flatMap(({ location }) =>
-        location !== undefined && isState(run, location) ? (fieldOf(location) ?? []) : [],
-      ),
-      ...[...run.instance.state].filter(
-        (name) => isBehindThis || helpers.some((helper) => name.startsWith(`${helper}.`)),
-      ),
-    ]),
-  ];
+  const state = stateFieldsIn(run, contents);
   return {
     primitive: false,
     received:
@@ -497,6 +498,21 @@ function findFacts(run: Activation, value: Value): ValueFacts {
       : unserializable !== undefined && { unserializable }),
     ...(state.length > 0 && { state }),
   };
+}
+
+/** Lists the fields of the state that a value refers to, directly or as the properties of a helper. */
+function stateFieldsIn(run: Activation, { located, objects }: Contents): readonly string[] {
+  const fields = new Set<string>();
+  for (const { location } of located) {
+    const field = location && fieldOf(location);
+    if (field !== undefined && isState(run, location)) fields.add(field);
+  }
+  const holdsThis = located.some(({ location }) => location?.path.length === 0);
+  const helpers = holdsThis ? [] : [...objects].flatMap(({ helper }) => helper ?? []);
+  const leadsBackToThis = helpers.length > 0 && [...objects].some((object) => object === run.instance.root);
+  for (const name of run.instance.state)
+    if (leadsBackToThis || helpers.some((helper) => name.startsWith(`${helper}.`))) fields.add(name);
+  return [...fields];
 }
 
 /** Tests whether code could tell an object from its decoded copy, by its prototype or its properties. */

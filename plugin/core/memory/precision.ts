@@ -3,6 +3,11 @@
  * all that co-hashing, dependencies and mutually independent decoupling need. The pipeline analyses the role precisely
  * if it is not enough.
  *
+ * Here a summary suffices for a partitioning by `m.symbol`, however many steps `match` takes. It does not suffice to
+ * move the send to another component, which needs its exact guard:
+ *
+ *     @On() place(m: Order, from: Ref<Client>) { if (this.books.get(m.symbol)?.match(m)) from.filled({ id: m.id }); }
+ *
  * A summary differs from the precise analysis in three ways, each of which only loses information:
  *
  * - All calls of a function share its allocation sites. A site stands for any number of objects anyway, so merging two

@@ -1,4 +1,20 @@
-/** Moves values into the abstract heap: when they are stored, when they are summarised, and when they escape. */
+/**
+ * Moves values into the abstract heap: when they are stored, when they are summarised, and when they escape. It decides
+ * whether a store gives an object its first path, or a second one, which sets the flag `shared`.
+ *
+ * Exact, because `job` has one path, so the assignment is a write to `jobs[m.id].done`:
+ *
+ *     const job = { done: false };
+ *     this.jobs.set(m.id, job);
+ *     job.done = true;
+ *
+ * Inexact, because the assignment changes two fields at once:
+ *
+ *     const job = { done: false };
+ *     this.jobs.set(m.id, job);
+ *     this.open.set(m.id, job);
+ *     job.done = true;
+ */
 import type { Span } from "../../model/span.ts";
 import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -65,7 +81,7 @@ interface Walk {
 }
 
 /**
- * Stores a value in a heap object, and returns its type. The local objects in it are at their places from now on.
+ * Stores a value in a heap object, and returns its type. The local objects in it have locations from now on.
  *
  * @param path Where the next effect stores the value. Undefined if that is not known.
  * @param repeats The value is stored at several keys.
@@ -77,7 +93,7 @@ export function publish(run: Activation, value: Value, path: readonly Term[] | u
 }
 
 /**
- * Returns the type of a value, for a description without terms and places. Its local objects must not change
+ * Returns the type of a value, for a description without terms and locations. Its local objects must not change
  * afterwards.
  */
 export function summarise(run: Activation, value: Value): Type {
@@ -397,6 +413,33 @@ function typeOfPrototype(walk: Walk, prototype: Value): Type {
     .reduce(union, NOTHING);
 }
 
+/** The types that the properties of a local object have after the writes so far. */
+class PropertyTypes {
+  readonly types = new Map<string, Type>();
+  /** The latest conditional writes of each property. If they cover all cases, they replace whatever it held before. */
+  readonly #cases = new Map<string, readonly { readonly when: readonly Conjunct[]; readonly type: Type }[]>();
+
+  /** @param when The conditions of the write. Undefined if they are not known. */
+  put(name: string, when: readonly Conjunct[] | undefined, type: Type): void {
+    const latest = when === undefined ? [] : [{ when, type }, ...(this.#cases.get(name) ?? [])].slice(0, MAX_CASES);
+    const covering = when?.length === 0 ? latest.slice(0, 1) : latest;
+    if (name !== REST && isExhaustive(covering.map((write) => write.when))) {
+      this.#cases.set(name, []);
+      this.types.set(name, covering.map((write) => write.type).reduce(union));
+    } else {
+      this.#cases.set(name, latest);
+      this.types.set(name, union(this.types.get(name) ?? primitive(ABSENT), type));
+    }
+  }
+
+  /** Notes that a property, or any property if there is no name, may have been removed. */
+  forget(name: Name): void {
+    this.#cases.clear();
+    for (const [other, type] of this.types)
+      if (name === undefined || name === other) this.types.set(other, union(type, primitive(ABSENT)));
+  }
+}
+
 /** Adds the content of a local object to its heap object. */
 function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undefined): void {
   const { run } = walk;
@@ -406,27 +449,10 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
   const positions = positionsOf(entries);
   const isKeyed = kind === "map" || kind === "set";
   const isPositional = entries.every((entry) => entry.kind !== "havoc" && entry.kind !== "sort");
-  const properties = new Map<string, Type>();
-  // The latest conditional writes of each property. If they cover all cases, they replace whatever it held before.
-  const cases = new Map<string, readonly { readonly when: readonly Conjunct[]; readonly type: Type }[]>();
-  const put = (name: Name, when: readonly Conjunct[] | undefined, type: Type): void => {
-    if (name === undefined) return heap.add(site, undefined, type);
-    const latest = when === undefined ? [] : [{ when, type }, ...(cases.get(name) ?? [])].slice(0, MAX_CASES);
-    const covering = when?.length === 0 ? latest.slice(0, 1) : latest;
-    const isCovered = name !== REST && isExhaustive(covering.map((write) => write.when));
-    cases.set(name, isCovered ? [] : latest);
-    properties.set(
-      name,
-      isCovered
-        ? covering.map((write) => write.type).reduce(union)
-        : union(properties.get(name) ?? primitive(ABSENT), type),
-    );
-  };
-  const forget = (name: Name): void => {
-    cases.clear();
-    for (const [other, type] of properties)
-      if (name === undefined || name === other) properties.set(other, union(type, primitive(ABSENT)));
-  };
+  const properties = new PropertyTypes();
+  const put = (name: Name, when: readonly Conjunct[] | undefined, type: Type): void =>
+    name === undefined ? heap.add(site, undefined, type) : properties.put(name, when, type);
+  // Moves a value that an entry holds into the heap, and returns its type.
   const inside = (entry: LoggedWrite, value: Value, key: Term | undefined): Type => {
     const loops = loopsOf(entry);
     const own = key !== undefined && loops.length === 0 ? key : terms.opaque("some key", layoutOf([entry]));
@@ -464,19 +490,14 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
         break;
       }
       case "append": {
-        const index =
-          isPositional && positions[i]?.isExact === true && loopsOf(entry).length === 0
-            ? positions[i].least
-            : undefined;
-        put(
-          index?.toString(),
-          entry.conjuncts,
-          inside(entry, entry.value, index === undefined ? undefined : terms.literal(index)),
-        );
+        const hasKnownIndex = isPositional && positions[i]?.isExact === true && loopsOf(entry).length === 0;
+        const index = hasKnownIndex ? positions[i]?.least : undefined;
+        const key = index === undefined ? undefined : terms.literal(index);
+        put(index?.toString(), entry.conjuncts, inside(entry, entry.value, key));
         break;
       }
       case "remove":
-        forget(name);
+        properties.forget(name);
         break;
       case "spread":
         for (const own of new Set(entry.source.objects.flatMap(namesFrom))) {
@@ -498,7 +519,7 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
         }
         break;
       case "havoc":
-        forget(undefined);
+        properties.forget(undefined);
         heap.addKeys(site, entry.keys);
         for (const value of entry.values) put(undefined, undefined, inside(entry, value, undefined));
         break;
@@ -507,7 +528,7 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
   });
   if (kind === "array" && mayHaveHoles(entries)) heap.add(site, undefined, primitive(ABSENT));
   const isFirst = !described.has(site) && site.properties.size === 0 && site.elements === NOTHING;
-  mergeProperties(run, site, properties);
+  mergeProperties(run, site, properties.types);
   const isCreatedOnceByModule = isFirst && run.phase === "module" && object.scope === undefined;
   if (isCreatedOnceByModule && !isKeyed) site.constants = constantsOf(entries);
 }

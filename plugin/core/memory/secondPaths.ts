@@ -6,7 +6,7 @@
  *     this.log = best.log;          // 2. `log` now holds it too
  *     this.log.push(entry);         // 3. this changes both
  *
- * Only messages use these records. The flag `shared` decides.
+ * Only diagnostics use these records. The flag `shared` decides.
  */
 import { ALIASED } from "../../model/effect.ts";
 import type { Provenance, ProvenanceStep } from "../../model/provenance.ts";

@@ -1,7 +1,15 @@
 /**
- * A setting is a primitive that a module computes from the environment, as in `Number(process.env.LIMIT ?? 3)`. The
- * processes of a node compare it when they connect, so it is configuration. Other nodes may have another value, so no
- * term that a sender can evaluate may hide it. Any other use of the environment remains unknown.
+ * Decides whether a constant is a **setting**: a primitive that a module computes from the environment, and from
+ * nothing else that is unknown. The processes of a node compare it when they connect, so it is configuration. Other
+ * nodes may have another value, so no term that a sender can evaluate may hide it.
+ *
+ * A partitioned role may use this constant:
+ *
+ *     const LIMIT = Number(process.env.LIMIT ?? 3);
+ *
+ * It is refused with this one, which differs between processes that have the same environment:
+ *
+ *     const LIMIT = Number(process.env.LIMIT ?? 3) * Math.random();
  */
 import { termsWithin, type Input, type Term } from "../../model/term.ts";
 import { primitive, STRING, UNDEFINED } from "../domain/types.ts";

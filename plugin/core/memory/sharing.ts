@@ -1,4 +1,18 @@
-/** Hands variables and local objects to the flow-insensitive heap, when code can reach them at an unknown time. */
+/**
+ * Decides what is still known about the variables and local objects that a callback captures, if it runs at an unknown
+ * time. Objects, and variables that are assigned again, pass to the flow-insensitive heap.
+ *
+ * Accepted, because `key` never changes, so the callback uses `m.id`:
+ *
+ *     let key = m.id;
+ *     setTimeout(() => this.totals.delete(key), 10);
+ *
+ * Refused, because `key` may have any of its values when the callback runs:
+ *
+ *     let key = m.id;
+ *     setTimeout(() => this.totals.delete(key), 10);
+ *     key = m.to;
+ */
 import { leavesOf } from "../domain/choices.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import type { Type } from "../domain/types.ts";

@@ -1,9 +1,22 @@
 /**
- * Accesses to objects of the abstract heap. An object with a place is accessed as a cell. An object without one is
- * immutable, and then its parts are functions of its term, or else the access makes the handler inexact.
+ * Decides which cell of the state an access to a heap object reads or writes. An object that carries its location, the
+ * path by which the handler has reached it from `this`, is accessed as a cell. An object without one must be immutable,
+ * and then its parts are functions of its term. Any other access makes the handler inexact.
  *
- * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list
- * the accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
+ * Exact, as a write to the cell `jobs[m.id].done`:
+ *
+ *     const job = this.jobs.get(m.id);
+ *     if (job) job.done = true;
+ *
+ * Inexact, because the object is no longer at that path:
+ *
+ *     const job = this.jobs.get(m.id);
+ *     this.jobs.delete(m.id);
+ *     if (job) job.done = true;
+ *
+ * An inexact handler must still list every cell that it may access. A later activation reaches an object only through
+ * the initial heap (the ownership lemma). It is therefore enough to list the accesses by the paths that reach them,
+ * and, for an initial object with several paths, by all of its fields.
  */
 import { cached } from "../../model/lookUp.ts";
 import { consequence, hasKind, type Reason, type ReasonParts } from "../../model/reason.ts";
@@ -43,7 +56,7 @@ const DETACHED: ReasonParts = {
 
 const ENTRY_USE: Reason = { kind: "isolated", what: "a use of an isolated entry" };
 
-/** Returns the field that a place lies in, or undefined for `this`. */
+/** Returns the field that a location lies in, or undefined for `this`. */
 export function fieldOf({ path: [first] }: Pick<StateLocation, "path">): string | undefined {
   return first === undefined ? undefined : writtenKey(first);
 }
@@ -237,7 +250,7 @@ function isUntouchedPayload(run: Activation, { term, objects }: Data): boolean {
     if (event.kind === "accessWithoutPath")
       return !event.writes || !event.objects.some((object) => objects.includes(object));
     if (event.kind !== "inexact") return event.kind !== "opaque";
-    // An isolated entry changes only what it has received, which its `touch` lists.
+    // An isolated entry changes only what it has received, which its `accessWithoutPath` event lists.
     return event.sequential === "async" || hasKind(event.construct.why, "isolated");
   });
 }
@@ -360,6 +373,7 @@ export function useEscaped(run: Activation, escape: Escape, isModuleObject = fal
   return run.foreign(escape);
 }
 
+/** Records an access that no single cell describes. {@link accountForUntracked} lists its cells later. */
 export function accessWithoutPath(
   run: Activation,
   objects: readonly HeapObject[],
@@ -373,7 +387,7 @@ export function accessWithoutPath(
   run.record({ kind: "accessWithoutPath", objects, writes, guard: run.control.guard, via }, span);
 }
 
-/** Shows where the activation has lost the place of objects, as `[...this.bids.values()].sort(…)` does. */
+/** Shows where the activation has lost the path of objects, as `[...this.bids.values()].sort(…)` does. */
 function explainLostPath(run: Activation, objects: readonly HeapObject[], writes: boolean, span = run.span): Reason {
   // No refusal rests on a summary, which may have thousands of events.
   if (run.isSummary) return UNTRACKED;
@@ -542,7 +556,7 @@ function isExcluded(run: Activation, { conjuncts }: Guard): boolean {
   return conjuncts.some((test) => holds(run.terms, run.control.guard, test) === false);
 }
 
-/** Finds the first write since a load that may have put another object at its place. */
+/** Finds the first write since a load that may have put another object at its path. */
 function replacementOf(run: Activation, { path, after }: StateLocation): Replacement | undefined {
   const since = run.log.replacements.slice(run.log.replacements.findLastIndex(({ id }) => id < after) + 1);
   return since.find((event) => mayLeadTo(event.path, path) && !isExcluded(run, event.guard));
@@ -553,7 +567,7 @@ export function isDetached(run: Activation, location: StateLocation): boolean {
 }
 
 /**
- * Returns the version of the memory in which an object last was at its place, if it may have left. A read from such an
+ * Returns the version of the memory in which an object last was at its path, if it may have left. A read from such an
  * object is exact at that version, provided that nothing has written to it since.
  */
 function detachedAt(run: Activation, location: StateLocation, writes: boolean): number | undefined {
@@ -637,7 +651,7 @@ function effectsBefore({ log: { events } }: Activation, index: number): number {
   return 0;
 }
 
-/** Notes that the heap objects of a value are about to be known without their places. */
+/** Notes that the heap objects of a value are about to be known without their locations. */
 export function loseLocations(run: Activation, value: Value): void {
   for (const leaf of leavesOf(run.terms, value)) {
     if (leaf.kind !== "data" || leaf.location === undefined) continue;
@@ -657,7 +671,7 @@ export function notePassedWithoutKey(run: Activation, { location, objects }: Dat
     ({ holdingFields, flags }) => holdingFields.length > 0 && !flags.has("passedWithoutKey"),
   );
   if (initial.length === 0) return;
-  // An object that has lost its place in this activation was noted then.
+  // An object that has lost its path in this activation was noted then.
   const lost =
     location === undefined ? run.log.events.flatMap((event) => (event.kind === "pathLost" ? event.objects : [])) : [];
   const noted = reachable(lost);
@@ -666,7 +680,7 @@ export function notePassedWithoutKey(run: Activation, { location, objects }: Dat
 
 /**
  * Lists, at the end of an activation, the cells behind its accesses to untracked objects: those at which the objects
- * lost their places, and the whole fields that hold an initial object which is shared, or was reached in any other way.
+ * lost their paths, and the whole fields that hold an initial object which is shared, or was reached in any other way.
  */
 export function accountForUntracked(run: Activation): void {
   const { terms } = run;

@@ -3,10 +3,12 @@
  *
  * | the body | the variable afterwards |
  * |---|---|
- * | `if (job.done) count++` | the length of the list that a `push` in that place would build |
+ * | `if (job.done) count++` | the length of the list that a `push` there would build |
  * | `count += cart.size` | `sum of sizes(list)` |
  * | `total += cart.price`, also in an inner loop | `sum in order(start, list)` |
  * | `least = Math.min(least, x)` | `Math.min(...[start, ...list])` |
+ *
+ * `total *= price` has none of these forms, so the term of `total` only says that it depends on the prices.
  */
 import { comprehensionOf } from "../../model/comprehension.ts";
 import { isOneOf } from "../../model/operator.ts";

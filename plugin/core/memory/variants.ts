@@ -1,4 +1,15 @@
-/** Narrows a value of a declared union to the members that the tests of its discriminants allow. */
+/**
+ * Decides which members of a declared union a value may be, given the tests of its discriminants. In the examples, a
+ * `Command` is `{ op: "set"; key: string } | { op: "noop" }`.
+ *
+ * This cannot throw, because the test leaves only the member that has a `key`:
+ *
+ *     if (command.op === "set") this.totals.set(m.id, command.key.length);
+ *
+ * This may throw, because both members remain, whatever the cast says:
+ *
+ *     this.totals.set(m.id, (command as any).key.length);
+ */
 import type { Term } from "../../model/term.ts";
 import { isWritten, type HeapObject } from "../domain/heap.ts";
 import type { Data } from "../domain/values.ts";

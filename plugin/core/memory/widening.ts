@@ -1,4 +1,17 @@
-/** Joins the values that a variable may have in any iteration of a loop, or at any point of a `try` block. */
+/**
+ * Joins the values that a variable may have in any iteration of a loop, or at any point of a `try` block, and decides
+ * how much of an object's path survives that.
+ *
+ * Accepted, because every value of `job` has the path `jobs[m.id]`:
+ *
+ *     let job = this.jobs.get(m.id);
+ *     for (const id of m.ids) job = this.jobs.get(m.id);
+ *     if (job) job.done = true;
+ *
+ * Refused with this loop, because only the field survives, and the key becomes opaque:
+ *
+ *     for (const id of m.ids) job = this.jobs.get(id);
+ */
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import type { Iteration } from "../domain/terms.ts";
@@ -29,7 +42,7 @@ export interface Boundary {
   /** Selects later objects that are kept nevertheless. */
   readonly keeps?: (object: LocalObject) => boolean;
   readonly varies: (term: Term) => boolean;
-  /** The version of the memory, and the iteration, to which a kept place is referred. */
+  /** The version of the memory, and the iteration, to which a kept location is referred. */
   readonly after: number;
   readonly scope: Iteration | undefined;
 }
@@ -85,7 +98,7 @@ export class Widened {
 
   /** Returns any of the values. `unknown` gives a new opaque term each time. */
   value(run: Activation, unknown: () => Term, scope: Iteration | undefined): Value {
-    // Primitives need no alternative of their own beside an object with a place.
+    // Primitives need no alternative of their own beside an object with a location.
     const bits = this.#untracked.objects.length === 0 && this.#located.size > 0 ? this.#untracked.bits : 0;
     const alternatives: Value[] = [
       ...(isEmpty(this.#untracked) || bits !== 0 ? [] : [run.data(unknown(), this.#untracked)]),

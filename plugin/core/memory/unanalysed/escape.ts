@@ -1,4 +1,16 @@
-/** Follows objects, prototypes and the variables of functions to find what escapes together with a value. */
+/**
+ * Decides what escapes when unanalysed code receives a value: all that it can reach through properties, prototypes and
+ * the variables of functions. That code may change those objects at any time, so a handler that uses one is opaque. In
+ * the examples, `register` has no source, `LIMITS` is `{ max: 3 }`, and a handler reads `LIMITS.max`.
+ *
+ * Accepted, because a number leads to no object:
+ *
+ *     register(LIMITS.max);
+ *
+ * Refused, because `register` may keep the object and change it:
+ *
+ *     register(LIMITS);
+ */
 import { cached } from "../../../model/lookUp.ts";
 import { consequence } from "../../../model/reason.ts";
 import { leavesOf } from "../../domain/choices.ts";

@@ -1,6 +1,16 @@
 /**
- * The loader binds the clock and the timers where code names them; see plugin/loader/bindModule.ts. No host runs while a
- * module loads, so a value that the module keeps is Node's own, which the library table does not describe.
+ * Decides whether a module keeps Node's own clock or scheduler under another name, which would bypass the host.
+ *
+ * Accepted, because the function names `Date.now` each time that a handler calls it:
+ *
+ *     const now = () => Date.now();
+ *
+ * A handler that calls this one is opaque:
+ *
+ *     const { now } = Date;
+ *
+ * The loader binds the clock and the timers where code names them; see plugin/loader/bindModule.ts. No host runs while
+ * a module loads, so a value that the module keeps is Node's own, which the library table does not describe.
  */
 import { SCHEDULERS } from "../../../../decorators/ambient.ts";
 import type { HeapObject } from "../../domain/heap.ts";

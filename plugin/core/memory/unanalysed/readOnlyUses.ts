@@ -1,6 +1,14 @@
 /**
- * Finds the constants of the modules that unanalysed code only reads, such as enumerations and settings. Those stay
- * known.
+ * Decides whether a function that unanalysed code can call only reads a constant of a module. Such a constant stays
+ * known. In the examples, `register` has no source, `LIMITS` is `{ max: 3 }`, and a handler reads `LIMITS.max`.
+ *
+ * Accepted, because the callback only takes a number from the object:
+ *
+ *     register(() => LIMITS.max > 0);
+ *
+ * Refused, because it changes the object:
+ *
+ *     register(() => LIMITS.max++);
  */
 import { TYPED_ARRAYS } from "../../../../decorators/constants.ts";
 import { defaultPrototype, type Heap, type HeapObject } from "../../domain/heap.ts";

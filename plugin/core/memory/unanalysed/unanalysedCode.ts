@@ -1,4 +1,15 @@
-/** Remembers the code that initialisation has left unanalysed. Any later unknown call may run it. */
+/**
+ * Remembers the code that initialisation has left unanalysed, and decides whether it names some function of the
+ * library. Any later unknown call may run that code. In the examples, `register` has no source.
+ *
+ * This role can be partitioned, because the callback names no timer:
+ *
+ *     constructor() { register(() => 1); }
+ *
+ * This one is refused, because every partition might start the timer:
+ *
+ *     constructor() { register(() => setTimeout(() => {}, 1)); }
+ */
 import { cached } from "../../../model/lookUp.ts";
 import type { HeapObject } from "../../domain/heap.ts";
 import type { Instruction } from "../../ir/ir.ts";

@@ -1,4 +1,13 @@
-/** The typed client through which an application sends messages as one node of an external role. */
+/**
+ * The typed client through which an application sends messages as one node of an external role. It matches each reply
+ * with its call, and decides what a failed call tells the application.
+ *
+ *     @Ask() increment(m: { name: string }): number { … }                 // in the protocol
+ *     await client.ask(Counters, "counters", "increment", { name: "a" }); // in the application
+ *
+ * If the deadline passes before the message has left, the call rejects with `NotSent`, and is safe to repeat.
+ * Afterwards it rejects with `OutcomeUnknown`, because the counter may have been incremented.
+ */
 import { randomBytes } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import type { RoleClass } from "../../../decorators/binding.ts";

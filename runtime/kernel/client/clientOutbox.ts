@@ -1,5 +1,9 @@
 /**
- * Encodes, validates and routes the messages of an application. It needs no activation, because it has nothing to undo.
+ * Decides whether an application's message may leave, and to which instance. It needs no activation, because it has
+ * nothing to undo. For the handler `@Ask() increment(m: { name: string })`, partitioned by `name`:
+ *
+ *     await client.ask(Counters, "counters", "increment", { name: "a" });    // goes to the partition that owns "a"
+ *     await client.ask(Counters, "counters", "increment", JSON.parse("{}")); // not sent, because `name` is missing
  */
 import { printRejection } from "../schema/inputRules.ts";
 import { type DeployedHandler, type Deployment, receives } from "../system/deployment.ts";

@@ -1,3 +1,10 @@
+/**
+ * One call of an application, from its start until its promise settles. What settles it depends on the method:
+ *
+ *     await client.send(Leader, "leader", "propose", ballot); // the message has received credit
+ *     await client.ask(Store, "store", "get", { key }); // the `@Ask` handler has replied
+ *     await client.call(Leader, "leader", "propose", ballot, { answers: ["decided"], by: "id" }); // `decided` arrives
+ */
 import { SpanKind, SpanStatusCode, trace, type Span } from "@opentelemetry/api";
 import { remoteFrames } from "../system/errors.ts";
 import type { Outcome } from "../system/replies.ts";

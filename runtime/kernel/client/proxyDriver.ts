@@ -1,6 +1,11 @@
 /**
- * Generates the driver class of external nodes that an application or a relay speaks for. It replaces a load driver, so
- * the messages that it receives are merged in the same way.
+ * Generates the class that stands for an external role in the process of an application or a relay. The protocol
+ * declares only abstract methods:
+ *
+ *     @Role({ external: true }) abstract class Client { abstract decided(m: { id: string }): void; }
+ *
+ * The generated `decided` passes its message to the listeners of `client.on("decided", …)`. The class runs in an
+ * ordinary host, like a load driver, so a message that several partitions send in fragments is merged first.
  */
 import { requestMethodOf } from "../routing/roleHandlers.ts";
 import { currentBinding, type RoleClass } from "../../../decorators/binding.ts";

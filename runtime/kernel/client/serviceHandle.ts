@@ -1,4 +1,10 @@
-/** The object through which an application calls a service, and the functions that end it. */
+/**
+ * The object through which an application calls a service, and the functions that end it.
+ *
+ *     const visits = await service(Visits);
+ *     await visits.count("/home"); // an `@Ask` method of the class
+ *     await stop(visits);          // no method of the object, because the class may have a `stop` of its own
+ */
 import type { Remote } from "./client.ts";
 
 /**

@@ -1,4 +1,10 @@
-/** Digests of the values from which the components and partitions of a node start. */
+/**
+ * Computes digests of the values from which the components and partitions of a node start: constants, constructor
+ * arguments and initial fields. Each process evaluates those by itself, and they must come out equal.
+ *
+ *     instances(Server, 1, process.env.SECRET);                 // equal digests, if all have the same environment
+ *     instances(Server, 1, process.env.SECRET ?? randomUUID()); // without it, each process would have its own secret
+ */
 import { createHash, KeyObject } from "node:crypto";
 import { ownProperty } from "../../../decorators/constants.ts";
 import { isDate } from "../wire/codec/dates.ts";

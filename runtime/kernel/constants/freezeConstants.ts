@@ -1,7 +1,12 @@
 /**
- * Enforces that constants and classes are as the compiler has analysed them. A change in one process would not reach
- * the other partitions, and could falsify a proof: `counts.get(FLAGS.isShared ? "all" : m.user)` is keyed by user only
- * while that flag is off.
+ * Enforces that constants and classes stay as the compiler has analysed them. A change in one process would not reach
+ * the other partitions, and could falsify a proof. This handler is keyed by user only while the flag is off:
+ *
+ *     export const FLAGS = { isShared: false };
+ *     @Ask() count(m: { user: string }) { return this.counts.get(FLAGS.isShared ? "all" : m.user); }
+ *
+ * If the application sets `FLAGS.isShared = true` before the system starts, the start fails. Afterwards the assignment
+ * itself throws, because the object is frozen.
  */
 import { types } from "node:util";
 import { FROZEN_MEMBER, MUTATORS, type Content, type LoadedModules } from "../../../decorators/constants.ts";

@@ -1,5 +1,12 @@
 /**
- * Finds the constants on which a rewrite relies, and their parts. plugin/core/initialisation/constants.ts selects them.
+ * Finds, at run time, the value of a top-level constant on which a rewrite relies, even if its module does not export
+ * it. plugin/core/initialisation/constants.ts selects those constants.
+ *
+ *     const LIMITS = { perUser: 3 };
+ *     @Role() export class Server { @Ask() may(m: { n: number }) { return m.n < LIMITS.perUser; } }
+ *
+ * The build lists `{ name: "LIMITS", file: "protocol.ts", beside: Server }`, and the loader has recorded the variables
+ * of the module that exports `Server`. Without the loader, the search fails with an error that says how to add it.
  */
 import { ambient } from "../../../decorators/ambient.ts";
 import { ANY_KEY, type LoadedModules } from "../../../decorators/constants.ts";

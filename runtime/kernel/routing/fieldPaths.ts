@@ -1,4 +1,11 @@
-/** A routing table names a property of a helper object as a field of its own, such as `rack.coats`. */
+/**
+ * Resolves the dotted names by which a routing table refers to state inside a helper object.
+ *
+ *     class Rack { readonly coats = new Map<string, string>(); }
+ *     @Role() class Cloakroom { private readonly rack = new Rack(); }
+ *
+ * The table treats the Map as a field of its own, `rack.coats`. It lies in the *member* `rack` of the class.
+ */
 
 /** Returns the member of the class that a field is or lies in. */
 export function memberOf(field: string): string {

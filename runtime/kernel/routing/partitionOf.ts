@@ -1,6 +1,11 @@
 /**
  * Maps keys to partitions without allocating. The function must never change, because stored data is placed by it.
  * docs/reference/routing-hash.md specifies it.
+ *
+ *     plan(Leader, { main: { by: "id", into: 3 } });
+ *
+ * Under this plan, every sender delivers `leader.voted({ id: "b1" })` to `partitionOf("b1", 3)`, so all votes for one
+ * ballot meet. A key is a primitive or a tuple of keys. An object is refused.
  */
 import type { KeyValue } from "./routingTable.ts";
 

@@ -1,4 +1,15 @@
-/** Finds the handlers of an unrewritten role. */
+/**
+ * Decides which methods of a role's class, as its author wrote it, are handlers, and what triggers each.
+ *
+ *     @Role() class Leader {
+ *       @On() voted(m: Vote) { … }      // a handler of messages
+ *       @Every(100) resend() { … }      // a handler of a timer
+ *       private count(id: string) { … } // no handler, because it has no decorator
+ *     }
+ *
+ * The class that extends an external role is its *driver*. It has no decorators, so each of its methods is a handler,
+ * except `request`, with which it issues operations.
+ */
 import { describeHandlers, describeRole, type RoleDescription, type Trigger } from "../../../decorators/markers.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 

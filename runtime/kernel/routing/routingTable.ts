@@ -1,6 +1,13 @@
 /**
  * The routing table is the only description of how roles were rewritten. The runtime of each sender, including clients,
  * uses it to find the component and partition of a message. Protocol code never sees it.
+ *
+ *     plan(Leader, { collector: { moves: ["voted"], by: "id", into: 3 } });
+ *
+ * For this plan, the compiler generates entries such as these:
+ *
+ *     components: { collector: { partitions: 3, partitioned: true, state: { votes: { at: [0] } } } },
+ *     handlers: { voted: { component: "collector", key: (m) => m.id, by: "m.id" } },
  */
 
 /** A routing key. All segments of a tuple contribute to its hash. */

@@ -1,6 +1,15 @@
+/**
+ * Decides whether two routing tables send every message to the same instance, by reducing each to a digest.
+ *
+ *     plan(Leader, { main: { by: "id", into: 3 } });
+ *     plan(Leader, { main: { by: "id", into: 4 } });
+ *
+ * These plans give different versions, because their processes would send the votes for one ballot to different
+ * partitions. Two tables that only list their handlers in another order have the same version.
+ */
 import { createHash } from "node:crypto";
 import { ROUTING_HASH } from "./partitionOf.ts";
-import type { ReplicatedRoute, RoleRoutes, RoutingTable } from "./routingTable.ts";
+import type { ComponentRoute, HandlerRoute, ReplicatedRoute, RoleRoutes, RoutingTable } from "./routingTable.ts";
 
 /**
  * Returns a digest of everything that determines the route and type of a message: names, components, partition counts,
@@ -16,39 +25,44 @@ export function digest(data: unknown): string {
   return createHash("sha256").update(JSON.stringify(data)).digest("hex").slice(0, 16);
 }
 
-function canonicalRole(routes: RoleRoutes): unknown {
+function canonicalRole({ components, handlers, timers }: RoleRoutes): unknown {
   return [
-    sorted(routes.components, ({ partitions, partitioned, coordinator, coordinates, replicates, keyCode, ahead }) => [
-      partitions,
-      partitioned,
-      ...(keyCode === undefined || partitions === 1 ? [] : ["keyCode", keyCode]),
-      ...(coordinator === undefined ? [] : ["coordinator", coordinator, [...(replicates ?? [])].sort()]),
-      ...(ahead === undefined ? [] : ["ahead", sorted(ahead, ({ by }) => by ?? null)]),
-      ...(coordinates === undefined ? [] : ["coordinates", coordinates]),
-    ]),
-    sorted(
-      routes.components,
-      ({ partitions, messageKeyCode = {} }) => partitions > 1 && sorted(messageKeyCode, String),
-    ),
-    sorted(routes.handlers, (route) => [
-      route.component,
-      route.by ?? null,
-      route.internal === true,
-      ...(route.channel === undefined ? [] : [route.channel]),
-      ...canonicalReplication(route.replicated),
-      ...(route.replies === undefined ? [] : ["replies", route.replies]),
-      ...(route.borrows === undefined ? [] : [route.escalates === undefined ? "borrows" : "escalates"]),
-      ...(route.yields === true ? ["yields"] : []),
-      ...canonicalReplication(route.broadcast),
-      ...(route.rotates === true ? ["rotates"] : []),
-      ...(route.variant === undefined ? [] : [route.variant.message, route.variant.path, route.variant.value]),
-    ]),
-    sorted(routes.timers, (timer) =>
-      (timer.replicated ?? timer.borrows) === undefined
-        ? timer.component
-        : [timer.component, ...canonicalReplication(timer.replicated)],
-    ),
+    sorted(components, canonicalComponent),
+    sorted(components, ({ partitions, messageKeyCode = {} }) => partitions > 1 && sorted(messageKeyCode, String)),
+    sorted(handlers, canonicalHandler),
+    sorted(timers, canonicalTimer),
   ];
+}
+
+function canonicalComponent(route: ComponentRoute): unknown {
+  const { partitions, partitioned, coordinator, coordinates, replicates = [], keyCode, ahead } = route;
+  const facts: unknown[] = [partitions, partitioned];
+  if (keyCode !== undefined && partitions !== 1) facts.push("keyCode", keyCode);
+  if (coordinator !== undefined) facts.push("coordinator", coordinator, replicates.toSorted());
+  if (ahead !== undefined) {
+    const keys = sorted(ahead, ({ by }) => by ?? null);
+    facts.push("ahead", keys);
+  }
+  if (coordinates !== undefined) facts.push("coordinates", coordinates);
+  return facts;
+}
+
+function canonicalHandler(route: HandlerRoute): unknown {
+  const facts: unknown[] = [route.component, route.by ?? null, route.internal === true];
+  if (route.channel !== undefined) facts.push(route.channel);
+  facts.push(...canonicalReplication(route.replicated));
+  if (route.replies !== undefined) facts.push("replies", route.replies);
+  if (route.borrows !== undefined) facts.push(route.escalates === undefined ? "borrows" : "escalates");
+  if (route.yields === true) facts.push("yields");
+  facts.push(...canonicalReplication(route.broadcast));
+  if (route.rotates === true) facts.push("rotates");
+  if (route.variant !== undefined) facts.push(route.variant.message, route.variant.path, route.variant.value);
+  return facts;
+}
+
+function canonicalTimer({ component, replicated, borrows }: RoleRoutes["timers"][string]): unknown {
+  if (replicated === undefined && borrows === undefined) return component;
+  return [component, ...canonicalReplication(replicated)];
 }
 
 function canonicalReplication(replicated: ReplicatedRoute | undefined): readonly unknown[] {

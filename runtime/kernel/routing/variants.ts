@@ -1,6 +1,11 @@
 /**
- * Routes that each take one variant of a message. Below the references and above the methods, each is a handler of its
- * own.
+ * Maps the name of a route to the method that handles it. They differ if a plan routes the variants of a message
+ * separately:
+ *
+ *     @On() receive(m: { kind: "put"; key: string } | { kind: "get"; name: string }) { … }
+ *     plan(Store, { main: { by: { "receive:put": "key", "receive:get": "name" }, into: 3 } });
+ *
+ * The runtime treats `receive:put` and `receive:get` as two handlers, but senders and the class know only `receive`.
  */
 import type { RoutingTable } from "./routingTable.ts";
 

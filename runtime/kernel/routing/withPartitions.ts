@@ -1,3 +1,11 @@
+/**
+ * Overrides the partition counts of a routing table for one run, as `--partitions` asks.
+ *
+ *     plan(Leader, { collector: { moves: ["voted"], by: "id", into: 3 } });
+ *
+ * With `--partitions 8`, `collector` gets eight partitions. `main` keeps its single one, because the compiler has not
+ * proved that it can be partitioned.
+ */
 import { MAX_PARTITIONS } from "../../../decorators/plan.ts";
 import type { RoutingTable } from "./routingTable.ts";
 

@@ -1,3 +1,9 @@
+/**
+ * Generates a fast test for the payloads of a busy handler, so that most messages skip the general validator.
+ *
+ *     @On() put(m: { key: string; tags: string[] }) { … }    // the test passes every valid payload
+ *     @On() put(m: { key: string; tags: Set<string> }) { … } // it knows no Sets, and leaves all to the validator
+ */
 import type { ObjectSchema, Schema } from "../../../decorators/schema.ts";
 import { compile } from "../wire/codec/learnedShapes.ts";
 

@@ -1,6 +1,13 @@
 /**
- * Checks values against schemas. A schema is compiled once to closures. For a given schema, a check takes time linear
- * in the size of the value, even a hostile one.
+ * Decides whether a value has the type that a schema describes, and finds the first part that does not. The compiler's
+ * proofs rely on declared types, which TypeScript does not enforce on input. For `@On() put(m: { key: string })`:
+ *
+ *     { key: "a" }              // accepted
+ *     { key: 1 }                // refused at the path ["key"]
+ *     { key: "a", admin: true } // refused or accepted, depending on the `Strictness`
+ *
+ * A schema is compiled once to closures. For a given schema, a check takes time linear in the size of the value, even a
+ * hostile one.
  */
 import {
   isOpaqueRecord,
@@ -16,7 +23,7 @@ import { matchesText } from "./matchesText.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isCopyable } from "./isCopyable.ts";
 
-/** The first place where a value departs from its schema. */
+/** The first part of a value that departs from its schema. */
 export interface Mismatch {
   /** Property names and indexes from the root; empty for the value itself. */
   readonly path: readonly (string | number)[];
@@ -43,7 +50,7 @@ export type Strictness = "data" | "message" | "open" | "argument" | "analysed";
 export type Validator = (value: unknown) => Mismatch | undefined;
 
 /**
- * Finds the first place where `value` does not have the type that `schema` describes. For a lattice, `value` is its
+ * Finds the first part of `value` that does not have the type that `schema` describes. For a lattice, `value` is its
  * stored content.
  *
  * @returns undefined when the value has the type.

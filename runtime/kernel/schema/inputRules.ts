@@ -5,6 +5,11 @@
  * The sender's runtime applies the rules before it computes a key, which lets a client see the error at its send
  * statement. A receiver applies them again to messages from another process of an external role, which it cannot trust.
  * The payload of a server is validated only if the compiler could not prove its type.
+ *
+ *     @On() voted(m: { id: string }, from: Ref<Participant>) { … }
+ *
+ * This handler accepts `{ id: "b1" }` from a `Participant`. It refuses the same message from a `Client`, because the
+ * type of `from` does not name that role.
  */
 import {
   omitting,

@@ -1,3 +1,15 @@
+/**
+ * Decides whether each partition can get a copy of its own of a constructor argument, as in
+ * `instances(Server, 1, new Limits())`.
+ *
+ * Copyable, because the instance is only data and a prototype:
+ *
+ *     class Limits { perUser = 3; allows(n: number) { return n < this.perUser; } }
+ *
+ * Not copyable, because the closure in the copy would still read the original:
+ *
+ *     class Limits { perUser = 3; allows = (n: number) => n < this.perUser; }
+ */
 import { isDate } from "../wire/codec/dates.ts";
 import { walkReferences } from "../state/walkReferences.ts";
 import { classNameOf, classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";

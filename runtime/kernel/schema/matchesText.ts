@@ -1,6 +1,10 @@
 /**
  * Matches strings against template literal types in linear time. A regular expression for `${string}-${string}!` would
  * backtrack, so one long string could occupy a process for hours.
+ *
+ *     @On() get(m: { id: `user-${number}` }) { … }
+ *
+ * This handler accepts the id `"user-42"`, and refuses `"user-ada"`.
  */
 import type { Schema } from "../../../decorators/schema.ts";
 

@@ -1,4 +1,10 @@
-/** Describes mismatches in one line each. The text stays short, because the value may be hostile. */
+/**
+ * Describes mismatches in one line each. The text stays short, because the value may be hostile.
+ *
+ *     @On() put(m: { key: string }) { … }
+ *
+ * A client that sends `{ key: 1 }` to this handler reads `payload.key is 1, but must be a string`.
+ */
 import type { Schema } from "../../../decorators/schema.ts";
 import { classOf, isObject, kindOf } from "../wire/codec/plainData.ts";
 import type { Mismatch } from "./findMismatch.ts";

@@ -1,4 +1,12 @@
-/** Decides which random ids the handlers of a partition may keep. See `HandlerRoute.draws`. */
+/**
+ * Decides which random ids the handlers of a partition may keep. See `HandlerRoute.draws`.
+ *
+ *     @Ask() create(): string { const id = randomUUID(); this.carts.set(id, []); return id; }
+ *     @Ask() read(m: { id: string }) { return this.carts.get(m.id); }
+ *
+ * `read` is routed by the hash of the id, so `create` may only use an id that hashes to its own partition. The test
+ * refuses any other, and the host draws again.
+ */
 import { ambient } from "../../../decorators/ambient.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import type { RoleRoutes } from "../routing/routingTable.ts";
@@ -27,11 +35,11 @@ export function drawTestsOf(routes: RoleRoutes | undefined, instance: DeployedIn
     }
     const { encoding, key } = draws;
     const isOwn = (id: string): boolean => partitionOf(key(id), partitions) === instance.partition;
-    tests.set(handler, (draw) =>
-      typeof draw === "string"
-        ? encoding !== undefined || isOwn(draw)
-        : encoding === undefined || draw.length < MIN_BYTES || isOwn(Buffer.from(draw).toString(encoding)),
-    );
+    tests.set(handler, (draw) => {
+      if (typeof draw === "string") return encoding !== undefined || isOwn(draw);
+      if (encoding === undefined || draw.length < MIN_BYTES) return true;
+      return isOwn(Buffer.from(draw).toString(encoding));
+    });
   }
   return tests;
 }

@@ -1,4 +1,12 @@
-/** Binds the modules of a protocol to the host whose activation or constructor is running. */
+/**
+ * Binds the modules of a protocol to the host whose activation or constructor is running.
+ *
+ *     @Ask() stamp(): number { return Date.now(); }
+ *
+ * The loader makes this code look `Date` up in `ambient.scope`. Between `enter` and `leave`, that holds the globals of
+ * the running host, whose clock may be simulated. At any other time it holds the real ones, so the application can call
+ * the same code.
+ */
 import { ambient, type CallPure } from "../../../decorators/ambient.ts";
 import type { DrawTest } from "./drawnKeys.ts";
 import { Inputs, type InputSource } from "./inputs.ts";

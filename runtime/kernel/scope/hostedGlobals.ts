@@ -1,4 +1,11 @@
-/** The replacements for the globals and the members of Node's modules that Riven's loaders bind. */
+/**
+ * The replacements for the globals and the members of Node's modules that Riven's loaders bind.
+ *
+ *     @Ask() open(): Session { return { token: randomUUID(), since: Date.now() }; }
+ *
+ * Both calls ask the running host instead of the machine, so the simulator can record their results and replay them.
+ * Other replacements, such as `console.log`, keep the runtime's proxies from showing.
+ */
 import { randomBytes, randomInt } from "node:crypto";
 import { isProxy } from "node:util/types";
 import { ENTRIES, SCHEDULERS } from "../../../decorators/ambient.ts";

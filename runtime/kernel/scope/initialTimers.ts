@@ -1,6 +1,12 @@
 /**
  * Decides what becomes of the timers that a constructor starts. Every instance of a node runs the constructor, but only
  * the one to which the routing table assigns a timer may fire it.
+ *
+ *     constructor() { setInterval(() => this.sweep(), 1000); }
+ *
+ * With three partitions, this code runs three times, but the node must sweep once a second. The interval therefore
+ * becomes the periodic handler `constructor#1`, which has one route. If the table lacks a timer that the constructor of
+ * such a node starts, the node fails to start.
  */
 import { ALL_INITIAL_TIMERS, initialInterval, isInitialTimer } from "../../../decorators/schema.ts";
 import type { DeployedRole } from "../system/deployment.ts";

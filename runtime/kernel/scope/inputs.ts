@@ -1,4 +1,11 @@
-/** The inputs of an activation: the values that protocol code obtains from its host instead of from a message. */
+/**
+ * The inputs of an activation: the values that protocol code obtains from its host instead of from a message.
+ *
+ *     @Ask() take(): Lease { return { id: randomUUID(), from: Date.now(), until: Date.now() + 1000 }; }
+ *
+ * An activation takes effect at one instant, so both calls of `Date.now()` return the same reading. For that reason
+ * `while (Date.now() < end) {}` would never end, and throws after five seconds.
+ */
 import { randomBytes, randomUUID } from "node:crypto";
 import { ambient } from "../../../decorators/ambient.ts";
 

@@ -1,4 +1,15 @@
-/** Finds roles that cannot run because no loader has bound their modules to the host. */
+/**
+ * Decides whether a role can run although Riven's loader has not processed its module. The loader replaces promises and
+ * timers by those of the host.
+ *
+ * Runs without the loader:
+ *
+ *     @Ask() get(m: { key: string }) { return this.values.get(m.key); }
+ *
+ * Refused without it, because the code after a native `await` would run outside any activation:
+ *
+ *     @Ask() async get(m: { key: string }) { return await this.store.get(m); }
+ */
 import { ambient, type BoundDeclaration, type BoundModuleRecord } from "../../../decorators/ambient.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { ancestorsOf } from "../../../decorators/metadata.ts";

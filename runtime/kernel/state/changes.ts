@@ -1,4 +1,11 @@
-/** The changes of an activation, which the write-ahead log and the ownership check read. */
+/**
+ * The changes of an activation, which the write-ahead log and the ownership check read.
+ *
+ *     @On() put(m: { key: string; value: string }) { this.values.set(m.key, m.value); }
+ *
+ * For a new key in tracked state, this handler adds one `Inserted` to the undo log. The change can report its entry,
+ * which the write-ahead log then stores, or undo itself after a fault of the runtime.
+ */
 import { isCollection } from "../wire/codec/plainData.ts";
 
 /** The storage behind a field's accessor. */

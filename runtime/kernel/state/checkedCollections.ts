@@ -1,7 +1,13 @@
 /**
- * Checks the uses of a Map or a Set of untracked state, on the collection itself. It keeps its entries and its identity,
- * and gets a prototype whose methods ask its location first. Every name for it is therefore checked, such as that of a
- * helper object or a closure, and its iterators are the engine's own.
+ * Shows the ownership check the keys with which handlers use a Map or a Set of untracked state, which has no proxies.
+ * On a partition that owns the key `m.id`:
+ *
+ *     this.totals.get(m.id);   // reported as an access to one entry, which the check permits
+ *     [...this.totals.keys()]; // reported as a use of the whole collection, of which this partition has only a part
+ *
+ * The collection keeps its entries and its identity, and gets a prototype whose methods ask its `RestrictedLocation`
+ * first. Every name for it is therefore checked, such as that of a helper object or a closure, and its iterators are
+ * the engine's own.
  */
 import { containerOf } from "../../../decorators/lattice.ts";
 import { CHECKED, isObject } from "../wire/codec/plainData.ts";

@@ -1,6 +1,11 @@
 /**
  * Lets the ownership check see the restricted fields of untracked state. Each becomes an accessor, and all that lies
  * below its keys stays as it is. A field without restrictions remains an ordinary property.
+ *
+ *     plan(Leader, { collector: { moves: ["voted"] } });
+ *
+ * If only `voted` uses `this.votes`, that field belongs to `collector`. Should code in `main` reach it after all, the
+ * accessor reports that, and the check stops the instance. A field that no handler writes can be read everywhere.
  */
 import toFastProperties from "to-fast-properties";
 import { OPAQUE } from "../../../decorators/ambient.ts";

@@ -7,6 +7,10 @@
  *
  * A field represents everything reachable from it. Once a container may be reachable from two fields, that is unsound,
  * and all fields are treated as one.
+ *
+ *     @Ask() put(m: Entry) { this.values.set(m.key, m.value); }         // `values` is durable; appends record 7
+ *     @Ask() get(m: { key: string }) { return this.values.get(m.key); } // the reply waits until record 7 is synced
+ *     @Ask() ping() { return this.name; }                               // no write has touched `name`, so no wait
  */
 import type { FieldSlot } from "./changes.ts";
 

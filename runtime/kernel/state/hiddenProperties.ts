@@ -1,4 +1,13 @@
-/** The properties in which the loader exposes `#` fields and entries; see plugin/loader/binding/exposeState.ts. */
+/**
+ * Finds the `#` fields of an object, which reflection cannot see. The loader moves them into a hidden property; see
+ * plugin/loader/binding/exposeState.ts.
+ *
+ *     class Account { #cents = 0; add(n: number) { this.#cents += n; } }
+ *     @Role() class Bank { @Durable() private readonly accounts = new Map<string, Account>(); }
+ *
+ * If the loader has processed `Account`, the log can store `#cents`. Otherwise storing an account is refused, because
+ * the log would miss the writes of `add`.
+ */
 import { ambient, ENTRIES, HIDDEN } from "../../../decorators/ambient.ts";
 import { classOf } from "../wire/codec/plainData.ts";
 import { BOUND } from "../../../decorators/binding.ts";

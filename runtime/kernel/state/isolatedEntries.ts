@@ -1,9 +1,14 @@
 /**
  * Decides which objects the membrane must not look into: the entries of the Maps that a plan declares `isolated`.
  *
- * A view would break an entry's `#` fields and its keys in a WeakMap, and would report its random ids as cells. Handlers
- * therefore receive the entry itself. Any use may change it, as even a search of MiniSearch does, so each use counts as
- * a write that no rollback undoes.
+ *     @Service({ isolated: ["indexes"] }) class Search {
+ *       private readonly indexes = new Map<string, MiniSearch>();     // each index is an entry, and gets no view
+ *       private readonly pages = new Map<string, { text: string }>(); // each page is ordinary state
+ *     }
+ *
+ * A view would break an entry's `#` fields and its keys in a WeakMap, and would report its random ids as cells.
+ * Handlers therefore receive the entry itself. Any use may change it, as even a search of MiniSearch does, so each use
+ * counts as a write that no rollback undoes.
  */
 import { ambient } from "../../../decorators/ambient.ts";
 import { isBound } from "../../../decorators/binding.ts";

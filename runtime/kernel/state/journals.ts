@@ -1,4 +1,12 @@
-/** The journals of a component. Appended records are buffered until their activation succeeds. */
+/**
+ * The journals of a component. Appended records are buffered until their activation succeeds.
+ *
+ *     private readonly log = journal<{ id: string }>();
+ *     @On() commit(m: { id: string }) { this.log.append({ id: m.id }); }
+ *
+ * The record is encoded at once, and stored under the name of the field, `log`. An append outside a handler is refused,
+ * as is a journal that no field holds.
+ */
 import { BOUND } from "../../../decorators/binding.ts";
 import { encodePayload, EncodingSite } from "../wire/codec/payloadEncoder.ts";
 

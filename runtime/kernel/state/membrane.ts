@@ -1,3 +1,13 @@
+/**
+ * The interfaces between a host, the state of its instance, and the ownership check. The *membrane* is the layer that
+ * sees a handler's accesses to that state.
+ *
+ *     @On() add(m: { id: string }) { this.totals.set(m.id, 1); }
+ *
+ * The host calls `begin` of the `StateMembrane`, runs the handler on its `view`, and calls `conclude` and `commit`.
+ * Meanwhile the membrane asks the `RestrictedLocation` of `totals`, which the `StateGuard` has supplied, whether this
+ * partition may use the entry `m.id`.
+ */
 import type { Change, FieldSlot, OverlaidCollection, StateActivity } from "./changes.ts";
 import type { CellAspect, CellStep, StateObserver } from "./stateObserver.ts";
 

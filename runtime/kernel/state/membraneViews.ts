@@ -1,4 +1,12 @@
-/** Associates containers with their views. */
+/**
+ * Associates the containers of the state with their *views*: the proxies and wrappers that handlers receive instead,
+ * and that record each access.
+ *
+ *     const cart = this.carts.get(m.id); // `this.carts` is the view of a Map, which is kept for good
+ *     cart.items.push(m.item);           // `cart.items` is the view of an array, which lasts for this activation
+ *
+ * A small, deeply frozen record, such as one from a message, cannot change, and needs no view.
+ */
 import { BOUND } from "../../../decorators/binding.ts";
 import { FEW_PROPERTIES, lastRead } from "../wire/codec/lastRead.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";

@@ -1,6 +1,11 @@
 /**
  * Some of Node's functions read an object's internals or compare prototypes, so they would misread the views of the
  * state, and frozen collections and dates. They receive the copies that this module makes.
+ *
+ *     @Ask() backUp() { return structuredClone(this.carts); }
+ *
+ * If `this.carts` is a proxy or a wrapper, Node's function would throw or miss its entries. It gets an ordinary Map
+ * instead. A value that holds nothing of the kind is passed as it is.
  */
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { inspect, types } from "node:util";

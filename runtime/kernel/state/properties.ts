@@ -1,4 +1,10 @@
-/** Names, defines and inspects the properties of records, arrays and instances. */
+/**
+ * Answers questions about property names for the code that intercepts accesses to records, arrays and instances.
+ *
+ *     this.slots[3] = value; // a proxy receives the name "3", which is an index; "-1" is only a numeral
+ *     delete this.leader;    // found in the text of the class, because an accessor cannot intercept its deletion
+ *     delete this.votes[id]; // deletes no field, so it needs no such care
+ */
 import { classOf } from "../wire/codec/plainData.ts";
 import { isHidden } from "./hiddenProperties.ts";
 

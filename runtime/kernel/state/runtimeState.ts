@@ -1,3 +1,11 @@
+/**
+ * The interface through which the runtime stores data of its own in the write-ahead log of an instance.
+ *
+ *     @On() elect(m: { term: number }) { this.term = m.term; } // `term` is durable, and every partition has a replica
+ *
+ * A crash may come after some partitions have run this handler, and before the others have. The coordinator therefore
+ * logs the message, as a `WrittenInput`, and the remaining partitions run it after the restart.
+ */
 import type { ChangeListener, FieldSlot } from "./changes.ts";
 
 /**

@@ -1,4 +1,12 @@
-/** The compiler treats the `Logger` of `@nestjs/common` as a sink. This package does not depend on that one. */
+/**
+ * Finds the loggers of NestJS in the state of a new instance, and wraps each in `sink`, because the compiler has
+ * treated them as sinks: objects that handlers write to, and from which nothing flows back.
+ *
+ *     private readonly logger = new Logger("Accounts"); // from `@nestjs/common`
+ *
+ * This package does not depend on that one, so it recognises the class by its name and its static methods. Any other
+ * class called `Logger` stays ordinary state.
+ */
 import { isBound } from "../../../decorators/binding.ts";
 import { sink } from "../../../decorators/sink.ts";
 import { isMap, isObject } from "../wire/codec/plainData.ts";

@@ -1,6 +1,11 @@
 /**
  * Reports a handler's state accesses as they happen, which gives the verifier evidence that is independent of the
  * compiler. Cells are logical: a field and keys name the same cell in every component and partition of a node.
+ *
+ *     @On() add(m: { id: string }) { this.totals.set(m.id, (this.totals.get(m.id) ?? 0) + 1); }
+ *
+ * For `{ id: "a" }`, the observer hears of a read and a write of the `value` at `{ field: "totals", keys: ["a"] }`. If
+ * the entry is new, it also hears that the `size` and the `order` of `totals` have changed.
  */
 
 /** A key, index or property name. */

@@ -1,3 +1,10 @@
+/**
+ * Walks the objects that a value reaches, without running a getter, and decides whether two fields share a mutable one.
+ * A write through one of them would then change the other too.
+ *
+ *     constructor() { this.all = new Map(); this.cache = { entries: this.all }; } // shared
+ *     constructor() { this.a = { limits: FROZEN }; this.b = { limits: FROZEN }; } // not, if `FROZEN` is deeply frozen
+ */
 import { isBound } from "../../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../../decorators/lattice.ts";
 import { isFrozenConstant } from "../constants/freezeConstants.ts";

@@ -1,4 +1,13 @@
-/** Constructs the object of a component, and finds its handler methods. */
+/**
+ * Constructs the object of a component, and finds its handler methods. It decides which parts of the constructor's
+ * arguments each instance gets a copy of.
+ *
+ *     instances(Server, 1, { admins: new Set(["ada"]) }, (line: string) => console.log(line));
+ *
+ * Each partition gets its own record and Set, because the constructor may keep them as state. All share the function.
+ * Arguments that contain a cycle, or one instance of a class twice, are refused, because the copies would behave
+ * differently.
+ */
 import { sink } from "../../../decorators/sink.ts";
 import { descriptorOf } from "../../../decorators/metadata.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";

@@ -1,4 +1,14 @@
-/** Adds coordination to a role's deployment: the handlers through which coordinators and partitions communicate. */
+/**
+ * Adds the runtime's own handlers to the deployment of a role, and refuses a routing table whose coordination is
+ * inconsistent.
+ *
+ *     @On() put(m: { key: string; value: string }) { if (!this.isClosed) this.values.set(m.key, m.value); }
+ *     @On() close() { this.isClosed = true; }
+ *
+ * If this role is partitioned by `key`, every partition has a replica of `isClosed`. `put` goes straight to one
+ * partition, but `close` enters at a coordinator, which pauses all partitions so that they run it together. The two
+ * sides need handlers for that, such as `prepare` and `vote`.
+ */
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import type { DeployedComponent, DeployedHandler } from "./deployment.ts";
 import type {

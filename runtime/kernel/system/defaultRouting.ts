@@ -1,3 +1,11 @@
+/**
+ * Builds the routing table for roles that no plan rewrites, so that the original and the rewritten system run on the
+ * same code.
+ *
+ *     @Role() class Participant { @On() vote(m: Ballot) { … } @Every(100) resend() { … } }
+ *
+ * This role gets one component, `main`, with one partition. Both `vote` and `resend` are routed to it.
+ */
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { describeDurable } from "../../../decorators/markers.ts";
 import { externalClientsOf, type SystemDefinition } from "./system.ts";

@@ -1,6 +1,13 @@
 /**
  * Lays a system out for a run: its nodes, their instances, the class of each instance, and the routes of messages.
  * Every process of a run computes the same deployment, so messages can carry numbers instead of names.
+ *
+ *     system({ name: "voting", roles: [instances(Leader, 1), instances(Participant, 3)] });
+ *     plan(Leader, { collector: { moves: ["voted"], by: "id", into: 3 } });
+ *
+ * The leader's node gets four instances, `main` and three partitions of `collector`, and each participant gets one. The
+ * layout is refused if the build does not fit the system, as when `run.ts` lists a subclass of `Leader` that the
+ * compiler has not seen.
  */
 import { initialInterval, isInitialTimer, type ProtocolSchema, type RoleSchema } from "../../../decorators/schema.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
@@ -347,39 +354,49 @@ function checkMembers(
   rewritten: RewrittenSystem | undefined,
 ): void {
   const { name, external } = roleOf(roleClass);
-  if (external) {
-    const methods = triggersOf(roleClass);
-    const missing = Object.keys(roleSchemaOf(schema, name)?.handlers ?? {}).find((handler) => !methods.has(handler));
-    if (missing !== undefined)
-      fail(
-        `The driver ${roleClass.name} has no method ${missing}, which ${name} declares. Implement it in a class that extends ${name}.`,
-      );
-  } else if (roleClass.name === name || rewritten?.components[name] !== undefined) {
-    const timed = findInstanceOf(roleSchemaOf(schema, name)?.uncopyable ?? [], [...configurations.values()]);
-    if (timed !== undefined)
-      fail(
-        `${name} cannot be constructed: each node would get a copy of the argument's ${timed}, without the timer that its constructor has started. ` +
-          `Create the ${timed} in the role, and pass only its settings.`,
-      );
-    // A subclass has its own constructor, which the schema does not describe. Components have that of the role.
-    const problems = [...configurations].map(([id, own]) => [id, findArgumentProblem(schema, name, own)] as const);
-    const [id, problem] = problems.find(([, found]) => found !== undefined) ?? [];
-    // The rewrite of one role relies on the messages that the others send.
-    const { omitted, needsDefaults = false } = roleSchemaOf(schema, name) ?? {};
-    const reliesOnDefaults =
-      needsDefaults || (omitted !== undefined && Object.keys(rewritten?.components ?? {}).length > 0);
-    if (id === undefined || problem === undefined)
-      return rewritten?.components[name] === undefined && !reliesOnDefaults
-        ? undefined
-        : checkAnalysedArguments(name, configurations, schema);
-    if (problems.some(([, other]) => other !== problem))
-      fail(`${name} ${id} cannot be constructed: ${problem}. Correct the arguments of that node.`);
-    const help =
-      configurations.get(id)?.length === 0
-        ? `Pass the arguments after the nodes: instances(${name}, nodes, …).`
-        : `Correct the arguments of instances(${name}, nodes, …), or omit one that cannot be copied, and make it the parameter's default.`;
-    fail(`${name} cannot be constructed: ${problem}. ${help}`);
-  }
+  if (external) return checkDriver(roleClass, name, schema);
+  const isRewritten = rewritten?.components[name] !== undefined;
+  // A subclass has its own constructor, which the schema does not describe. Components have that of the role.
+  if (roleClass.name !== name && !isRewritten) return;
+  const { uncopyable = [], omitted, needsDefaults = false } = roleSchemaOf(schema, name) ?? {};
+  const timed = findInstanceOf(uncopyable, [...configurations.values()]);
+  if (timed !== undefined)
+    fail(
+      `${name} cannot be constructed: each node would get a copy of the argument's ${timed}, without the timer that its constructor has started. ` +
+        `Create the ${timed} in the role, and pass only its settings.`,
+    );
+  checkArgumentTypes(name, configurations, schema);
+  // The rewrite of one role relies on the messages that the others send.
+  const isAnyRoleRewritten = Object.keys(rewritten?.components ?? {}).length > 0;
+  const reliesOnDefaults = needsDefaults || (omitted !== undefined && isAnyRoleRewritten);
+  if (isRewritten || reliesOnDefaults) checkAnalysedArguments(name, configurations, schema);
+}
+
+function checkDriver(driver: RoleClass, role: string, schema: ProtocolSchema | undefined): void {
+  const methods = triggersOf(driver);
+  const missing = Object.keys(roleSchemaOf(schema, role)?.handlers ?? {}).find((handler) => !methods.has(handler));
+  if (missing === undefined) return;
+  fail(
+    `The driver ${driver.name} has no method ${missing}, which ${role} declares. Implement it in a class that extends ${role}.`,
+  );
+}
+
+/** Blames a single node, unless all nodes have the same problem. */
+function checkArgumentTypes(
+  role: string,
+  configurations: Members["configurations"],
+  schema: ProtocolSchema | undefined,
+): void {
+  const problems = [...configurations].map(([id, own]) => [id, findArgumentProblem(schema, role, own)] as const);
+  const [id, problem] = problems.find(([, found]) => found !== undefined) ?? [];
+  if (id === undefined || problem === undefined) return;
+  if (problems.some(([, other]) => other !== problem))
+    fail(`${role} ${id} cannot be constructed: ${problem}. Correct the arguments of that node.`);
+  const help =
+    configurations.get(id)?.length === 0
+      ? `Pass the arguments after the nodes: instances(${role}, nodes, …).`
+      : `Correct the arguments of instances(${role}, nodes, …), or omit one that cannot be copied, and make it the parameter's default.`;
+  fail(`${role} cannot be constructed: ${problem}. ${help}`);
 }
 
 /**

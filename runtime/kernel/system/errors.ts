@@ -1,4 +1,11 @@
-/** Copies the error of a handler to its asker: its name, message and codes, and its class and data if that is exported. */
+/**
+ * Decides how much of a handler's error its asker receives: always the name, the message and the codes, and the class
+ * and the other data only if the protocol exports that class.
+ *
+ *     export class Overdrawn extends Error { missing = 5; }
+ *     throw new Overdrawn();        // the asker gets an `Overdrawn` with `missing`
+ *     new URL("redis://a:secret#"); // it gets a `TypeError` without `input`, which holds the password
+ */
 import { ambient } from "../../../decorators/ambient.ts";
 import { descriptorOf } from "../../../decorators/metadata.ts";
 import { BUILT_IN_ERRORS, ERROR_CODES } from "../../../decorators/schema.ts";
@@ -40,12 +47,11 @@ export function rejectionOf(thrown: unknown, classes: ErrorClasses, staysInProce
   const isExported = isOfOwnClass && !BUILT_IN_ERRORS.some(({ prototype }) => prototype === own);
   const sendsData = isExported || staysInProcess;
   const causes = sendsData ? causesOf(thrown, MAX_CAUSES) : [];
-  return {
-    error: sendsData ? dataOfError(thrown) : describeError(thrown),
-    ...(name !== undefined && { class: name }),
-    ...(causes.length > 0 && { causes }),
-    ...(staysInProcess && !isExported && { isPrivate: true }),
-  };
+  const rejection: { [property: string]: unknown } = { error: sendsData ? dataOfError(thrown) : describeError(thrown) };
+  if (name !== undefined) rejection["class"] = name;
+  if (causes.length > 0) rejection["causes"] = causes;
+  if (staysInProcess && !isExported) rejection["isPrivate"] = true;
+  return rejection;
 }
 
 /** The copies of a port's errors that have the prototype of an exported base, but the data of another class. */

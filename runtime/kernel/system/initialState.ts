@@ -1,6 +1,11 @@
 /**
- * Each component and partition of a node runs the constructor by itself, and a rewrite relies on equal results. The
- * compiler finds the draws that it can see. This check finds the others, such as `salt = pure(() => hostname())()`.
+ * Decides whether the instances of a node start from the same state. Each component and partition runs the constructor
+ * by itself, and a rewrite relies on equal results.
+ *
+ *     private readonly salt = "pepper";                 // accepted
+ *     private readonly salt = pure(() => hostname())(); // refused, if two instances get different names
+ *
+ * The compiler finds the sources of such differences that it can see. This check finds the others.
  */
 import { OPAQUE } from "../../../decorators/ambient.ts";
 import { isBound } from "../../../decorators/binding.ts";

@@ -1,4 +1,9 @@
-/** Collects the invariants of a system. */
+/**
+ * Collects the invariants that the simulator checks, from the roles of a system and from its definition.
+ *
+ *     @Invariant() static oneLeader(nodes: Snapshot): boolean { … }                // of all nodes, at every moment
+ *     system({ …, invariants: [{ name: "decidedOnce", holds: (history) => … }] }); // of what the clients have seen
+ */
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { describeInvariants } from "../../../decorators/invariant.ts";
 import type { Invariant, SystemDefinition, SnapshotInvariant } from "./system.ts";

@@ -1,4 +1,11 @@
-/** Lays a system out with the nodes that a cluster file lists, or that the system itself declares. */
+/**
+ * Lays a system out with the nodes that a cluster file lists, or that the system itself declares.
+ *
+ *     system({ name: "voting", roles: [instances(Leader, 1), instances(Participant, 3)] });
+ *
+ * A cluster file may list five participants instead, and give them other leading arguments. It is refused if it omits
+ * the role `Leader`, or names a role that the system lacks.
+ */
 import { roleOf, triggersOf } from "../routing/roleHandlers.ts";
 import { deploy, type Deployment, type DeploymentOptions } from "./deployment.ts";
 import {

@@ -1,4 +1,11 @@
-/** Finds the partition that owns each entry of a partitioned durable field, by the routing table's `owners`. */
+/**
+ * Finds the partition that owns each entry of a partitioned durable field, by the routing table's `owners`.
+ *
+ *     @Durable() private readonly balances = new Map([["ada", 10], ["bob", 20]]); // partitioned by its keys
+ *
+ * Every partition runs this initialiser, and then drops the entries that others own. An entry of another partition in a
+ * log is therefore *misplaced*: it shows that a key function has changed since the log was written.
+ */
 import { kindOf, uncheckedEntries } from "../wire/codec/plainData.ts";
 import type { InstanceAddress } from "../wire/address.ts";
 import { partitionOf } from "../routing/partitionOf.ts";

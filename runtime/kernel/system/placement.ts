@@ -1,6 +1,10 @@
 /**
- * Identifies key functions by their results. The compiler's `keyCode` covers their code, but neither the environment
- * that they read, nor the dependencies of a package, nor a hand-written table.
+ * Detects that a key function has changed since durable data was stored, by applying it to fixed sample keys.
+ *
+ *     plan(Store, { main: { by: (m) => shardOf(m.key), into: 3 } }); // `shardOf` reads an environment variable
+ *
+ * The compiler's `keyCode` covers the code of such a function, but neither the environment that it reads, nor the
+ * dependencies of a package, nor a hand-written table. A change that affects no sample goes unnoticed here.
  */
 import { hashKey } from "../routing/partitionOf.ts";
 import type { ComponentRoute } from "../routing/routingTable.ts";

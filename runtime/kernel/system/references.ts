@@ -1,5 +1,13 @@
 /**
- * The references, memberships and senders that the runtime binds to a node. Calling a method on one sends a message.
+ * The objects by which protocol code refers to other nodes. Calling a method on one hands a message to the outbox of
+ * the running activation.
+ *
+ *     private readonly participants = peers(() => Participant); // a `Membership`
+ *     @On() propose(m: Ballot, from: Ref<Client>) {             // `from` is a `NodeReference`
+ *       for (const participant of this.participants) participant.vote(m);
+ *     }
+ *
+ * Counting or iterating is refused for a role that any client may join, because no process knows all of its nodes.
  */
 import { BOUND, type RoleClass } from "../../../decorators/binding.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";

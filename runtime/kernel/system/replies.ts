@@ -1,6 +1,11 @@
 /**
  * Request and reply. A request is an ordinary message with a {@link ReplyAddress}. Its reply is a message to the
  * instance that asked, whose payload is `{ value }` or `{ error, class?, causes? }`.
+ *
+ *     @Ask() balance(m: { id: string }): number { return this.balances.get(m.id)!; }
+ *
+ * For a known id, the reply is `{ value: 10 }`. For another it has no number, so a role that has asked gets a
+ * `TypeError` instead: the analysis of its code has relied on the declared type.
  */
 import { describeError, errorOfRejection, rejectionOf } from "./errors.ts";
 import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";

@@ -1,6 +1,10 @@
 /**
  * Refuses a rewrite whose sources have changed. Components contain copies of the handlers, so after an edit and plain
  * `tsc` the previous code would run. Compiled code differs with each compiler, so only the sources can show an edit.
+ *
+ *     @Ask() price(): number { return 12; } // was 10 when `riven build` ran
+ *
+ * Without this check, the rewritten system would start, and answer 10. A change of line endings alone is accepted.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";

@@ -1,4 +1,13 @@
-/** Chooses the instance that receives a message. Hosts and applications share these rules. */
+/**
+ * Chooses the instance that receives a message. Hosts and applications share these rules.
+ *
+ *     plan(Leader, { collector: { moves: ["voted"], by: "id", into: 3 } });
+ *     leader.voted({ id: "b1" }); // to the partition of `collector` that the hash of "b1" selects
+ *     leader.propose(ballot);     // to `main`, which has only one
+ *
+ * A route without a key goes to the first partition, unless it rotates or leads to a front: the sender then spreads its
+ * messages over all. This file also holds the limits on the size of a payload.
+ */
 import { partitionOfMessage } from "../routing/partitionOf.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import { MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../wire/message.ts";

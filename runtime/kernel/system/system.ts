@@ -1,4 +1,11 @@
-/** The definition of a system, as a protocol's `run.ts` gives it: roles, their nodes, and the clients. */
+/**
+ * The definition of a system, as a protocol's `run.ts` gives it: roles, their nodes, and the clients.
+ *
+ *     export default system({ name: "voting", roles: [instances(Leader, 1), instances(Participant, 3)] });
+ *
+ * `system` refuses what the types cannot exclude, such as `instances(Participant, ["a", "a"])`, which gives two nodes
+ * one id.
+ */
 import type { ModuleConstant } from "../constants/moduleConstant.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { describeRole, Role, type RoleOptions } from "../../../decorators/markers.ts";

@@ -1,4 +1,11 @@
-/** Addresses of nodes and of their instances. */
+/**
+ * Addresses of nodes and of their instances.
+ *
+ *     this.leader.voted({ id: "b1" });
+ *
+ * The protocol sends this message to the node `Leader/leader-1`. If a plan has moved `voted` to a partitioned
+ * component, the runtime delivers it to an instance such as `Leader/leader-1#collector.2`.
+ */
 
 /** The address of a node as protocols see it. Rewrites do not change it. */
 export interface LogicalAddress {

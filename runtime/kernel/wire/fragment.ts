@@ -1,4 +1,13 @@
 /**
+ * The header of a message that several partitions send together.
+ *
+ *     @On() list(_: {}, from: Ref<Client>) { from.listed({ ids: [...this.items.keys()].sort() }); }
+ *
+ * If `items` is partitioned, every partition runs this handler and sends the keys that it has. The client's runtime
+ * waits for all of them, and delivers one `listed`.
+ */
+
+/**
  * Identifies one partition's share of a sealed message. When a replicated handler sends a collection of partitioned
  * state, each partition sends a fragment, and the receiver's runtime merges the fragments before delivery.
  */

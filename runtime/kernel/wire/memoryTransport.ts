@@ -1,3 +1,11 @@
+/**
+ * The transport of a system whose instances all run on one thread, as after `await start({ system })`.
+ *
+ *     participant.vote({ id: "b1" });
+ *
+ * When the sending activation has committed, this message goes straight to the receiver's runtime. No socket, queue or
+ * retransmission lies between the two.
+ */
 import type { Acknowledgement } from "./stamp.ts";
 import type { Outgoing } from "./message.ts";
 import { deliveryOf, type ChannelEvents, type Delivery, type Transport, type TransportCounters } from "./transport.ts";

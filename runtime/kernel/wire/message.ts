@@ -1,4 +1,11 @@
-/** Messages in flight. Every transport carries payloads that were encoded at the send statement. */
+/**
+ * Messages in flight. Every transport carries payloads that were encoded at the send statement.
+ *
+ *     participant.vote({ id: "b1" });
+ *
+ * This statement creates an `Outgoing`, with the destination instance, the handler `vote`, the sending node and the
+ * bytes of the payload. The receiving instance sees it as an `Incoming`.
+ */
 import type { Stamp } from "./stamp.ts";
 import type { Fragment } from "./fragment.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "./address.ts";

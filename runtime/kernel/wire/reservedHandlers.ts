@@ -1,6 +1,10 @@
 /**
  * Names the runtime's own handlers: those of the barrier, and the events that resume continuations. These names cannot
  * collide with a protocol's handlers. A coordinated message uses its ordinary handler name.
+ *
+ *     @Ask() async buy(m: Order) { await this.bank.charge(m); await new Promise((done) => setTimeout(done, 10)); }
+ *
+ * The events that resume this handler are called `charge@reply`, or `charge@deadline`, and `buy@timer`.
  */
 import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
 

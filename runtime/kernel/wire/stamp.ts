@@ -1,4 +1,11 @@
-/** The metadata of the stateful channels inside a node. */
+/**
+ * The metadata of the stateful channels inside a node.
+ *
+ *     @On() put(m: Entry) { this.values.set(m.key, m.value); this.history.push(m.key); }
+ *
+ * If a plan moves `history` to another component, `put` sends it a *forward* with the key. The pushes must happen once
+ * each and in order, so each forward has a `Stamp`, and the sender retains it until an `Acknowledgement` covers it.
+ */
 import type { InternalChannel } from "../routing/routingTable.ts";
 
 /**

@@ -1,4 +1,12 @@
-/** The interface that the in-memory and TCP transports implement. */
+/**
+ * The interface through which a process sends the messages of its instances, whether in memory, between threads or over
+ * TCP.
+ *
+ *     for (const participant of this.participants) participant.vote(m);
+ *
+ * When this activation has committed, its messages are queued with `send`. At the end of the event loop's turn, `flush`
+ * writes them, together with those of other activations, once to each peer.
+ */
 import type { Acknowledgement } from "./stamp.ts";
 import type { Incoming, Outgoing } from "./message.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "./address.ts";

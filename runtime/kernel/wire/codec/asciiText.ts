@@ -1,6 +1,10 @@
 /**
  * Decodes short ASCII strings. Each length has a generated function that builds the string in one call, because V8 must
  * flatten a concatenated string when it becomes a key, as ids do.
+ *
+ *     @On() get(m: { key: string }) { return this.values.get(m.key); }
+ *
+ * The key `"user-42"` is decoded here. `"Zoë"` is not ASCII, and is left to the UTF-8 decoder.
  */
 import { compile } from "./learnedShapes.ts";
 

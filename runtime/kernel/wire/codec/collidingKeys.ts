@@ -1,6 +1,11 @@
 /**
  * V8 seeds the hash of most texts, but not that of a number, a bigint or a very long text. A client can choose such
  * keys so that building a Set or a Map takes quadratic time. This file repeats V8's hash functions to detect that.
+ *
+ *     @On() mark(m: { ids: Set<number> }) { … }
+ *
+ * A client's Set of the numbers from 1 to 10,000 is accepted. One with more than 512 numbers that fall into one bucket
+ * is refused.
  */
 
 /** The number of keys that may share a bucket. The average is at most two. */

@@ -1,4 +1,11 @@
-/** Dates are values: a received or stored one cannot change, because nothing would observe or undo that. */
+/**
+ * Dates are values: a received or stored one cannot change, because nothing would observe or undo that.
+ *
+ *     @On() book(m: { at: Date }) {
+ *       new Date(m.at).setHours(0); // permitted, because it changes a copy
+ *       m.at.setHours(0);           // would throw, if `m.at` is frozen
+ *     }
+ */
 import { types } from "node:util";
 
 /** Tag 1 of RFC 8949: the seconds since the epoch. */

@@ -1,4 +1,11 @@
-/** Finds the values that have no place in an order: NaN, and invalid dates. */
+/**
+ * Finds the values that no comparison can order: NaN, and invalid dates.
+ *
+ *     @On() bid(m: { amount: number }) { this.highest = Math.max(this.highest, m.amount); }
+ *
+ * A proof that the order of bids does not matter may rely on all amounts being comparable. The plan then lists the
+ * column `amount`, and a payload is refused if this search finds NaN there. NaN in any other column is accepted.
+ */
 import type { ValuePath } from "../../../../decorators/schema.ts";
 import { isDate } from "./dates.ts";
 import { joinPath, printKey } from "./payloadError.ts";

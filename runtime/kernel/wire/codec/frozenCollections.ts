@@ -1,6 +1,11 @@
 /**
  * Read-only collections for received payloads and for the nodes that invariants inspect. `Object.freeze` alone does not
  * stop `Map.prototype.set`.
+ *
+ *     @On() merge(m: { seen: Set<string> }) { this.seen = m.seen; }
+ *
+ * If the compiler has found that no code changes this payload, it is decoded frozen. A later `this.seen.add(id)` that
+ * the analysis has missed then throws, instead of silently changing the message.
  */
 
 function refuse(): never {

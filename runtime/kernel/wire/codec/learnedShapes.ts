@@ -4,6 +4,11 @@
  *
  * Shapes are learned at run time, so this needs no help from the compiler. Other records take the generic path, which
  * produces the same bytes and values.
+ *
+ *     leader.voted({ id, client });
+ *
+ * A *site* is a message type such as `voted`, or a property of one. After 16 payloads in a row with the properties `id`
+ * and `client`, this site gets code for exactly those.
  */
 
 /** The number of consecutive records of one shape after which code is generated. */

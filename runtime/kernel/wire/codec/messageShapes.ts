@@ -1,3 +1,9 @@
+/**
+ * Holds what the codec knows about one type of message: the shapes of its records, and whether to decode it frozen.
+ *
+ *     @On() put(m: { tags: string[] }) { this.count += m.tags.length; } // no code changes it, so it can be frozen
+ *     @On() put(m: { tags: string[] }) { m.tags.sort(); }               // the handler needs a writable copy
+ */
 import type { PayloadFact, ValuePath } from "../../../../decorators/schema.ts";
 import { decodePayload, DecodingSite } from "./payloadDecoder.ts";
 import { encodePayload, EncodingSite } from "./payloadEncoder.ts";

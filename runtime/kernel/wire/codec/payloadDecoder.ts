@@ -1,6 +1,12 @@
 /**
  * Decodes the CBOR subset that {@link encodePayload} writes. Results are fresh, and deeply frozen unless their site is
  * writable. Typed arrays cannot be frozen, and are only copied.
+ *
+ *     @On() put(m: { key: string; tags: Set<string> }) { … }
+ *
+ * This handler gets a new record and a new Set, even from a sender in the same process. The bytes may be hostile, so
+ * the decoder refuses, for example, a length that exceeds the rest of the payload, and a record that repeats a
+ * property.
  */
 import type { ValuePath } from "../../../../decorators/schema.ts";
 import { asciiText } from "./asciiText.ts";

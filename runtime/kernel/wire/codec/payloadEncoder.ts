@@ -3,6 +3,9 @@
  *
  * A general library does not suffice, because payloads must round-trip exactly (-0, `__proto__`, bigint versus number,
  * absent versus undefined). This encoder also validates plain data in the same pass.
+ *
+ *     store.put({ key: "a", tags: new Set(["x"]) }); // encoded at this statement, so later changes are not sent
+ *     store.put({ key: "a", done: () => {} });       // throws a `PayloadError`, because a function is not data
  */
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";

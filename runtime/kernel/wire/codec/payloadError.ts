@@ -1,4 +1,11 @@
-/** Explains why a value is not serializable. This slow walk runs only after the encoder has failed. */
+/**
+ * Explains why a value is not serializable. This slow walk runs only after the encoder has failed.
+ *
+ *     leader.propose({ id, client: from });
+ *
+ * The error for this statement says that `payload.client` is a reference to a node, and that its id should be sent
+ * instead.
+ */
 import { isBound } from "../../../../decorators/binding.ts";
 import { isLattice } from "../../../../decorators/lattice.ts";
 import { kindOf, MAX_NESTING } from "./plainData.ts";

@@ -1,4 +1,11 @@
-/** Defines which objects are plain data, for both the encoder and its error messages. */
+/**
+ * Decides which objects are *plain data*, which a message can carry: records, arrays, Maps, Sets and bytes.
+ *
+ *     class Point { x = 0; y = 0; }                     // a record, because a copy of its properties loses nothing
+ *     class Money { cents = 0; format(): string { … } } // not plain data, because the receiver would lack `format`
+ *
+ * Dates and the other typed arrays have the kind `other` here, and the codec tests for them separately.
+ */
 import { isFrozenCollection } from "./frozenCollections.ts";
 import { isBound } from "../../../../decorators/binding.ts";
 import { isLattice } from "../../../../decorators/lattice.ts";

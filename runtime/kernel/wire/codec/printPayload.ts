@@ -1,6 +1,11 @@
 /**
  * Prints plain data canonically, so that two values print alike exactly when the language considers them equal.
  * Property order is ignored, but the order of a Map or Set is not.
+ *
+ *     client.got({ a: 1, b: 2 }); client.got({ b: 2, a: 1 });                     // both print as `{ a: 1, b: 2 }`
+ *     client.got({ ids: new Set([1, 2]) }); client.got({ ids: new Set([2, 1]) }); // these differ
+ *
+ * The verifier compares the messages of two runs by such texts.
  */
 import { typedArrayTag } from "./typedArrays.ts";
 import { isDate } from "./dates.ts";

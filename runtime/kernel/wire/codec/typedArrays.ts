@@ -2,6 +2,10 @@
  * Typed arrays other than `Uint8Array`, as RFC 8746 encodes them: a tag over a byte string, little-endian like the
  * machine. The language lets no message or durable field declare one, but a forward, a loan or a value of the type
  * `unknown` may hold one.
+ *
+ *     const weights = Float32Array.from(m.values); // a local that a forward carries to another component
+ *
+ * It arrives as a `Float32Array`. An instance of a subclass has no tag, and is refused.
  */
 
 interface TypedArrayClass {

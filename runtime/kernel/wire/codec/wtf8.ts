@@ -1,6 +1,11 @@
 /**
  * WTF-8, for strings with lone surrogates, which UTF-8 cannot represent: `text.slice(0, 1)` of an emoji is one. It is
  * UTF-8 in which a lone surrogate has the three bytes of its code point.
+ *
+ *     from.got({ initial: m.name.slice(0, 1) });
+ *
+ * For the name `"Ada"`, this sends ordinary UTF-8. For one that begins with an emoji, UTF-8 would deliver U+FFFD
+ * instead of the string that was sent.
  */
 
 /** The CBOR tag of a byte string that holds WTF-8. */

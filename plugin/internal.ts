@@ -25,7 +25,7 @@ export {
   writeOwnFiles,
 } from "./emit/output/ownFiles.ts";
 export { writeEmitted } from "./emit/output/writeEmitted.ts";
-export { type EmittedFile, isGenerated, mentionsMark } from "./emit/text/emittedFile.ts";
+export { type EmittedFile, isGenerated, mentionsMarker } from "./emit/text/emittedFile.ts";
 export { componentClass, componentFile } from "./emit/text/names.ts";
 export { type ImportEnding, defaultEnding, endingOf, specifierOf } from "./emit/text/specifiers.ts";
 export { installedTypeScript, needsMtsInCommonJs } from "./frontend/config/compilerOptions.ts";

@@ -7,7 +7,7 @@ import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { asDeclared } from "../frontend/config/compilerOptions.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
-import { placeIn } from "../frontend/syntax/source/spanOf.ts";
+import { spanOfOffsets } from "../frontend/syntax/source/spanOf.ts";
 import { withoutFronts, type Rewrite } from "../model/component.ts";
 import { findRole, type Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
@@ -23,7 +23,7 @@ export interface EmittedError {
   readonly code: number | undefined;
   readonly message: string;
   readonly emitted: Span;
-  /** The corresponding place in the author's source; undefined for generated text. */
+  /** The corresponding span in the author's source; undefined for generated text. */
   readonly original: Span | undefined;
 }
 
@@ -60,7 +60,7 @@ export function checkEmitted(
       if (file === undefined) throw new Error(`${path} is missing from the program.`);
       const map = maps.get(`${path}.map`);
       return find(file, path, map).map(({ code, message, start, end }) => {
-        const emitted = placeIn(file, start, end, path);
+        const emitted = spanOfOffsets(file, start, end, path);
         return { code, message, emitted, original: map && originalSpan(emitted, file, map, program) };
       });
     });
@@ -87,8 +87,8 @@ export function checkEmitted(
 
 function typeErrorsIn(file: ts.SourceFile, program: ts.Program): readonly Problem[] {
   // Diagnostics without a file concern the compiler options, which the project's own TypeScript checks.
-  const errorsIn = (one: ts.Program): readonly ts.Diagnostic[] =>
-    ts.getPreEmitDiagnostics(one, file).filter((error) => error.file === file);
+  const errorsIn = (checked: ts.Program): readonly ts.Diagnostic[] =>
+    ts.getPreEmitDiagnostics(checked, file).filter((error) => error.file === file);
   const errors = errorsIn(program).length === 0 ? [] : errorsIn(asDeclared(program));
   return errors.map(({ code, messageText, start = 0, length = 0 }) => {
     return { code, message: ts.flattenDiagnosticMessageText(messageText, "\n"), start, end: start + length };
@@ -101,7 +101,7 @@ function generatedClasses(
 ): readonly GeneratedClass[] {
   return outputClasses(protocol, rewrite, folder, sources).flatMap((output) => {
     const role = findRole(protocol, output.role);
-    const rewritten = withoutFronts(rewrite).roles.find((one) => one.role === output.role);
+    const rewritten = withoutFronts(rewrite).roles.find((candidate) => candidate.role === output.role);
     const component = rewritten?.components.find(({ name }) => name === output.component);
     return role && rewritten && component ? [{ output, role, rewritten, component }] : [];
   });
@@ -116,5 +116,5 @@ function originalSpan(emitted: Span, file: ts.SourceFile, map: TraceMap, program
   const start = origin.getPositionOfLineAndCharacter(found.line - 1, found.column);
   const isSameText = origin.text.startsWith(file.text.slice(emitted.start, emitted.end), start);
   const end = isSameText ? start + emitted.end - emitted.start : start;
-  return placeIn(origin, start, end, posix.join(posix.dirname(emitted.file), found.source));
+  return spanOfOffsets(origin, start, end, posix.join(posix.dirname(emitted.file), found.source));
 }

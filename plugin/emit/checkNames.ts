@@ -14,7 +14,7 @@ export interface Misbound {
   readonly message: string;
 }
 
-interface Place {
+interface SourcePosition {
   readonly file: ts.SourceFile;
   readonly start: number;
 }
@@ -37,11 +37,11 @@ export function checkNames(
   const names = new Map(
     origins.map((origin) => {
       const all = origin === undefined ? [] : findNodes([rangeOf(origin)], isName);
-      return [origin, new Map(all.map((one) => [one.getStart(), one]))];
+      return [origin, new Map(all.map((node) => [node.getStart(), node]))];
     }),
   );
-  /** Returns the place from which a node was copied, or undefined for generated text. */
-  const placeOf = (node: ts.Node): Place | undefined => {
+  /** Returns the position from which a node was copied, or undefined for generated text. */
+  const sourcePositionOf = (node: ts.Node): SourcePosition | undefined => {
     const { line, character } = file.getLineAndCharacterOfPosition(node.getStart());
     const segment = traceSegment(map, line, character);
     if (segment === null || segment.length === 1 || segment[0] !== character) return undefined;
@@ -49,16 +49,16 @@ export function checkNames(
     return origin && { file: origin, start: origin.getPositionOfLineAndCharacter(segment[2], segment[3]) };
   };
   const originalOf = (node: ts.Node): Name | undefined => {
-    const place = placeOf(node);
-    return place && names.get(place.file)?.get(place.start);
+    const position = sourcePositionOf(node);
+    return position && names.get(position.file)?.get(position.start);
   };
   const declarationsOf = (identifier: ts.Identifier): readonly ts.Declaration[] => {
     const symbol = referencedSymbol(identifier, checker);
     const isAlias = symbol !== undefined && (symbol.flags & ts.SymbolFlags.Alias) !== 0;
     return (isAlias ? checker.getAliasedSymbol(symbol) : symbol)?.declarations ?? [];
   };
-  const isAt = ({ file: path, start }: Forward["region"], place: Place | undefined): boolean =>
-    place?.file.fileName === posix.join(root, path) && place.start === start;
+  const isAt = ({ file: path, start }: Forward["region"], position: SourcePosition | undefined): boolean =>
+    position?.file.fileName === posix.join(root, path) && position.start === start;
 
   const isBound = (identifier: ts.Identifier): boolean => {
     const method = ts.findAncestor(
@@ -66,12 +66,12 @@ export function checkNames(
       (node) => ts.isClassElement(node) && ts.isSourceFile(node.parent.parent),
     );
     const name = method !== undefined && ts.isMethodDeclaration(method) ? method.name.getText() : undefined;
-    const forward = forwards.find((one) => one.name === name);
+    const forward = forwards.find((candidate) => candidate.name === name);
     const found = declarationsOf(identifier);
-    const isForwarded = (one: ts.Declaration): boolean =>
-      ts.findAncestor(one, (node) => node === method) !== undefined &&
-      placeOf(ts.getNameOfDeclaration(one) ?? one) === undefined;
-    const hoisted = forward?.hoisted.find(({ operand }) => isAt(operand.span, placeOf(identifier)));
+    const isForwarded = (declaration: ts.Declaration): boolean =>
+      ts.findAncestor(declaration, (node) => node === method) !== undefined &&
+      sourcePositionOf(ts.getNameOfDeclaration(declaration) ?? declaration) === undefined;
+    const hoisted = forward?.hoisted.find(({ operand }) => isAt(operand.span, sourcePositionOf(identifier)));
     if (hoisted !== undefined) return identifier.text === hoisted.name && found.some(isForwarded);
     const copied = originalOf(identifier);
     const original = copied !== undefined && ts.isIdentifier(copied) ? copied : undefined;
@@ -82,19 +82,20 @@ export function checkNames(
     return found.some((declaration) => {
       if (declaration.getSourceFile() !== file) return wanted.includes(declaration);
       const source = originalOf(writtenName(declaration));
-      if (source !== undefined) return wanted.some((one) => writtenName(one) === source);
+      if (source !== undefined) return wanted.some((meant) => writtenName(meant) === source);
       // The copy of an anonymous class has a generated name.
       if (ts.isClassDeclaration(declaration)) {
-        const place = placeOf(keywordOf(declaration));
+        const position = sourcePositionOf(keywordOf(declaration));
         return wanted
           .filter(ts.isClassDeclaration)
-          .some((one) => one.getSourceFile() === place?.file && keywordOf(one).getStart() === place.start);
+          .some((meant) => meant.getSourceFile() === position?.file && keywordOf(meant).getStart() === position.start);
       }
       // A forward declares the variables that its statements capture, and nothing else.
-      const isCaptured = (one: ts.Declaration): boolean =>
-        forward !== undefined &&
-        ts.findAncestor(one.parent, ts.isFunctionLike) !== undefined &&
-        (one.end <= forward.region.start || forward.region.end <= one.pos);
+      const isCaptured = (meant: ts.Declaration): boolean => {
+        if (forward === undefined) return false;
+        const isLocal = ts.findAncestor(meant.parent, ts.isFunctionLike) !== undefined;
+        return isLocal && (meant.end <= forward.region.start || forward.region.end <= meant.pos);
+      };
       return isForwarded(declaration) && wanted.every(isCaptured);
     });
   };

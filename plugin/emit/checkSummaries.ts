@@ -61,16 +61,16 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
     const changed = analysis.role(node)?.changedPayloads ?? [];
     const at = spanOf(node.getNameNode() ?? node, open.root);
     const owned = new Set(work.flatMap(({ fields, sinks }) => [...fields, ...sinks]));
-    const extra = [...found.keys()].filter((name) => !work.some((one) => one.name === name));
+    const extra = [...found.keys()].filter((name) => !work.some((expected) => expected.name === name));
     return [
       ...extra.map((name) => ({ message: `\`${name}\` is a handler of another component`, span: at })),
       ...component.forwards
         .filter(({ name }) => changed.includes(name))
         .map(({ name }) => ({ message: `code changes an object of \`${name}\`, which is a frozen copy`, span: at })),
-      ...work.flatMap((one) => {
-        const body = found.get(one.name);
-        if (body === undefined) return [{ message: `the handler \`${one.name}\` is missing`, span: at }];
-        return one.isUnderstood ? compare(one, body, owned, at) : [];
+      ...work.flatMap((expected) => {
+        const body = found.get(expected.name);
+        if (body === undefined) return [{ message: `the handler \`${expected.name}\` is missing`, span: at }];
+        return expected.isUnderstood ? compare(expected, body, owned, at) : [];
       }),
     ].map((mismatch) => ({ ...mismatch, path: output.path }));
   });
@@ -127,5 +127,6 @@ function compare(
 
 /** Names the message or the journal of an effect. */
 function outputOf(effect: Effect): readonly string[] {
-  return effect.kind === "send" ? [effect.message] : effect.kind === "append" ? [effect.journal] : [];
+  if (effect.kind === "send") return [effect.message];
+  return effect.kind === "append" ? [effect.journal] : [];
 }

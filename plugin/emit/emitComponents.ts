@@ -81,12 +81,12 @@ export function emitComponents(
   const fronts = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
     const front = rewritten.components.find(({ ahead }) => ahead !== undefined);
-    const output = classes.find((one) => one.role === role?.name && one.component === front?.name);
+    const output = classes.find((generated) => generated.role === role?.name && generated.component === front?.name);
     return role && front && output ? [emitFront(role, front, output, context)] : [];
   });
   // A role that is not rewritten has all of its fields.
   const membersOf = (role: Role, component: Component): ReadonlySet<string> =>
-    selections.find((one) => one.component === component)?.selected.used ??
+    selections.find((selection) => selection.component === component)?.selected.used ??
     new Set(role.fields.map(({ name }) => name));
   const readByPure = selections.flatMap(({ role }) => role.pureInputs ?? []).flatMap(({ compared }) => compared);
   const services = classRoles(protocol).filter(({ isService }) => isService);

@@ -103,19 +103,19 @@ function avoidNames(reserved: readonly string[]): (imported: ImportedName) => Im
  */
 function hasCycle(sources: ProgramSources, roleFiles: readonly string[]): boolean {
   const importsOf = memoise((file: ts.SourceFile): readonly ts.SourceFile[] =>
-    file.statements.flatMap((one) => {
-      if (!ts.isImportDeclaration(one) && !ts.isExportDeclaration(one)) return [];
-      const isErased = ts.isExportDeclaration(one)
-        ? one.isTypeOnly
-        : one.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword;
-      const specifier = isErased ? undefined : one.moduleSpecifier;
+    file.statements.flatMap((statement) => {
+      if (!ts.isImportDeclaration(statement) && !ts.isExportDeclaration(statement)) return [];
+      const isErased = ts.isExportDeclaration(statement)
+        ? statement.isTypeOnly
+        : statement.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword;
+      const specifier = isErased ? undefined : statement.moduleSpecifier;
       const target = specifier && sources.checker.getSymbolAtLocation(specifier)?.valueDeclaration;
       return target !== undefined && ts.isSourceFile(target) && sources.modules.has(target) ? [target] : [];
     }),
   );
   return [...sources.modules].some((file) => {
     const loaded = new Set(roleFiles.includes(sources.pathOf(file)) ? [] : importsOf(file));
-    for (const one of loaded) for (const next of importsOf(one)) loaded.add(next);
+    for (const imported of loaded) for (const next of importsOf(imported)) loaded.add(next);
     return loaded.has(file);
   });
 }

@@ -211,7 +211,7 @@ function printCapturedType({ type, columns }: CapturedValue, hasPick: boolean): 
         `${printPropertyName(name)}: ${exact}`,
     );
   const written = propertiesOf(type);
-  const copied = certain.flatMap((name) => written?.get(name) ?? []).map((one) => one.label + one.type);
+  const copied = certain.flatMap((name) => written?.get(name) ?? []).map((property) => property.label + property.type);
   if (copied.length === certain.length) return `{ ${[...copied, ...others].join("; ")} }`;
   const picked = `Pick<${type}, ${certain.map((name) => JSON.stringify(name)).join(" | ")}>`;
   return others.length === 0 ? picked : `${picked} & { ${others.join("; ")} }`;

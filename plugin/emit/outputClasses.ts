@@ -12,7 +12,7 @@ import { componentClass, componentFile } from "./text/names.ts";
 import { findNodes, rangeOf } from "./text/ranges.ts";
 import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
 
-/** The place of the generated files, and the way in which they import the author's code. */
+/** The folder of the generated files, and the way in which they import the author's code. */
 export interface OutputContext {
   /** The output folder, relative to the project root. */
   readonly folder: string;

@@ -13,7 +13,7 @@ import { modulesReached } from "../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { RIVEN } from "../frontend/syntax/riven/rivenName.ts";
 import { relativePath } from "../frontend/syntax/source/relativePath.ts";
-import { placeIn } from "../frontend/syntax/source/spanOf.ts";
+import { spanOfOffsets } from "../frontend/syntax/source/spanOf.ts";
 import { EmissionError } from "./emissionError.ts";
 import type { ImportedName } from "./text/imports.ts";
 import { isRelative, rebaseSpecifier, specifierOf } from "./text/specifiers.ts";
@@ -32,7 +32,7 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
   const modules = modulesReached(open, isRelative);
   const output = posix.join(open.root, folder);
   const loads = listLoads(open);
-  const byName = loads.filter((one) => !loadsSource(one, program.getCompilerOptions()));
+  const byName = loads.filter((load) => !loadsSource(load, program.getCompilerOptions()));
   const hidden = packagedModules(open);
   /** Tests whether an import in `file` could mean another module in the output. */
   const mayDiffer = (specifier: string, file: ts.SourceFile): boolean => {
@@ -57,16 +57,11 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
     ([".ts", ".js", ""] as const).some((ending) => specifierOf(fileName, output, ending) === specifier);
   const declares = (imported: ImportedName, declaration: ts.Declaration): boolean => {
     const [file, name] = [declaration.getSourceFile(), ts.getNameOfDeclaration(declaration)];
-    return (
-      !modules.has(file) &&
-      name !== undefined &&
-      ts.isIdentifier(name) &&
-      name.text === imported.name &&
-      leadsTo(imported, file)
-    );
+    const hasThatName = name !== undefined && ts.isIdentifier(name) && name.text === imported.name;
+    return !modules.has(file) && hasThatName && leadsTo(imported, file);
   };
   const hiddenDeclaration = (imported: ImportedName): ts.Node | undefined => {
-    const file = [...hidden].find((one) => leadsTo(imported, one));
+    const file = [...hidden].find((candidate) => leadsTo(imported, candidate));
     const module = file && checker.getSymbolAtLocation(file);
     const [declaration] = (module && checker.tryGetMemberInModuleExports(imported.name, module))?.declarations ?? [];
     return ts.getNameOfDeclaration(declaration) ?? declaration;
@@ -75,8 +70,10 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
     const isForeign = original !== undefined && mayDiffer(imported.specifier, original.getSourceFile());
     const meant = isForeign ? checker.getSymbolAtLocation(original) : undefined;
     const matches = (symbol: ts.Symbol): boolean =>
-      symbol === (meant && target(meant)) || symbol.declarations?.some((one) => declares(imported, one)) === true;
-    for (const { specifier, module } of isForeign ? entries : isRelative(imported.specifier) ? packages : []) {
+      symbol === (meant && target(meant)) ||
+      symbol.declarations?.some((declaration) => declares(imported, declaration)) === true;
+    const replacingPath = isRelative(imported.specifier) ? packages : [];
+    for (const { specifier, module } of isForeign ? entries : replacingPath) {
       // The type of a module omits the names that it exports with `export type`.
       const isUsable = ({ name }: ts.Symbol): boolean =>
         imported.typeOnly || checker.getTypeOfSymbol(module).getProperty(name) !== undefined;
@@ -85,7 +82,7 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
     }
     if (!isForeign || imported.typeOnly) return imported;
     const file = original.getSourceFile();
-    const span = placeIn(file, original.getStart(), original.end, relativePath(open.root, file.fileName));
+    const span = spanOfOffsets(file, original.getStart(), original.end, relativePath(open.root, file.fileName));
     throw new EmissionError("generated code cannot import a value from inside another package", span, {
       label: "an inherited member or a routing key needs this",
       help: `${ts.isStringLiteral(original) ? "move this import to" : "export it from"} the module by which the protocol imports that package.`,

@@ -38,19 +38,22 @@ export function restoreNarrowing(
   const { program } = open.withTexts(texts);
   const changed = sources.flatMap(({ path, text }) => {
     const file = program.getSourceFile(posix.join(open.root, path));
-    const map = files.find((one) => one.path === `${path}.map`);
+    const map = files.find((emitted) => emitted.path === `${path}.map`);
     const own = errors.filter(({ emitted }) => emitted.file === path);
     if (file === undefined || own.length === 0) return [];
-    const places = own.map(({ emitted }) => emitted.start);
+    const errorOffsets = own.map(({ emitted }) => emitted.start);
     const insertions = (
       map === undefined
         ? narrowKeyArguments(program, file, own)
         : [
             ...restoreDirectives(program, open.root, file, own),
-            ...findInsertions(program, file, new TraceMap(map.text), places),
+            ...findInsertions(program, file, new TraceMap(map.text), errorOffsets),
           ]
     ).toSorted((a, b) => b.at - a.at);
-    const restored = insertions.reduce((all, one) => all.slice(0, one.at) + one.text + all.slice(one.at), text);
+    const restored = insertions.reduce(
+      (all, insertion) => all.slice(0, insertion.at) + insertion.text + all.slice(insertion.at),
+      text,
+    );
     // Inserted text could join a neighbouring token or statement, and the errors must then stand.
     if (insertions.length === 0 || behaviourOf(restored) !== behaviourOf(text)) return [];
     return [
@@ -136,9 +139,9 @@ function findInsertions(
       ];
     if (errors.includes(node.getStart())) {
       // A callback of a value that has become `any` has no types to infer.
+      const isUntypedParameter = ts.isParameter(node) && node.type === undefined;
       if (
-        ts.isParameter(node) &&
-        node.type === undefined &&
+        isUntypedParameter &&
         checker.getTypeAtLocation(node).flags & ts.TypeFlags.Any &&
         hasAssertedReceiver(node.parent)
       )
@@ -210,9 +213,8 @@ function assertionFor(node: ts.Node, original: ts.Node, checker: ts.TypeChecker)
     const isInferred = declared !== undefined && ts.isVariableDeclaration(declared) && declared.type === undefined;
     const widens =
       expected === undefined ? ts.isArrayLiteralExpression(node.parent) : checker.isTypeAssignableTo(widened, expected);
-    return widens && isInferred && isScalar(before) && !checker.isTypeAssignableTo(widened, now)
-      ? as(widened)
-      : undefined;
+    const hasWidenedInSource = widens && isInferred && isScalar(before);
+    return hasWidenedInSource && !checker.isTypeAssignableTo(widened, now) ? as(widened) : undefined;
   }
   // An object type may also be wider because the forward omits columns, which needs no assertion.
   const wasNarrowed = symbol !== undefined && !checker.isTypeAssignableTo(checker.getTypeOfSymbol(symbol), before);
@@ -263,7 +265,7 @@ function restoreDirectives(
       ? [insert(file, previousLineEnd, " // @ts-ignore")]
       : [];
   });
-  return [...new Map(insertions.map((one) => [one.at, one])).values()];
+  return [...new Map(insertions.map((insertion) => [insertion.at, insertion])).values()];
 }
 
 function isInsideToken(node: ts.Node, at: number): boolean {
@@ -311,10 +313,11 @@ function originalOf(node: ts.Node, map: TraceMap, program: ts.Program): ts.Node 
     stepsOf(path)
       .map((step) => step.getText())
       .join(" ");
-  const search = (one: ts.Node): ts.Node | undefined => {
-    if (one.pos > start || one.end <= start) return undefined;
-    const isCopy = one.kind === node.kind && stepsOf(one)[0].getStart() === start && textOf(one) === textOf(node);
-    return isCopy ? one : one.forEachChild(search);
+  const search = (candidate: ts.Node): ts.Node | undefined => {
+    if (candidate.pos > start || candidate.end <= start) return undefined;
+    const isCopy =
+      candidate.kind === node.kind && stepsOf(candidate)[0].getStart() === start && textOf(candidate) === textOf(node);
+    return isCopy ? candidate : candidate.forEachChild(search);
   };
   return origin && search(origin);
 }
@@ -330,8 +333,8 @@ function shiftMap(text: string, insertions: readonly Insertion[]): string {
   const map = JSON.parse(text) as { readonly version: 3; readonly sources: string[]; readonly names: string[] };
   const mappings = decodedMappings(new TraceMap(text)).map((segments, line) =>
     segments.map((segment) => {
-      const before = insertions.filter((one) => one.line === line && one.character <= segment[0]);
-      const column = before.reduce((sum, one) => sum + one.text.length, segment[0]);
+      const before = insertions.filter((insertion) => insertion.line === line && insertion.character <= segment[0]);
+      const column = before.reduce((sum, insertion) => sum + insertion.text.length, segment[0]);
       return segment.with(0, column) as typeof segment;
     }),
   );

@@ -7,7 +7,7 @@ import type { LocalVariable } from "../frontend/localsAt.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
-import { placeIn } from "../frontend/syntax/source/spanOf.ts";
+import { spanOfOffsets } from "../frontend/syntax/source/spanOf.ts";
 
 export interface FixContext {
   readonly protocol: Protocol;
@@ -27,7 +27,7 @@ export function textOf({ texts }: FixContext, { file, start, end }: Span): strin
 
 /** Creates a span from character offsets. */
 export function spanIn({ texts }: FixContext, file: string, start: number, end: number): Span {
-  return placeIn({ text: texts.get(file) ?? "" }, start, end, file);
+  return spanOfOffsets({ text: texts.get(file) ?? "" }, start, end, file);
 }
 
 export function insertAt(context: FixContext, file: string, offset: number, newText: string): Edit {

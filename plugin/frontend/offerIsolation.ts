@@ -94,9 +94,9 @@ export function watchAnalysis(open: OpenProject, report: (offer: string) => void
 }
 
 function describeOffer({ role, field }: Candidate): string {
-  const place = role.isService ? "`@Service`" : "the component `main` of the plan";
+  const location = role.isService ? "`@Service`" : "the component `main` of the plan";
   return (
-    `to partition \`${field}\` without reading the code of its entries, add \`isolated: ["${field}"]\` to ${place}. ` +
+    `to partition \`${field}\` without reading the code of its entries, add \`isolated: ["${field}"]\` to ${location}. ` +
     "You then promise that no entry shares mutable state with another or with the role, not even through a variable of a package."
   );
 }

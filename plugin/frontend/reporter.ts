@@ -15,7 +15,7 @@ export interface ReportDetails {
 }
 
 /** Reports a diagnostic at a node or span. */
-export type Report = (code: Code, message: string, place: Node | Span, more?: ReportDetails) => void;
+export type Report = (code: Code, message: string, location: Node | Span, more?: ReportDetails) => void;
 
 /** Collects the diagnostics of one project, dropping duplicates with the same code and span. */
 export class Reporter {
@@ -26,13 +26,13 @@ export class Reporter {
     this.#root = root;
   }
 
-  readonly report: Report = (code, message, place, more = {}) => {
+  readonly report: Report = (code, message, location, more = {}) => {
     const locate = (at: Node | Span): Span => (Node.isNode(at) ? spanOf(at, this.#root) : at);
-    const span = locate(place);
+    const span = locate(location);
     if (this.diagnostics.some((other) => other.code === code && isSameSpan(other.span, span))) return;
     const { related = [], scenario = NOTES[code] ?? [], ...rest } = more;
-    const places = related.map(({ message: text, at }) => ({ message: text, span: locate(at) }));
-    this.diagnostics.push(createDiagnostic(code, message, span, { ...rest, scenario, related: places }));
+    const locations = related.map(({ message: text, at }) => ({ message: text, span: locate(at) }));
+    this.diagnostics.push(createDiagnostic(code, message, span, { ...rest, scenario, related: locations }));
   };
 }
 
@@ -77,6 +77,6 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
     "only the classes with `@Role` in the protocol's folder are analysed, so a rewrite could not account for this one.",
   ],
   RVN192: ["the loaders bind an installed package only if it depends on `riven`."],
-  RVN193: ["the wrapped object receives `undefined` in place of a function, so that it cannot affect the node."],
+  RVN193: ["the wrapped object receives `undefined` in location of a function, so that it cannot affect the node."],
   RVN144: ["the compiler can rely on a lattice being monotone only if it is never replaced or aliased."],
 };

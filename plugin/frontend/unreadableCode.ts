@@ -7,7 +7,7 @@ import { describeTypeError } from "./reporter.ts";
 import { resolveAlias } from "./syntax/declarationOf.ts";
 import { referencedSymbol } from "./syntax/references.ts";
 import { relativePath } from "./syntax/source/relativePath.ts";
-import { placeIn } from "./syntax/source/spanOf.ts";
+import { spanOfOffsets } from "./syntax/source/spanOf.ts";
 import { modulesReached } from "./project/modulesReached.ts";
 import { nodeAround } from "./syntax/walk.ts";
 
@@ -52,7 +52,7 @@ export function firstTypeErrors(
 
 function diagnose({ root }: OpenProject, file: ts.SourceFile, { start, end, text }: TypeError): Diagnostic {
   const { message, scenario } = describeTypeError(text);
-  const span = placeIn(file, start, end, relativePath(root, file.fileName));
+  const span = spanOfOffsets(file, start, end, relativePath(root, file.fileName));
   return createDiagnostic("RVN100", message, span, { scenario });
 }
 

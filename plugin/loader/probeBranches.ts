@@ -25,7 +25,7 @@ export function probeBranches(source: string, file: string, sites: Site[]): stri
   const entries = new Map<Path | undefined, number>();
   for (const path of parseModule(source, /\.[cm]?ts$/.test(file) ? "typescript" : "jsx") ?? []) {
     const { node, parent, key } = path;
-    const enclosing = entries.get(closest(path, (one) => entries.has(one)));
+    const enclosing = entries.get(closest(path, (ancestor) => entries.has(ancestor)));
     const entry = enclosing ?? sites.length;
     const probe = (kind: Site["kind"], shown: Node): string => {
       const { line = 0, column = 0 } = shown.loc?.start ?? {};

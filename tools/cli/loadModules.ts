@@ -22,7 +22,7 @@ import {
   type CompileResult,
   deriveWorkload,
   findModule,
-  mentionsMark,
+  mentionsMarker,
   OUTPUT_FOLDER,
   outputIndex,
   PLAN_FILE,
@@ -233,7 +233,7 @@ function findStaleness(
 
 function isHandWritten(folder: string): boolean {
   const index = outputIndex(folder);
-  return existsSync(index) && !mentionsMark(readFileSync(index, "utf8"));
+  return existsSync(index) && !mentionsMarker(readFileSync(index, "utf8"));
 }
 
 /** Records where a generated system's roles are, for child processes and saved tests. */

@@ -7,7 +7,7 @@ import type { Edit, Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
 import { applyFixes } from "../../applyFixes.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
 import type { DiskChange } from "../../frontend/project/diskChanges.ts";
-import { placeIn } from "../../frontend/syntax/source/spanOf.ts";
+import { spanOfOffsets } from "../../frontend/syntax/source/spanOf.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileOptions } from "../../compileOptions.ts";
 import type { CompileResult } from "../../compileResult.ts";
@@ -121,7 +121,7 @@ export class Assistant {
     const edits =
       this.#fixAll.get(result.plans) ??
       applyFixes(this.#engine.open(result.folder), this.#options()).changed.map(({ path, before, text }) => ({
-        span: placeIn({ text: before }, 0, before.length, join(result.root, path)),
+        span: spanOfOffsets({ text: before }, 0, before.length, join(result.root, path)),
         newText: text,
       }));
     this.#fixAll.set(result.plans, edits);

@@ -1,7 +1,7 @@
 /** Carries the results of an analysis over to texts that were edited after it. */
 import { changeBetween } from "../../diagnostics/applyEdits.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { placeIn } from "../../frontend/syntax/source/spanOf.ts";
+import { spanOfOffsets } from "../../frontend/syntax/source/spanOf.ts";
 import type { Span } from "../../model/span.ts";
 
 /** Moves a span to the current text. Returns undefined if an edit has touched one of its ends. */
@@ -41,7 +41,7 @@ function moverBetween(before: string, now: string): SpanMapping {
     const { file, start, end } = span;
     if (end <= change.start) return span;
     // Inserted text may begin like the span, in which case the change seems to lie inside it.
-    if (now.endsWith(before.slice(start))) return placeIn(text, start + growth, end + growth, file);
-    return start < change.start && change.end < end ? placeIn(text, start, end + growth, file) : undefined;
+    if (now.endsWith(before.slice(start))) return spanOfOffsets(text, start + growth, end + growth, file);
+    return start < change.start && change.end < end ? spanOfOffsets(text, start, end + growth, file) : undefined;
   };
 }

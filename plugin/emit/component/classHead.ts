@@ -48,7 +48,7 @@ export function editHead(
   const base = kept?.types[0]?.expression;
   const merged = interfacesOf(node, sources.checker);
   const remaining = [
-    ...subtract(range, [...removed, ...[node.name, base].flatMap((one) => (one ? rangeOf(one) : []))]),
+    ...subtract(range, [...removed, ...[node.name, base].flatMap((part) => (part ? rangeOf(part) : []))]),
     ...merged.map(afterName),
   ];
   const mentions = [...uses, ...usesIn(remaining, sources)];

@@ -46,7 +46,7 @@ export function editMember(node: ts.ClassElement, context: MemberContext): Edite
   const hasParameters = ts.isConstructorDeclaration(node) ? node.body !== undefined : isSliced;
   const parameters = ts.isFunctionLike(node) && hasParameters ? editParameters(node, code, context) : [];
   const members: readonly MemberNode[] = ts.isConstructorDeclaration(node)
-    ? node.parameters.filter((one) => ts.isParameterPropertyDeclaration(one, node))
+    ? node.parameters.filter((parameter) => ts.isParameterPropertyDeclaration(parameter, node))
     : [node];
   const visibility = members.flatMap((member) => visibilityEdits(member, context.selected));
   const receiver = receiverEdits(node, context);
@@ -73,7 +73,7 @@ function receiverEdits(
     const [declaration] = type.getSymbol()?.declarations ?? [];
     if (declaration?.parent === node && ts.isTypeParameterDeclaration(declaration))
       return editsIn(declaration.constraint);
-    const isRole = selected.classes.some((one) => one === type.getSymbol()?.valueDeclaration);
+    const isRole = selected.classes.some((owner) => owner === type.getSymbol()?.valueDeclaration);
     return isRole || requiresRole(type, selected) ? [{ ...rangeOf(written), text: "this" }] : [];
   };
   return ts.isMethodDeclaration(node) ? editsIn(node.parameters.find(isReceiver)?.type) : [];
@@ -95,7 +95,7 @@ function decoratorEdits(
     : methodsOf(role, component.handlers).includes(name);
   const decorators = applies || !ts.canHaveDecorators(node) ? [] : (ts.getDecorators(node) ?? []);
   return decorators
-    .filter((one) => !role.foreignDecorators.some((span) => sources.rangeAt(span).end === one.end))
+    .filter((decorator) => !role.foreignDecorators.some((span) => sources.rangeAt(span).end === decorator.end))
     .map((decorator) => removeWithSpace(rangeOf(decorator)));
 }
 
@@ -114,13 +114,13 @@ function unusedTypes(code: readonly Range[], sources: ProgramSources): readonly 
   const rest = code.flatMap((range) => subtract(range, declared.map(rangeOf)));
   const needed = localTypesOf(usesIn(rest, sources), sources);
   return declared
-    .filter((one) => !needed.includes(one))
-    .flatMap((one) => {
-      const range = withComments(rangeOf(one), one);
-      const previous = one.parent.forEachChild((child) =>
-        child.end === one.pos && ts.isStatement(child) ? child : undefined,
+    .filter((localType) => !needed.includes(localType))
+    .flatMap((localType) => {
+      const range = withComments(rangeOf(localType), localType);
+      const previous = localType.parent.forEachChild((child) =>
+        child.end === localType.pos && ts.isStatement(child) ? child : undefined,
       );
-      const separator = previous !== undefined && needsSemicolon(previous) ? [insertAt(range, one.pos, ";")] : [];
+      const separator = previous !== undefined && needsSemicolon(previous) ? [insertAt(range, localType.pos, ";")] : [];
       return [...separator, removeWithSpace(range)];
     });
 }

@@ -119,7 +119,7 @@ export function emitComponent(input: ComponentToEmit): EmittedComponent {
   const writer = new PieceWriter((file) => posix.relative(posix.dirname(output.path), sources.pathOf(file)));
   const copy = (range: Range, edits: readonly Replacement[]): void => {
     const calls = slicesIn(range, selected.outgoing).flatMap((moved) =>
-      callEdits(moved, neighbours.find((one) => one.output.component === moved.target)?.field ?? ""),
+      callEdits(moved, neighbours.find((neighbour) => neighbour.output.component === moved.target)?.field ?? ""),
     );
     writer.original(range, [...edits, ...calls, ...casts, ...scope.editsIn(range)]);
   };
@@ -155,7 +155,7 @@ function needsBase(code: readonly Range[]): boolean {
 
 /** Refuses a change to a prototype of the role, because a component has prototypes of its own. */
 function assertUnpatched({ role, selected, graph, sources }: ComponentToEmit): void {
-  const [patch] = selected.classes.flatMap((one) => graph.patches.get(one) ?? []);
+  const [patch] = selected.classes.flatMap((owner) => graph.patches.get(owner) ?? []);
   if (patch === undefined) return;
   throw new EmissionError(`the prototype of \`${role.name}\` changes while the modules load`, sources.spanOf(patch), {
     label: "the classes of the components would not have this change",
@@ -187,7 +187,11 @@ function findNeighbours(input: ComponentToEmit): readonly Neighbour[] {
     const field = freshName([camelCase(component), `${camelCase(component)}Component`], taken);
     taken.add(field);
     const senders = selected.outgoing.filter(({ target }) => target === component).map(({ first }) => classOf(first));
-    return { output: outputOf(input, component), field, owner: selected.classes.find((one) => senders.includes(one)) };
+    return {
+      output: outputOf(input, component),
+      field,
+      owner: selected.classes.find((owner) => senders.includes(owner)),
+    };
   });
 }
 
@@ -342,7 +346,7 @@ function typeArgumentsFor(owner: ts.ClassLikeDeclaration, { selected }: Componen
 
 function memberIndentation(owner: ts.ClassLikeDeclaration): string {
   const { text } = owner.getSourceFile();
-  const start = owner.members.map((member) => withAllComments(member).start).find((one) => beginsLine(text, one));
+  const start = owner.members.map((member) => withAllComments(member).start).find((offset) => beginsLine(text, offset));
   return (start === undefined ? "" : indentationAt(text, start)) || "  ";
 }
 

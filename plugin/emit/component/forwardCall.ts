@@ -31,7 +31,7 @@ function replaceStatements(moved: MovedText, field: string): readonly Replacemen
   const { yields } = shape.forward;
   const ofAnswer = hoistedOnce(moved).filter(({ node }) => node.end > end);
   const hoisted = hoistedOnce(moved)
-    .filter((one) => !ofAnswer.includes(one))
+    .filter((operand) => !ofAnswer.includes(operand))
     .map(({ name, node }) => {
       const isSequence = ts.isBinaryExpression(node) && node.operatorToken.kind === ts.SyntaxKind.CommaToken;
       const label = ts.isIdentifier(node) && node.text === name ? "" : `${name}: `;
@@ -43,8 +43,7 @@ function replaceStatements(moved: MovedText, field: string): readonly Replacemen
     ...ofAnswer.map(({ name, node }) => `${name}: ${node.getText()}`),
   ];
   const pieces = [...values, ...hoisted.map(({ node, before, after }) => before + node.getText() + after)];
-  const use = yields?.kind === "outcome" ? "return " : yields?.kind === "later" ? `const ${yields.name} = ` : "";
-  const begin = `${use}this.${field}.${shape.forward.name}(`;
+  const begin = `${printResultUse(yields)}this.${field}.${shape.forward.name}(`;
   // The placeholder stands for a value of any type.
   const finish = (yields === undefined ? ")" : ") as never") + (ts.isStatement(last) ? ";" : "");
   if (pieces.length === 0)
@@ -144,8 +143,16 @@ function printAnnotated(label: string, type: string, indentation: string): strin
   const properties = indentation.length + label.length + type.length < LINE_WIDTH ? undefined : propertiesOf(type);
   if (properties === undefined) return label + type;
   const inner = `${indentation}  `;
-  const lines = [...properties.values()].map((one) => `${inner}${printAnnotated(one.label, one.type, inner)};\n`);
+  const lines = [...properties.values()].map(
+    (property) => `${inner}${printAnnotated(property.label, property.type, inner)};\n`,
+  );
   return `${label}{\n${lines.join("")}${indentation}}`;
+}
+
+/** Prints what precedes the call of a forward whose placeholder the code returns, or keeps for a later answer. */
+function printResultUse(yields: MovedText["shape"]["forward"]["yields"]): string {
+  if (yields?.kind === "outcome") return "return ";
+  return yields?.kind === "later" ? `const ${yields.name} = ` : "";
 }
 
 /** Prints the statements that resolve captured node ids to references. */

@@ -35,7 +35,7 @@ export function assertKnownBases({ role, selected: { classes }, sources }: Membe
  */
 export function assertSameFields({ role, selected: { classes }, sources }: MemberContext): void {
   const own = dirname(sources.classOf(role).getSourceFile().fileName);
-  for (const file of classes.map((one) => one.getSourceFile())) {
+  for (const file of classes.map((owner) => owner.getSourceFile())) {
     const folder = dirname(file.fileName);
     if (folder === own || [undefined, nearestConfig(own)].includes(nearestConfig(folder))) continue;
     const [field] = findNodes([rangeOf(file)], ts.isPropertyDeclaration);
@@ -69,15 +69,18 @@ export function assertClassIsHidden(context: MemberContext, rewritten: Rewritten
   const names = members.flatMap((member) => (ts.isConstructorDeclaration(member) ? [] : (nameOf(member) ?? [])));
   const methods = members.filter(ts.isMethodDeclaration).map(nameOf);
   const code = members.map(rangeOf);
+  const mayRevealClass = (name: string | undefined, node: ts.Node): boolean => {
+    if (name === undefined || !names.includes(name)) return true;
+    return methods.includes(name) && !callOf(node);
+  };
   const [use] = [
     ...mentionsIn(code, selected.classes)
-      .filter(
-        ({ name, node }) => name === undefined || !names.includes(name) || (methods.includes(name) && !callOf(node)),
-      )
+      .filter(({ name, node }) => mayRevealClass(name, node))
       .map(({ node }) => node)
       .filter((node) => ts.findAncestor(node, ts.isTypeNode) === undefined),
     ...findNodes(code, ts.isMetaProperty).filter(
-      (node) => node.keywordToken === ts.SyntaxKind.NewKeyword && selected.classes.some((one) => one === classOf(node)),
+      (node) =>
+        node.keywordToken === ts.SyntaxKind.NewKeyword && selected.classes.some((owner) => owner === classOf(node)),
     ),
   ];
   if (use === undefined) return;

@@ -17,7 +17,8 @@ export function parameterEdits(method: ts.SignatureDeclaration, use: ParameterUs
   const { parameters } = method;
   const retained = use.isCalled
     ? parameters.length
-    : parameters.findLastIndex((one) => boundNames(one.name).some(use.isUsed) || !isRemovable(one)) + 1;
+    : parameters.findLastIndex((parameter) => boundNames(parameter.name).some(use.isUsed) || !isRemovable(parameter)) +
+      1;
   const taken = new Set(findNodes([rangeOf(method)], ts.isIdentifier).map(({ text }) => text));
   const edits = parameters.slice(0, retained).flatMap((parameter) => {
     if (use.isField(parameter) || isReceiver(parameter)) return [];
@@ -42,9 +43,8 @@ function isRemovable({ name, initializer, modifiers }: ts.ParameterDeclaration):
 }
 
 function isSimple({ name, initializer, propertyName }: ts.BindingElement): boolean {
-  return (
-    ts.isIdentifier(name) && initializer === undefined && !(propertyName && ts.isComputedPropertyName(propertyName))
-  );
+  const hasComputedKey = propertyName !== undefined && ts.isComputedPropertyName(propertyName);
+  return ts.isIdentifier(name) && initializer === undefined && !hasComputedKey;
 }
 
 /** Removes the unused properties of a pattern, and prefixes any other unused name with an underscore. */
@@ -54,27 +54,26 @@ function dropUnused(name: ts.BindingName, use: ParameterUse, taken: ReadonlySet<
     let prefix = "_";
     while (taken.has(prefix + name.text)) prefix += "_";
     const { parent } = name;
-    const isShorthand =
-      ts.isBindingElement(parent) &&
-      ts.isObjectBindingPattern(parent.parent) &&
-      !parent.propertyName &&
-      !parent.dotDotDotToken;
+    const isProperty = ts.isBindingElement(parent) && ts.isObjectBindingPattern(parent.parent);
+    const isShorthand = isProperty && !parent.propertyName && !parent.dotDotDotToken;
     return [insertAt(rangeOf(name), name.getStart(), isShorthand ? `${name.text}: ${prefix}` : prefix)];
   }
   const all: readonly ts.ArrayBindingElement[] = name.elements;
   const elements = all.filter(ts.isBindingElement);
   // Removing a property would add it to the rest.
   const isUnused = (element: ts.BindingElement): boolean => !boundNames(element.name).some(use.isUsed);
-  const hasRest = elements.some((one) => one.dotDotDotToken !== undefined && !isUnused(one));
+  const hasRest = elements.some((element) => element.dotDotDotToken !== undefined && !isUnused(element));
   // Only a payload is known to have no getters.
   const removed =
     ts.isObjectBindingPattern(name) && !hasRest && !use.isCalled
-      ? elements.filter((one) => isSimple(one) && isUnused(one))
+      ? elements.filter((element) => isSimple(element) && isUnused(element))
       : [];
   const isExempt = (element: ts.BindingElement): boolean =>
     hasRest && ts.isObjectBindingPattern(name) && isSimple(element);
   return [
-    ...removeFromList(elements.map(rangeOf), (i) => removed.some((one) => one === elements[i])),
-    ...elements.flatMap((one) => (removed.includes(one) || isExempt(one) ? [] : dropUnused(one.name, use, taken))),
+    ...removeFromList(elements.map(rangeOf), (i) => removed.some((element) => element === elements[i])),
+    ...elements.flatMap((element) =>
+      removed.includes(element) || isExempt(element) ? [] : dropUnused(element.name, use, taken),
+    ),
   ];
 }

@@ -60,7 +60,7 @@ export function selectCode(
     all.filter((member) => name === undefined || [name, undefined].includes(nameOf(member)));
   const close = (start: Iterable<MemberNode>, next: (mention: Mention) => readonly MemberNode[]): Set<MemberNode> => {
     const found = new Set(start);
-    for (const member of found) for (const one of mentionsOf(member).flatMap(next)) found.add(one);
+    for (const member of found) for (const mentioned of mentionsOf(member).flatMap(next)) found.add(mentioned);
     return found;
   };
 
@@ -79,7 +79,9 @@ export function selectCode(
   const running = (mention: Omit<Mention, "node">): readonly MemberNode[] =>
     mention.name === undefined
       ? all.filter(() => !work.every(({ isUnderstood }) => isUnderstood))
-      : named(mention).filter((one, _, found) => mention.isSuper || classOf(one) === classOf(found.at(-1) ?? one));
+      : named(mention).filter(
+          (member, _, found) => mention.isSuper || classOf(member) === classOf(found.at(-1) ?? member),
+        );
   // A method keeps the branches of variants that run elsewhere, and these mention state that the component never uses.
   const hasDeadBranches =
     work.every(({ isUnderstood }) => isUnderstood) &&
@@ -121,7 +123,9 @@ export function selectCode(
     ? all.filter((member) => isField(member) || ts.isConstructorDeclaration(member))
     : [];
   // If initialisation throws, the original node never starts, so no component may start either.
-  const failures = failing.filter(({ file }) => classes.some((one) => sources.pathOf(one.getSourceFile()) === file));
+  const failures = failing.filter(({ file }) =>
+    classes.some((owner) => sources.pathOf(owner.getSourceFile()) === file),
+  );
   const checks = [...all.filter(isField), ...constructors].filter((member) =>
     failures.some((span) => within(rangeOf(member), sources.rangeAt(span))),
   );
@@ -133,29 +137,35 @@ export function selectCode(
   for (let before = -1; before < members.size;) {
     before = members.size;
     // The arguments of a constructor may be one object, or parts of each other.
-    const hasConstructor = constructors.some((one) => members.has(one));
-    const isShared = (one: MemberNode): boolean =>
-      isField(one) && (members.has(one) || (hasConstructor && ts.isParameter(one)));
+    const hasConstructor = constructors.some((member) => members.has(member));
+    const isShared = (member: MemberNode): boolean => {
+      if (!isField(member)) return false;
+      return members.has(member) || (hasConstructor && ts.isParameter(member));
+    };
     // An assignment can also hide a method, or add a property that no member declares. Any later use may change its
     // value.
     const isUndeclared = (mention: Mention): boolean =>
-      classes.some((owner) => assignedNames(owner).has(mention.name)) && named(mention).every((one) => !isField(one));
-    const mayChangeMember = (mention: Mention): boolean =>
-      mention.name === undefined ||
-      isUndeclared(mention) ||
-      (!isPassive(mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, primitives));
-    const mayAct = (member: MemberNode): boolean =>
-      ts.isConstructorDeclaration(member) ||
-      (ts.isPropertyDeclaration(member) && member.initializer !== undefined && !isInert(member.initializer, sources));
+      classes.some((owner) => assignedNames(owner).has(mention.name)) &&
+      named(mention).every((member) => !isField(member));
+    const mayChangeMember = (mention: Mention): boolean => {
+      if (mention.name === undefined || isUndeclared(mention)) return true;
+      return !isPassive(mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, primitives);
+    };
+    const mayAct = (member: MemberNode): boolean => {
+      if (ts.isConstructorDeclaration(member)) return true;
+      return (
+        ts.isPropertyDeclaration(member) && member.initializer !== undefined && !isInert(member.initializer, sources)
+      );
+    };
     const initialisers = all.filter(
       (member) => mayAct(member) && [...close([member], named)].flatMap(mentionsOf).some(mayChangeMember),
     );
     const needsConstructor =
-      hasStatements || [...members].some((one) => ts.isParameter(one) || ts.isConstructorDeclaration(one));
+      hasStatements || [...members].some((member) => ts.isParameter(member) || ts.isConstructorDeclaration(member));
     members = close([...members, ...initialisers, ...(needsConstructor ? constructors : [])], named);
   }
 
-  assertPlaced(outgoing, [...[...members].map(rangeOf), ...incoming]);
+  assertInRanges(outgoing, [...[...members].map(rangeOf), ...incoming]);
   const mentions = [...inSlices, ...[...members].flatMap(mentionsOf)];
   const mentioned = new Set(mentions.flatMap(named).flatMap((member) => nameOf(member) ?? []));
   return { classes, members, used, mentioned, outgoing, incoming };
@@ -165,7 +175,8 @@ export function selectCode(
 function readsPrimitive({ name, node }: Mention, primitives: readonly string[]): boolean {
   let use = node;
   while (isWrapper(use.parent)) use = use.parent;
-  return name !== undefined && primitives.includes(name) && !isAssigned(node) && !ts.isDeleteExpression(use.parent);
+  if (name === undefined || !primitives.includes(name)) return false;
+  return !isAssigned(node) && !ts.isDeleteExpression(use.parent);
 }
 
 function membersOf({ members }: ts.ClassLikeDeclaration): readonly MemberNode[] {
@@ -173,7 +184,7 @@ function membersOf({ members }: ts.ClassLikeDeclaration): readonly MemberNode[] 
     .filter((member) => !ts.isSemicolonClassElement(member) && !ts.isClassStaticBlockDeclaration(member))
     .flatMap((member): readonly MemberNode[] =>
       ts.isConstructorDeclaration(member)
-        ? [member, ...member.parameters.filter((one) => ts.isParameterPropertyDeclaration(one, member))]
+        ? [member, ...member.parameters.filter((parameter) => ts.isParameterPropertyDeclaration(parameter, member))]
         : [member],
     );
 }
@@ -215,10 +226,10 @@ export function mentionsIn(ranges: readonly Range[], classes: readonly ts.ClassL
 function isOwnFunction(name: string | undefined, classes: readonly ts.ClassLikeDeclaration[]): boolean {
   const declared = classes
     .flatMap(membersOf)
-    .filter((one) => !isStatic(one) && [name, undefined].includes(nameOf(one)));
-  const isFunction = (member: MemberNode): boolean =>
-    ts.isMethodDeclaration(member) ||
-    (ts.isPropertyDeclaration(member) && member.initializer !== undefined && ts.isArrowFunction(member.initializer));
+    .filter((member) => !isStatic(member) && [name, undefined].includes(nameOf(member)));
+  const isArrowField = (member: MemberNode): boolean =>
+    ts.isPropertyDeclaration(member) && member.initializer !== undefined && ts.isArrowFunction(member.initializer);
+  const isFunction = (member: MemberNode): boolean => ts.isMethodDeclaration(member) || isArrowField(member);
   return (
     declared.some((member) => nameOf(member) === name) &&
     declared.every(isFunction) &&
@@ -251,12 +262,12 @@ function writtenMentions(ranges: readonly Range[], classes: readonly ts.Node[]):
 
 /** Lists the occurrences of `this` and `super` that refer to the node, as opposed to those of nested functions. */
 export function selvesIn(ranges: readonly Range[], classes: readonly ts.Node[]): readonly ts.Node[] {
-  return findNodes(ranges, isSelf).filter((self) => classes.some((one) => one === thisBinder(self)?.parent));
+  return findNodes(ranges, isSelf).filter((self) => classes.some((owner) => owner === thisBinder(self)?.parent));
 }
 
 /** Checks that every moved statement comes from code that runs in this component. */
-function assertPlaced(outgoing: readonly MovedText[], places: readonly Range[]): void {
-  const lost = outgoing.find((moved) => !places.some((place) => within(place, moved)));
+function assertInRanges(outgoing: readonly MovedText[], ranges: readonly Range[]): void {
+  const lost = outgoing.find((moved) => !ranges.some((range) => within(range, moved)));
   if (lost === undefined) return;
   const { name, from, region } = lost.shape.forward;
   throw new EmissionError(`forward \`${name}\` comes from \`${from}\`, which does not run that code`, region);

@@ -42,7 +42,9 @@ export function findSlices(
 }
 
 function distinct(slices: readonly MovedText[]): readonly MovedText[] {
-  return slices.filter((one) => one === slices.find(({ shape }) => shape.forward.name === one.shape.forward.name));
+  return slices.filter(
+    (slice) => slice === slices.find(({ shape }) => shape.forward.name === slice.shape.forward.name),
+  );
 }
 
 function locate(shape: ForwardShape, target: string, sources: ProgramSources): MovedText {
@@ -50,12 +52,12 @@ function locate(shape: ForwardShape, target: string, sources: ProgramSources): M
   const nodes = largestNodes(region);
   const [first, last] = [nodes[0], nodes.at(-1)];
   if (first === undefined || last === undefined) throw new Error(`Forward ${shape.forward.name} has no statement.`);
-  const text =
-    first === last && ts.isBlock(first)
-      ? trimRange({ ...region, start: region.start + 1, end: region.end - 1 })
-      : shape.forward.yields?.kind === "argument"
-        ? region
-        : withComments(region, first);
+  const textOf = (): Range => {
+    const isWholeBlock = first === last && ts.isBlock(first);
+    if (isWholeBlock) return trimRange({ ...region, start: region.start + 1, end: region.end - 1 });
+    return shape.forward.yields?.kind === "argument" ? region : withComments(region, first);
+  };
+  const text = textOf();
   const hoisted = shape.forward.hoisted
     .flatMap(({ name, operand }) => largestNodes(sources.rangeAt(operand.span)).map((node) => ({ name, node })))
     .sort((a, b) => a.node.pos - b.node.pos);

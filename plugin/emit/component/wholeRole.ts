@@ -15,7 +15,7 @@ export function requiresRole(type: ts.Type, selected: SelectedCode): boolean {
   if (type.isUnion()) return type.types.some((part) => requiresRole(part, selected));
   const members: ReadonlySet<ts.Node> = selected.members;
   const isUnavailable = (member: ts.Declaration): boolean =>
-    selected.classes.some((one) => one === ts.findAncestor(member, ts.isClassLike)) &&
+    selected.classes.some((owner) => owner === ts.findAncestor(member, ts.isClassLike)) &&
     (!members.has(member) || isNonPublic(member));
   return type
     .getProperties()
@@ -35,7 +35,7 @@ export function boundsOf(
   checker: ts.TypeChecker,
 ): readonly ts.Type[] {
   return declarationsFor(argument, checker).flatMap((declaration) => {
-    if (declaration === undefined || classes.some((one) => one === declaration.parent.parent)) return [];
+    if (declaration === undefined || classes.some((owner) => owner === declaration.parent.parent)) return [];
     const type = checker.getTypeAtLocation(declaration);
     return checker.getBaseConstraintOfType(type) ?? type;
   });

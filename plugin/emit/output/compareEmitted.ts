@@ -58,7 +58,8 @@ function ignoreMissing<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {
-    if (typeof error === "object" && error !== null && "code" in error && error.code === "ENOENT") return undefined;
+    const hasCode = typeof error === "object" && error !== null && "code" in error;
+    if (hasCode && error.code === "ENOENT") return undefined;
     throw error;
   }
 }

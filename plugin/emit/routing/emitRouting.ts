@@ -77,7 +77,7 @@ export function emitRouting(
   ].join("\n");
   const imports = printImports([
     { specifier: "riven/runtime", name: "RoutingTable", local: "RoutingTable", typeOnly: true },
-    ...names.imports.map((one) => viaPackage(one)),
+    ...names.imports.map((imported) => viaPackage(imported)),
   ]);
   const header = printHeader(filesOf(protocol), [
     ["The routing table: the component that handles each message, and the key that selects a partition."],
@@ -166,7 +166,9 @@ function printComponent(
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
     `partitioned: ${String(partitioning !== undefined)}`,
-    ...(fields.length === 0 ? [] : [`durable: ${printStrings(new Set(fields.map((one) => memberOfField(one.name))))}`]),
+    ...(fields.length === 0
+      ? []
+      : [`durable: ${printStrings(new Set(fields.map((field) => memberOfField(field.name))))}`]),
     ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
     ...(fields.length > 0 && role.observesRestart !== undefined ? ["observesRestart: true"] : []),
     ...(component.restartsAlone ? ['restart: "alone"'] : []),
@@ -286,9 +288,9 @@ function printBound(
   { name, path }: NonNullable<Forward["above"]>,
   { handler, runtimeType }: KeyReader,
 ): string {
-  const value = shape.values.find((one) => one.name === name);
+  const value = shape.values.find((captured) => captured.name === name);
   const column = value?.path === undefined ? undefined : findColumn(handler, [...value.path, ...path]);
-  const hoisted = shape.forward.hoisted.find((one) => one.name === name)?.operand.type;
+  const hoisted = shape.forward.hoisted.find((candidate) => candidate.name === name)?.operand.type;
   const known = column?.type ?? (path.length === 0 ? (hoisted ?? value?.type) : undefined);
   const type = [...path].reduceRight(
     (inner, segment) => `{ ${printPropertyName(segment)}: ${inner} }`,

@@ -81,7 +81,9 @@ function describeReach(roots: readonly ts.Symbol[], sources: ProgramSources, gra
     reached.includes(item) ? reached.indexOf(item) : reached.push(item) - 1;
   const targetsOf = (symbol: ts.Symbol | undefined, items: readonly ModuleItem[]): readonly unknown[] => [
     ...items.filter((item) => !isErased(item)).map(numberOf),
-    ...(symbol?.declarations ?? []).slice(0, 1).flatMap((one) => describeForeign(one.getSourceFile(), symbol?.name)),
+    ...(symbol?.declarations ?? [])
+      .slice(0, 1)
+      .flatMap((declaration) => describeForeign(declaration.getSourceFile(), symbol?.name)),
   ];
   const describe = (node: ts.Node): unknown => {
     if (isWrapper(node)) return describe(node.expression);
@@ -115,11 +117,12 @@ function describeReach(roots: readonly ts.Symbol[], sources: ProgramSources, gra
 }
 
 function isErased(node: ts.Node): boolean {
-  const isOptionalMark = node.kind === ts.SyntaxKind.QuestionToken && !ts.isConditionalExpression(node.parent);
+  const isOptionalToken = node.kind === ts.SyntaxKind.QuestionToken && !ts.isConditionalExpression(node.parent);
+  if (isOptionalToken || ERASED.has(node.kind)) return true;
   const isType =
     ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node) && node.kind !== ts.SyntaxKind.NullKeyword;
   const isSignature = ts.isFunctionDeclaration(node) && node.body === undefined;
-  return isOptionalMark || isType || isSignature || ERASED.has(node.kind);
+  return isType || isSignature;
 }
 
 const ERASED: ReadonlySet<ts.SyntaxKind> = new Set([

@@ -137,7 +137,8 @@ function printKeyType(type: string | undefined, otherwise: () => string): string
 function columnType(payload: string, path: readonly string[], variant: Handler["variant"]): string {
   return path.reduce((type, name, i) => {
     const isUnion = variant?.path.length === i + 1 && path.slice(0, i).every((step, j) => step === variant.path[j]);
-    const object = isUnion ? printNarrowed(type, variant) : i === 0 ? type : `NonNullable<${type}>`;
+    const present = i === 0 ? type : `NonNullable<${type}>`;
+    const object = isUnion ? printNarrowed(type, variant) : present;
     return `${object}[${JSON.stringify(name)}]`;
   }, payload);
 }

@@ -37,7 +37,9 @@ export function printBorrows(component: Component, handler: string, names: Routi
   const { loan, escalates, prediction } =
     lookUp(component.partitioning?.replication?.borrowing?.handlers, handler) ?? {};
   if (loan === undefined) return [];
-  const fields = Object.entries(loan).map(([field, one]) => `${printTableKey(field)}: ${printExtent(one, names)}`);
+  const fields = Object.entries(loan).map(
+    ([field, extent]) => `${printTableKey(field)}: ${printExtent(extent, names)}`,
+  );
   const isPredicted = prediction?.kind === "level" && component.isUnordered !== true;
   return [
     ...(escalates === undefined ? [] : [`escalates: "${escalates}"`]),

@@ -61,23 +61,26 @@ export function printOwner(
   const typeAt = (i: number): string => {
     const type = levels[i]?.type;
     const isLattice = field.is.kind === "state" && "lattice" in field.is.shape;
-    return isApplied && ((isLattice && i > 0) || type?.includes("|") !== false) ? "any" : (type ?? "never");
+    const mayBeTooWide = (isLattice && i > 0) || type?.includes("|") !== false;
+    return isApplied && mayBeTooWide ? "any" : (type ?? "never");
   };
   const keys = Array.from({ length: width }, (_, i) => (used.includes(i) ? typeAt(i) : "unknown"));
   // A plain object converts its keys to strings, so a column that is routed as a number is converted back. Applied
   // functions already account for this.
   const numbers = owner.map(
-    (one, segment) =>
-      one.kind === "column" &&
-      levels[Number(one.path[0])]?.isStringified !== false &&
+    (source, segment) =>
+      source.kind === "column" &&
+      levels[Number(source.path[0])]?.isStringified !== false &&
       isRoutedBy("number", role, partitioning, segment),
   );
   // A loan that adds the name "1" to a record asks for the owners of both "1" and 1, which must agree.
-  const isName = (position: string, segment: number): boolean =>
-    partitioning.replication?.borrowing !== undefined &&
-    (levels[Number(position)]?.isStringified ?? field.copying?.isMapOrSet === false) &&
-    levels[Number(position)]?.type !== "number" &&
-    (owner[segment]?.kind === "applied" || isRoutedBy("string", role, partitioning, segment));
+  const isName = (position: string, segment: number): boolean => {
+    if (partitioning.replication?.borrowing === undefined) return false;
+    const level = levels[Number(position)];
+    const isStringified = level?.isStringified ?? field.copying?.isMapOrSet === false;
+    if (!isStringified || level?.type === "number") return false;
+    return owner[segment]?.kind === "applied" || isRoutedBy("string", role, partitioning, segment);
+  };
   const segments = owner.map((segment, i) =>
     printKeySegment(segment, {
       column: ([position = "0"]) => {
@@ -126,12 +129,10 @@ function keyLevels(type: ts.Type | undefined, checker: ts.TypeChecker): readonly
     const isGeneric =
       level.isClassOrInterface() || ((level as ts.ObjectType).objectFlags & ts.ObjectFlags.Reference) !== 0;
     const hasArguments = (level.flags & ts.TypeFlags.Object) !== 0 && isGeneric;
-    const [key, value]: readonly (ts.Type | undefined)[] =
-      index !== undefined
-        ? [index.keyType, index.type]
-        : hasArguments
-          ? checker.getTypeArguments(level as ts.TypeReference)
-          : [];
+    let parts: readonly ts.Type[] = [];
+    if (index !== undefined) parts = [index.keyType, index.type];
+    else if (hasArguments) parts = checker.getTypeArguments(level as ts.TypeReference);
+    const [key, value]: readonly (ts.Type | undefined)[] = parts;
     if (key === undefined) break;
     const text = checker.typeToString(key, undefined, ts.TypeFormatFlags.NoTruncation);
     levels.push({ type: isPrimitiveType(parseType(text)) ? text : undefined, isStringified: index !== undefined });

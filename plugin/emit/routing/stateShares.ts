@@ -75,7 +75,7 @@ export function printSinks(role: Role, component: Component, components: readonl
     [...new Set(work.map(({ handler }) => handler))].map((name) => {
       const own = work.filter(({ handler }) => handler === name);
       const fields = own[0]?.sinks ?? [];
-      return [name, fields.filter((field) => own.some((one) => one.fields.has(field)) === isUsed)];
+      return [name, fields.filter((field) => own.some((share) => share.fields.has(field)) === isUsed)];
     });
   return [...printExceptions("sinks", listed(false)), ...printExceptions("logs", listed(true))];
 }
@@ -111,7 +111,9 @@ function findOwner(role: Role, field: string, components: readonly Component[]):
 /** Follows an effect from the component at which its message enters, along the forwards that contain it. */
 function findPerformer({ name }: Handler, effect: number, components: readonly Component[]): Component | undefined {
   const steps = components.flatMap((to) =>
-    to.forwards.filter((one) => one.handler === name && one.effects.includes(effect)).map(({ from }) => ({ from, to })),
+    to.forwards
+      .filter((forward) => forward.handler === name && forward.effects.includes(effect))
+      .map(({ from }) => ({ from, to })),
   );
   const last = steps.find(({ to }) => !steps.some(({ from }) => from === to.name)) ?? steps.at(-1);
   return last?.to ?? components.find(({ handlers }) => handlers.includes(name));
@@ -165,7 +167,7 @@ function findUnchecked(role: Role, component: Component, isPrivate: (field: stri
       ] as const;
     }),
     ...[...new Set(component.forwards.map(({ name }) => name))].map((name) => {
-      const callers = component.forwards.filter((one) => one.name === name);
+      const callers = component.forwards.filter((forward) => forward.name === name);
       // The runtime drops the entries of other partitions from a field that a broadcast has refilled.
       const { replaces = [] } = lookUp(component.partitioning?.broadcasts, name) ?? {};
       return [name, [...callers.flatMap(({ handler }) => sinksOf(findHandler(role, handler))), ...replaces]] as const;

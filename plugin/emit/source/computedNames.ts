@@ -43,7 +43,7 @@ export function withoutComputedNames(text: string, at: ts.Node, checker: ts.Type
       }
       // An index signature covers every property that its keys may name.
       const values = new Set((isNumber(key) ? members.filter(isNumbered) : members).map(valueOf));
-      const union = values.size === 1 ? [...values].join() : [...values].map((one) => `(${one})`).join(" | ");
+      const union = values.size === 1 ? [...values].join() : [...values].map((member) => `(${member})`).join(" | ");
       return `[key: ${isNumber(key) ? "number" : "string"}]: ${union}`;
     });
     return `{ ${[...new Set(printed)].join("; ")} }`;

@@ -61,7 +61,7 @@ export class FileScope {
   }
 
   private isGlobal({ declarations = [] }: ts.Symbol): boolean {
-    return !declarations.some((one) => this.context.files.includes(one.getSourceFile()));
+    return !declarations.some((declaration) => this.context.files.includes(declaration.getSourceFile()));
   }
 
   isCopied(symbol: ts.Symbol): boolean {
@@ -82,7 +82,8 @@ export class FileScope {
   private bind({ symbol, asValue }: UsedName): void {
     const { sources, graph } = this.context;
     const [first] = symbol.declarations ?? [];
-    const declaration = symbol.declarations?.find((one) => ts.findAncestor(one, ts.isImportDeclaration)) ?? first;
+    const declaration =
+      symbol.declarations?.find((candidate) => ts.findAncestor(candidate, ts.isImportDeclaration)) ?? first;
     if (declaration === undefined || this.isGlobal(symbol)) return;
     const isCopied = this.isCopied(symbol);
     if (!isCopied && !isImport(symbol) && graph.itemsOf(symbol).length === 0) return; // a local name
@@ -123,7 +124,9 @@ export class FileScope {
 
   /** Two imports of one declaration can share a name only if they print as one import. */
   private isImportedAlike(local: string, declaration: ts.Declaration): boolean {
-    return this.imports.some((one) => one.local === local && one.specifier === this.specifierFor(declaration));
+    return this.imports.some(
+      (imported) => imported.local === local && imported.specifier === this.specifierFor(declaration),
+    );
   }
 
   private specifierFor(declaration: ts.Declaration): string {
@@ -188,13 +191,10 @@ export class FileScope {
     const isExported = ts.canHaveModifiers(statement) && ts.getModifiers(statement)?.some(isExportKeyword) === true;
     if (isExported || !(ts.isVariableStatement(statement) || ts.isClassDeclaration(statement))) return false;
     const { uses } = this.slice;
-    return uses.some(
-      ({ symbol, identifier }) =>
-        identifier !== undefined &&
-        within(rangeOf(statement), rangeOf(identifier)) &&
-        this.isCopied(symbol) &&
-        uses.filter((use) => use.symbol === symbol).length === 1,
-    );
+    return uses.some(({ symbol, identifier }) => {
+      const isInStatement = identifier !== undefined && within(rangeOf(statement), rangeOf(identifier));
+      return isInStatement && this.isCopied(symbol) && uses.filter((use) => use.symbol === symbol).length === 1;
+    });
   }
 
   /** Returns the edits that keep the meaning of the names in copied code. */
@@ -266,7 +266,9 @@ export class FileScope {
         ? sources.pathOf({ fileName: node.text })
         : posix.join(posix.dirname(sources.pathOf(at.getSourceFile())), node.text);
       if (!posix.isAbsolute(node.text) && !isRelative(node.text)) return undefined;
-      const file = [...sources.modules].map((one) => sources.pathOf(one)).find((one) => stem(one) === stem(path));
+      const file = [...sources.modules]
+        .map((module) => sources.pathOf(module))
+        .find((modulePath) => stem(modulePath) === stem(path));
       return JSON.stringify(specifierOf(file ?? path, folder, ending));
     });
   }
@@ -301,7 +303,7 @@ function assertRelocatable(range: Range, sources: ProgramSources): void {
       return !ts.isPropertyAccessExpression(node.parent) || node.parent.name.text !== "env";
     if (!ts.isIdentifier(node) || !["__dirname", "__filename"].includes(node.text) || !isReference(node)) return false;
     const { declarations = [] } = referencedSymbol(node, sources.checker) ?? {};
-    return declarations.every((one) => one.getSourceFile().isDeclarationFile);
+    return declarations.every((declaration) => declaration.getSourceFile().isDeclarationFile);
   };
   const [use] = findNodes([range], isLocation);
   if (use === undefined) return;
@@ -335,12 +337,9 @@ function isSpecifier(node: ts.Node): node is ts.StringLiteral {
 }
 
 function isImportTypeSpecifier(node: ts.Node): node is ts.StringLiteral {
-  return (
-    ts.isStringLiteral(node) &&
-    ts.isLiteralTypeNode(node.parent) &&
-    ts.isImportTypeNode(node.parent.parent) &&
-    node.parent.parent.argument === node.parent
-  );
+  if (!ts.isStringLiteral(node) || !ts.isLiteralTypeNode(node.parent)) return false;
+  const type = node.parent.parent;
+  return ts.isImportTypeNode(type) && type.argument === node.parent;
 }
 
 function specifierText({ moduleSpecifier }: ts.ImportDeclaration): string {

@@ -38,11 +38,9 @@ export function expandLocalValues(
     // The type `this` is invalid inside the object type of a forward, and would denote the receiving component.
     if (ts.isThisTypeNode(node) && ts.isIndexedAccessTypeNode(node.parent)) return classAround(at, checker);
     const isOriginal = ts.isTypeQueryNode(at) && ts.isTypeQueryNode(node) && node.getText() === at.getText();
-    const type = isOriginal
-      ? checker.getTypeAtLocation(at)
-      : isNamedType(node)
-        ? localTypeAt(node, at, sources)
-        : undefined;
+    let type: ts.Type | undefined;
+    if (isOriginal) type = checker.getTypeAtLocation(at);
+    else if (isNamedType(node)) type = localTypeAt(node, at, sources);
     if (type === undefined || open.includes(type)) return undefined;
     return `(${expandLocalValues(structureOf(type), at, sources, [...open, type])})`;
   });

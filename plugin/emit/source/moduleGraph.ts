@@ -55,7 +55,7 @@ export class ModuleGraph {
         if (ts.isVariableStatement(statement)) return statement.declarationList.declarations;
         const isRole = ts.isClassDeclaration(statement) && this.roleClasses.has(statement);
         return isRole
-          ? statement.members.filter((one) => isStatic(one) || ts.isClassStaticBlockDeclaration(one))
+          ? statement.members.filter((member) => isStatic(member) || ts.isClassStaticBlockDeclaration(member))
           : [statement];
       });
     // Modules that import each other are listed twice, and run at their second place.
@@ -82,13 +82,13 @@ export class ModuleGraph {
       if (changed === undefined && owner !== undefined) this.patches.set(owner, changer);
       if (changed === undefined && (of && classAt(of)) === undefined) this.unanalysed.add(changer);
       const statics = of === undefined || ts.isPropertyDeclaration(changer) ? [] : staticsAt(of);
-      for (const one of changed === undefined ? statics : [changed]) relate(this.changers, one, changer);
+      for (const target of changed === undefined ? statics : [changed]) relate(this.changers, target, changer);
     }
     for (const [by, creators] of uses) {
       const user = itemAt(by);
       if (user === undefined) continue;
-      for (const one of [...creators].flatMap((of) => itemAt(of) ?? [classAt(of) ?? user, ...staticsAt(of)]))
-        relate(this.used, user, one);
+      for (const creator of [...creators].flatMap((of) => itemAt(of) ?? [classAt(of) ?? user, ...staticsAt(of)]))
+        relate(this.used, user, creator);
     }
   }
 
@@ -110,15 +110,16 @@ export class ModuleGraph {
       this.reach(other).some(({ target, exposes }) => exposes && target === item);
     const known = [...(this.changers.get(item) ?? [])];
     const parts = [item, ...known, ...this.reach(item).map(({ target }) => target)];
-    const further = parts.some((one) => this.escaped.has(one)) ? [...this.unanalysed].filter(mayChange) : [];
+    const further = parts.some((part) => this.escaped.has(part)) ? [...this.unanalysed].filter(mayChange) : [];
     return [...known, ...further].filter((other) => other !== item);
   });
 
   /** Lists the items on which the value of an item may depend: those that it reaches, and those that change them. */
   sourcesOf(item: ModuleItem): ReadonlySet<ModuleItem> {
     const found = new Set([item]);
-    for (const one of found)
-      for (const other of [...this.edgesOf(one).map(({ target }) => target), ...this.changersOf(one)]) found.add(other);
+    for (const source of found)
+      for (const other of [...this.edgesOf(source).map(({ target }) => target), ...this.changersOf(source)])
+        found.add(other);
     return found;
   }
 
@@ -127,18 +128,19 @@ export class ModuleGraph {
    * role.
    */
   readBy(item: ModuleItem): ReadonlySet<ModuleItem> {
-    return new Set([item, ...(this.used.get(item) ?? [])].flatMap((one) => [...this.sourcesOf(one)]));
+    return new Set([item, ...(this.used.get(item) ?? [])].flatMap((read) => [...this.sourcesOf(read)]));
   }
 
   /** Tests whether an item runs before another when the modules load. */
   precedes(item: ModuleItem, other: ModuleItem): boolean {
-    const [first, second] = [item, other].map((one) => this.order.indexOf(one.getSourceFile()));
+    const [first, second] = [item, other].map((compared) => this.order.indexOf(compared.getSourceFile()));
     return first === second ? item.pos < other.pos : (first ?? 0) < (second ?? 0);
   }
 
   /** Tests whether unanalysed code could change the value of an item. */
   private isMutable(item: ModuleItem): boolean {
-    if (ts.isClassDeclaration(item)) return item.members.some((one) => ts.isPropertyDeclaration(one) && isStatic(one));
+    if (ts.isClassDeclaration(item))
+      return item.members.some((member) => ts.isPropertyDeclaration(member) && isStatic(member));
     if (ts.isPropertyDeclaration(item)) return !isScalar(this.sources.checker.getTypeAtLocation(item));
     if (!ts.isVariableDeclaration(item)) return ts.isModuleDeclaration(item);
     if (!isConstant(item)) return true;
@@ -148,8 +150,8 @@ export class ModuleGraph {
   /** Lists the references of an item, and of every item that it reaches. */
   readonly reach = memoise((item: ModuleItem): readonly ItemReference[] => {
     const reached = new Set([item]);
-    for (const one of reached) for (const { target } of this.edgesOf(one)) reached.add(target);
-    return [...reached].flatMap((one) => this.edgesOf(one));
+    for (const source of reached) for (const { target } of this.edgesOf(source)) reached.add(target);
+    return [...reached].flatMap((source) => this.edgesOf(source));
   });
 
   private readonly edgesOf = memoise((item: ModuleItem): readonly ItemReference[] =>
@@ -177,7 +179,7 @@ export class ModuleGraph {
     if (declaration !== undefined && ts.isSourceFile(declaration)) {
       if (!this.sources.modules.has(declaration)) return [];
       const members = member === undefined ? checker.getExportsOfModule(symbol) : [member];
-      return members.flatMap((one) => this.edgesTo(one, access ?? use, seen));
+      return members.flatMap((exported) => this.edgesTo(exported, access ?? use, seen));
     }
     if (declaration !== undefined && this.roleClasses.has(declaration)) {
       // `peers(() => Role)` only names a role. Code that holds the class itself can reach all of its static members.
@@ -235,11 +237,10 @@ export function declaresHoisted(item: ModuleItem): boolean {
 
 /** Tests whether an identifier is erased, together with the type that it is in. */
 export function isInType(identifier: ts.Identifier): boolean {
-  const isErased = (node: ts.Node): boolean =>
-    ts.isHeritageClause(node)
-      ? node.token === ts.SyntaxKind.ImplementsKeyword
-      : ts.isInterfaceDeclaration(node) ||
-        ts.isTypeAliasDeclaration(node) ||
-        (ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node));
+  const isErased = (node: ts.Node): boolean => {
+    if (ts.isHeritageClause(node)) return node.token === ts.SyntaxKind.ImplementsKeyword;
+    if (ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) return true;
+    return ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node);
+  };
   return ts.findAncestor(identifier.parent, isErased) !== undefined;
 }

@@ -119,10 +119,10 @@ function missingItems(
     return [
       // Even a primitive differs from its copy if it is drawn. Only code that is not fully analysed can use such a
       // value.
-      ...reached.filter((one) => isIncomplete && graph.unanalysed.has(one)),
-      ...itemsAt(compared).filter((one) => reached.includes(one)),
-      ...reached.flatMap(exposed).filter((one) => isIncomplete || differs(one)),
-    ].find((one) => copied.has(one));
+      ...reached.filter((item) => isIncomplete && graph.unanalysed.has(item)),
+      ...itemsAt(compared).filter((item) => reached.includes(item)),
+      ...reached.flatMap(exposed).filter((item) => isIncomplete || differs(item)),
+    ].find((item) => copied.has(item));
   };
   // Private members tell a class from its copy without any comparison.
   const hasClass = (item: ModuleItem): boolean => findNodes([rangeOf(item)], ts.isClassLike).length > 0;
@@ -132,17 +132,20 @@ function missingItems(
   const [met] = itemsAt(received).flatMap((target) => copyBehind(target, hasPrivateName) ?? []);
   if (met !== undefined) throw cannotCopy(met, scope.sources);
   // A copy would apply its change to an imported object a second time, or read that object in its final state.
-  for (const item of [...copied].filter((one) => !isInert(one, scope.sources))) {
+  for (const item of [...copied].filter((copy) => !isInert(copy, scope.sources))) {
     const read = graph.readBy(item);
+    const isReadBefore = (target: ModuleItem, changer: ModuleItem): boolean =>
+      read.has(target) && graph.precedes(item, changer);
     const conflicting = graph.items.filter(
       (target) =>
-        graph.changersOf(target).some((other) => other === item || (read.has(target) && graph.precedes(item, other))) ||
+        graph.changersOf(target).some((changer) => changer === item || isReadBefore(target, changer)) ||
         // A hoisted variable exists before its declaration, which then changes it.
-        (read.has(target) && graph.precedes(item, target) && declaresHoisted(target)),
+        (isReadBefore(target, target) && declaresHoisted(target)),
     );
     // Imported code would lead to the original of such an object, even if the object is copied.
-    for (const one of new Set([...conflicting, ...read]))
-      if (!copied.has(one) && conflicting.some((target) => graph.sourcesOf(one).has(target))) need(one, item);
+    for (const involved of new Set([...conflicting, ...read]))
+      if (!copied.has(involved) && conflicting.some((target) => graph.sourcesOf(involved).has(target)))
+        need(involved, item);
   }
   return missing;
 }
@@ -167,13 +170,12 @@ function cannotCopy(item: ModuleItem, sources: ProgramSources): EmissionError {
 /** Refuses a variable that a function assigns, because that may happen after initialisation. */
 function assertConstant(item: ModuleItem, { sources }: SliceScope): void {
   if (!ts.isVariableDeclaration(item) || isConstant(item)) return;
-  const assigned = usesIn([rangeOf(item.getSourceFile())], sources).find(
-    ({ symbol, identifier }) =>
-      identifier !== undefined &&
-      isAssigned(identifier) &&
-      ts.findAncestor(identifier, (node) => ts.isFunctionLike(node) || ts.isClassLike(node)) !== undefined &&
-      ts.findAncestor(symbol.valueDeclaration, ts.isVariableDeclaration) === item,
-  );
+  const assigned = usesIn([rangeOf(item.getSourceFile())], sources).find(({ symbol, identifier }) => {
+    if (identifier === undefined || !isAssigned(identifier)) return false;
+    const mayRunLater =
+      ts.findAncestor(identifier, (node) => ts.isFunctionLike(node) || ts.isClassLike(node)) !== undefined;
+    return mayRunLater && ts.findAncestor(symbol.valueDeclaration, ts.isVariableDeclaration) === item;
+  });
   if (assigned === undefined) return;
   const { name } = assigned.symbol;
   throw new EmissionError(`components cannot share the module-level variable \`${name}\``, sources.spanOf(item), {
@@ -197,6 +199,6 @@ function assertNoSink(item: ModuleItem, { sources }: SliceScope): void {
 function isFilledElsewhere(imported: readonly ItemReference[], graph: ModuleGraph): boolean {
   const reached = new Set(imported.flatMap(({ target }) => [...graph.sourcesOf(target)]));
   return [...reached].some((item) =>
-    graph.changersOf(item).some((one) => one.getSourceFile() !== item.getSourceFile()),
+    graph.changersOf(item).some((changer) => changer.getSourceFile() !== item.getSourceFile()),
   );
 }

@@ -5,7 +5,7 @@ import { modulesReached } from "../../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { isProjectImport } from "../../frontend/syntax/source/isProjectImport.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
-import { placeIn } from "../../frontend/syntax/source/spanOf.ts";
+import { spanOfOffsets } from "../../frontend/syntax/source/spanOf.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { largestNodes, type Range } from "../text/ranges.ts";
@@ -39,7 +39,7 @@ export class ProgramSources {
 
   spanOf(node: ts.Node): Span {
     const file = node.getSourceFile();
-    return placeIn(file, node.getStart(), node.end, this.pathOf(file));
+    return spanOfOffsets(file, node.getStart(), node.end, this.pathOf(file));
   }
 
   classOf(role: Role): ts.ClassDeclaration {
@@ -62,11 +62,14 @@ export class ProgramSources {
     const module = this.checker.getSymbolAtLocation(file);
     const target = this.target(symbol);
     // A type and a value may share a name, although only one of them is exported.
-    if (!isAlias(symbol) && symbol.declarations?.some((one) => !target.declarations?.includes(one)) === true)
+    if (
+      !isAlias(symbol) &&
+      symbol.declarations?.some((declaration) => !target.declarations?.includes(declaration)) === true
+    )
       return undefined;
     // In an `ImportedName`, `*` stands for the namespace.
     const all = (module === undefined ? [] : this.checker.getExportsOfModule(module)).filter(
-      (one) => this.target(one) === target && one.name !== "*",
+      (exported) => this.target(exported) === target && exported.name !== "*",
     );
     const values = all.filter(({ declarations = [] }) => !declarations.some(ts.isTypeOnlyExportDeclaration));
     const names = (asValue || values.length > 0 ? values : all).map(({ name }) => name);
@@ -77,7 +80,7 @@ export class ProgramSources {
   libraryName(callee: ts.Expression): string | undefined {
     const symbol = this.checker.getSymbolAtLocation(callee);
     const target = symbol && this.target(symbol);
-    const isOwn = target?.declarations?.some((one) => this.modules.has(one.getSourceFile())) ?? true;
+    const isOwn = target?.declarations?.some((declaration) => this.modules.has(declaration.getSourceFile())) ?? true;
     return isOwn ? undefined : target?.name;
   }
 }

@@ -37,7 +37,9 @@ function printModule(specifier: string, names: readonly ImportedName[]): readonl
   const namespaces = names.filter(({ name }) => name === "*");
   const others = names.filter(({ name }) => name !== "*");
   return [
-    ...namespaces.map((one) => `import ${one.typeOnly ? "type " : ""}* as ${one.local} ${from([one])}`),
+    ...namespaces.map(
+      (imported) => `import ${imported.typeOnly ? "type " : ""}* as ${imported.local} ${from([imported])}`,
+    ),
     ...(others.length === 0 ? [] : [printNamed(others, from(others))]),
   ];
 }

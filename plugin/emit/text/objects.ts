@@ -24,5 +24,5 @@ export function indented(text: string): readonly string[] {
 
 /** Prints an array of strings on one line. */
 export function printStrings(strings: Iterable<string>): string {
-  return `[${[...strings].map((one) => JSON.stringify(one)).join(", ")}]`;
+  return `[${[...strings].map((text) => JSON.stringify(text)).join(", ")}]`;
 }

@@ -21,7 +21,7 @@ export function importEnding(protocol: Protocol, otherwise: ImportEnding): Impor
  * @param folder Absolute. Its package may decide the format of its modules.
  */
 export function defaultEnding(options: CompilerOptions, plan?: SourceFile, folder?: string): ImportEnding {
-  const specifiers = plan?.getImportDeclarations().map((one) => one.getModuleSpecifierValue()) ?? [];
+  const specifiers = plan?.getImportDeclarations().map((declaration) => declaration.getModuleSpecifierValue()) ?? [];
   const takesTs = options.allowImportingTsExtensions === true || options.rewriteRelativeImportExtensions === true;
   // ts-node and ts-jest do not find a TypeScript file by `.js`.
   const withoutTs = emitsCommonJs(options, folder) ? "" : ".js";

@@ -105,8 +105,9 @@ export class CallGraph {
   /** Lists the pure declarations that some code may call, outside other pure functions. */
   readonly pureCallsIn = memoise((code: ts.Node): readonly ts.Node[] => {
     const reached = new Set([code]);
-    for (const one of reached) if (!this.pure.has(one)) for (const next of this.#successors(one)) reached.add(next);
-    return [...reached].filter((one) => this.pure.has(one));
+    for (const caller of reached)
+      if (!this.pure.has(caller)) for (const next of this.#successors(caller)) reached.add(next);
+    return [...reached].filter((callee) => this.pure.has(callee));
   });
 
   readonly #successors = memoise((code: ts.Node): readonly ts.Node[] => {
@@ -114,8 +115,12 @@ export class CallGraph {
     visitTree(code, (node) => {
       if (!ts.isCallOrNewExpression(node)) return;
       const named = [node.expression, ...(node.arguments ?? []).filter(ts.isIdentifier)];
-      for (const one of named.flatMap((name) => this.declarationOf(name) ?? []))
-        found.push(...(this.pure.has(one) ? [one] : [functionOf(one) ?? []].flat().filter((own) => this.isOwn(own))));
+      for (const declaration of named.flatMap((name) => this.declarationOf(name) ?? []))
+        found.push(
+          ...(this.pure.has(declaration)
+            ? [declaration]
+            : [functionOf(declaration) ?? []].flat().filter((own) => this.isOwn(own))),
+        );
       found.push(...this.calleesOf(node));
     });
     return found;

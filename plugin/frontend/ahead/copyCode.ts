@@ -76,7 +76,8 @@ interface Name {
 function namesIn(graph: CallGraph, code: ts.Node): readonly Name[] {
   const isQualified = (node: ts.Node): node is ts.PropertyAccessExpression => {
     const member = ts.isPropertyAccessExpression(node) ? graph.declarationOf(node) : undefined;
-    return member !== undefined && (isTopLevel(member) || ts.isFunctionDeclaration(member) || ts.isEnumMember(member));
+    if (member === undefined) return false;
+    return isTopLevel(member) || ts.isFunctionDeclaration(member) || ts.isEnumMember(member);
   };
   return nodesIn(code, (node) => node === code || !isQualified(node.parent))
     .filter((node) => isQualified(node) || (ts.isIdentifier(node) && isReference(node)))

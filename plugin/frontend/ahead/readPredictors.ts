@@ -63,8 +63,8 @@ export function readPredictors(value: Expression, open: OpenProject, report: Rep
     }
     const code = readCode(written, outer, open);
     if ("details" in code) {
-      const place = spanOf(code.node, open.root);
-      report("RVN260", `a front cannot run the predictor of \`${message}\``, place, code.details);
+      const location = spanOf(code.node, open.root);
+      report("RVN260", `a front cannot run the predictor of \`${message}\``, location, code.details);
       return [];
     }
     return [{ message, span: spanOf(assignment?.getNameNode() ?? property, open.root), ...code }];

@@ -88,9 +88,10 @@ function usedTransitively(graph: CallGraph, code: ts.Node, skipped: readonly ts.
 function findKnownDraw(graph: CallGraph, declaration: ts.Node): ts.Node | undefined {
   const declarations = [...usedTransitively(graph, declaration)].map(withInitializer);
   // A class is reached as a whole, and its other methods may draw ids. The core sees the draws of a call.
-  const runsOnlyInCalls = (node: ts.Node): boolean =>
-    ts.isMethodDeclaration(node) ||
-    (isCallee(node) && (graph.pure.has(node.parent.parent) || node.parent === declaration));
+  const runsOnlyInCalls = (node: ts.Node): boolean => {
+    if (ts.isMethodDeclaration(node)) return true;
+    return isCallee(node) && (graph.pure.has(node.parent.parent) || node.parent === declaration);
+  };
   const code = declarations.flatMap((node) => nodesIn(node, (part) => !runsOnlyInCalls(part)));
   return code.find((node) => isDraw(graph, node) || (readsClock(graph, node) && !ts.findAncestor(node, isCallee)));
 }

@@ -168,9 +168,11 @@ class Slicer {
     const defined = callee.parameters.flatMap(({ name, dotDotDotToken }, i) => {
       const value = values[i];
       const hasSameName = ts.isIdentifier(name) && name.text === call.arguments[i]?.getText();
+      if (value === undefined || dotDotDotToken !== undefined) return [];
       // `const m = m.inner` would not see the outer variable.
-      const isPossible = value !== undefined && dotDotDotToken === undefined && (hasSameName || !uses(operands, name));
-      return isPossible && inner.bind(name) && !hasSameName ? [{ name, value }] : [];
+      if (!hasSameName && uses(operands, name)) return [];
+      const isBound = inner.bind(name);
+      return isBound && !hasSameName ? [{ name, value }] : [];
     });
     const body = inner.callsIn(callee.body);
     const needed = defined.filter(({ name }) => uses(body, name));

@@ -14,9 +14,12 @@ export function topLevelName(graph: CallGraph, declaration: ts.Node, root: strin
   );
   const own = exported.find(({ node }) => node === declaration);
   // The loader skips a module that declares only functions and literals.
-  const variables = source.statements.filter(ts.isVariableStatement).flatMap((one) => one.declarationList.declarations);
+  const variables = source.statements
+    .filter(ts.isVariableStatement)
+    .flatMap((statement) => statement.declarationList.declarations);
   const isRecorded =
-    source.statements.some(ts.isClassDeclaration) || variables.some((one) => !functionOf(one) && isComputed(one));
+    source.statements.some(ts.isClassDeclaration) ||
+    variables.some((variable) => !functionOf(variable) && isComputed(variable));
   const isObject = (node: ts.Node): boolean =>
     ts.isClassDeclaration(node) || pure.has(node) || functionOf(node) !== undefined;
   const anchor = own ?? exported.find(({ node }) => isRecorded && isObject(node) && nameOf(node) !== "");

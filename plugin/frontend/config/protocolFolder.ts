@@ -37,12 +37,9 @@ const FOREIGN_FOLDERS = new Set(["node_modules", "rewritten", "dist"]);
 export function isProtocolFile(path: string): boolean {
   const parts = path.split("/");
   const name = parts.at(-1) ?? "";
-  return (
-    isProtocolFolder(parts.slice(0, -1)) &&
-    EXTENSION.test(name) &&
-    !/\.(d|test|spec)\.[cm]?ts$/.test(name) &&
-    ![PLAN_FILE, ...ABOUT_PROTOCOL].some((other) => isNamed(name, other))
-  );
+  if (!isProtocolFolder(parts.slice(0, -1))) return false;
+  const isSource = EXTENSION.test(name) && !/\.(d|test|spec)\.[cm]?ts$/.test(name);
+  return isSource && ![PLAN_FILE, ...ABOUT_PROTOCOL].some((other) => isNamed(name, other));
 }
 
 /** Files that run, measure or check the protocol. Their imports take longer to read than most protocols. */

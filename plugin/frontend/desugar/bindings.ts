@@ -252,7 +252,7 @@ export class Bindings {
   private isReplaced(name: ts.Identifier): boolean {
     if (ts.isExpression(name.parent)) return false;
     const declares = (use: ts.Identifier): boolean =>
-      referencedSymbol(use, this.checker)?.declarations?.some((one) => one === name.parent) === true;
+      referencedSymbol(use, this.checker)?.declarations?.some((declaration) => declaration === name.parent) === true;
     return assignedNames(name.getSourceFile()).some((use) => use.text === name.text && declares(use));
   }
 
@@ -269,7 +269,8 @@ export class Bindings {
     const outside = this.checker.getSymbolAtLocation(file)?.exports?.get(ts.escapeLeadingUnderscores(name));
     const meant = resolveAlias(outside, this.checker);
     const isValue = meant !== undefined && outside?.declarations?.some(ts.isTypeOnlyExportDeclaration) !== true;
-    const isExported = name === "default" || (isValue && (meant === symbol || outside === symbol));
+    const exportsThisSymbol = isValue && (meant === symbol || outside === symbol);
+    const isExported = name === "default" || exportsThisSymbol;
     // Two blocks of one namespace may each have a local variable of the same name.
     let unique: ModuleMember = { kind: "module", file: this.pathOf(file), name, exported: isExported };
     if (this.globalNames.has(qualifiedName(unique)))
@@ -281,16 +282,9 @@ export class Bindings {
 }
 
 function declaresVariable(node: ts.Node): boolean {
-  return (
-    ts.isVariableDeclaration(node) ||
-    ts.isBindingElement(node) ||
-    ts.isParameter(node) ||
-    ts.isFunctionDeclaration(node) ||
-    ts.isFunctionExpression(node) ||
-    ts.isClassLike(node) ||
-    ts.isEnumDeclaration(node) ||
-    ts.isExportAssignment(node)
-  );
+  if (ts.isVariableDeclaration(node) || ts.isBindingElement(node) || ts.isParameter(node)) return true;
+  const definesCode = ts.isFunctionDeclaration(node) || ts.isFunctionExpression(node) || ts.isClassLike(node);
+  return definesCode || ts.isEnumDeclaration(node) || ts.isExportAssignment(node);
 }
 
 /**
@@ -318,14 +312,8 @@ function scopeOf(declaration: ts.Node): ts.Node {
 }
 
 export function isScope(node: ts.Node): boolean {
-  return (
-    isVarScope(node) ||
-    ts.isBlock(node) ||
-    ts.isCaseBlock(node) ||
-    ts.isCatchClause(node) ||
-    ts.isClassLike(node) ||
-    ts.isForStatement(node) ||
-    ts.isForOfStatement(node) ||
-    ts.isForInStatement(node)
-  );
+  if (isVarScope(node) || ts.isClassLike(node)) return true;
+  const isBlock = ts.isBlock(node) || ts.isCaseBlock(node) || ts.isCatchClause(node);
+  const isLoopWithVariables = ts.isForStatement(node) || ts.isForOfStatement(node) || ts.isForInStatement(node);
+  return isBlock || isLoopWithVariables;
 }

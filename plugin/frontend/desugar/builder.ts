@@ -103,9 +103,9 @@ export class Builder {
   value(node: ts.Expression): Temp {
     const nodes = [node, unwrapped(node)];
     // The code of a `finally` block is translated more than once.
-    for (const one of nodes) this.evaluated.delete(one);
+    for (const form of nodes) this.evaluated.delete(form);
     const value = this.unit.expression(this, node);
-    for (const one of nodes) this.evaluated.add(one);
+    for (const form of nodes) this.evaluated.add(form);
     return value;
   }
 

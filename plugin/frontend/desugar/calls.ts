@@ -5,7 +5,7 @@ import { returnsCode } from "../types/typeKinds.ts";
 import type { Builder } from "./builder.ts";
 import { arrayOf } from "./literals.ts";
 import { contains, isAccess, thisContainer, type MemberAccess } from "./nodes.ts";
-import { accessKey, isSuper, loadProperty, loadSuper, readBinding } from "./places.ts";
+import { accessKey, isSuper, loadProperty, loadSuper, readBinding } from "./accesses.ts";
 import { callOf, unwrapped } from "../syntax/references.ts";
 
 type Link = MemberAccess | ts.CallExpression;

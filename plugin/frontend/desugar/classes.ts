@@ -17,7 +17,7 @@ import {
 } from "./functions.ts";
 import { defineMethod } from "./literals.ts";
 import { baseOf, brandKey, hasModifier, isErased, isStatic, literalKey } from "./nodes.ts";
-import { propertyKey } from "./places.ts";
+import { propertyKey } from "./accesses.ts";
 import { statements } from "./statements.ts";
 
 /** Defines a class and, for a declaration, initialises its variable. */
@@ -84,11 +84,10 @@ function definesFields(b: Builder): boolean {
 }
 
 function membersOf(b: Builder, node: ts.ClassLikeDeclaration): readonly ts.ClassElement[] {
-  const isOnlyType = (member: ts.ClassElement): boolean =>
-    ts.isPropertyDeclaration(member) &&
-    !member.initializer &&
-    !ts.isPrivateIdentifier(member.name) &&
-    !definesFields(b);
+  const isOnlyType = (member: ts.ClassElement): boolean => {
+    const isBareField = ts.isPropertyDeclaration(member) && !member.initializer && !ts.isPrivateIdentifier(member.name);
+    return isBareField && !definesFields(b);
+  };
   return node.members.filter((member) => !isErased(member) && !isOnlyType(member));
 }
 

@@ -68,7 +68,8 @@ export function defineEnum(b: Builder, node: ts.EnumDeclaration): void {
   let next: number | undefined = 0;
   for (const member of node.members) {
     const source = member.initializer && unwrapped(member.initializer);
-    const number: number | undefined = source ? (ts.isNumericLiteral(source) ? Number(source.text) : undefined) : next;
+    const written = source && ts.isNumericLiteral(source) ? Number(source.text) : undefined;
+    const number: number | undefined = source ? written : next;
     const key = b.constant(member.name, literalKey(member.name));
     let value: Temp;
     if (source !== undefined) value = b.value(source);

@@ -14,9 +14,11 @@ export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, const
   const isLegacy = hasLegacyDecorators(b);
   const apply = (part: ts.Node, member: ts.ClassElement | undefined): void => {
     const decorators = ts.canHaveDecorators(part) ? (ts.getDecorators(part) ?? []) : [];
-    for (const option of decorators.filter((one) => b.unit.mentions.isRivenDecorator(one)).flatMap(computedOptions))
+    for (const option of decorators
+      .filter((applied) => b.unit.mentions.isRivenDecorator(applied))
+      .flatMap(computedOptions))
       b.opaque(option, "an option of a decorator that runs code");
-    for (const decorator of decorators.filter((one) => !b.unit.mentions.isRivenDecorator(one)).reverse()) {
+    for (const decorator of decorators.filter((applied) => !b.unit.mentions.isRivenDecorator(applied)).reverse()) {
       const name = member?.name && textOf(member.name);
       const hasReceiver = !isLegacy && isAccess(unwrapped(decorator.expression));
       // Without its name, a method cannot be replaced.
@@ -59,7 +61,7 @@ function computedOptions({ expression }: ts.Decorator): readonly ts.Node[] {
     return ts.isToken(node);
   };
   const options = ts.isCallExpression(expression) ? expression.arguments.map(unwrapped) : [];
-  return options.filter((one) => ts.isObjectLiteralExpression(one) && !onlyNames(one));
+  return options.filter((option) => ts.isObjectLiteralExpression(option) && !onlyNames(option));
 }
 
 /** Returns the `kind` of a decorator's context. */

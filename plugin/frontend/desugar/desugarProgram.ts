@@ -11,7 +11,7 @@ import { NODE_MODELS } from "../../core/library/nodeLibrary.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
-import { placeIn } from "../syntax/source/spanOf.ts";
+import { spanOfOffsets } from "../syntax/source/spanOf.ts";
 import { Bindings } from "./bindings.ts";
 import { Builder, RETURN, type Built, type Unit } from "./builder.ts";
 import { constructorCode, defineClass } from "./classes.ts";
@@ -106,7 +106,7 @@ function createUnit(bindings: Bindings, nodes: Map<Span, ts.Node>, roles: readon
     }),
     span: memoise((node: ts.Node) => {
       const file = node.getSourceFile();
-      const span = placeIn(file, node.getStart(file), node.end, bindings.pathOf(file));
+      const span = spanOfOffsets(file, node.getStart(file), node.end, bindings.pathOf(file));
       nodes.set(span, node);
       return span;
     }),

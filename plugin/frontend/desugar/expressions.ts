@@ -8,7 +8,7 @@ import { accessOrCall, argumentsOf, deletion } from "./calls.ts";
 import { arrayOf, objectLiteral, regularExpression, template } from "./literals.ts";
 import { bigintOf, isAccess, isAssignment, isUnused, isUpdate, presenceKey } from "./nodes.ts";
 import { assign } from "./patterns.ts";
-import { place, readBinding, readThis } from "./places.ts";
+import { assignmentTarget, readBinding, readThis } from "./accesses.ts";
 
 const Kind = ts.SyntaxKind;
 
@@ -124,7 +124,7 @@ function assignment(b: Builder, node: ts.BinaryExpression): Temp | undefined {
   const text = ts.tokenToString(node.operatorToken.kind)?.slice(0, -1);
   if (text === "") return assign(b, node, node.left, () => b.value(node.right));
   if (isLogical(text)) {
-    const { read, write } = place(b, node.left);
+    const { read, write } = assignmentTarget(b, node.left);
     return shortCircuit(b, node.left, text, read(), () => {
       const value = b.value(node.right);
       write(node, value, text === "??" ? "default" : undefined);
@@ -133,14 +133,14 @@ function assignment(b: Builder, node: ts.BinaryExpression): Temp | undefined {
   }
   const operator = BINARY.find((known) => known === text);
   if (operator === undefined) return undefined;
-  const { read, write } = place(b, node.left);
+  const { read, write } = assignmentTarget(b, node.left);
   const value = b.binary(node, operator, read(), b.value(node.right));
   write(node, value, (operator === "+" || operator === "-") && isUnused(node) ? "update" : undefined);
   return value;
 }
 
 function update(b: Builder, node: ts.PrefixUnaryExpression | ts.PostfixUnaryExpression): Temp {
-  const { read, write } = place(b, node.operand);
+  const { read, write } = assignmentTarget(b, node.operand);
   const before = b.unary(node, "numeric", read());
   const after = b.unary(node, node.operator === Kind.PlusPlusToken ? "++" : "--", before);
   write(node, after, isUnused(node) ? "update" : undefined);

@@ -6,7 +6,7 @@ import { Builder, RETURN, type Built, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
 import { contains, hasModifier, isErased, thisContainer } from "./nodes.ts";
 import { assign, withDefault } from "./patterns.ts";
-import { isSuper } from "./places.ts";
+import { isSuper } from "./accesses.ts";
 import { statements } from "./statements.ts";
 import { boundNames } from "../syntax/references.ts";
 

@@ -4,7 +4,7 @@ import { WELL_KNOWN, type Temp } from "../../core/ir/ir.ts";
 import { unwrapped } from "../syntax/references.ts";
 import type { Builder } from "./builder.ts";
 import { isErased, isStatic, keyInClass, literalKey } from "./nodes.ts";
-import { propertyKey } from "./places.ts";
+import { propertyKey } from "./accesses.ts";
 
 type Member = ts.ObjectLiteralElementLike | ts.ClassElement;
 

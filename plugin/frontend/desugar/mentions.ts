@@ -29,12 +29,12 @@ export class Mentions {
   /** Lists the members of the library that occur in a node. */
   libraries(node: ts.Node): readonly string[] {
     const found = new Set<string>();
-    const visit = (one: ts.Node): void => {
+    const visit = (part: ts.Node): void => {
       const binding =
-        ts.isIdentifier(one) || ts.isPropertyAccessExpression(one) ? this.bindings.ofPath(one) : undefined;
-      const quoted = this.bindings.quotedGlobal(one);
+        ts.isIdentifier(part) || ts.isPropertyAccessExpression(part) ? this.bindings.ofPath(part) : undefined;
+      const quoted = this.bindings.quotedGlobal(part);
       if (quoted !== undefined) found.add(quoted);
-      else if (binding === undefined) forEachOperand(one, visit);
+      else if (binding === undefined) forEachOperand(part, visit);
       else if (binding.kind === "library") found.add(binding.name);
     };
     visit(node);

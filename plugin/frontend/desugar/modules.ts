@@ -51,7 +51,8 @@ function isElided(program: ts.Program, node: ts.ImportDeclaration | ts.ExportDec
   const verbatim = program.getCompilerOptions().verbatimModuleSyntax === true;
   if (ts.isExportDeclaration(node)) {
     const names = node.exportClause;
-    if (node.isTypeOnly || verbatim || names === undefined || !ts.isNamedExports(names)) return node.isTypeOnly;
+    if (node.isTypeOnly) return true;
+    if (verbatim || names === undefined || !ts.isNamedExports(names)) return false;
     return names.elements.every((element) => element.isTypeOnly);
   }
   const clause = node.importClause;

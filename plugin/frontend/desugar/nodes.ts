@@ -84,9 +84,8 @@ export function isVar(node: ts.Node): boolean {
 
 /** Tests whether a node is the scope of the `var` declarations in it. */
 export function isVarScope(node: ts.Node): boolean {
-  return (
-    ts.isFunctionLike(node) || ts.isClassStaticBlockDeclaration(node) || ts.isSourceFile(node) || ts.isModuleBlock(node)
-  );
+  const isModule = ts.isSourceFile(node) || ts.isModuleBlock(node);
+  return isModule || ts.isFunctionLike(node) || ts.isClassStaticBlockDeclaration(node);
 }
 
 /** Returns the function, field or static block that determines `this` at a node. */
@@ -112,7 +111,7 @@ export function literalKey(name: ts.PropertyName): string | undefined {
   return ts.isBigIntLiteral(name) ? bigintOf(name)?.toString() : name.text;
 }
 
-/** The key of a private member is its name, a lone surrogate, and the place of the class that declares it. */
+/** The key of a private member is its name, a lone surrogate, and the position of the class that declares it. */
 export function privateKey(name: ts.PrivateIdentifier): string {
   return keyInClass(name.text, privateMember(name)?.parent ?? name);
 }

@@ -4,7 +4,7 @@ import type { Temp } from "../../core/ir/ir.ts";
 import { unwrapped } from "../syntax/references.ts";
 import type { Builder } from "./builder.ts";
 import { contains, isAccess, isVar } from "./nodes.ts";
-import { place, propertyKey } from "./places.ts";
+import { assignmentTarget, propertyKey } from "./accesses.ts";
 
 type Target = ts.BindingName | ts.Expression;
 
@@ -50,7 +50,7 @@ function writer(b: Builder, node: ts.Node, target: Target): (value: Temp) => voi
   if (ts.isIdentifier(target) && isInitialized(target)) {
     return (value) => b.initialize(node, b.bindings.variable(target), value);
   }
-  const { write } = place(b, target);
+  const { write } = assignmentTarget(b, target);
   return (value) => write(node, value);
 }
 

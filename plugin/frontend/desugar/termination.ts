@@ -13,8 +13,8 @@ const LARGEST_LITERAL = 2 ** 40;
 
 export function terminates(bindings: Bindings, loop: ts.ForStatement): boolean {
   const { initializer, condition, incrementor } = loop;
-  if (!initializer || !condition || !incrementor || !ts.isVariableDeclarationList(initializer)) return false;
-  if ((initializer.flags & ts.NodeFlags.Let) === 0) return false;
+  if (!initializer || !condition || !incrementor) return false;
+  if (!ts.isVariableDeclarationList(initializer) || (initializer.flags & ts.NodeFlags.Let) === 0) return false;
   return initializer.declarations.some(({ name, initializer: start }) => {
     if (!ts.isIdentifier(name) || start === undefined || !isReachable(bindings, start, () => true)) return false;
     const counter = bindings.variable(name);

@@ -27,11 +27,11 @@ function commentsIn(file: SourceFile, root: string, own: boolean): readonly Disa
     const next = tokenAfter(file, match.index);
     // Any other match lies inside a string or another comment.
     if (next === undefined || !next.comments.some(({ pos }) => pos === match.index)) return [];
-    const place = (start: number, end: number): DisablingComment["span"] => spanBetween(file, start, end, root);
-    const remove = (start: number, end: number): Edit => ({ span: place(start, end), newText: "" });
+    const spanAt = (start: number, end: number): DisablingComment["span"] => spanBetween(file, start, end, root);
+    const remove = (start: number, end: number): Edit => ({ span: spanAt(start, end), newText: "" });
     const word = (start: number, length: number): Word => ({
       text: text.slice(start, start + length),
-      span: place(start, start + length),
+      span: spanAt(start, start + length),
       removal: remove(start, start + length + separatorAt(text, start + length)),
     });
     const nameAt = match.index + all.indexOf(name);
@@ -39,7 +39,7 @@ function commentsIn(file: SourceFile, root: string, own: boolean): readonly Disa
     const [codes = "", ...reason] = rest.split(/(?:^|\s)--(?=\s|$)/);
     return [
       {
-        span: place(match.index, match.index + all.trimEnd().length),
+        span: spanAt(match.index, match.index + all.trimEnd().length),
         name: word(nameAt, name.length),
         words: [...codes.matchAll(/[^\s,]+/g)].map((found) => word(restAt + found.index, found[0].length)),
         reason: reason.join(" -- ").trim(),

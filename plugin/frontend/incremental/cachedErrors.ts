@@ -99,12 +99,9 @@ interface CheckOfParts extends Pick<ts.Program, "getCompilerOptions"> {
 
 /** Unused declarations and unmet error expectations are reported only by a check of the whole file. */
 function canCheckParts(options: ts.CompilerOptions, { text }: ts.SourceFile): boolean {
-  return (
-    options.noUnusedLocals !== true &&
-    options.noUnusedParameters !== true &&
-    (options.target ?? ts.ScriptTarget.Latest) >= ts.ScriptTarget.ES2022 &&
-    !text.includes("@ts-expect-error")
-  );
+  const reportsUnused = options.noUnusedLocals === true || options.noUnusedParameters === true;
+  const hasModernTarget = (options.target ?? ts.ScriptTarget.Latest) >= ts.ScriptTarget.ES2022;
+  return !reportsUnused && hasModernTarget && !text.includes("@ts-expect-error");
 }
 
 /** Renaming a destructured parameter in a function type is an error that only a check of the whole file reports. */

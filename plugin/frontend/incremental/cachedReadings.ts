@@ -6,8 +6,8 @@ import type { Node, ts } from "ts-morph";
 import type { Column } from "../../model/protocol.ts";
 import type { Ask, Search } from "../syntax/ask.ts";
 import { CachedErrors, type TypeError } from "./cachedErrors.ts";
-import { CachedRoles, type CachedRole, type RolePlace } from "./cachedRoles.ts";
-import { nodesAt, placesOf, type NodePlace } from "./nodePlaces.ts";
+import { CachedRoles, type CachedRole, type RoleContext } from "./cachedRoles.ts";
+import { nodesAt, positionsOf, type NodePosition } from "./nodePositions.ts";
 import { PieceFacts } from "./pieceFacts.ts";
 import { SeenSources } from "./seenSources.ts";
 import { VisibleFacts } from "./visibleFacts.ts";
@@ -17,7 +17,7 @@ export class CachedReadings {
   readonly #roles = new CachedRoles();
   readonly #errors = new CachedErrors();
   readonly #answers = new PieceFacts<boolean>();
-  readonly #places = new PieceFacts<readonly NodePlace[]>();
+  readonly #positions = new PieceFacts<readonly NodePosition[]>();
   readonly columns = new VisibleFacts<readonly Column[]>();
   readonly typeTexts = new VisibleFacts<string>();
   readonly filesReached = new VisibleFacts<ReadonlySet<string> | undefined>();
@@ -27,22 +27,22 @@ export class CachedReadings {
     const sources = new SeenSources(program);
     if (this.#sources !== undefined && sources.looksLike(this.#sources)) {
       const same = sources.sameSince(this.#sources);
-      for (const facts of [this.#answers, this.#places]) facts.keep(same);
+      for (const facts of [this.#answers, this.#positions]) facts.keep(same);
     } else {
       this.#roles.forget();
       this.#errors.forget();
-      for (const facts of [this.#answers, this.#places]) facts.forget();
+      for (const facts of [this.#answers, this.#positions]) facts.forget();
       for (const facts of [this.columns, this.typeTexts, this.filesReached]) facts.forget();
     }
     this.#sources = sources;
   }
 
-  role(place: RolePlace): CachedRole | undefined {
-    return this.#sources && this.#roles.get(this.#sources, place);
+  role(context: RoleContext): CachedRole | undefined {
+    return this.#sources && this.#roles.get(this.#sources, context);
   }
 
-  keepRole(place: RolePlace, result: CachedRole): void {
-    if (this.#sources !== undefined) this.#roles.set(this.#sources, place, result);
+  keepRole(context: RoleContext, result: CachedRole): void {
+    if (this.#sources !== undefined) this.#roles.set(this.#sources, context, result);
   }
 
   /** Lists TypeScript's errors in a file, except syntax errors. */
@@ -55,11 +55,11 @@ export class CachedReadings {
 
   readonly search: Search = (root, question, find) => {
     const found: (readonly Node[])[] = [];
-    const places = this.#places.get(this.#sources, root, question, () => {
+    const positions = this.#positions.get(this.#sources, root, question, () => {
       const nodes = find();
       found.push(nodes);
-      return placesOf(root, nodes);
+      return positionsOf(root, nodes);
     });
-    return found[0] ?? nodesAt(root, places);
+    return found[0] ?? nodesAt(root, positions);
   };
 }

@@ -13,7 +13,7 @@ export interface CachedRole {
 }
 
 /** The context in which a role is looked up or stored. */
-export interface RolePlace {
+export interface RoleContext {
   readonly node: ts.ClassDeclaration;
   /** The absolute path of the project, to which spans are relative. */
   readonly root: string;
@@ -37,35 +37,35 @@ export class CachedRoles {
   }
 
   /** Returns the result for a role with updated spans, unless a body on which it depends has changed. */
-  get(sources: SeenSources, place: RolePlace): CachedRole | undefined {
-    const entry = this.#entries.get(nameOf(place));
-    if (entry?.inputs !== inputsOf(sources, place)) return undefined;
+  get(sources: SeenSources, context: RoleContext): CachedRole | undefined {
+    const entry = this.#entries.get(nameOf(context));
+    if (entry?.inputs !== inputsOf(sources, context)) return undefined;
     const lost: Span[] = [];
     const move = (span: Span): Span => {
       // The text of the plan is among the inputs, so it is unchanged.
-      const isFixed = [LIBRARY_FILE, "", place.plan?.file].includes(span.file);
-      const moved = isFixed ? span : sources.place(entry.sources, span, place.root);
+      const isFixed = [LIBRARY_FILE, "", context.plan?.file].includes(span.file);
+      const moved = isFixed ? span : sources.moveSpan(entry.sources, span, context.root);
       if (moved === undefined) lost.push(span);
       return moved ?? span;
     };
     const { executed, exposed } = entry.result.alone;
-    // The last character of a method lies inside its body, and has no place after an edit there.
+    // The last character of a method lies inside its body, and has no position after an edit there.
     for (const span of [...executed, ...exposed]) move({ ...span, end: span.end - 1 });
     const result = moveSpans(entry.result, move);
     return lost.length === 0 ? result : undefined;
   }
 
-  set(sources: SeenSources, place: RolePlace, result: CachedRole): void {
-    this.#entries.set(nameOf(place), { inputs: inputsOf(sources, place), result, sources });
+  set(sources: SeenSources, context: RoleContext, result: CachedRole): void {
+    this.#entries.set(nameOf(context), { inputs: inputsOf(sources, context), result, sources });
   }
 }
 
 /** Two classes in a file may share a name during editing, so the position identifies a class. */
-function nameOf({ node }: RolePlace): string {
+function nameOf({ node }: RoleContext): string {
   const file = node.getSourceFile();
   return `${String(file.statements.indexOf(node))} ${node.name?.text ?? ""} ${file.fileName}`;
 }
 
-function inputsOf(sources: SeenSources, { node, plan }: RolePlace): string {
+function inputsOf(sources: SeenSources, { node, plan }: RoleContext): string {
   return [plan?.file, plan?.text, ...sources.hiddenIn(node).map(({ text }) => text)].join("\0");
 }

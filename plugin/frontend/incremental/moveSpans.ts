@@ -6,20 +6,18 @@ import { isSpan, type Span } from "../../model/span.ts";
  */
 export function moveSpans<T>(value: T, move: (span: Span) => Span): T {
   const moved = new Map<object, unknown>();
-  const visit = (one: unknown): unknown => {
-    if (typeof one !== "object" || one === null) return one;
-    const known = moved.get(one);
+  const visit = (data: unknown): unknown => {
+    if (typeof data !== "object" || data === null) return data;
+    const known = moved.get(data);
     if (known !== undefined) return known;
-    const result =
-      isSpan(one) && typeof one.line === "number"
-        ? move(one)
-        : Array.isArray(one)
-          ? visitList(one)
-          : one instanceof Map
-            ? visitMap(one)
-            : visitParts(one);
-    moved.set(one, result);
+    const result = visitObject(data);
+    moved.set(data, result);
     return result;
+  };
+  const visitObject = (object: object): unknown => {
+    if (isSpan(object) && typeof object.line === "number") return move(object);
+    if (Array.isArray(object)) return visitList(object);
+    return object instanceof Map ? visitMap(object) : visitParts(object);
   };
   // Most values have not moved, so the copy is made only at the first one that has.
   const visitList = (before: readonly unknown[]): readonly unknown[] => {

@@ -17,8 +17,8 @@ export class PieceFacts<T> {
     const [file, start, end] = [node.getSourceFile().getFilePath(), node.getStart(), node.getEnd()];
     const body = sources?.bodyAround(file, start, end);
     if (body === undefined) {
-      const place = sources?.visiblePlace(file, start, end);
-      return place === undefined ? find() : this.#visible.get(`${question} ${place}`, find);
+      const position = sources?.visiblePosition(file, start, end);
+      return position === undefined ? find() : this.#visible.get(`${question} ${position}`, find);
     }
     const facts = cached(this.#inBodies, body, () => new VisibleFacts<T>());
     return facts.get(`${question} ${String(start - body.start)} ${String(end - body.start)}`, find);

@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import type { ts } from "ts-morph";
 import type { Span } from "../../model/span.ts";
 import { isNamed, PLAN_FILE } from "../config/protocolFolder.ts";
-import { placeIn } from "../syntax/source/spanOf.ts";
+import { spanOfOffsets } from "../syntax/source/spanOf.ts";
 import { factsOf, type Body, type FileFacts } from "./hiddenBodies.ts";
 
 /** A file without its syntax tree, which an old cached role would otherwise keep alive. */
@@ -62,7 +62,7 @@ export class SeenSources {
    * Returns a key for a visible range that is stable while the visible text is unchanged, or undefined for a hidden
    * range.
    */
-  visiblePlace(fileName: string, start: number, end: number): string | undefined {
+  visiblePosition(fileName: string, start: number, end: number): string | undefined {
     const file = this.#files.get(fileName);
     if (file === undefined) return undefined;
     const next = firstEndingAt(file.hidden, end);
@@ -101,27 +101,26 @@ export class SeenSources {
   }
 
   /** Maps a span from earlier sources with the same visible text. Returns undefined inside a changed body. */
-  place(earlier: SeenSources, span: Span, root: string): Span | undefined {
+  moveSpan(earlier: SeenSources, span: Span, root: string): Span | undefined {
     const path = posix.join(root, span.file);
     const [before, now] = [earlier.#files.get(path), this.#files.get(path)];
     if (before === undefined || now === undefined) return undefined;
     if (before.facts === now.facts || span.end <= firstChange(before, now)) return span;
     const [start, end] = [offsetIn(before, now, span.start), offsetIn(before, now, span.end)];
     if (start === undefined || end === undefined) return undefined;
-    const place = placeIn(now.facts, start, end, span.file);
+    const moved = spanOfOffsets(now.facts, start, end, span.file);
+    const hasSameOffsets = start === span.start && end === span.end;
     // An unmoved span keeps its identity, so the objects that contain it do too.
-    return start === span.start && end === span.end && place.line === span.line && place.column === span.column
-      ? span
-      : place;
+    return hasSameOffsets && moved.line === span.line && moved.column === span.column ? span : moved;
   }
 }
 
 /** Finds the first body that does not end before an offset. */
-function firstEndingAt(bodies: readonly Body[], place: number): number {
+function firstEndingAt(bodies: readonly Body[], offset: number): number {
   let [low, high] = [0, bodies.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((bodies[middle]?.end ?? Infinity) < place) low = middle + 1;
+    if ((bodies[middle]?.end ?? Infinity) < offset) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -26,10 +26,10 @@ export function visible<T>(facts: VisibleFacts<T> | undefined, at: Node, make: (
 /** Returns a key for a node that is stable until surrounding nodes are added or removed. */
 function pathOf(node: ts.Node): string {
   if (ts.isSourceFile(node)) return node.fileName;
-  let place = 0;
+  let ordinal = 0;
   ts.forEachChild(node.parent, (child) => {
-    place += 1;
+    ordinal += 1;
     return child === node;
   });
-  return `${pathOf(node.parent)} ${String(place)}`;
+  return `${pathOf(node.parent)} ${String(ordinal)}`;
 }

@@ -11,6 +11,7 @@ export function changesBetween(before: Texts, now: Texts): readonly DiskChange[]
     const old = before.get(file);
     const text = now.get(file);
     if (old === text) return [];
-    return [{ file, kind: old === undefined ? "created" : text === undefined ? "deleted" : "written" }];
+    if (old === undefined) return [{ file, kind: "created" }];
+    return [{ file, kind: text === undefined ? "deleted" : "written" }];
   });
 }

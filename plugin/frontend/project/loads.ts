@@ -21,7 +21,7 @@ export interface Load {
 
 export function listLoads(open: OpenProject): readonly Load[] {
   return modulesLoaded(open).flatMap((importer) =>
-    loadedBy(open.program, importer).map((one) => ({ ...one, importer })),
+    loadedBy(open.program, importer).map((load) => ({ ...load, importer })),
   );
 }
 
@@ -64,7 +64,8 @@ export function loadsSource(load: Load, options: ts.CompilerOptions): boolean {
   const [own, other] = [importer, file].map(({ fileName }) => folderWith("package.json", posix.dirname(fileName)));
   if (own !== other) return false;
   const spellings = [specifier, specifier.replace(/\.([cm]?)js$/, ".$1ts")];
-  if (spellings.some((one) => resolveInNode(one, importer.fileName) === file.fileName)) return !hasConditions(own);
+  if (spellings.some((spelling) => resolveInNode(spelling, importer.fileName) === file.fileName))
+    return !hasConditions(own);
   const withoutAliases = { ...options, paths: {}, baseUrl: "" };
   const { resolvedModule } = ts.resolveModuleName(
     specifier,

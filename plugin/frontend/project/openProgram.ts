@@ -5,7 +5,7 @@ import { relativePath } from "../syntax/source/relativePath.ts";
 import type { OpenProject } from "./project.ts";
 
 /** The location of a protocol, as absolute paths with forward slashes. */
-export interface ProtocolPlace {
+export interface ProtocolLocation {
   /** The folder to which file names in diagnostics are relative. */
   readonly root: string;
   readonly folder: string;
@@ -20,7 +20,7 @@ export interface ProtocolPlace {
  */
 export function openProgram(
   program: ts.Program,
-  place: ProtocolPlace,
+  location: ProtocolLocation,
   change: (before: ts.Program, texts: ReadonlyMap<string, string>) => ts.Program,
 ): OpenProject {
   const wrap = wrapperFor(program);
@@ -29,16 +29,17 @@ export function openProgram(
     return file === undefined ? undefined : wrap(file);
   };
   return {
-    root: place.root,
-    folder: place.folder,
-    sources: place.files.flatMap((file) => open(file) ?? []),
-    plan: place.plan === undefined ? undefined : open(place.plan),
+    root: location.root,
+    folder: location.folder,
+    sources: location.files.flatMap((file) => open(file) ?? []),
+    plan: location.plan === undefined ? undefined : open(location.plan),
     program,
     checker: program.getTypeChecker(),
     fileAt: open,
     withTexts: (texts) => {
-      const plan = place.plan ?? [...texts.keys()].find((path) => isNamed(relativePath(place.folder, path), PLAN_FILE));
-      return openProgram(change(program, texts), { ...place, plan }, change);
+      const plan =
+        location.plan ?? [...texts.keys()].find((path) => isNamed(relativePath(location.folder, path), PLAN_FILE));
+      return openProgram(change(program, texts), { ...location, plan }, change);
     },
   };
 }

@@ -17,7 +17,7 @@ import {
   seemsToDeclareRole,
   variantsOf,
 } from "../config/protocolFolder.ts";
-import { placeIn, startOfFile } from "../syntax/source/spanOf.ts";
+import { spanOfOffsets, startOfFile } from "../syntax/source/spanOf.ts";
 import type { OpenProject } from "./project.ts";
 import { Workspace } from "./workspace.ts";
 import { isSelfContained, withoutHostTypes } from "./leanProgram.ts";
@@ -117,13 +117,13 @@ export function refuseWithoutRole(project: OpenProject, folder: string): OpenRes
 
 function load(folder: string, { root, files, ambient, options }: LocatedProtocol): OpenProject {
   const plan = findModule(folder, PLAN_FILE);
-  const place = {
+  const location = {
     root: slashes(root),
     folder: slashes(folder),
     files: files.map(slashes),
     plan: plan && slashes(plan),
   };
-  return new Workspace(options).open(place, ambient);
+  return new Workspace(options).open(location, ambient);
 }
 
 /** Lists the sources, skipping subfolders with their own plan, service or tsconfig.json, which are separate protocols. */
@@ -207,9 +207,9 @@ function isAmbient(path: string): boolean {
 const NO_INPUTS = new Set([18002, 18003]);
 
 function diagnosticSpan(error: ts.Diagnostic | undefined, file: string, root: string): Span {
-  const place = wholeFile(file, root);
-  if (error?.file === undefined || error.start === undefined) return place;
-  return placeIn(error.file, error.start, error.start + (error.length ?? 0), place.file);
+  const whole = wholeFile(file, root);
+  if (error?.file === undefined || error.start === undefined) return whole;
+  return spanOfOffsets(error.file, error.start, error.start + (error.length ?? 0), whole.file);
 }
 
 function noRole(folder: string, files: readonly string[]): string {

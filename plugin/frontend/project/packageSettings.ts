@@ -112,9 +112,9 @@ function sharedWith(usedByThreads: readonly Origin[]): (origin: Origin) => boole
 function describe(node: ts.Node, origin: Origin): string {
   const file = node.getSourceFile();
   const line = file.getLineAndCharacterOfPosition(node.getStart()).line + 1;
-  const place = `${relative(process.cwd(), file.fileName)}:${String(line)}`;
+  const location = `${relative(process.cwd(), file.fileName)}:${String(line)}`;
   const [firstLine = ""] = node.getText().split("\n");
-  return `${place} may configure the package ${origin.package}, but no worker thread runs it:\n  ${firstLine}`;
+  return `${location} may configure the package ${origin.package}, but no worker thread runs it:\n  ${firstLine}`;
 }
 
 /** Reads the given modules and those of the project that they load, without any declarations of types. */
@@ -187,7 +187,8 @@ function isUse(node: ts.Node): boolean {
   const { parent } = node;
   const isMember = ts.isPropertyAccessExpression(parent) && parent.name === node;
   const whole = isMember ? parent : node;
-  const isDeclared = !isMember && !ts.isShorthandPropertyAssignment(parent) && "name" in parent && parent.name === node;
+  const isNameOfParent = "name" in parent && parent.name === node;
+  const isDeclared = isNameOfParent && !isMember && !ts.isShorthandPropertyAssignment(parent);
   const isAssigned = ts.isBinaryExpression(whole.parent) && whole.parent.left === whole && isAssignment(whole.parent);
   const isSink = ts.isCallExpression(whole.parent) && /\bsink\)?$/.test(whole.parent.expression.getText());
   return !(isDeclared || isAssigned) && !isSink;

@@ -20,10 +20,10 @@ export function findImport(text: string, file: string, name: string, from: strin
     if (!ts.isStringLiteral(moduleSpecifier) || moduleSpecifier.text !== from) continue;
     const bindings = importClause?.namedBindings;
     if (bindings === undefined || !ts.isNamedImports(bindings)) continue;
-    const found = bindings.elements.find((one) => (one.propertyName ?? one.name).text === name);
+    const found = bindings.elements.find((element) => (element.propertyName ?? element.name).text === name);
     if (found === undefined) continue;
-    const place = { local: found.name.text, start: found.getStart(), end: found.end, endOfStatement: end };
-    if (!ts.isTypeOnlyImportDeclaration(found)) return place;
+    const imported = { local: found.name.text, start: found.getStart(), end: found.end, endOfStatement: end };
+    if (!ts.isTypeOnlyImportDeclaration(found)) return imported;
   }
   return undefined;
 }

@@ -5,7 +5,7 @@
 import { posix } from "node:path";
 import { getLibFiles, libFolderInMemoryPath } from "@ts-morph/common";
 import { ts } from "ts-morph";
-import { openProgram, type ProtocolPlace } from "./openProgram.ts";
+import { openProgram, type ProtocolLocation } from "./openProgram.ts";
 import type { OpenProject } from "./project.ts";
 
 /** File contents by absolute path. */
@@ -47,10 +47,15 @@ export class Workspace {
    *
    * @param ambient The declaration files that apply without an import.
    */
-  open(place: ProtocolPlace, ambient: readonly string[]): OpenProject {
-    const program = this.#programOf([...place.files, ...(place.plan === undefined ? [] : [place.plan]), ...ambient]);
-    const plan = place.plan !== undefined && program.getSourceFile(place.plan) !== undefined ? place.plan : undefined;
-    return openProgram(program, { ...place, plan }, (before, texts) => this.#changed(before, texts));
+  open(location: ProtocolLocation, ambient: readonly string[]): OpenProject {
+    const program = this.#programOf([
+      ...location.files,
+      ...(location.plan === undefined ? [] : [location.plan]),
+      ...ambient,
+    ]);
+    const plan =
+      location.plan !== undefined && program.getSourceFile(location.plan) !== undefined ? location.plan : undefined;
+    return openProgram(program, { ...location, plan }, (before, texts) => this.#changed(before, texts));
   }
 
   /** Returns the current program, extended with those of `files` that exist. */

@@ -18,7 +18,7 @@ import type { HandlerBody, Region } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { desugarProgram } from "../desugar/desugarProgram.ts";
 import type { CachedReadings } from "../incremental/cachedReadings.ts";
-import type { RolePlace } from "../incremental/cachedRoles.ts";
+import type { RoleContext } from "../incremental/cachedRoles.ts";
 import type { OpenProject } from "../project/project.ts";
 import { describeCuts } from "../regions/cuts/describeCuts.ts";
 import { bodyOf, describeRegions, flatRegion } from "../regions/describeRegions.ts";
@@ -189,13 +189,10 @@ export function analyseClasses(
     const parameters = trigger.kind === "message" ? parameterNames(owner, name) : undefined;
     const from = trigger.kind === "message" && parameters === undefined ? method.getParameters()[1] : undefined;
     const senders = from === undefined ? [] : rolesOf(from.getType());
-    const input =
-      trigger.kind === "after"
-        ? trigger.timer
-        : trigger.kind === "message"
-          ? describePayload(owner, name, checker, describe)
-          : undefined;
+    const payload = trigger.kind === "message" ? describePayload(owner, name, checker, describe) : undefined;
+    const input = trigger.kind === "after" ? trigger.timer : payload;
     const open = senders.length === 0 || !senders.every((sender) => externals.has(sender));
+    const server = senders.length === 0 ? sole : undefined;
     return {
       name,
       span: spanOf(method.getNameNode(), root),
@@ -204,9 +201,7 @@ export function analyseClasses(
       senders,
       open,
       // A forward is no member of the role.
-      ...(senders.length === 0 &&
-        sole !== undefined &&
-        memberType(sole.node.compilerNode, name, checker) && { onlyServer: sole.name }),
+      ...(server && memberType(server.node.compilerNode, name, checker) && { onlyServer: server.name }),
       ...("replies" in trigger && { replies: true }),
     };
   }
@@ -218,7 +213,9 @@ export function analyseClasses(
       typeof whole.input === "object" && whole.parameters === undefined
         ? variantsOf(whole.name, whole.input, definitions())
         : [];
-    const variants = found.filter(({ name }) => only?.includes(name) ?? true).map((one) => ({ ...whole, ...one }));
+    const variants = found
+      .filter(({ name }) => only?.includes(name) ?? true)
+      .map((variant) => ({ ...whole, ...variant }));
     if (variants.length === 0) return [whole];
     if (only !== undefined) return variants;
     hasVariants = true;
@@ -281,9 +278,9 @@ export function analyseClasses(
   const planned = (open.plan?.getDescendants() ?? []).flatMap(({ compilerNode: node }) =>
     ts.isStringLiteralLike(node) ? node.text.replace(/\s/g, "") : [],
   );
-  const placeOf = ({ node }: Subject): RolePlace => ({ node: node.compilerNode, root, plan });
+  const contextOf = ({ node }: Subject): RoleContext => ({ node: node.compilerNode, root, plan });
   const declared = subjects.map((subject) => {
-    const cached = cache?.role(placeOf(subject));
+    const cached = cache?.role(contextOf(subject));
     const known = subject.precision === "precise" && cached?.role.isSummary === true ? undefined : cached;
     return { ...declareRole(subject), beforeHandler, ...(known && { known }) };
   });
@@ -342,7 +339,7 @@ export function analyseClasses(
 
   const specialised: ProjectAnalysis["specialised"] = (owner, method) => {
     const [i, name] = [indexOf(owner), method.getName()];
-    const variants = declared[i]?.handlers.find((one) => one.name === name)?.variants;
+    const variants = declared[i]?.handlers.find((handler) => handler.name === name)?.variants;
     return variants === undefined || analysis.roles[i]?.handlers.has(name) === true ? [{ name }] : variants;
   };
 
@@ -360,7 +357,7 @@ export function analyseClasses(
       return result ? [[name, { ...body(subject.node, entry, result), trace: undefined }] as const] : [];
     });
     const complete = { ...role, handlers: new Map(handlers) };
-    cache.keepRole(placeOf(subject), { role: complete, alone });
+    cache.keepRole(contextOf(subject), { role: complete, alone });
     return complete;
   });
   return {
@@ -378,7 +375,8 @@ export function analyseClasses(
     dependsOnApplication: ({ slot }) => analysis.dependsOnApplication(slot),
     loading: analysis.loading,
     dependsOnPlan: hasFunctions(open.plan) || hasVariants,
-    identitiesOf: (node) => analysis.roles[subjects.findIndex((one) => one.node.compilerNode === node)]?.identities,
+    identitiesOf: (node) =>
+      analysis.roles[subjects.findIndex((subject) => subject.node.compilerNode === node)]?.identities,
     modifiedAt: ({ name, parent }) => {
       if (ts.isClassDeclaration(parent)) return analysis.modifiedAt(desugared.classSlot(parent), name.getText());
       const symbol = checker.getSymbolAtLocation(name);
@@ -398,7 +396,7 @@ export function analyseClasses(
 /** Lists the roles in `Ref<A | B>`. */
 export function rolesOf(type: Type): readonly string[] {
   return targetTypes(type)
-    .flatMap((one) => one.getSymbol()?.compilerSymbol ?? [])
+    .flatMap((target) => target.getSymbol()?.compilerSymbol ?? [])
     .map(declaredName);
 }
 

@@ -9,7 +9,9 @@ import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 function classesByName(files: readonly ts.SourceFile[]): ReadonlyMap<string, ts.ClassDeclaration> {
   const all = files.flatMap(({ statements }) => statements.filter(ts.isClassDeclaration));
   const named = all.flatMap((node) => (node.name === undefined ? [] : [[node.name.text, node] as const]));
-  return new Map(named.filter(([name, node]) => named.every(([other, one]) => other !== name || one === node)));
+  return new Map(
+    named.filter(([name, node]) => named.every(([other, otherNode]) => other !== name || otherNode === node)),
+  );
 }
 
 /** Lists the classes that the protocol's modules define, except roles. */

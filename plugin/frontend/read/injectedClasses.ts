@@ -22,9 +22,9 @@ export interface InjectedTimer {
 }
 
 export function injectedTimers(open: OpenProject, role: ClassDeclaration): readonly InjectedTimer[] {
-  return injectedClasses(open, role).flatMap((one) => {
-    const span = timerOf(open, one.class);
-    return span === undefined ? [] : [{ ...one, span }];
+  return injectedClasses(open, role).flatMap((injected) => {
+    const span = timerOf(open, injected.class);
+    return span === undefined ? [] : [{ ...injected, span }];
   });
 }
 
@@ -39,11 +39,13 @@ function injectedClasses(open: OpenProject, role: ClassDeclaration): readonly Om
     const isOptional = node === undefined || !ts.isParameter(node) || checker.isOptionalParameter(node);
     const alternatives = alternativesOf(describe(declared), definitions());
     // A class without methods is described as a record.
-    const own = [...classes].find(([, one]) => one === declared.getSymbol()?.valueDeclaration)?.[0];
-    const names = alternatives.flatMap((one) => (one.kind === "object" ? (one.class ?? own ?? []) : []));
+    const own = [...classes].find(([, declaration]) => declaration === declared.getSymbol()?.valueDeclaration)?.[0];
+    const names = alternatives.flatMap((alternative) =>
+      alternative.kind === "object" ? (alternative.class ?? own ?? []) : [],
+    );
     const choices = isOptional || names.length < alternatives.length ? [] : names;
     return types().flatMap((type) => {
-      const [name] = [...classes].find(([, one]) => one === type.getSymbol()?.valueDeclaration) ?? [];
+      const [name] = [...classes].find(([, declaration]) => declaration === type.getSymbol()?.valueDeclaration) ?? [];
       return name === undefined ? [] : [{ parameter: parameter.name, class: name, choices }];
     });
   });

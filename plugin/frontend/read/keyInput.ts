@@ -15,7 +15,7 @@ export function describeKeyInput(
   { describe, definitions }: TypeDescriber,
 ): Schema {
   const own = all.filter(({ name }) => name === handler);
-  const inputs = (own.length > 0 ? own : all).flatMap((one) => one.variants ?? one);
+  const inputs = (own.length > 0 ? own : all).flatMap((handler) => handler.variants ?? handler);
   const columns = inputs.flatMap(({ input }) =>
     typeof input === "object" && input.kind === "object" ? input.properties : [],
   );
@@ -24,7 +24,7 @@ export function describeKeyInput(
     const payloads = inputs.flatMap(({ input }) => (typeof input === "object" ? input : []));
     return {
       kind: "object",
-      properties: mergeColumns(payloads.flatMap((one) => alternativesOf(one, definitions()))),
+      properties: mergeColumns(payloads.flatMap((payload) => alternativesOf(payload, definitions()))),
     };
   }
   const merged = describe(type);
@@ -51,9 +51,9 @@ export function describeKeyInput(
 
 /** Lists the properties of any of some payloads, each with all of its types. */
 function mergeColumns(payloads: readonly Schema[]): readonly NamedSchema[] {
-  const all = payloads.flatMap((one) => (one.kind === "object" ? one.properties : []));
+  const all = payloads.flatMap((payload) => (payload.kind === "object" ? payload.properties : []));
   return [...new Set(all.map(({ name }) => name))].map((name) => {
-    const namesakes = all.filter((one) => one.name === name);
+    const namesakes = all.filter((column) => column.name === name);
     return named(
       name,
       unionOf(namesakes.map(({ schema }) => schema)),

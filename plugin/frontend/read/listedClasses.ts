@@ -31,7 +31,7 @@ function resultOf(node: ts.Node): ts.Expression | undefined {
   const isFunction = ts.isArrowFunction(node) || ts.isFunctionExpression(node) || ts.isMethodDeclaration(node);
   const body = isFunction ? node.body : undefined;
   if (body === undefined || !ts.isBlock(body)) return body;
-  const exit = body.statements.find((one) => !ts.isExpressionStatement(one));
+  const exit = body.statements.find((statement) => !ts.isExpressionStatement(statement));
   return exit !== undefined && ts.isReturnStatement(exit) ? exit.expression : undefined;
 }
 

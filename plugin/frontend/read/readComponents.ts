@@ -57,7 +57,7 @@ export function readComponent(
 ): RequestedComponent {
   const { root } = open;
   const properties = propertiesOf(value, `component \`${name}\``, report) ?? [];
-  for (const unknown of properties.filter((one) => !known.includes(one.name))) {
+  for (const unknown of properties.filter((property) => !known.includes(property.name))) {
     report("RVN410", `unknown component property \`${unknown.name}\``, unknown.nameNode, {
       label: "unknown property",
       help: suggestName(unknown.name, known) ?? `use ${names(known, "or")}, or remove the property.`,
@@ -119,7 +119,7 @@ function readMoves(value: Expression, component: string, root: string, report: R
   });
 }
 
-/** Reads an option that has one possible value, and returns its place. */
+/** Reads an option that has one possible value, and returns its span. */
 function readChoice({ name, value }: NamedValue, only: string, root: string, report: Report): Span | undefined {
   const literal = literalOf(value);
   if (literal.kind === "literal" && literal.value === only) return spanOf(value, root);

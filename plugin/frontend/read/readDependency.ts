@@ -14,5 +14,5 @@ export function readDependency(decorator: RivenDecorator, handler: string): Decl
 }
 
 function stringsIn(value: unknown): readonly string[] {
-  return [value].flat().filter((one) => typeof one === "string");
+  return [value].flat().filter((element) => typeof element === "string");
 }

@@ -20,7 +20,7 @@ export function everyFieldDeclaration(owner: ClassDeclaration): readonly FieldNo
 export function declaredFields(node: ClassDeclaration): readonly FieldNode[] {
   const parameters = node
     .getConstructors()
-    .flatMap((one) => one.getParameters().filter((p) => p.isParameterProperty()));
+    .flatMap((constructor) => constructor.getParameters().filter((p) => p.isParameterProperty()));
   return [
     ...node.getInstanceProperties().filter((p): p is PropertyDeclaration => Node.isPropertyDeclaration(p)),
     ...parameters,

@@ -26,7 +26,9 @@ export function handlerMethods(
     }
     // An override of a handler is a handler, even without a decorator.
     const declared = classes.flatMap((node) => node.getInstanceMethod(name) ?? []);
-    const trigger = declared.map((one) => triggerOf(one, method, root)).find((found) => found !== undefined);
+    const trigger = declared
+      .map((declaration) => triggerOf(declaration, method, root))
+      .find((found) => found !== undefined);
     return trigger === undefined ? [] : [{ method, trigger }];
   });
 }
@@ -38,7 +40,7 @@ function externalTrigger(method: MethodDeclaration, replies: boolean): HandlerTr
 /** @param body The method that runs: this one, or the one that overrides it. */
 function triggerOf(method: MethodDeclaration, body: MethodDeclaration, root: string): HandlerTrigger | undefined {
   const decorators = rivenDecorators(method);
-  const marker = (name: string): RivenDecorator | undefined => decorators.find((one) => one.name === name);
+  const marker = (name: string): RivenDecorator | undefined => decorators.find((decorator) => decorator.name === name);
   if (marker("OnStart") !== undefined) return { kind: "start" };
   if (marker("OnRecover") !== undefined) return { kind: "recover" };
   const after = marker("After");

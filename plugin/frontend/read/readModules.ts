@@ -23,6 +23,8 @@ function declaredNames(statement: ts.Statement): readonly { readonly text: strin
   if (!ts.isImportDeclaration(statement))
     return ts.isDeclarationStatement(statement) && statement.name !== undefined ? [statement.name] : [];
   const { name, namedBindings: named } = statement.importClause ?? {};
-  const others = named === undefined ? [] : ts.isNamedImports(named) ? named.elements : [named];
-  return [...(name === undefined ? [] : [name]), ...others.map((one) => one.name)];
+  const names = name === undefined ? [] : [name];
+  if (named === undefined) return names;
+  if (ts.isNamespaceImport(named)) return [...names, named.name];
+  return [...names, ...named.elements.map((element) => element.name)];
 }

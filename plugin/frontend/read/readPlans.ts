@@ -38,8 +38,8 @@ export function readPlans(open: OpenProject, roles: readonly DecoratedClass[]): 
   if (open.plan === undefined) return { plans: [], diagnostics };
   const exported = open.plan.getExportAssignment((assignment) => !assignment.isExportEquals());
   if (exported === undefined) {
-    const place = open.plan.getStatements()[0] ?? open.plan;
-    report("RVN410", "the plan file has no default export", place, {
+    const location = open.plan.getStatements()[0] ?? open.plan;
+    report("RVN410", "the plan file has no default export", location, {
       label: "this file needs `export default`",
       help: EXPORT_HELP,
     });

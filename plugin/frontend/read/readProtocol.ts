@@ -70,7 +70,9 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
   const analysed = analysis.role(owner);
   const durable = durableFields(owner);
   const foreign = foreignDecorators(owner).map(span);
-  const active = (analysed?.decorators ?? []).filter((one) => foreign.some((own) => contains(own, one.span)));
+  const active = (analysed?.decorators ?? []).filter((decorator) =>
+    foreign.some((own) => contains(own, decorator.span)),
+  );
 
   /** Reads a field and, if it holds a helper object, that object's properties. */
   function readFields(field: FieldNode, name = field.getName()): readonly Field[] {
@@ -82,7 +84,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
     return [
       readField(field, name),
       ...parts.flatMap((part) =>
-        readFields(declared.find((one) => `${name}.${one.getName()}` === part) ?? field, part),
+        readFields(declared.find((member) => `${name}.${member.getName()}` === part) ?? field, part),
       ),
     ];
   }
@@ -199,7 +201,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
     fields,
     handlers: [
       ...methods.flatMap((handler) =>
-        analysis.specialised(owner, handler.method).map((one) => readHandler(handler, one)),
+        analysis.specialised(owner, handler.method).map((variant) => readHandler(handler, variant)),
       ),
       ...(analysed?.timers.map(readTimer) ?? []),
     ],
@@ -215,7 +217,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
     ...(analysed?.mayDiffer && { mayDiffer: analysed.mayDiffer }),
     ...(analysed?.observesRestart && { observesRestart: analysed.observesRestart }),
     ...(analysed?.isolated && { isolated: analysed.isolated }),
-    ...(active.length > 0 && { wrappers: active.map((one) => one.span) }),
+    ...(active.length > 0 && { wrappers: active.map((decorator) => decorator.span) }),
     opaque: [
       ...active.flatMap(({ why, span: at }) => (why === undefined ? [] : [{ why, span: at }])),
       ...inheritanceBlockers(owner, span),
@@ -237,7 +239,9 @@ function assumptionsOf(name: string, all: readonly HandlerMethod[]): Pick<Handle
 
 function exportedAs({ node: owner, name }: DecoratedClass): Pick<Role, "exportedAs"> {
   const names = (owner.getSourceFile().getSymbol()?.getExports() ?? [])
-    .filter((one) => (one.getAliasedSymbol() ?? one).compilerSymbol.valueDeclaration === owner.compilerNode)
-    .map((one) => one.getName());
+    .filter(
+      (exported) => (exported.getAliasedSymbol() ?? exported).compilerSymbol.valueDeclaration === owner.compilerNode,
+    )
+    .map((exported) => exported.getName());
   return names[0] === undefined || names.includes(name) ? {} : { exportedAs: names[0] };
 }

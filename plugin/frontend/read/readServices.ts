@@ -44,6 +44,6 @@ export function readServiceClient(roles: readonly DecoratedClass[], root: string
   if (service === undefined || roles.some(({ name }) => name === SERVICE_CLIENT)) return [];
   const span = spanOf(service.decorator.node, root);
   const withoutCode = { handlers: [], fields: [], members: [], decorators: [], foreignDecorators: [], opaque: [] };
-  const place = { file: span.file, span, nameSpan: span };
-  return [{ name: SERVICE_CLIENT, external: true, isImplicit: true, exported: false, ...place, ...withoutCode }];
+  const spans = { file: span.file, span, nameSpan: span };
+  return [{ name: SERVICE_CLIENT, external: true, isImplicit: true, exported: false, ...spans, ...withoutCode }];
 }

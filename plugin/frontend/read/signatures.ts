@@ -32,7 +32,7 @@ export function readSignatures(open: OpenProject): Signatures {
     return (name: string, message: string): PortMethod[Part] | undefined => {
       const key = `${name} ${message}`;
       if (!known.has(key)) {
-        const role = roles.find((one) => one.name === name);
+        const role = roles.find((candidate) => candidate.name === name);
         const method = ports.get(name)?.methods.get(message);
         known.set(key, role ? ofRole(role, message) : method && describePortMethod(method, checker, describe)[part]);
       }

@@ -17,8 +17,8 @@ export function resolvedArgument(
 ): ts.Expression | undefined {
   const call = ts.isExpressionStatement(statement) ? statement.expression : undefined;
   const resolutions = trace.events.filter(({ kind }) => kind === "answer");
-  if (resolutions.length === 0 || !call || !ts.isCallExpression(call) || call.arguments.some(ts.isSpreadElement))
-    return undefined;
+  if (call === undefined || !ts.isCallExpression(call)) return undefined;
+  if (resolutions.length === 0 || call.arguments.some(ts.isSpreadElement)) return undefined;
   const span = seen.span(call);
   if (isResolution(call, trace, seen)) return call.arguments[0];
 
@@ -50,7 +50,8 @@ export function isOnlyResolved(value: ts.Node, seen: Observations): boolean {
   const block = parent.parent.parent.parent;
   const repeats = (node: ts.Node): boolean => ts.isIterationStatement(node, false) || ts.isFunctionLike(node);
   const runsOnce = ts.isBlock(block) && ts.findAncestor(use, (node) => node === block || repeats(node)) === block;
-  return use !== undefined && runsOnce && isOnlyResolved(use, seen) && !hasAwait(block);
+  if (use === undefined || !runsOnce) return false;
+  return isOnlyResolved(use, seen) && !hasAwait(block);
 }
 
 function isResolution(call: ts.Node, { events }: Trace, seen: Observations): boolean {
@@ -61,7 +62,7 @@ function isResolution(call: ts.Node, { events }: Trace, seen: Observations): boo
 
 function onlyUseOf(declaration: ts.Node, { context: { checker } }: Observations): ts.Node | undefined {
   const { occurrences = [] } =
-    scopeOf(declaration, checker).locals.find((one) => one.declaration === declaration) ?? {};
+    scopeOf(declaration, checker).locals.find((local) => local.declaration === declaration) ?? {};
   const [, use, further] = occurrences;
   return further === undefined && use !== undefined && use.pos >= declaration.end ? use : undefined;
 }

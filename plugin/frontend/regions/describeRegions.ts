@@ -82,7 +82,8 @@ function enter(call: Trace, around: Surroundings): Surroundings {
 
 /** Tests for an effect, or for a read that may feed a reply. */
 function mayMove({ events }: Trace, { result }: Surroundings): boolean {
-  return events.some(({ kind }) => kind === "effect" || kind === "answer" || (result !== undefined && kind === "read"));
+  const mayReply = result !== undefined;
+  return events.some(({ kind }) => (kind === "read" ? mayReply : kind === "effect" || kind === "answer"));
 }
 
 function childrenOf(trace: Trace, around: Surroundings): readonly Region[] {
@@ -107,8 +108,8 @@ function describeCall(trace: Trace, around: Surroundings): readonly Described[] 
   const node = nodeOf(trace, seen);
   const body = bodyOf(node);
   const caller = trace.callSite && find(trace.callSite);
-  const isDirect =
-    caller !== undefined && ts.isCallExpression(caller) && ts.isMethodDeclaration(node) && trace.viaLibrary !== true;
+  const isCalledByCode = caller !== undefined && ts.isCallExpression(caller) && trace.viaLibrary !== true;
+  const isDirect = isCalledByCode && ts.isMethodDeclaration(node);
   const inside = enter(trace, { ...around, result: isDirect ? destinationOf(caller, around) : undefined });
   if (body === undefined || !ts.isBlock(body)) return describeChildren(trace, inside);
   const helper = helperOf(node, owner, checker);
@@ -143,16 +144,13 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
   const isVoid = (result: ts.Node): boolean => !around.yields && seen.types.isVoid(result);
   // In `return from.reply(...)` the send can move, and the `return` stays.
   const isOperand = !ts.isStatement(node);
-  if (isOperand && !(hasEffects && ts.isReturnStatement(node.parent) && isVoid(node)))
-    return describeChildren(trace, around);
+  const isReturnedSend = isOperand && hasEffects && ts.isReturnStatement(node.parent);
+  if (isOperand && !(isReturnedSend && isVoid(node))) return describeChildren(trace, around);
 
   const member = thisBinder(node);
   // The type of a forward cannot name the type parameters of a base class.
-  const isInGenericBase =
-    member !== undefined &&
-    member.parent !== owner &&
-    ts.isClassLike(member.parent) &&
-    member.parent.typeParameters !== undefined;
+  const base = member?.parent === owner ? undefined : member?.parent;
+  const isInGenericBase = base !== undefined && ts.isClassLike(base) && base.typeParameters !== undefined;
   const isPinned = around.isPinned || isInGenericBase || !isNodeMember(member, owner, checker);
   const children = childrenOf(trace, {
     ...around,
@@ -169,6 +167,10 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
     ts.isReturnStatement(exit) ? exit.expression === undefined || isVoid(exit.expression) : ts.isThrowStatement(exit);
   const isLast = isTail(node) || ts.isReturnStatement(node) || ts.isThrowStatement(node);
   const jumps = exits.some(ts.isBreakOrContinueStatement);
+  const canRepeatExits = (): boolean => {
+    if (exits.length === 0 || !around.mayHoist) return false;
+    return around.result === "return" ? !jumps : exits.every(endsFunction);
+  };
   const answer = around.mayHoist && !isPinned ? describeAnswer(node, trace, children, around) : undefined;
   const region: Region = {
     ...describe(kindOf(node), node, trace, children, seen),
@@ -190,19 +192,17 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
     // The body of a `do` loop may leave before the condition is evaluated.
     operands: ts.isDoStatement(node) ? operands.map(onlyIfHarmless) : operands,
     exits: exits.length > 0,
-    ...(exits.length > 0 &&
-      around.mayHoist &&
-      (around.result === "return" ? !jumps : exits.every(endsFunction)) && {
-        endsFunction: exits.every(endsFunction),
-        beforeExit: [...(trace.later ?? [])].map(([{ name }, { term, asKey, value, isSender, unsafeColumns }]) => ({
-          name,
-          term,
-          ...(asKey && { asKey }),
-          value,
-          isSender,
-          unsafeColumns,
-        })),
-      }),
+    ...(canRepeatExits() && {
+      endsFunction: exits.every(endsFunction),
+      beforeExit: [...(trace.later ?? [])].map(([{ name }, { term, asKey, value, isSender, unsafeColumns }]) => ({
+        name,
+        term,
+        ...(asKey && { asKey }),
+        value,
+        isSender,
+        unsafeColumns,
+      })),
+    }),
     changes: changedIn(trace),
   };
   return [{ node, region }];
@@ -315,20 +315,24 @@ export function usesOf(
       creations = [],
     } = variables.get(slotOf(symbol)) ?? {};
     const isReassigned = assignments.length > 0;
-    const tested = isReassigned ? undefined : occurrences.find((one) => conditions.some((test) => encloses(test, one)));
+    const tested = isReassigned
+      ? undefined
+      : occurrences.find((occurrence) => conditions.some((test) => encloses(test, occurrence)));
     const type = isTyped ? seen.types.ofVariable(tested ?? identifiers[0], declaration) : "unknown";
     // A forward carries the id of a node, from which the receiver recovers the node.
-    const isWhole =
-      !isTyped || value.primitive || value.mayBeMissing === true || isSender || value.node?.field !== undefined;
-    const isNarrowed = (one: ts.Node): boolean =>
-      seen.types.at(one) !== checker.getTypeOfSymbol(symbol).getNonNullableType();
+    const isNode = isSender || value.node?.field !== undefined;
+    const mayLackColumns = value.primitive || value.mayBeMissing === true;
+    const isWhole = !isTyped || mayLackColumns || isNode;
+    const isNarrowed = (identifier: ts.Node): boolean =>
+      seen.types.at(identifier) !== checker.getTypeOfSymbol(symbol).getNonNullableType();
     const columns =
-      isWhole || (identifiers.some(isNarrowed) && occurrences.some((one) => isStoredTest(one, seen)))
+      isWhole || (identifiers.some(isNarrowed) && occurrences.some((occurrence) => isStoredTest(occurrence, seen)))
         ? undefined
         : columnsOf(identifiers, unsafeColumns, type, seen);
+    const ordinaryBinding = symbol === payload && !isReassigned ? "payload" : "variable";
     return {
       name: symbol.name,
-      binding: isSender ? "sender" : symbol === payload && !isReassigned ? "payload" : "variable",
+      binding: isSender ? "sender" : ordinaryBinding,
       occurrences: identifiers.map((identifier) => seen.span(identifier)),
       isReassigned,
       columns: columns?.map(({ name }) => name),
@@ -347,7 +351,9 @@ export function usesOf(
  * its columns.
  */
 function isStoredTest(node: ts.Node, { types }: Observations): boolean {
-  const declaration = ts.findAncestor(node, (one) => (ts.isStatement(one) ? "quit" : ts.isVariableDeclaration(one)));
+  const declaration = ts.findAncestor(node, (ancestor) =>
+    ts.isStatement(ancestor) ? "quit" : ts.isVariableDeclaration(ancestor),
+  );
   if (declaration === undefined || !ts.isVariableDeclaration(declaration) || node.pos < declaration.name.end)
     return false;
   return boundNames(declaration.name)

@@ -9,7 +9,7 @@ import { nodesIn } from "../syntax/walk.ts";
 export function isNodeMember(node: ts.Node | undefined, owner: ts.ClassDeclaration, checker: ts.TypeChecker): boolean {
   if (node === undefined || !ts.isClassElement(node)) return false;
   if ((ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Static) !== 0) return false;
-  return node.parent === owner || lineage(owner, checker).some((one) => one === node.parent);
+  return node.parent === owner || lineage(owner, checker).some((base) => base === node.parent);
 }
 
 /** Describes a function that is a method of the role. */
@@ -18,7 +18,7 @@ export function helperOf(node: ts.Node, owner: ts.ClassDeclaration, checker: ts.
     return undefined;
   const { text: name } = node.name;
   const classes = lineage(owner, checker);
-  const isMember = (declaration: ts.Node): boolean => classes.some((one) => one === declaration.parent);
+  const isMember = (declaration: ts.Node): boolean => classes.some((declared) => declared === declaration.parent);
   const refersToIt = (use: ts.Node): boolean =>
     !ts.isPropertyAccessExpression(use.parent) ||
     use.parent.expression.kind === ts.SyntaxKind.ThisKeyword ||
@@ -29,8 +29,8 @@ export function helperOf(node: ts.Node, owner: ts.ClassDeclaration, checker: ts.
 /** Lists a class and then its base classes. */
 export function lineage(node: ts.ClassLikeDeclaration, checker: ts.TypeChecker): readonly ts.ClassLikeDeclaration[] {
   const classes = [node];
-  for (const one of classes) {
-    const base = baseOf(one);
+  for (const derived of classes) {
+    const base = baseOf(derived);
     const declaration = base && checker.getTypeAtLocation(base).getSymbol()?.valueDeclaration;
     if (declaration !== undefined && ts.isClassLike(declaration) && !classes.includes(declaration))
       classes.push(declaration);

@@ -49,7 +49,9 @@ function readScope(root: ts.Node, checker: ts.TypeChecker): LexicalScope {
     const isValue = symbol.valueDeclaration !== undefined;
     const declared = all.filter(declaresVar);
     const isRepeated = declared.some(({ parent }) => parent !== declaration || loopAround(parent) !== undefined);
-    const assignments = all.filter((one) => isAssigned(one) || (isRepeated && declared.includes(one)));
+    const assignments = all.filter(
+      (occurrence) => isAssigned(occurrence) || (isRepeated && declared.includes(occurrence)),
+    );
     return [{ symbol, declaration, isValue, occurrences: all, assignments }];
   });
   return { locals, names: [...names] };

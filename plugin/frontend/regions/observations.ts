@@ -7,7 +7,7 @@ import { cached } from "../../model/lookUp.ts";
 import type { Span } from "../../model/span.ts";
 import { isWrapper } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
-import { placeIn } from "../syntax/source/spanOf.ts";
+import { spanOfOffsets } from "../syntax/source/spanOf.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import { typeQueries, type TypeQueries } from "./types.ts";
 
@@ -48,15 +48,15 @@ export class Observations {
   }
 
   span(node: ts.Node, end = node.end): Span {
-    if (end !== node.end) return this.place(node, end);
+    if (end !== node.end) return this.spanUpTo(node, end);
     // Each statement around an identifier asks for its span.
-    return cached(this.spans, node, () => this.place(node, end));
+    return cached(this.spans, node, () => this.spanUpTo(node, end));
   }
 
-  private place(node: ts.Node, end: number): Span {
+  private spanUpTo(node: ts.Node, end: number): Span {
     const file = node.getSourceFile();
     const path = cached(this.paths, file, () => relativePath(this.context.root, file.fileName));
-    return placeIn(file, node.getStart(file), end, path);
+    return spanOfOffsets(file, node.getStart(file), end, path);
   }
 
   /** Returns the facts about the value of an expression. An object that the trace omits is unknown. */
@@ -77,10 +77,10 @@ export class Observations {
   /** A choice has no instruction of its own, and the instruction of a literal yields the object before it is filled. */
   private derive(node: ts.Expression, untraced: (leaf: ts.Expression) => ValueFacts): ValueFacts {
     const join = (nodes: readonly (ts.Expression | undefined)[]): ValueFacts =>
-      joinValues(nodes.map((one) => (one === undefined ? UNKNOWN : this.derive(one, untraced))));
+      joinValues(nodes.map((part) => (part === undefined ? UNKNOWN : this.derive(part, untraced))));
     const traced = this.values.get(keyOf(this.span(node)));
     if (ts.isObjectLiteralExpression(node) || ts.isArrayLiteralExpression(node)) {
-      const contents = join(contentsOf(node).filter((one) => !this.isSpreadOfPrimitives(one)));
+      const contents = join(contentsOf(node).filter((content) => !this.isSpreadOfPrimitives(content)));
       return joinValues([contents, { primitive: false, received: false, flat: contents.primitive }]);
     }
     const sources = sourcesOf(node);
@@ -95,13 +95,16 @@ const PRIMITIVE: ValueFacts = { primitive: true, received: true, flat: true };
 function contentsOf(
   node: ts.ObjectLiteralExpression | ts.ArrayLiteralExpression,
 ): readonly (ts.Expression | undefined)[] {
-  if (ts.isArrayLiteralExpression(node))
-    return node.elements.map((one) =>
-      ts.isOmittedExpression(one) ? undefined : ts.isSpreadElement(one) ? one.expression : one,
-    );
-  return node.properties.map((one) => {
-    if (ts.isPropertyAssignment(one)) return one.initializer;
-    return ts.isShorthandPropertyAssignment(one) ? one.name : ts.isSpreadAssignment(one) ? one.expression : undefined;
+  if (ts.isArrayLiteralExpression(node)) {
+    return node.elements.map((element) => {
+      if (ts.isOmittedExpression(element)) return undefined;
+      return ts.isSpreadElement(element) ? element.expression : element;
+    });
+  }
+  return node.properties.map((property) => {
+    if (ts.isPropertyAssignment(property)) return property.initializer;
+    if (ts.isShorthandPropertyAssignment(property)) return property.name;
+    return ts.isSpreadAssignment(property) ? property.expression : undefined;
   });
 }
 

@@ -52,7 +52,8 @@ export function operandsOf(node: ts.Expression, search: OperandSearch): readonly
   if (continuesChain(node) || (ts.isCallExpression(node) && seen.tracedValue(node).node !== undefined)) return parts();
 
   const fields = new Set(reads.map(({ cell }) => cell.field));
-  const mayComeApart = effects.length > 0 || fields.size > 1 || (fields.size > 0 && throwSites.length > 0);
+  const readsAndMayThrow = fields.size > 0 && throwSites.length > 0;
+  const mayComeApart = effects.length > 0 || fields.size > 1 || readsAndMayThrow;
   const { checker } = seen.context;
   return [
     {
@@ -82,12 +83,8 @@ function isFunction(node: ts.Node): boolean {
 }
 
 function isLiteral(node: ts.Node): boolean {
-  return (
-    ts.isParenthesizedExpression(node) ||
-    ts.isSpreadElement(node) ||
-    ts.isObjectLiteralExpression(node) ||
-    ts.isArrayLiteralExpression(node)
-  );
+  if (ts.isObjectLiteralExpression(node) || ts.isArrayLiteralExpression(node)) return true;
+  return ts.isParenthesizedExpression(node) || ts.isSpreadElement(node);
 }
 
 /** Tests whether an expression is there for its value, and that value is no object, of which a copy might not do. */
@@ -136,8 +133,8 @@ function partsOf(node: ts.Expression, search: OperandSearch): readonly Operand[]
     const bare = unwrapped(child);
     return isLiteral(bare) ? [] : partsOf(bare, { ...search, consumed: [] });
   };
-  if (isWrapper(node) || ts.isSpreadElement(node) || ts.isTypeOfExpression(node) || ts.isVoidExpression(node))
-    return inside(node.expression);
+  if (isWrapper(node) || ts.isSpreadElement(node)) return inside(node.expression);
+  if (ts.isTypeOfExpression(node) || ts.isVoidExpression(node)) return inside(node.expression);
   if (ts.isPropertyAccessExpression(node)) return inside(node.expression);
   if (ts.isDeleteExpression(node)) return target(node.expression);
   if (ts.isElementAccessExpression(node))
@@ -199,9 +196,8 @@ export function onlyIfHarmless(operand: Operand): Operand {
 
 export function formOf(node: ts.Expression): Pick<Operand, "form"> {
   if (ts.isIdentifier(node)) return { form: { kind: "variable", name: node.text } };
-  const [field, ...path] = pathFromThis(
-    isUpdate(node) ? node.operand : ts.isCallExpression(node) ? node.expression : node,
-  );
+  const calledOrRead = ts.isCallExpression(node) ? node.expression : node;
+  const [field, ...path] = pathFromThis(isUpdate(node) ? node.operand : calledOrRead);
   if (field === undefined) return {};
   if (!ts.isCallExpression(node))
     return { form: { kind: "field", path, ...(ts.isPrefixUnaryExpression(node) && { isPrefixUpdate: true }) } };

@@ -15,17 +15,11 @@ export function expressionsOf(node: ts.Node): readonly ts.Expression[] {
   if (ts.isVariableStatement(node)) return initializersOf(node.declarationList);
   if (ts.isForStatement(node))
     return [...initializersOf(node.initializer), ...(node.condition === undefined ? [] : [node.condition])];
-  const hasExpression =
-    ts.isExpressionStatement(node) ||
-    ts.isReturnStatement(node) ||
-    ts.isThrowStatement(node) ||
-    ts.isIfStatement(node) ||
-    ts.isSwitchStatement(node) ||
-    ts.isForOfStatement(node) ||
-    ts.isForInStatement(node) ||
-    ts.isWhileStatement(node) ||
-    ts.isDoStatement(node);
-  if (hasExpression) return node.expression === undefined ? [] : [node.expression];
+  if (ts.isReturnStatement(node)) return node.expression === undefined ? [] : [node.expression];
+  if (ts.isExpressionStatement(node) || ts.isThrowStatement(node)) return [node.expression];
+  if (ts.isIfStatement(node) || ts.isSwitchStatement(node)) return [node.expression];
+  if (ts.isForOfStatement(node) || ts.isForInStatement(node)) return [node.expression];
+  if (ts.isWhileStatement(node) || ts.isDoStatement(node)) return [node.expression];
   return ts.isExpression(node) ? [node] : [];
 }
 
@@ -42,7 +36,8 @@ export function declaredBy(node: ts.Node): readonly string[] {
   if (ts.isFunctionDeclaration(node) || ts.isClassDeclaration(node) || ts.isEnumDeclaration(node))
     return node.name === undefined ? [] : [node.name.text];
   const hasInitializer = ts.isForStatement(node) || ts.isForOfStatement(node) || ts.isForInStatement(node);
-  const list = ts.isVariableStatement(node) ? node.declarationList : hasInitializer ? node.initializer : undefined;
+  const ofLoop = hasInitializer ? node.initializer : undefined;
+  const list = ts.isVariableStatement(node) ? node.declarationList : ofLoop;
   return declarationsOf(list).flatMap(({ name }) => boundNames(name).map(({ text }) => text));
 }
 
@@ -80,7 +75,9 @@ export function follows(previous: ts.Node | undefined, node: ts.Node): boolean {
   const { parent } = node;
   if (previous?.parent !== parent || previous.end > node.pos) return false;
   if (!ts.isBlock(parent) && !ts.isCaseOrDefaultClause(parent)) return false;
-  return parent.statements.every((one) => one.end <= previous.end || one.pos >= node.pos || ts.isEmptyStatement(one));
+  return parent.statements.every(
+    (sibling) => sibling.end <= previous.end || sibling.pos >= node.pos || ts.isEmptyStatement(sibling),
+  );
 }
 
 /** Tests whether the enclosing function ends with a statement. A clause of a `switch` may fall through. */
@@ -89,7 +86,9 @@ export function isTail(node: ts.Node): boolean {
   if (ts.isFunctionLike(parent)) return true;
   if (ts.isIfStatement(parent)) return isTail(parent);
   if (!ts.isBlock(parent)) return false;
-  return parent.statements.every((one) => one.end <= node.end || ts.isEmptyStatement(one)) && isTail(parent);
+  return (
+    parent.statements.every((sibling) => sibling.end <= node.end || ts.isEmptyStatement(sibling)) && isTail(parent)
+  );
 }
 
 /**

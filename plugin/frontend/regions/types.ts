@@ -63,7 +63,7 @@ export class TypeQueries {
   ofVariable(identifier: ts.Identifier, declaration: ts.Node): string {
     const type = this.at(identifier);
     const written = ts.isParameter(declaration) || ts.isVariableDeclaration(declaration) ? declaration.type : undefined;
-    if (written === undefined || isBoundToPlace(written) || typeScopeOf(written) !== typeScopeOf(identifier))
+    if (written === undefined || dependsOnContext(written) || typeScopeOf(written) !== typeScopeOf(identifier))
       return this.print(type, identifier);
     const declared = this.at(written);
     const isSame = declared === type || this.print(declared, identifier) === this.print(type, identifier);
@@ -118,18 +118,20 @@ export class TypeQueries {
 
 /** Returns the innermost block around a node that declares a type, and may so shadow another, or else the file. */
 function typeScopeOf(node: ts.Node): ts.Node {
-  const isType = (one: ts.Node): boolean =>
-    ts.isTypeAliasDeclaration(one) || ts.isInterfaceDeclaration(one) || ts.isEnumDeclaration(one);
-  return ts.findAncestor(node, (one) => ts.isBlock(one) && one.statements.some(isType)) ?? node.getSourceFile();
+  const isType = (statement: ts.Node): boolean =>
+    ts.isTypeAliasDeclaration(statement) || ts.isInterfaceDeclaration(statement) || ts.isEnumDeclaration(statement);
+  return (
+    ts.findAncestor(node, (ancestor) => ts.isBlock(ancestor) && ancestor.statements.some(isType)) ??
+    node.getSourceFile()
+  );
 }
 
 /** `this` is another class in the component that receives a value, and the emitter cannot expand `typeof f<T>`. */
-function isBoundToPlace(node: ts.Node): boolean {
+function dependsOnContext(node: ts.Node): boolean {
   const isThis = ts.isIdentifier(node) && ts.identifierToKeywordKind(node) === ts.SyntaxKind.ThisKeyword;
   const isInstantiation = ts.isTypeQueryNode(node) && node.typeArguments !== undefined;
-  return (
-    isThis || isInstantiation || node.kind === ts.SyntaxKind.ThisType || node.forEachChild(isBoundToPlace) === true
-  );
+  if (isThis || node.kind === ts.SyntaxKind.ThisType) return true;
+  return isInstantiation || node.forEachChild(dependsOnContext) === true;
 }
 
 function isObject(type: ts.Type): boolean {

@@ -119,14 +119,14 @@ export function deriveSchema(
     const mayKeepObjects = (parameter: ts.Symbol): boolean =>
       exchangesObjects(checker.getTypeOfSymbol(parameter), checker);
     const holdsObjects = durablePrimitives.length < durable.length;
-    const needsDefaults =
-      omitsCode && holdsObjects && !freezesData(role) && constructor?.parameters.some(mayKeepObjects);
+    const mayLeakObjects = omitsCode && holdsObjects && !freezesData(role);
+    const needsDefaults = mayLeakObjects && constructor?.parameters.some(mayKeepObjects);
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
     const listened = listenedFields(role);
     const needsLoader =
       !role.external && role.handlers.some(({ name, body }) => isInitialTimer(name) || usesScheduler(body));
     const boundDeclarations = role.external ? [] : timerDeclarations(open, declaration);
-    const uncopyable = role.external ? [] : [...new Set(injectedTimers(open, node).map((one) => one.class))];
+    const uncopyable = role.external ? [] : [...new Set(injectedTimers(open, node).map((timer) => timer.class))];
     return {
       external: role.external,
       parameters: constructor?.parameters.flatMap((parameter) => describeParameter(parameter, false)) ?? [],
@@ -170,10 +170,10 @@ function listenedFields({ isolated, handlers }: Role): readonly string[] {
 function maySendAnyType(protocol: Protocol, sender: string, receiver: Handler): boolean {
   const role = findRole(protocol, sender);
   if (role === undefined || role.external) return false;
-  const isUnproven = (effect: Effect): boolean =>
-    effect.kind === "send" &&
-    (effect.unproven === true || receiver.isPayloadListed === true) &&
-    effect.message === messageOf(receiver) &&
-    effect.roles.includes(receiver.role);
+  const isUnproven = (effect: Effect): boolean => {
+    if (effect.kind !== "send") return false;
+    const reachesReceiver = effect.message === messageOf(receiver) && effect.roles.includes(receiver.role);
+    return reachesReceiver && (effect.unproven === true || receiver.isPayloadListed === true);
+  };
   return !isFollowed(role) || role.handlers.some(({ body }) => body?.effects.some(isUnproven));
 }

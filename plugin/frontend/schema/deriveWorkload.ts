@@ -46,17 +46,19 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
 /** Tests whether a handler stores an entry under a random key. */
 function createsKeys({ body }: Handler): boolean {
   const keys = (body?.effects ?? []).flatMap((effect) => (effect.kind === "write" ? effect.cell.keys : []));
-  return keys.flatMap((key) => termsWithin(key)).some((one) => one.kind === "opaque" && one.input?.source === "random");
+  return keys
+    .flatMap((key) => termsWithin(key))
+    .some((term) => term.kind === "opaque" && term.input?.source === "random");
 }
 
 /** Lists the requests that insert into a collection whose entries another request only looks up, and may then throw. */
 function openersAmong(handlers: readonly Handler[]): readonly Handler[] {
   const requests = handlers.filter(({ trigger }) => "replies" in trigger);
   const inserts = ({ body }: Handler, field: string): boolean =>
-    body?.effects.some(
-      (one) =>
-        one.kind === "write" && one.operation === "set" && one.cell.field === field && one.cell.keys.length === 1,
-    ) === true;
+    body?.effects.some((effect) => {
+      if (effect.kind !== "write" || effect.operation !== "set") return false;
+      return effect.cell.field === field && effect.cell.keys.length === 1;
+    }) === true;
   const needed = requests.flatMap((handler) =>
     (handler.body?.throws.length === 0 ? [] : (handler.body?.reads ?? []))
       .filter(({ cell }) => cell.keys.length === 1 && !inserts(handler, cell.field))
@@ -68,9 +70,11 @@ function openersAmong(handlers: readonly Handler[]): readonly Handler[] {
 /** Lists the messages that name no entry, add none and at most reply, but share state with messages that name one. */
 function rareAmong(handlers: readonly Handler[]): readonly Handler[] {
   const cellsOf = ({ body }: Handler): readonly Cell[] =>
-    [...(body?.reads ?? []), ...(body?.effects.filter((one) => one.kind === "write") ?? [])].map(({ cell }) => cell);
+    [...(body?.reads ?? []), ...(body?.effects.filter((effect) => effect.kind === "write") ?? [])].map(
+      ({ cell }) => cell,
+    );
   const isFromMessage = (key: Term): boolean =>
-    termsWithin(key, (one) => (one.kind === "opaque" ? [] : subterms(one))).some(
+    termsWithin(key, (term) => (term.kind === "opaque" ? [] : subterms(term))).some(
       ({ kind }) => kind === "payload" || kind === "sender",
     );
   const keyed = handlers.filter((handler) => cellsOf(handler).some(({ keys }) => keys.some(isFromMessage)));
@@ -81,9 +85,12 @@ function rareAmong(handlers: readonly Handler[]): readonly Handler[] {
     return key !== undefined && key.kind !== "element" && key.kind !== "literal";
   };
   return handlers
-    .filter((one) => one.trigger.kind === "message" && one.variant === undefined && !keyed.includes(one))
     .filter(
-      (one) => one.body?.effects.some(startsWork) === false && cellsOf(one).some(({ field }) => shared.has(field)),
+      (handler) => handler.trigger.kind === "message" && handler.variant === undefined && !keyed.includes(handler),
+    )
+    .filter(
+      (handler) =>
+        handler.body?.effects.some(startsWork) === false && cellsOf(handler).some(({ field }) => shared.has(field)),
     );
 }
 

@@ -112,7 +112,7 @@ function memberAccess(node: Node): { readonly object: Node; readonly names: () =
   const names = (): readonly string[] => {
     const key = node.getArgumentExpressionOrThrow().getType();
     return (key.isUnion() ? key.getUnionTypes() : [key])
-      .map((one) => one.getLiteralValue())
+      .map((member) => member.getLiteralValue())
       .filter((name) => typeof name === "string");
   };
   return { object: node.getExpression(), names };

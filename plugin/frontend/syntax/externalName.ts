@@ -66,9 +66,8 @@ function importedName(symbol: MorphSymbol): ExternalName | undefined {
 
 function withoutGlobalObject(name: ExternalName): ExternalName {
   const [first, ...rest] = name.path;
-  const isGlobalObject =
-    name.module === undefined && first !== undefined && GLOBAL_OBJECTS.has(first) && rest.length > 0;
-  return isGlobalObject ? { module: undefined, path: rest } : name;
+  const isGlobalObject = name.module === undefined && first !== undefined && GLOBAL_OBJECTS.has(first);
+  return isGlobalObject && rest.length > 0 ? { module: undefined, path: rest } : name;
 }
 
 /** Prints a name such as `Date.now` or `crypto.randomUUID`. */

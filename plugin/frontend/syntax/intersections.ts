@@ -25,12 +25,12 @@ export function readIntersection(type: ts.IntersectionType, checker: ts.TypeChec
   // `object` adds nothing, and a schema describes a generic member by its instance or its constraint.
   const members = type.types.filter(({ flags }) => !(flags & (ts.TypeFlags.NonPrimitive | GENERIC)));
   const carriers = members.filter(
-    (one) => !(one.flags & ts.TypeFlags.Object) || checker.isArrayLikeType(one) || isBuiltIn(one),
+    (member) => !(member.flags & ts.TypeFlags.Object) || checker.isArrayLikeType(member) || isBuiltIn(member),
   );
   if (carriers.length === 0) return { kind: "record" };
-  const isArray = carriers.every((one) => checker.isArrayLikeType(one) && !checker.isTupleType(one));
+  const isArray = carriers.every((member) => checker.isArrayLikeType(member) && !checker.isTupleType(member));
   const [carrier, ...rivals] = carriers.filter(
-    (one) => isArray || carriers.every((other) => checker.isTypeAssignableTo(one, other)),
+    (member) => isArray || carriers.every((other) => checker.isTypeAssignableTo(member, other)),
   );
   if (carrier === undefined || (!isArray && !rivals.every((rival) => isAlike(carrier, rival, checker))))
     return { kind: "unsupported" };
@@ -62,7 +62,7 @@ export function readIntersection(type: ts.IntersectionType, checker: ts.TypeChec
       checker.getIndexInfosOfType(member).every(({ keyType }) => isArray && keyType === checker.getNumberType()));
   if (!members.every(isChecked)) return { kind: "unsupported" };
   return isArray
-    ? { kind: "array", leading, lengths: lengths?.filter((one) => one >= leading.length) }
+    ? { kind: "array", leading, lengths: lengths?.filter((length) => length >= leading.length) }
     : { kind: "single", carrier, lengths };
 }
 
@@ -74,17 +74,18 @@ function isAlike(a: ts.Type, b: ts.Type | undefined, checker: ts.TypeChecker, de
   if (a === b) return true;
   if (b === undefined || a.flags !== b.flags || depth > DEEPEST) return false;
   const areAlike = (ours: readonly ts.Type[], theirs: readonly (ts.Type | undefined)[]): boolean =>
-    ours.length === theirs.length && ours.every((one, i) => isAlike(one, theirs[i], checker, depth + 1));
+    ours.length === theirs.length && ours.every((type, i) => isAlike(type, theirs[i], checker, depth + 1));
   if (a.isUnion() && b.isUnion()) return areAlike(a.types, b.types);
   if (isGeneric(a) && isGeneric(b))
     return a.target === b.target && areAlike(checker.getTypeArguments(a), checker.getTypeArguments(b));
   const isRecord = (type: ts.Type): boolean =>
     type.flags === ts.TypeFlags.Object && checker.getIndexInfosOfType(type).length === 0;
   const partsOf = (type: ts.Type): readonly ts.Type[] =>
-    type.getProperties().map((one) => checker.getTypeOfSymbol(one));
+    type.getProperties().map((property) => checker.getTypeOfSymbol(property));
   const namesOf = (type: ts.Type): string =>
     JSON.stringify(type.getProperties().map(({ name, flags }) => [name, flags]));
-  return isRecord(a) && isRecord(b) && namesOf(a) === namesOf(b) && areAlike(partsOf(a), partsOf(b));
+  if (!isRecord(a) || !isRecord(b)) return false;
+  return namesOf(a) === namesOf(b) && areAlike(partsOf(a), partsOf(b));
 }
 
 function isGeneric(type: ts.Type): type is ts.TypeReference {
@@ -93,7 +94,8 @@ function isGeneric(type: ts.Type): type is ts.TypeReference {
 
 function isBuiltIn(type: ts.Type): boolean {
   const symbol = type.getSymbol();
-  const isDeclared = symbol?.declarations?.some((one) => one.getSourceFile().isDeclarationFile) === true;
+  const isDeclared =
+    symbol?.declarations?.some((declaration) => declaration.getSourceFile().isDeclarationFile) === true;
   return isDeclared && /^(?:(?:Readonly)?(?:Map|Set)|Date|Buffer|\w+\d(?:Clamped)?Array)$/.test(symbol.name);
 }
 
@@ -102,6 +104,8 @@ function lengthsOf(type: ts.Type, most: number, checker: ts.TypeChecker): readon
   const property = type.getProperty("length");
   if (property === undefined) return undefined;
   const length = checker.getTypeOfSymbol(property);
-  const values = (length.isUnion() ? length.types : [length]).map((one) => (one.isNumberLiteral() ? one.value : NaN));
+  const values = (length.isUnion() ? length.types : [length]).map((member) =>
+    member.isNumberLiteral() ? member.value : NaN,
+  );
   return values.every((value) => Number.isInteger(value) && value >= 0 && value <= most) ? values : undefined;
 }

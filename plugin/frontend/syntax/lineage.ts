@@ -33,7 +33,7 @@ export function nearest<T extends { getName(): string }>(
   declared: (node: ClassDeclaration) => readonly T[],
 ): ReadonlyMap<string, T> {
   const found = new Map<string, T>();
-  for (const one of lineageOf(owner).classes.flatMap(declared))
-    if (!found.has(one.getName())) found.set(one.getName(), one);
+  for (const member of lineageOf(owner).classes.flatMap(declared))
+    if (!found.has(member.getName())) found.set(member.getName(), member);
   return found;
 }

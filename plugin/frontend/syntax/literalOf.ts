@@ -30,7 +30,7 @@ export function literalOf(expression: Expression, skipped?: string): LiteralResu
   if (Node.isBinaryExpression(bare) && bare.getOperatorToken().isKind(SyntaxKind.AsteriskToken)) {
     const [left, right] = [bare.getLeft(), bare.getRight()]
       .map((operand) => literalOf(operand))
-      .map((one) => one.kind === "literal" && one.value);
+      .map((factor) => factor.kind === "literal" && factor.value);
     return typeof left === "number" && typeof right === "number" ? literal(left * right) : computed(bare);
   }
   if (Node.isArrayLiteralExpression(bare)) return literalArray(bare.getElements());

@@ -333,9 +333,9 @@ function container(
   const args = type.getTypeArguments();
   const [key] = args;
   if (key !== undefined && !name.endsWith("Array")) {
-    const place = name.endsWith("Map") ? "a key" : "an element";
-    if (isRef(key)) return found(`a Ref as ${place}`, "ref");
-    if (hasIdentity(key)) return { ...found(`an object as ${place}`, "identity"), key };
+    const position = name.endsWith("Map") ? "a key" : "an element";
+    if (isRef(key)) return found(`a Ref as ${position}`, "ref");
+    if (hasIdentity(key)) return { ...found(`an object as ${position}`, "identity"), key };
   }
   return first(args, (part) => inside(part, "[]"));
 }

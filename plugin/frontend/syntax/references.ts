@@ -1,4 +1,4 @@
-/** Classifies identifiers by their place in the syntax tree. */
+/** Classifies identifiers by their position in the syntax tree. */
 import { ts } from "ts-morph";
 
 /** Tests whether an identifier declares or refers to a name in a scope, as opposed to a property or a label. */
@@ -10,13 +10,9 @@ export function isReference(identifier: ts.Identifier): boolean {
   if (ts.isBindingElement(parent) || ts.isImportSpecifier(parent)) return parent.propertyName !== identifier;
   if (ts.isLabeledStatement(parent) || ts.isBreakOrContinueStatement(parent) || ts.isMetaProperty(parent)) return false;
   if (ts.isImportTypeNode(parent)) return false;
-  const hasPropertyName =
-    ts.isPropertyAccessExpression(parent) ||
-    ts.isPropertyAssignment(parent) ||
-    ts.isClassElement(parent) ||
-    ts.isTypeElement(parent) ||
-    ts.isEnumMember(parent) ||
-    ts.isNamedTupleMember(parent);
+  const isOfProperty = ts.isPropertyAccessExpression(parent) || ts.isPropertyAssignment(parent);
+  const isOfMember = ts.isClassElement(parent) || ts.isTypeElement(parent) || ts.isEnumMember(parent);
+  const hasPropertyName = isOfProperty || isOfMember || ts.isNamedTupleMember(parent);
   return !hasPropertyName || parent.name !== identifier;
 }
 
@@ -50,13 +46,9 @@ export function isIncrement({ operator }: ts.PrefixUnaryExpression | ts.PostfixU
 
 /** Tests for parentheses, type assertions and type arguments, which have the value of the expression inside. */
 export function isWrapper(node: ts.Node): node is ts.Expression & { readonly expression: ts.Expression } {
-  return (
-    ts.isParenthesizedExpression(node) ||
-    ts.isAssertionExpression(node) ||
-    ts.isSatisfiesExpression(node) ||
-    ts.isNonNullExpression(node) ||
-    (ts.isExpressionWithTypeArguments(node) && !ts.isHeritageClause(node.parent))
-  );
+  if (ts.isParenthesizedExpression(node)) return true;
+  if (ts.isAssertionExpression(node) || ts.isSatisfiesExpression(node) || ts.isNonNullExpression(node)) return true;
+  return ts.isExpressionWithTypeArguments(node) && !ts.isHeritageClause(node.parent);
 }
 
 /** Returns the call or the tagged template of which an expression is the callee. */

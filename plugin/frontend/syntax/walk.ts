@@ -4,9 +4,8 @@ import { rivenCall } from "./riven/rivenName.ts";
 
 /** Tests for types, decorators, invariants and what sinks wrap, which no handler runs. */
 export function isNotEvaluated(node: Node): boolean {
-  return (
-    ts.isTypeNode(node.compilerNode) || ts.isDecorator(node.compilerNode) || isInvariant(node) || isBehindSink(node)
-  );
+  if (ts.isTypeNode(node.compilerNode) || ts.isDecorator(node.compilerNode)) return true;
+  return isInvariant(node) || isBehindSink(node);
 }
 
 /** Tests for the argument of `sink` or `inert`, which is outside the protocol and may do I/O. */
@@ -55,6 +54,8 @@ export function nodesIn(root: ts.Node, enters: (node: ts.Node) => boolean = () =
 
 /** Finds the innermost node that contains a range. */
 export function nodeAround(node: ts.Node, start: number, end: number): ts.Node {
-  const child = ts.forEachChild(node, (one) => (one.pos <= start && end <= one.end ? one : undefined));
+  const child = ts.forEachChild(node, (candidate) =>
+    candidate.pos <= start && end <= candidate.end ? candidate : undefined,
+  );
   return child === undefined ? node : nodeAround(child, start, end);
 }

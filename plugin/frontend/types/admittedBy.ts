@@ -20,7 +20,8 @@ export function admittedBy(
     const { kind } = describe(member);
     if (seen.has(member) || kind === "typedArray" || kind === "date") return true;
     if (kind === "opaque") return false;
-    const isCollection = checker.isArrayType(member) || checker.isTupleType(member) || kind === "set" || kind === "map";
+    const isList = checker.isArrayType(member) || checker.isTupleType(member);
+    const isCollection = isList || kind === "set" || kind === "map";
     const parts = isCollection
       ? checker.getTypeArguments(member as ts.TypeReference)
       : [
@@ -28,7 +29,7 @@ export function admittedBy(
           ...checker.getIndexInfosOfType(member).flatMap(({ keyType, type }) => [keyType, type]),
         ];
     seen.add(member);
-    const result = parts.map(boundOf).every((part) => membersOf(part).every((one) => isWhole(one, part)));
+    const result = parts.map(boundOf).every((part) => membersOf(part).every((option) => isWhole(option, part)));
     seen.delete(member);
     return result;
   }

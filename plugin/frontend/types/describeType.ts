@@ -146,11 +146,11 @@ export function createTypeDescriber(
     const constraint = checker.getBaseConstraintOfType(source);
     // A constraint such as `T extends Json<T>` excludes no primitive.
     if (constraint === undefined || seen.includes(source)) return [UNKNOWN];
-    return membersOf(constraint).flatMap((one): readonly Schema[] => {
-      if (one.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown)) return [UNKNOWN];
-      if (checker.isArrayLikeType(one)) return [{ kind: "array", element: UNKNOWN }];
-      const isObject = checker.isTypeAssignableTo(one, checker.getNonPrimitiveType());
-      return isObject ? passedThrough(one, [...seen, source]) : [describe(one)];
+    return membersOf(constraint).flatMap((member): readonly Schema[] => {
+      if (member.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown)) return [UNKNOWN];
+      if (checker.isArrayLikeType(member)) return [{ kind: "array", element: UNKNOWN }];
+      const isObject = checker.isTypeAssignableTo(member, checker.getNonPrimitiveType());
+      return isObject ? passedThrough(member, [...seen, source]) : [describe(member)];
     });
   }
 
@@ -169,7 +169,7 @@ export function createTypeDescriber(
       // A member with methods decides, because no message can have its type.
       const members = type.types
         .filter(({ flags }) => flags & ts.TypeFlags.Object)
-        .filter((one) => mappedSource(one, checker) === undefined)
+        .filter((member) => mappedSource(member, checker) === undefined)
         .map(describe);
       return members.find(({ kind }) => kind !== "object" && kind !== "reference") ?? objectOf(type);
     }
@@ -205,13 +205,13 @@ export function createTypeDescriber(
     if (element !== undefined) return { kind: "array", element: describe(element) };
     const isClass = ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
     const isCallable = type.getCallSignatures().length + type.getConstructSignatures().length > 0;
-    const hasMethods = type.getProperties().some((one) => isMethod(one) || isImplementedByMethod(type, one));
+    const hasMethods = type.getProperties().some((member) => isMethod(member) || isImplementedByMethod(type, member));
     if (isCallable || (!isClass && !hasMethods)) return isCallable ? opaque(type) : objectOf(type);
     if (isClass && isData(type)) return objectOf(type);
     // An instance has exactly the properties of its class.
     if (reading !== exact) {
       const { written = [], given = type } = reading.implemented ?? {};
-      const isSame = given.symbol === type.symbol && argumentsOf(type).every((one, i) => one === written[i]);
+      const isSame = given.symbol === type.symbol && argumentsOf(type).every((argument, i) => argument === written[i]);
       const meant = isSame ? given : type;
       return readAs(exact, () => describe(meant));
     }
@@ -238,9 +238,9 @@ export function createTypeDescriber(
    * has.
    */
   function readingOfImplementer({ heritageClauses, typeParameters }: ts.ClassDeclaration, type: ts.Type): Reading {
-    const parameters = typeParameters?.map((one) => checker.getTypeAtLocation(one)) ?? [];
+    const parameters = typeParameters?.map((parameter) => checker.getTypeAtLocation(parameter)) ?? [];
     const clause = heritageClauses
-      ?.flatMap(({ types }) => types.map((one) => checker.getTypeAtLocation(one)))
+      ?.flatMap(({ types }) => types.map((base) => checker.getTypeAtLocation(base)))
       .find(({ symbol }) => symbol === type.symbol);
     const written = clause === undefined ? [] : argumentsOf(clause);
     const given = written.flatMap((parameter, i) => {
@@ -275,7 +275,7 @@ export function createTypeDescriber(
 
   /** Tests for a class without behaviour, whose instances are sent as records. */
   function isData(type: ts.Type): boolean {
-    return isDeclared(type) && !type.getProperties().some((one) => isBehaviour(one) || isArrowMember(one));
+    return isDeclared(type) && !type.getProperties().some((member) => isBehaviour(member) || isArrowMember(member));
   }
 
   /** Tests whether the properties of an instance are all of its content, and the source shows them. */

@@ -36,8 +36,9 @@ export function listedParameters(trigger: RivenDecorator): readonly Literal[] | 
 function needsList(method: MethodDeclaration): boolean {
   const parameters = parametersOf(method);
   const [first, second] = parameters;
-  if (first === undefined || parameters.some((one) => isRef(one.getType()))) return false;
-  return second !== undefined || first.isOptional() || first.hasInitializer() || !isObjectType(first.getType());
+  if (first === undefined || parameters.some((parameter) => isRef(parameter.getType()))) return false;
+  const isOptional = first.isOptional() || first.hasInitializer();
+  return second !== undefined || isOptional || !isObjectType(first.getType());
 }
 
 export function isObjectType(type: Type): boolean {
@@ -46,22 +47,18 @@ export function isObjectType(type: Type): boolean {
   if (type.isIntersection()) return !isScalar(type.compilerType) && type.getIntersectionTypes().some(isObjectType);
   if (type.isTypeParameter())
     return [type.getConstraint()].every((bound) => bound === undefined || isObjectType(bound));
-  return (
-    isObjectLike(type) &&
-    !type.isArray() &&
-    !type.isReadonlyArray() &&
-    !type.isTuple() &&
-    type.getCallSignatures().length === 0
-  );
+  if (!isObjectLike(type)) return false;
+  const isList = type.isArray() || type.isReadonlyArray() || type.isTuple();
+  return !isList && type.getCallSignatures().length === 0;
 }
 
 export function parametersOf(method: MethodDeclaration): readonly ParameterDeclaration[] {
-  return method.getParameters().filter((one) => one.getName() !== "this");
+  return method.getParameters().filter((parameter) => parameter.getName() !== "this");
 }
 
 /** A parameter whose own name cannot be a column, such as a pattern, may be listed under any unused name. */
 function namesFor(method: MethodDeclaration, listed: readonly Literal[]): readonly string[] {
-  const own = parametersOf(method).map((one) => one.getName());
+  const own = parametersOf(method).map((parameter) => parameter.getName());
   return own.map((name, i) => {
     if (isParameterName(name)) return name;
     const chosen = typeof listed[i] === "string" ? listed[i] : "";

@@ -91,7 +91,7 @@ function withNullableParts(schema: Schema): Schema {
       const { properties, index } = schema;
       return {
         ...schema,
-        properties: properties.map((one) => named(one.name, nullable(one.schema), true)),
+        properties: properties.map((property) => named(property.name, nullable(property.schema), true)),
         ...(index && { index: { ...index, value: nullable(index.value) } }),
       };
     }

@@ -34,7 +34,7 @@ export function classifyResult(checker: ts.TypeChecker, node: ts.Node): "primiti
 /** Tests whether a result may hold a function. If its type does not say, the arguments decide. */
 export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | ts.NewExpression): boolean {
   const receivesCode =
-    call.arguments?.some((one) => holdsCode(checker, checker.getTypeAtLocation(one), false)) === true;
+    call.arguments?.some((argument) => holdsCode(checker, checker.getTypeAtLocation(argument), false)) === true;
   return holdsCode(checker, checker.getTypeAtLocation(call), receivesCode);
 }
 
@@ -60,8 +60,10 @@ function partsOf(checker: ts.TypeChecker, type: ts.Type, trustsClasses: boolean)
   if (checker.isArrayType(type) || checker.isTupleType(type) || DATA_CLASSES.map(global).includes(type.getSymbol()))
     return "target" in type ? checker.getTypeArguments(type as ts.TypeReference) : [];
   // The methods of the author's classes reach an instance only through `this`.
-  const isOwnMethod = ({ valueDeclaration: node }: ts.Symbol): boolean =>
-    node !== undefined && ts.isMethodDeclaration(node) && ts.isClassLike(node.parent) && node.body !== undefined;
+  const isOwnMethod = ({ valueDeclaration: node }: ts.Symbol): boolean => {
+    if (node === undefined || !ts.isMethodDeclaration(node)) return false;
+    return ts.isClassLike(node.parent) && node.body !== undefined;
+  };
   return [
     ...type
       .getProperties()

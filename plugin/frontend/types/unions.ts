@@ -19,7 +19,7 @@ const MAX_ENVELOPES = 3;
  */
 export function variantsOf(message: string, payload: Schema, definitions: Definitions): readonly PayloadVariant[] {
   const tagsOf = ({ properties }: ObjectSchema, name: string): readonly Tag[] => {
-    const property = properties.find((one) => one.name === name);
+    const property = properties.find((declared) => declared.name === name);
     const members =
       property === undefined || property.optional === true ? [] : alternativesOf(property.schema, definitions);
     return members.every(isTag) ? members : [];
@@ -54,7 +54,7 @@ export function variantsOf(message: string, payload: Schema, definitions: Defini
         input: withProperty(first, name, input),
       }));
     });
-    return candidates.reduce((best, one) => (one.length > best.length ? one : best), []);
+    return candidates.reduce((best, candidate) => (candidate.length > best.length ? candidate : best), []);
   }
 
   let found: readonly Narrowed[] = [];
@@ -81,5 +81,8 @@ function isTag(schema: Schema): schema is Tag {
 }
 
 function withProperty(object: ObjectSchema, name: string, schema: Schema): ObjectSchema {
-  return { ...object, properties: object.properties.map((one) => (one.name === name ? { name, schema } : one)) };
+  return {
+    ...object,
+    properties: object.properties.map((property) => (property.name === name ? { name, schema } : property)),
+  };
 }

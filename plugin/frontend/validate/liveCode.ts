@@ -40,12 +40,13 @@ function reachedFrom(
 ): (span: Span) => boolean {
   const [units, names] = [new Set(roots), new Set(methods)];
   const unused = new Set<MethodDeclaration>();
-  const place = (node: Node): Span => spanOf(node, root);
-  const mayRun = (method: MethodDeclaration): boolean =>
-    names.has(method.getName()) ||
-    !Node.isIdentifier(method.getNameNode()) ||
-    method.getDecorators().length > 0 ||
-    executed.some((span) => contains(place(method), span));
+  const spanOfNode = (node: Node): Span => spanOf(node, root);
+  const mayRun = (method: MethodDeclaration): boolean => {
+    const mayBeNamed = names.has(method.getName()) || !Node.isIdentifier(method.getNameNode());
+    return (
+      mayBeNamed || method.getDecorators().length > 0 || executed.some((span) => contains(spanOfNode(method), span))
+    );
+  };
 
   function visit(node: Node): void {
     if (isNotEvaluated(node)) return;
@@ -64,6 +65,6 @@ function reachedFrom(
     visit(unit);
     for (const method of unused) if (names.has(method.getName()) && unused.delete(method)) units.add(method);
   }
-  const [live, dead] = [[...units].map(place), [...unused].map(place)];
-  return (span) => live.some((one) => overlap(one, span)) && !dead.some((one) => contains(one, span));
+  const [live, dead] = [[...units].map(spanOfNode), [...unused].map(spanOfNode)];
+  return (span) => live.some((code) => overlap(code, span)) && !dead.some((method) => contains(method, span));
 }

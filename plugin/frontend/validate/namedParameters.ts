@@ -23,9 +23,9 @@ export function checkNamedParameters(
     const listed = listedParameters(trigger);
     const names = isMessage(trigger.name) ? parameterNames(role, method.getName()) : undefined;
     if (names === undefined) return [];
-    const rest = method.getParameters().find((one) => one.isRestParameter());
+    const rest = method.getParameters().find((parameter) => parameter.isRestParameter());
     const surplus = parametersOf(method)[names.length];
-    const sender = parametersOf(method).find((one) => isRef(one.getType()));
+    const sender = parametersOf(method).find((parameter) => isRef(parameter.getType()));
     if (sender !== undefined) {
       report("RVN112", `\`${method.getName()}\` cannot both list its parameters and take a sender`, sender, {
         scenario: [ONE_PAYLOAD_NOTE],

@@ -20,16 +20,16 @@ function isFollowed(call: Node, { roles, analysis, open }: Check): boolean {
     .filter(({ role }) => !role.external)
     .map(({ role }) => analysis.role(role.node))
     .every(
-      (one) =>
-        one !== undefined &&
-        one.omitted === undefined &&
-        [one, ...one.handlers.values()].every(({ opaque }) => opaque.length === 0),
+      (analysed) =>
+        analysed !== undefined &&
+        analysed.omitted === undefined &&
+        [analysed, ...analysed.handlers.values()].every(({ opaque }) => opaque.length === 0),
     );
   // Initialisation may call unknown code without making a role opaque.
   const span = spanOf(call, open.root);
   const owner = call.getFirstAncestor(({ compilerNode }) => ts.isFunctionLike(compilerNode));
   const hasRun = analysis.executed.some(({ file, end }) => file === span.file && end === owner?.getEnd());
-  return isComplete && hasRun && !analysis.unanalysedCalls.some((one) => overlap(one, span));
+  return isComplete && hasRun && !analysis.unanalysedCalls.some((unanalysed) => overlap(unanalysed, span));
 }
 
 /** Follows only constants, because code such as `Object.assign(this, options)` may replace any property. */

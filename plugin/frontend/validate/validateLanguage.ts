@@ -69,7 +69,7 @@ export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
   const check: Check = { open, checker, roles, find, analysis: analyseProject(open), ask, report, diagnostics };
   for (const validate of validators) validate(check);
   const isLive = diagnostics.some(({ code }) => OF_LIVE_CODE.has(code)) ? findLiveCode(check) : undefined;
-  return diagnostics.filter(({ code, span }) => !OF_LIVE_CODE.has(code) || isLive?.(span)).toSorted(byPlace);
+  return diagnostics.filter(({ code, span }) => !OF_LIVE_CODE.has(code) || isLive?.(span)).toSorted(byLocation);
 }
 
 /** The uses of the outside world, which are harmless in a method that no node calls. */
@@ -83,7 +83,7 @@ export function validateParameterLists(open: OpenProject): readonly Diagnostic[]
   return diagnostics;
 }
 
-function byPlace(a: Diagnostic, b: Diagnostic): number {
+function byLocation(a: Diagnostic, b: Diagnostic): number {
   if (a.span.file !== b.span.file) return a.span.file < b.span.file ? -1 : 1;
   return a.span.start - b.span.start || a.span.end - b.span.end;
 }

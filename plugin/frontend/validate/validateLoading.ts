@@ -74,13 +74,13 @@ function checkLinks(loads: readonly Load[], { open, roles, report }: Check): voi
  */
 function checkPackages(loads: readonly Load[], { open, roles, find, report }: Check): void {
   const packageOf = (path: string): string | undefined => folderWith("package.json", posix.dirname(path));
-  const unbound = new Set(loads.filter((one) => !isByPath(one)).map(({ file }) => packageOf(file.fileName)));
+  const unbound = new Set(loads.filter((load) => !isByPath(load)).map(({ file }) => packageOf(file.fileName)));
   for (const { role } of roles) unbound.delete(packageOf(role.node.getSourceFile().getFilePath()));
   for (const folder of unbound) {
     const { dependencies, peerDependencies } = manifestOf(folder);
     if (folder === undefined || RIVEN in { ...dependencies, ...peerDependencies }) continue;
     const use = find("needs a loader", needsLoader).find(
-      (one) => packageOf(one.getSourceFile().getFilePath()) === folder,
+      (node) => packageOf(node.getSourceFile().getFilePath()) === folder,
     );
     if (use === undefined) continue;
     report("RVN192", "this code would fail if its package were installed in `node_modules`", use, {

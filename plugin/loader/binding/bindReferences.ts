@@ -75,7 +75,7 @@ export function bindReferences(paths: readonly Path[], edits: Edits, isCovered =
 
   function annotateCallback({ parent, key }: Path, name: string): void {
     if (isCovered || key !== "callee" || !/^(?:timers\.)?set(?:Timeout|Interval)$/.test(name)) return;
-    const callback = paths.find((one) => one.parent === parent && one.key === "arguments");
+    const callback = paths.find((sibling) => sibling.parent === parent && sibling.key === "arguments");
     if (callback?.node.type !== "ArrowFunctionExpression") return;
     const captures = listCaptures(callback, paths, resolve);
     if (captures !== undefined) edits.wrap(callback, "$riven().capture(", `, () => ${captures})`);
@@ -126,9 +126,12 @@ export function bindReferences(paths: readonly Path[], edits: Edits, isCovered =
     } else if (node.type === "ExportAllDeclaration") {
       const module = moduleOf(node.source) ?? "";
       const isExported = (name: string): boolean =>
-        paths.some((one) => one.key === "exported" && keyName(one.node) === name) ||
-        closest(resolve(name, path) ?? path, (one) => one.node.type === "ExportNamedDeclaration") !== undefined;
-      for (const name of (REPLACED.get(module) ?? []).filter((one) => !passedOn.has(one) && !isExported(one))) {
+        paths.some((candidate) => candidate.key === "exported" && keyName(candidate.node) === name) ||
+        closest(resolve(name, path) ?? path, (ancestor) => ancestor.node.type === "ExportNamedDeclaration") !==
+          undefined;
+      for (const name of (REPLACED.get(module) ?? []).filter(
+        (member) => !passedOn.has(member) && !isExported(member),
+      )) {
         passedOn.add(name);
         const variable = `var $riven_${name} = $riven().wrap($riven${name}, "${module}.${name}")`;
         edits.append(
@@ -172,11 +175,8 @@ function importedName(specifier: Path | undefined): string | undefined {
   const module = specifier && moduleOf(sourceOf(specifier));
   if (specifier === undefined || module === undefined) return undefined;
   const { node } = specifier;
-  const member =
-    node.type === "ImportSpecifier"
-      ? keyName(node.imported)
-      : node.type === "ExportSpecifier"
-        ? keyName(node.local)
-        : "default";
+  let member: string | undefined = "default";
+  if (node.type === "ImportSpecifier") member = keyName(node.imported);
+  else if (node.type === "ExportSpecifier") member = keyName(node.local);
   return member === "default" ? module : `${module}.${String(member)}`;
 }

@@ -62,7 +62,7 @@ export class Edits {
    */
   wrap(path: Path, before: string, after = ""): void {
     const { node } = path;
-    const statement = closest(path, (one) => /Statement$|^Class.*Property$|Declaration$/.test(one.node.type));
+    const statement = closest(path, (ancestor) => /Statement$|^Class.*Property$|Declaration$/.test(ancestor.node.type));
     const isFirst = statement?.node.type === "ExpressionStatement" && statement.node.start === node.start;
     const isLast = statement !== undefined && statement.node.end === node.end && statement.key !== "init";
     this.insert(startOf(node), `${isFirst ? "void 0, " : ""}(${before}`);

@@ -15,14 +15,14 @@ export function keepClassName(path: Path, edits: Edits): void {
   const { node } = path;
   if (node.type !== "ClassDeclaration" && node.type !== "ClassExpression") return;
   const name = node.id?.name ?? inferredName(path);
-  if (name && !node.body.body.some((one) => "key" in one && one.static && keyName(one.key) === "name"))
+  if (name && !node.body.body.some((member) => "key" in member && member.static && keyName(member.key) === "name"))
     edits.insert(startOf(node.body) + 1, ` static { $riven().name(this, ${JSON.stringify(name)}); }`);
 }
 
 /**
  * Edits the output of esbuild's `keepNames`, without moving any code of the author. Naming a closure costs more than
- * creating it, so a function that gets the right name from its place is no longer named again. If the bundler has
- * renamed its variable, as in `const resolve2 = __name(() => {}, "resolve")`, it gets such a place:
+ * creating it, so a function that gets the right name from its context is no longer named again. If the bundler has
+ * renamed its variable, as in `const resolve2 = __name(() => {}, "resolve")`, it gets such a context:
  * `({ resolve: () => {} }).resolve`. The helper is hoisted for cyclic imports.
  */
 export function withCheapNames(code: string): string {
@@ -47,10 +47,11 @@ export function withCheapNames(code: string): string {
     const comma = edits.find(",", endOf(target));
     const [opening, closing] = [`({${wanted}:`, `}).${wanted}`];
     const hasRoom = start + opening.length <= startOf(target) && !code.slice(start, startOf(target)).includes("\n");
+    const canBecomeProperty = own === undefined && PROPERTY_NAME.test(wanted);
     if ((own ?? inferredName(path)) === wanted) {
       overwrite(start, endOf(node.callee));
       overwrite(comma, endOf(name));
-    } else if (own === undefined && PROPERTY_NAME.test(wanted) && hasRoom && comma + 2 === startOf(name)) {
+    } else if (canBecomeProperty && hasRoom && comma + 2 === startOf(name)) {
       overwrite(start, startOf(target), opening);
       // Both edits also remove the parentheses of `__name((() => {}), "resolve")`.
       overwrite(endOf(target), endOf(node), closing);

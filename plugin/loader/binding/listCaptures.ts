@@ -23,7 +23,7 @@ import {
 export function listCaptures(arrow: Path, paths: readonly Path[], resolve: Resolver): string | undefined {
   const captures = new Set<string>();
   const outer = new Set<Path>();
-  for (const path of paths.filter((one) => isInside(one, arrow))) {
+  for (const path of paths.filter((candidate) => isInside(candidate, arrow))) {
     const { node } = path;
     const use = useOf(path);
     if (node.type === "JSXIdentifier" || (use !== undefined && use !== "this")) return undefined;
@@ -34,7 +34,10 @@ export function listCaptures(arrow: Path, paths: readonly Path[], resolve: Resol
     outer.add(declaration);
     if (declaration === resolve(node.name, paths[1] ?? path)) continue;
     // A loop runs the declaration of a `var` again.
-    const list = closest(declaration, (one) => one.node.type === "VariableDeclaration" || isFunction(one.node))?.node;
+    const list = closest(
+      declaration,
+      (ancestor) => ancestor.node.type === "VariableDeclaration" || isFunction(ancestor.node),
+    )?.node;
     if (list?.type === "VariableDeclaration" && list.kind === "var") return undefined;
     captures.add(`[${[node.name, ...loadedFrom(path)].join(", ")}]`);
   }

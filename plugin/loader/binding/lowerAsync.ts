@@ -32,8 +32,10 @@ const SUPER = "$riven().forward((key) => super[key], (key, value) => { super[key
 /** Returns the function that edits one node. */
 export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = false): (path: Path) => void {
   const uses = findUses(paths);
-  const isLowered = (node: Node): node is FunctionNode =>
-    isFunction(node) && node.async === true && node.generator !== true && uses.get(node)?.has("native") !== true;
+  const isLowered = (node: Node): node is FunctionNode => {
+    const isAsyncFunction = isFunction(node) && node.async === true && node.generator !== true;
+    return isAsyncFunction && uses.get(node)?.has("native") !== true;
+  };
   const isInLoweredArrow = (path: Path): boolean =>
     sharingThis(path).some((node) => node.type === "ArrowFunctionExpression" && isLowered(node));
   const taken = new Set(paths.map(({ node }) => node.type === "Identifier" && node.name));
@@ -42,14 +44,15 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
 
   function lower(path: Path, node: FunctionNode): void {
     const used = uses.get(node) ?? new Set();
-    const own = "key" in node ? node.key : "id" in node ? node.id : undefined;
+    const id = "id" in node ? node.id : undefined;
+    const own = "key" in node ? node.key : id;
     const name = own ? keyName(own) : inferredName(path);
     const label = /^[a-z_$][\w$]*$/i.test(name ?? "") ? fresh(`${String(name)}$`) : "";
     const [open, close] = used.has("super")
       ? [`{ __proto__: ${SUPER}, *"${label}"`, ` }["${label}"]`]
       : [`function* ${label}`, ""];
     const isSimple = node.params.every(
-      (one) => (one.type === "AssignmentPattern" ? one.left : one).type !== "ObjectPattern",
+      (parameter) => (parameter.type === "AssignmentPattern" ? parameter.left : parameter).type !== "ObjectPattern",
     );
     // V8 creates a hidden class for the objects of each generator function, which costs more than a short call.
     const isCached = !sharesDriver && !used.has("super") && hasFixedScope(path, isSimple);
@@ -57,8 +60,8 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
     const self = node.type !== "ArrowFunctionExpression" || used.has("this") || used.has("super") ? "this" : "null";
     // Vitest would take this function's parameters for those of an enclosing test, but for the parentheses.
     const receiver = isSimple ? `(${self})` : self;
-    const names = node.params.map((one, i) =>
-      isSimple && one.type === "Identifier" ? one.name : fresh(`_${String(i)}`),
+    const names = node.params.map((parameter, i) =>
+      isSimple && parameter.type === "Identifier" ? parameter.name : fresh(`_${String(i)}`),
     );
     const optional = node.params.findIndex(({ type }) => type === "AssignmentPattern" || type === "RestElement");
     const decorator = "decorators" in node ? node.decorators?.at(-1) : undefined;
@@ -81,8 +84,12 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
       );
       return;
     }
-    const passed = names.map((one, i) => (node.params[i]?.type === "RestElement" ? `...${one}` : one));
-    const declared = passed.map((one, i) => (node.params[i]?.type === "AssignmentPattern" ? `${one} = void 0` : one));
+    const passed = names.map((parameter, i) =>
+      node.params[i]?.type === "RestElement" ? `...${parameter}` : parameter,
+    );
+    const declared = passed.map((parameter, i) =>
+      node.params[i]?.type === "AssignmentPattern" ? `${parameter} = void 0` : parameter,
+    );
     const kept = used.has("arguments") && !isInLoweredArrow(path) ? "const $rivenArguments = arguments; " : "";
     const last = node.params.at(-1);
     const arrow = edits.find("=>", last ? endOf(last) : keyword);
@@ -98,7 +105,7 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
   function mark(path: Path, name: string | undefined): void {
     const { node } = path;
     if (node.type === "FunctionDeclaration" && node.id) {
-      const block = closest(path, (one) => !one.node.type.startsWith("Export"));
+      const block = closest(path, (ancestor) => !ancestor.node.type.startsWith("Export"));
       if (block !== undefined) edits.prependTo(block.node, `$riven().mark(${node.id.name}); `);
     } else if (node.type.endsWith("Expression") && name !== undefined) {
       // The function is no longer where it would get its name.
@@ -109,13 +116,15 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
   }
 
   const methodsIn = (members: readonly Node[]): readonly string[] =>
-    members.flatMap((one) => (isLowered(one) && "key" in one ? (keyName(one.key, one.computed) ?? []) : []));
+    members.flatMap((member) =>
+      isLowered(member) && "key" in member ? (keyName(member.key, member.computed) ?? []) : [],
+    );
 
   return (path) => {
     const { node, parent } = path;
     if (isLowered(node)) lower(path, node);
     else if (node.type === "AwaitExpression" || (node.type === "ForOfStatement" && node.await)) {
-      const owner = closest(path, (one) => isFunction(one.node));
+      const owner = closest(path, (ancestor) => isFunction(ancestor.node));
       if (owner === undefined || !isLowered(owner.node)) return;
       if (node.type === "ForOfStatement") return lowerLoop(path, node, edits);
       edits.wrap(path, "yield (", ")");
@@ -143,14 +152,15 @@ function hasFixedScope(path: Path, hasSimpleParameters: boolean): boolean {
   if (isArrowField && parent !== undefined) return runsOnce(parent);
   // A function that destructures its argument may be a test, whose fixtures Vitest finds only in the plain form.
   const isDeclared = node.type === "FunctionDeclaration" && hasSimpleParameters;
-  return (isDeclared || node.type === "ClassMethod" || node.type === "ClassPrivateMethod") && runsOnce(path);
+  const isMethod = node.type === "ClassMethod" || node.type === "ClassPrivateMethod";
+  return (isDeclared || isMethod) && runsOnce(path);
 }
 
 /** TypeScript wraps a class with standard decorators in an arrow function, which it calls at once. */
 export function runsOnce(path: Path): boolean {
   const isCalledAtOnce = ({ node, key }: Path): boolean => node.type === "ArrowFunctionExpression" && key === "callee";
-  const repeats = (one: Path): boolean =>
-    isFunction(one.node) ? !isCalledAtOnce(one) : isField(one.node) || LOOPS.has(one.node.type);
+  const repeats = (ancestor: Path): boolean =>
+    isFunction(ancestor.node) ? !isCalledAtOnce(ancestor) : isField(ancestor.node) || LOOPS.has(ancestor.node.type);
   return closest(path, repeats) === undefined;
 }
 

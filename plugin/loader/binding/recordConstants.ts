@@ -179,7 +179,8 @@ function mayHoldObject({ parent }: Path): boolean {
 /** An assignment would give an anonymous function or class another name. */
 function isDefaultData({ node, parent, key }: Path): boolean {
   const isDefault = parent?.node.type === "ExportDefaultDeclaration" && key === "declaration";
-  return isDefault && node.type !== "Identifier" && !isFunction(node) && !node.type.startsWith("Class");
+  const isCode = isFunction(node) || node.type.startsWith("Class");
+  return isDefault && node.type !== "Identifier" && !isCode;
 }
 
 /**

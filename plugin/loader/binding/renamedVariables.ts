@@ -19,7 +19,7 @@ export function writtenNames(source: string, readMap: () => string | undefined):
     find ??= openMap(readMap);
     const lines = source.slice(0, startOf(identifier)).split(/\r\n|[\n\r\u2028\u2029]/);
     const written = find(lines.length, lines.at(-1)?.length ?? 0);
-    // A temporary variable of the compiler may have the place of any name.
+    // A temporary variable of the compiler may have the position of any name.
     const isRenamed = written !== null && name.startsWith(written) && /^\d+$/.test(name.slice(written.length));
     return isRenamed ? written : name;
   };

@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import type * as parser from "@babel/parser";
 import type { Function as FunctionNode, Node } from "@babel/types";
 
-/** A node with its place in the tree. */
+/** A node with its position in the tree. */
 export interface Path<N extends Node = Node> {
   readonly node: N;
   readonly parent: Path | undefined;
@@ -72,12 +72,10 @@ export function isVariable({ parent, key }: Path): boolean {
 function patternOf(path: Path): Path {
   const { parent, key } = path;
   const type = parent?.node.type;
-  const isTarget =
-    type === "ArrayPattern" ||
-    type === "ObjectPattern" ||
-    type === "RestElement" ||
-    (type === "AssignmentPattern" && key === "left") ||
-    (key === "value" && parent?.parent?.node.type === "ObjectPattern");
+  const isElement = type === "ArrayPattern" || type === "ObjectPattern" || type === "RestElement";
+  const hasDefault = type === "AssignmentPattern" && key === "left";
+  const isPropertyValue = key === "value" && parent?.parent?.node.type === "ObjectPattern";
+  const isTarget = isElement || hasDefault || isPropertyValue;
   return isTarget && parent !== undefined ? patternOf(parent) : path;
 }
 
@@ -95,13 +93,16 @@ function declaredIn(path: Path): Path | undefined {
   const { parent, key } = patternOf(path);
   if (parent === undefined) return undefined;
   const { type } = parent.node;
-  if (key === "params" || key === "param" || (key === "id" && type.endsWith("Expression"))) return parent;
+  const isParameter = key === "params" || key === "param";
+  const isOwnName = key === "id" && type.endsWith("Expression");
+  if (isParameter || isOwnName) return parent;
   if (key === "id" ? type === "PrivateName" : key !== "local" || type === "ExportSpecifier") return undefined;
   const list = parent.parent?.node;
   return list?.type === "VariableDeclaration" && list.kind === "var"
     ? closest(
         parent,
-        (one) => one.parent === undefined || one.node.type === "StaticBlock" || isFunction(one.parent.node),
+        (ancestor) =>
+          ancestor.parent === undefined || ancestor.node.type === "StaticBlock" || isFunction(ancestor.parent.node),
       )
     : closest(parent, ({ node }) => BLOCKS.test(node.type));
 }
@@ -129,7 +130,7 @@ export function keyName(key: Node, computed = false): string | undefined {
   return key.type === "Identifier" && !computed ? key.name : undefined;
 }
 
-/** Returns the `name` that an anonymous function gets in a place: empty if none, and undefined if it is computed. */
+/** Returns the `name` that an anonymous function gets from its context: empty if none, and undefined if it is computed. */
 export function inferredName({ parent, key }: Path): string | undefined {
   const owner = parent?.node;
   if (owner === undefined) return "";
@@ -161,5 +162,6 @@ export function useOf(path: Path): SyntaxUse | undefined {
   if (node.type === "Super") return key === "callee" ? "native" : "super";
   if (node.type === "MetaProperty") return node.meta.name === "new" ? "native" : undefined;
   if (node.type !== "Identifier" || !isVariable(path)) return undefined;
-  return node.name === "arguments" ? "arguments" : ["yield", "eval"].includes(node.name) ? "native" : undefined;
+  if (node.name === "arguments") return "arguments";
+  return ["yield", "eval"].includes(node.name) ? "native" : undefined;
 }

@@ -1,8 +1,8 @@
 /**
  * Decides which routing key owns an entry of a partitioned field, from the keys that lead to the entry.
  *
- *     this.votes.get(m.id);                // routed by `id`: `at` is [0], so the first key is the owner
- *     this.byTag.get(m.tag)?.has(m.title); // routed by `title`: `at` is [1], so the second key is the owner
+ *     this.locks.set(m.name, m.session);          // `at` is [0]: the first key, `name`, is the owner
+ *     this.bySession.get(m.session)?.add(m.name); // in this second index, `at` is [1]: the inner key is the owner
  */
 import type { KeyedState, KeyValue } from "./routingTable.ts";
 

@@ -12,7 +12,7 @@ import { effectsIn, Observations, readsIn, type RegionContext } from "../observa
 import { thisBinder } from "../statements.ts";
 import { findCarried, type CarriedValues } from "./carried.ts";
 import { Executions } from "./executions.ts";
-import { isWellFormed, placesAround, statementsOf, type BlockSuffix } from "./places.ts";
+import { isWellFormed, suffixesAround, statementsOf, type BlockSuffix } from "./blockSuffixes.ts";
 
 /** Lists the cuts by their first send. For each send, those in a caller precede those in its callee. */
 export function describeCuts(trace: Trace, effects: readonly Effect[], context: RegionContext): readonly Cut[] {
@@ -20,42 +20,46 @@ export function describeCuts(trace: Trace, effects: readonly Effect[], context: 
   if (sends.length === 0) return [];
   const executions = new Executions(trace, new Observations(trace, context));
   const sites = new Set(sends.flatMap(({ stack }) => stack).flatMap((site) => context.nodeOf(site) ?? []));
-  const places = [...sites].flatMap((site) => placesAround(site, executions));
-  return places
-    .filter((place) => place === places.find(({ first }) => first === place.first))
-    .map((place) => describeCut(place, executions));
+  const suffixes = [...sites].flatMap((site) => suffixesAround(site, executions));
+  return suffixes
+    .filter((suffix) => suffix === suffixes.find(({ first }) => first === suffix.first))
+    .map((suffix) => describeCut(suffix, executions));
 }
 
-function describeCut(place: BlockSuffix, executions: Executions): Cut {
+function describeCut(suffix: BlockSuffix, executions: Executions): Cut {
   const { seen } = executions;
-  const { method, block, first, last, outcome } = place;
+  const { method, block, first, last, outcome } = suffix;
   const span = seen.span(first, last.end);
-  const carried = findCarried(place, span, executions);
+  const carried = findCarried(suffix, span, executions);
   // A variable that cannot be sent, such as a list of promises, may be created after the hand-off instead.
   const earlier = block.statements.find(
-    (one) => one.pos < first.pos && carried.missing.some(({ local }) => encloses(one, local.declaration)),
+    (statement) =>
+      statement.pos < first.pos && carried.missing.some(({ local }) => encloses(statement, local.declaration)),
   );
-  const longer = earlier && { ...place, first: earlier };
+  const longer = earlier && { ...suffix, first: earlier };
   if (longer !== undefined && isWellFormed(longer)) return describeCut(longer, executions);
 
-  const code = statementsOf(place);
+  const code = statementsOf(suffix);
   const events = code.flatMap((node) => executions.eventsIn(node));
-  const isMoved = (node: ts.Node): boolean => carried.hoisted.every((one) => one.node !== node);
-  const nodes = [...code, ...code.flatMap((node) => executions.functionsIn(node))].flatMap((one) =>
-    nodesIn(one, isMoved),
+  const isMoved = (node: ts.Node): boolean => carried.hoisted.every((path) => path.node !== node);
+  const nodes = [...code, ...code.flatMap((node) => executions.functionsIn(node))].flatMap((root) =>
+    nodesIn(root, isMoved),
   );
   const hoisted = carried.hoisted.map(({ operand }) => operand);
   return {
     outcome,
     span,
     method: method.name.getText(),
-    statements: code.map((one) => seen.span(one)),
+    statements: code.map((statement) => seen.span(statement)),
     effects: effectsIn(events),
     reads: readsIn(events).filter((read) => !hoisted.some(({ reads }) => reads.includes(read))),
     members: nodes.flatMap((node) => memberAt(node, seen)),
-    live: carried.live.map(({ use, nodes: all }) => ({ ...use, occurrences: all.map((one) => seen.span(one)) })),
+    live: carried.live.map(({ use, nodes: all }) => ({
+      ...use,
+      occurrences: all.map((occurrence) => seen.span(occurrence)),
+    })),
     hoisted,
-    blocker: findBlocker(place, carried, executions),
+    blocker: findBlocker(suffix, carried, executions),
   };
 }
 
@@ -70,19 +74,19 @@ function memberAt(node: ts.Node, seen: Observations): Cut["members"] {
   ];
 }
 
-function findBlocker(place: BlockSuffix, { missing }: CarriedValues, executions: Executions): CutBlocker | undefined {
+function findBlocker(suffix: BlockSuffix, { missing }: CarriedValues, executions: Executions): CutBlocker | undefined {
   const { seen } = executions;
-  const code = statementsOf(place);
+  const code = statementsOf(suffix);
   const isInside = (node: ts.Node): boolean => code.some((piece) => encloses(piece, node));
-  const traced = new Set(code.flatMap((one) => executions.of(one)).flatMap(({ events }) => events));
+  const traced = new Set(code.flatMap((statement) => executions.of(statement)).flatMap(({ events }) => events));
   const hidden = code
     .flatMap((node) => executions.eventsIn(node))
-    .find((one) => one.kind === "hidden" || !traced.has(one));
-  if (hidden !== undefined) return { kind: "hidden", span: hidden.stack.at(-1) ?? seen.span(place.first) };
+    .find((event) => event.kind === "hidden" || !traced.has(event));
+  if (hidden !== undefined) return { kind: "hidden", span: hidden.stack.at(-1) ?? seen.span(suffix.first) };
   const [shared] = [
     ...missing.map(({ node }) => node),
-    ...scopeOf(place.method, seen.context.checker).locals.flatMap(({ declaration, occurrences }) =>
-      isInside(declaration) ? occurrences.filter((one) => !isInside(one)) : [],
+    ...scopeOf(suffix.method, seen.context.checker).locals.flatMap(({ declaration, occurrences }) =>
+      isInside(declaration) ? occurrences.filter((occurrence) => !isInside(occurrence)) : [],
     ),
     ...code.flatMap((node) => nodesIn(node)).filter((node) => ts.isIdentifier(node) && node.text === "arguments"),
   ];

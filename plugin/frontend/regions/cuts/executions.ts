@@ -18,7 +18,7 @@ export class Executions {
   /** Lists the executions of a statement or a function. */
   of(node: ts.Node): readonly Trace[] {
     const [span, kind] = [this.seen.span(node), ts.isFunctionLike(node) ? "call" : "statement"];
-    return this.#all.filter((one) => one.kind === kind && isSameSpan(one.span, span));
+    return this.#all.filter((trace) => trace.kind === kind && isSameSpan(trace.span, span));
   }
 
   /** Lists the events of a node, and of the functions that it calls. */
@@ -31,7 +31,7 @@ export class Executions {
   eventsAt(node: ts.Node, kind: TraceEvent["kind"]): readonly TraceEvent[] {
     const span = this.seen.span(node);
     return this.root.events.filter(
-      (one) => one.kind === kind && one.stack.slice(-1).some((at) => isSameSpan(at, span)),
+      (event) => event.kind === kind && event.stack.slice(-1).some((at) => isSameSpan(at, span)),
     );
   }
 

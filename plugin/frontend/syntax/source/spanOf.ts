@@ -11,7 +11,7 @@ import { relativePath } from "./relativePath.ts";
 export function spanOf(given: Node | ts.Node, root: string): Span {
   const node = "compilerNode" in given ? given.compilerNode : given;
   const file = node.getSourceFile();
-  return placeIn(file, node.getStart(file), node.end, relativePath(root, file.fileName));
+  return spanOfOffsets(file, node.getStart(file), node.end, relativePath(root, file.fileName));
 }
 
 /** Returns the empty span at the end of a node, for an insertion. */
@@ -21,16 +21,16 @@ export function spanAfter(node: Node, root: string): Span {
 
 /** Returns the empty span at the start of a file, which also stands for the whole file. */
 export function startOfFile(path: string): Span {
-  return placeIn({ text: "" }, 0, 0, path);
+  return spanOfOffsets({ text: "" }, 0, 0, path);
 }
 
 /** Returns the span from `start`, inclusive, to `end`, exclusive. */
 export function spanBetween(file: SourceFile, start: number, end: number, root: string): Span {
-  return placeIn(file.compilerNode, start, end, relativePath(root, file.getFilePath()));
+  return spanOfOffsets(file.compilerNode, start, end, relativePath(root, file.getFilePath()));
 }
 
 /** Like {@link spanBetween}, with `path` as the span's file name. */
-export function placeIn(file: SourceText, start: number, end: number, path: string): Span {
+export function spanOfOffsets(file: SourceText, start: number, end: number, path: string): Span {
   return {
     file: path,
     start,

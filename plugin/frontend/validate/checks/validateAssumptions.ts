@@ -27,9 +27,10 @@ function checkAssumption(
   if (dependency === undefined) return; // `validateDecorators` reports computed arguments.
   const { from, to } = dependency;
   const known = handlers.map((handler) => handler.getName());
-  const placeOf = (name: string): Node =>
-    assumption.node.getDescendantsOfKind(SyntaxKind.StringLiteral).find((one) => one.getLiteralText() === name) ??
-    assumption.node;
+  const literalFor = (name: string): Node =>
+    assumption.node
+      .getDescendantsOfKind(SyntaxKind.StringLiteral)
+      .find((literal) => literal.getLiteralText() === name) ?? assumption.node;
   if (!known.includes(method.getName())) {
     const message = `\`${method.getName()}\` has \`@Determines\` but is not a message handler`;
     report("RVN120", message, assumption.node, {
@@ -47,18 +48,18 @@ function checkAssumption(
     return;
   }
   for (const name of dependency.handlers) {
-    const handler = name === method.getName() ? method : handlers.find((one) => one.getName() === name);
+    const handler = name === method.getName() ? method : handlers.find((candidate) => candidate.getName() === name);
     if (handler === undefined) {
-      report("RVN120", `\`${name}\` is not a message handler of this role`, placeOf(name), {
+      report("RVN120", `\`${name}\` is not a message handler of this role`, literalFor(name), {
         label: "unknown handler",
         help: suggestName(name, known) ?? "name a message handler of this role.",
       });
       continue;
     }
     const columns = readColumns(open, role, handler).map(({ path }) => path.join("."));
-    for (const column of [...from, to].filter((one) => one !== SENDER && !columns.includes(one))) {
+    for (const column of [...from, to].filter((named) => named !== SENDER && !columns.includes(named))) {
       const message = `the payload of \`${name}\` has no column \`${column}\``;
-      report("RVN120", message, placeOf(column), {
+      report("RVN120", message, literalFor(column), {
         label: "unknown column",
         help: suggestName(column, [...columns, SENDER]) ?? "name two different columns of the payload.",
       });

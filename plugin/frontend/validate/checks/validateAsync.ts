@@ -33,10 +33,10 @@ export const validateAsync: LanguageCheck = (check) => {
   checkForeignPromises(check);
   checkCompletionCallbacks(check);
   const native = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque.filter(({ isNative }) => isNative));
-  for (const one of new Map(native.toReversed().map((use) => [printReason(use.why), use])).values()) {
+  for (const firstUse of new Map(native.toReversed().map((use) => [printReason(use.why), use])).values()) {
     const label = "this would run code outside the node";
-    const { construct, fix, path } = explainOpaque(one, label);
-    check.report("RVN101", `a role cannot use ${construct}`, one.span, {
+    const { construct, fix, path } = explainOpaque(firstUse, label);
+    check.report("RVN101", `a role cannot use ${construct}`, firstUse.span, {
       label,
       related: path.slice(0, -1).map(({ span }) => ({ message: "the cause is here", at: span })),
       help: `${fix}.`,
@@ -149,7 +149,7 @@ function checkErrorTest(node: BinaryExpression, { open, report }: Check): void {
   const type = node.getRight();
   if (isOwnError(type) || isKeptInReply(type, open)) return;
   const block = clause.getParentIfKindOrThrow(ts.SyntaxKind.TryStatement).getTryBlock();
-  const createsIt = (one: NewExpression): boolean => one.getExpression().getType() === type.getType();
+  const createsIt = (creation: NewExpression): boolean => creation.getExpression().getType() === type.getType();
   if (block.getDescendantsOfKind(ts.SyntaxKind.NewExpression).some(createsIt)) return;
   const request = block.getDescendantsOfKind(ts.SyntaxKind.CallExpression).find(isRequest);
   if (request === undefined) return;

@@ -28,7 +28,7 @@ function checkMethod(method: MethodDeclaration, code: RoleCode, check: Check): v
     });
   }
   const isExternal = first !== undefined && optionOf(first, "external") === true;
-  const sender = isExternal ? method.getParameters().find((one) => isRef(one.getType())) : undefined;
+  const sender = isExternal ? method.getParameters().find((parameter) => isRef(parameter.getType())) : undefined;
   if (isExternal && sender !== undefined) {
     check.report("RVN120", `\`${method.getName()}\` has both a sender and the option \`external\``, first.node, {
       help: "remove the option, and name the external role in the type of the sender.",

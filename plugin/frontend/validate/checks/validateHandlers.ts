@@ -118,31 +118,31 @@ function checkHandlerName(method: MethodDeclaration, role: string, { report }: C
 }
 
 function checkParameter(parameter: ParameterDeclaration, handler: string, { report }: Check): void {
-  const problem = parameter.isRestParameter()
-    ? "be a rest parameter"
-    : parameter.hasInitializer()
-      ? "have a default value"
-      : parameter.hasQuestionToken()
-        ? "be optional"
-        : undefined;
+  const problem = findParameterProblem(parameter);
   if (problem === undefined) return;
   report("RVN112", `a parameter of the handler \`${handler}\` cannot ${problem}`, parameter, {
     scenario: [ONE_PAYLOAD_NOTE],
   });
 }
 
+function findParameterProblem(parameter: ParameterDeclaration): string | undefined {
+  if (parameter.isRestParameter()) return "be a rest parameter";
+  if (parameter.hasInitializer()) return "have a default value";
+  return parameter.hasQuestionToken() ? "be optional" : undefined;
+}
+
 function checkPayload(parameter: ParameterDeclaration, handler: string, { report }: Check): void {
   // `checkParameter` reports the question mark.
   const type = parameter.hasQuestionToken() ? parameter.getType().getNonNullableType() : parameter.getType();
-  const place = parameter.getTypeNode() ?? parameter;
+  const location = parameter.getTypeNode() ?? parameter;
   if (isRef(type)) {
-    report("RVN112", `the first parameter of \`${handler}\` must be the payload, not the sender`, place, {
+    report("RVN112", `the first parameter of \`${handler}\` must be the payload, not the sender`, location, {
       label: "expected an object type",
       scenario: [ROUTING_NOTE],
       help: "add a payload parameter, such as `_m: object`, before the sender.",
     });
   } else if (!isObjectType(type)) {
-    report("RVN112", `the payload of \`${handler}\` must be an object`, place, {
+    report("RVN112", `the payload of \`${handler}\` must be an object`, location, {
       label: describe(type),
       help: "wrap the value in an object, such as `{ id: string }`.",
       scenario: [ROUTING_NOTE],
@@ -157,19 +157,19 @@ function describe(type: Type): string {
 
 function checkSender(parameter: ParameterDeclaration, handler: string, { report }: Check): void {
   const type = parameter.getType();
-  const place = parameter.getTypeNode() ?? parameter;
+  const location = parameter.getTypeNode() ?? parameter;
   if (!isOnlyRef(type)) {
     report(
       "RVN112",
       `the second parameter of \`${handler}\` is the sender, so it must be a \`Ref\``,
-      place,
+      location,
       INVALID_SENDER,
     );
     return;
   }
   const targets = refTargets(type);
   if (targets === undefined || targets.some((target) => roleDeclaration(target) === undefined)) {
-    report("RVN112", `the sender type of \`${handler}\` must name only roles`, place, INVALID_SENDER);
+    report("RVN112", `the sender type of \`${handler}\` must name only roles`, location, INVALID_SENDER);
   }
 }
 

@@ -73,7 +73,7 @@ function checkDurableClasses({ role }: RoleCode, { analysis, checker, report, op
     const decorator = decoratorOf(field, "Durable")?.node;
     if (decorator === undefined) continue;
     const [options] = decorator.getArguments();
-    const held = analysis.role(role.node)?.classes.filter((one) => one.field === field.getName()) ?? [];
+    const held = analysis.role(role.node)?.classes.filter((stored) => stored.field === field.getName()) ?? [];
     const listed = listedClasses(field, checker);
     const other = analysis.role(role.node)?.initialAliases.get(field.getName());
     if (other !== undefined) {
@@ -93,7 +93,7 @@ function checkDurableClasses({ role }: RoleCode, { analysis, checker, report, op
     const edits = [{ span: spanBetween(field.getSourceFile(), end, end, open.root), newText }];
     const isImported = (name: string): boolean => {
       const symbol = checker.resolveName(name, field.compilerNode, ts.SymbolFlags.Value, false);
-      return symbol?.declarations?.every((one) => !ts.isTypeOnlyImportDeclaration(one)) === true;
+      return symbol?.declarations?.every((declaration) => !ts.isTypeOnlyImportDeclaration(declaration)) === true;
     };
     const areImported = missing.every(isImported);
     const fixes: Fix[] = options === undefined && areImported ? [{ title: "List the classes", edits }] : [];
@@ -114,7 +114,7 @@ function checkInjection({ classes, role }: RoleCode, { report, open }: Check): v
   const timers = injectedTimers(open, role.node);
   const unavoidable = timers.filter(
     ({ class: name, choices }) =>
-      choices[0] === name && choices.every((one) => timers.some((timer) => timer.class === one)),
+      choices[0] === name && choices.every((choice) => timers.some((timer) => timer.class === choice)),
   );
   for (const timer of unavoidable) {
     const at = constructor?.getParameter(timer.parameter) ?? constructor ?? role.node;
@@ -124,7 +124,7 @@ function checkInjection({ classes, role }: RoleCode, { report, open }: Check): v
       help: `create the \`${timer.class}\` in the role, for example as the parameter's default, and pass only its settings.`,
     });
   }
-  for (const parameter of constructor?.getParameters().filter((one) => !one.isOptional()) ?? []) {
+  for (const parameter of constructor?.getParameters().filter((declared) => !declared.isOptional()) ?? []) {
     const owner = parameter.getType().getSymbol()?.getDeclarations().find(Node.isClassDeclaration);
     const arrow = owner && arrowMemberOf(owner);
     if (arrow === undefined) continue;

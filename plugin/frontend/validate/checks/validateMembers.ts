@@ -60,13 +60,15 @@ function staticField(access: Node): PropertyDeclaration | undefined {
 function reportPublicField(field: FieldNode, node: ClassDeclaration, code: RoleCode, check: Check): void {
   const name = field.getName();
   // A helper's accesses are part of a handler, and need the field to be public.
-  const isUse = (one: Node): boolean => Node.isPropertyAccessExpression(one) && one.getName() === name;
+  const isUse = (access: Node): boolean => Node.isPropertyAccessExpression(access) && access.getName() === name;
   const isOfHelper = (use: Node): boolean =>
     !code.classes.some((owner) => use.getAncestors().includes(owner)) &&
     use.getSymbol()?.getValueDeclaration()?.compilerNode === field.compilerNode;
   if (check.find(`accesses the property ${name}`, isUse).some(isOfHelper)) return;
   const message = `the mutable field \`${code.role.name}.${name}\` is public`;
-  const isOfInterface = node.getImplements().some((one) => one.getType().getProperty(name) !== undefined);
+  const isOfInterface = node
+    .getImplements()
+    .some((implemented) => implemented.getType().getProperty(name) !== undefined);
   const scope = node === code.role.node ? "private" : "protected";
   const fix = { title: `Make \`${name}\` ${scope}`, edits: [hide(field, scope, check.open.root)] };
   check.report("RVN111", message, field.getNameNode(), { fixes: isOfInterface ? [] : [fix] });
@@ -130,6 +132,8 @@ function hashFix(node: ClassDeclaration, member: PropertyDeclaration, root: stri
     const span = spanOf(use, root);
     return { span, newText: span.start === modifier.span.start ? `private ${bare}` : bare };
   });
-  const hasOwnPlace = edits.every(({ span }) => span.start !== modifier.span.start);
-  return [{ title: `Replace \`${name}\` with \`private ${bare}\``, edits: hasOwnPlace ? [modifier, ...edits] : edits }];
+  const isModifierUnedited = edits.every(({ span }) => span.start !== modifier.span.start);
+  return [
+    { title: `Replace \`${name}\` with \`private ${bare}\``, edits: isModifierUnedited ? [modifier, ...edits] : edits },
+  ];
 }

@@ -6,7 +6,7 @@ import { isAtTop } from "../roleCode.ts";
 /** Reports mutable module variables that a role uses (RVN108). */
 export const validateModuleState: LanguageCheck = ({ find, analysis, report }) => {
   const reported = new Set<Node>();
-  for (const node of find("names a variable of a module", (one) => variableOfModule(one) !== undefined)) {
+  for (const node of find("names a variable of a module", (candidate) => variableOfModule(candidate) !== undefined)) {
     const variable = variableOfModule(node);
     if (!Node.isIdentifier(node) || variable === undefined || reported.has(variable)) continue;
     const change = analysis.modifiedAt(variable.compilerNode);

@@ -24,12 +24,12 @@ export const validateOutsideWorld: LanguageCheck = (check) => {
   let isInPure: ((span: Span) => boolean) | undefined;
   const reportedSettings = new Set<Node>();
   // Senders may evaluate a `pure` function, in their own time zones, and the analysis may not see all of its code.
-  const report: Check["report"] = (code, message, place, details) => {
-    const span = Node.isNode(place) ? spanOf(place, check.open.root) : place;
+  const report: Check["report"] = (code, message, location, details) => {
+    const span = Node.isNode(location) ? spanOf(location, check.open.root) : location;
     const isSetting = check.analysis.loading.environment.some((read) => contains(read, span));
     if (code === "RVN102" && isSetting && !(isInPure ??= findPureCode(check))(span)) return;
     // A configuration object reads many variables of the environment, but the author has to change only its uses.
-    const settings = code === "RVN102" && Node.isNode(place) ? constantAround(place) : undefined;
+    const settings = code === "RVN102" && Node.isNode(location) ? constantAround(location) : undefined;
     if (settings !== undefined) {
       if (!reportedSettings.has(settings))
         check.report(code, message, span, {
@@ -54,7 +54,10 @@ export const validateOutsideWorld: LanguageCheck = (check) => {
 /** Finds the module variable whose initialiser evaluates a node. */
 function constantAround(node: Node): VariableDeclaration | undefined {
   const owner = node.getFirstAncestor(
-    (one) => Node.isVariableDeclaration(one) || ts.isFunctionLike(one.compilerNode) || ts.isClassLike(one.compilerNode),
+    (ancestor) =>
+      Node.isVariableDeclaration(ancestor) ||
+      ts.isFunctionLike(ancestor.compilerNode) ||
+      ts.isClassLike(ancestor.compilerNode),
   );
   return Node.isVariableDeclaration(owner) && isAtTop(owner) ? owner : undefined;
 }

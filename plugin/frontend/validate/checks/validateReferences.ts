@@ -28,11 +28,11 @@ export const validateReferences: LanguageCheck = (check) => {
  */
 export const validatePeers: LanguageCheck = ({ find, roles, report }) => {
   const known = new Set(roles.map(({ role }) => role.node.compilerNode));
-  const check = (target: ClassDeclaration | undefined, place: Node): void => {
+  const check = (target: ClassDeclaration | undefined, location: Node): void => {
     if (target === undefined || known.has(target.compilerNode)) return;
     known.add(target.compilerNode); // one report for each class
     const message = "this class lies outside the protocol's folder, or lacks `@Role`";
-    report("RVN191", `\`${String(target.getName())}\` is not a role of this protocol`, place, {
+    report("RVN191", `\`${String(target.getName())}\` is not a role of this protocol`, location, {
       related: [{ message, at: target.getNameNode() ?? target }],
     });
   };

@@ -70,8 +70,8 @@ function checkExternal({ role: { node, name }, classes }: RoleCode, { report, op
     const isHandler = Node.isMethodDeclaration(member) && member.isAbstract();
     if (isHandler) continue;
 
-    const place = Node.hasName(member) ? member.getNameNode() : member.getFirstChildOrThrow();
-    report("RVN131", `the external role \`${name}\` can declare only abstract methods`, place, {
+    const location = Node.hasName(member) ? member.getNameNode() : member.getFirstChildOrThrow();
+    report("RVN131", `the external role \`${name}\` can declare only abstract methods`, location, {
       scenario: [EXTERNAL_NOTE],
     });
   }

@@ -22,9 +22,8 @@ function checkSend({ guard, id }: Effect, { effects, reads }: Analysed, { open, 
   const size = condition && others.length === 0 ? comparedSize(condition) : undefined;
   if (condition === undefined || size === undefined) return;
   const writes = effects.filter((effect) => effect.kind === "write");
-  const addition = writes.find(
-    ({ id: own, operation, cell }) => own < id && (operation === "add" || operation === "set") && isEntryOf(cell, size),
-  );
+  const insertions = writes.filter(({ operation }) => operation === "add" || operation === "set");
+  const addition = insertions.find((write) => write.id < id && isEntryOf(write.cell, size));
   if (addition === undefined || writes.some((write) => write.guard.includes(condition))) return;
   const read = reads.find(({ cell }) => cell === size)?.span ?? condition.span;
   const text = open
@@ -41,7 +40,8 @@ function checkSend({ guard, id }: Effect, { effects, reads }: Analysed, { open, 
 /** A test of whether an object exists, as in a get-or-create, does not remember a decision that leaves it in place. */
 function isLookup(term: Term): boolean {
   if (term.kind === "pure" && term.op === "!") return term.args.every(isLookup);
-  return term.kind === "read" && term.cell.aspect === "value" && term.gives === undefined && term.cell.keys.length > 0;
+  if (term.kind !== "read" || term.gives !== undefined) return false;
+  return term.cell.aspect === "value" && term.cell.keys.length > 0;
 }
 
 /** Finds `voters.size` on either side of `voters.size === n`. A collection is never empty after an addition. */

@@ -53,21 +53,21 @@ function checkNames(
   for (const entry of handlers) {
     const [name] = entry.trigger.arguments;
     if (typeof name !== "string") continue; // reported as RVN100 or RVN120
-    const place = entry.trigger.node.getArguments()[0] ?? entry.trigger.node;
+    const location = entry.trigger.node.getArguments()[0] ?? entry.trigger.node;
     const earlier = handled.get(name);
     if (!owners.has(name)) {
       const known = [...owners.keys()];
       const help =
         known.length === 0
           ? `declare the timer: \`private readonly timers = timers<"${name}">()\`.`
-          : "use one of the declared timers: " + known.map((one) => `\`${one}\``).join(", ") + ".";
-      report("RVN140", `\`${role.name}\` has no timer named \`${name}\``, place, { label: "unknown timer", help });
+          : "use one of the declared timers: " + known.map((timer) => `\`${timer}\``).join(", ") + ".";
+      report("RVN140", `\`${role.name}\` has no timer named \`${name}\``, location, { label: "unknown timer", help });
     } else if (earlier !== undefined) {
       const related = [{ message: "the first handler", at: earlier.trigger.node }];
       report(
         "RVN140",
         `the timer \`${name}\` has two handlers, \`${earlier.method.getName()}\` and \`${entry.method.getName()}\``,
-        place,
+        location,
         { label: "the second handler", help: "merge the two handlers.", related },
       );
     }
@@ -125,15 +125,17 @@ function checkDurable(field: PropertyDeclaration, { report }: Check): void {
   const durable = decoratorOf(field, "Durable");
   const offered = rivenCall(field.getInitializer()) ?? "";
   if (durable === undefined || !isBinding(field.getInitializer())) return;
-  const why =
-    offered === "journal"
-      ? "a journal is always durable."
-      : offered === "timers"
-        ? "pending timers do not survive a crash; set them again in an `@OnRecover()` handler."
-        : "this value comes from the topology, so there is nothing to store.";
+  const why = whyNotDurable(offered);
   report("RVN120", `\`${field.getName()}\` holds \`${offered}()\`, so it cannot be \`@Durable()\``, durable.node, {
     label: "this field holds no state",
     help: "remove `@Durable()`.",
     scenario: [why],
   });
+}
+
+function whyNotDurable(rivenFunction: string): string {
+  if (rivenFunction === "journal") return "a journal is always durable.";
+  if (rivenFunction === "timers")
+    return "pending timers do not survive a crash; set them again in an `@OnRecover()` handler.";
+  return "this value comes from the topology, so there is nothing to store.";
 }

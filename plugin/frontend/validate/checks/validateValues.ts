@@ -247,7 +247,7 @@ function reportNotPlain(
   problem: NotPlain,
   otherwise: "RVN121" | "RVN122" | "RVN125",
   path: readonly string[],
-  place: Node,
+  location: Node,
   report: Check["report"],
   fixes: readonly Fix[] = [],
 ): void {
@@ -256,10 +256,11 @@ function reportNotPlain(
   const [root = "", ...steps] = path;
   const where = steps.length === 0 ? "" : ` at \`${steps.join(".").replaceAll(".[]", "[]")}\``;
   const isKey = (problem.kind === "ref" || problem.kind === "identity") && problem.what.includes(" as ");
-  const verb = isKey ? "has" : steps.length === 0 ? "is" : "contains";
+  const verbOfValue = steps.length === 0 ? "is" : "contains";
+  const verb = isKey ? "has" : verbOfValue;
   const related = problem.declaration === undefined ? [] : [{ message: "declared here", at: problem.declaration }];
   const [what = "", reason] = problem.what.split(", ");
-  report(code, `${root} ${verb} ${what}${where}${reason === undefined ? "" : `, ${reason}`}`, place, {
+  report(code, `${root} ${verb} ${what}${where}${reason === undefined ? "" : `, ${reason}`}`, location, {
     related,
     fixes,
     ...(problem.help !== undefined && { help: problem.help }),

@@ -1,10 +1,10 @@
 import { moverFrom } from "../../../../plugin/editor/engine/moveDiagnostics.ts";
-import { placeIn } from "../../../../plugin/frontend/syntax/source/spanOf.ts";
+import { spanOfOffsets } from "../../../../plugin/frontend/syntax/source/spanOf.ts";
 
 /** Parses a text whose span is in brackets, and shows where that span lies in the edited text. */
 function moved(marked: string, now: string): string | undefined {
   const text = marked.replace(/[[\]]/g, "");
-  const before = placeIn({ text }, marked.indexOf("["), marked.indexOf("]") - 1, "a.ts");
+  const before = spanOfOffsets({ text }, marked.indexOf("["), marked.indexOf("]") - 1, "a.ts");
   const span = moverFrom(new Map([["a.ts", text]]), () => now)(before);
   return span && `${now.slice(0, span.start)}[${now.slice(span.start, span.end)}]${now.slice(span.end)}`;
 }

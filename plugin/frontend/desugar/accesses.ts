@@ -44,7 +44,7 @@ export function readThis(b: Builder, node: ts.Node): Temp {
   return slot === undefined ? b.constant(node, undefined) : b.get(node, slot);
 }
 
-export function place(b: Builder, target: ts.Expression): AssignmentTarget {
+export function assignmentTarget(b: Builder, target: ts.Expression): AssignmentTarget {
   const node = unwrapped(target);
   const binding = b.bindings.ofPath(node);
   const isMutable = binding?.kind === "slot" && binding.slot.mutable;
@@ -52,7 +52,8 @@ export function place(b: Builder, target: ts.Expression): AssignmentTarget {
     const { slot } = binding;
     return { read: () => b.get(node, slot), write: (at, value) => b.emit(at, { op: "set", slot, value }) };
   }
-  if (binding !== undefined || !isAccess(node) || ts.isOptionalChain(node) || isSuper(node.expression)) {
+  const isPlainProperty = isAccess(node) && !ts.isOptionalChain(node) && !isSuper(node.expression);
+  if (binding !== undefined || !isPlainProperty) {
     const why = "an assignment to something other than a variable or a property";
     const write: AssignmentTarget["write"] = (_, value) => {
       b.opaque(node, why, [value]);
@@ -120,7 +121,9 @@ function checkBrand(b: Builder, node: MemberAccess, object: Temp): void {
   if (!ts.isPropertyAccessExpression(node) || !ts.isPrivateIdentifier(node.name)) return;
   const container = node.expression.kind === ts.SyntaxKind.ThisKeyword ? thisContainer(node) : undefined;
   const present = presenceKey(node.name);
-  if ([container, privateMember(node.name)].every((one) => one && ts.isClassElement(one) && !isStatic(one))) {
+  if (
+    [container, privateMember(node.name)].every((member) => member && ts.isClassElement(member) && !isStatic(member))
+  ) {
     if (present !== privateKey(node.name)) b.load(node, object, present);
     return;
   }

@@ -23,7 +23,7 @@ export function statementsOf({ block, first, last }: BlockSuffix): readonly ts.S
 }
 
 /** @param site A send, or a call that leads to one. */
-export function placesAround(site: ts.Node, executions: Executions): readonly BlockSuffix[] {
+export function suffixesAround(site: ts.Node, executions: Executions): readonly BlockSuffix[] {
   const method = ts.findAncestor(site, ts.isMethodDeclaration);
   if (method?.body === undefined || !runsOnNode(method, executions)) return [];
   const outcome = outcomeOf(method, executions);
@@ -32,8 +32,8 @@ export function placesAround(site: ts.Node, executions: Executions): readonly Bl
   return blocks.flatMap((block) => {
     const first = block.statements.find((statement) => encloses(statement, site));
     if (first === undefined) return [];
-    const place = { method, block, first, last: block.statements.at(-1) ?? first, outcome };
-    return isWellFormed(place) ? [place] : [];
+    const suffix = { method, block, first, last: block.statements.at(-1) ?? first, outcome };
+    return isWellFormed(suffix) ? [suffix] : [];
   });
 }
 
@@ -41,22 +41,24 @@ export function placesAround(site: ts.Node, executions: Executions): readonly Bl
 function runsOnNode(method: ts.MethodDeclaration, executions: Executions): boolean {
   const { owner, checker } = executions.seen.context;
   const { parent } = method;
-  return (
-    isNodeMember(method, owner, checker) &&
-    (parent === owner || (ts.isClassLike(parent) && parent.typeParameters === undefined)) &&
-    executions.of(method).every((call) => call.constructs !== true && (call === executions.root || call.isOnNode))
-  );
+  if (!isNodeMember(method, owner, checker)) return false;
+  const canNameItsTypes = parent === owner || (ts.isClassLike(parent) && parent.typeParameters === undefined);
+  if (!canNameItsTypes) return false;
+  return executions.of(method).every((call) => call.constructs !== true && (call === executions.root || call.isOnNode));
 }
 
-export function isWellFormed(place: BlockSuffix): boolean {
-  const { first, last } = place;
-  const exits = statementsOf(place).flatMap(exitsOf);
+export function isWellFormed(suffix: BlockSuffix): boolean {
+  const { first, last } = suffix;
+  const exits = statementsOf(suffix).flatMap(exitsOf);
   const endsMethod = isTail(last) || ts.isReturnStatement(last) || ts.isThrowStatement(last);
   return endsMethod && !isInTry(first) && !exits.some(ts.isBreakOrContinueStatement);
 }
 
 function isInTry(node: ts.Node): boolean {
-  return ts.findAncestor(node, (one) => (ts.isFunctionLike(one) ? "quit" : ts.isTryStatement(one))) !== undefined;
+  return (
+    ts.findAncestor(node, (ancestor) => (ts.isFunctionLike(ancestor) ? "quit" : ts.isTryStatement(ancestor))) !==
+    undefined
+  );
 }
 
 /** Finds what becomes of a method's result or exception. Returns undefined if code of the role may use it. */
@@ -75,7 +77,8 @@ function outcomeOf(
     const user = ts.isStatement(call) ? call : userOf(call);
     const isUnused = ts.isExpressionStatement(user) || ts.isVoidExpression(user);
     if (isUnused && isAsync && !hasAwait(user)) return "ignored";
-    const isPassedOn = ts.isReturnStatement(user) || (isUnused && hasAwait(user) && isTail(user) && !hasResult);
+    const isAwaitedLast = isUnused && hasAwait(user) && isTail(user);
+    const isPassedOn = ts.isReturnStatement(user) || (isAwaitedLast && !hasResult);
     const caller = ts.findAncestor(user, ts.isFunctionLike);
     return isPassedOn && caller && !isInTry(user) ? outcomeOf(caller, executions, [...callees, method]) : undefined;
   });

@@ -2,7 +2,7 @@
  * Runs the promise reactions and timer callbacks of one host. An activation is one message, reply or timer, plus every
  * reaction that follows, so the host drains the queue of reactions before it commits.
  */
-import type { HeldValues, SchedulerOptions, TimerClock } from "../kernel/parts/asyncPart.ts";
+import type { HeldValues, SchedulerOptions, TimerChange } from "../kernel/parts/asyncPart.ts";
 import { runningScope, type HostScope, type Inherited } from "../kernel/scope/hostScope.ts";
 import { rawOf } from "../kernel/state/membraneViews.ts";
 import type { Captures } from "./captures.ts";
@@ -107,7 +107,7 @@ export class Continuations {
   #undo: (() => unknown)[] = [];
   /** The new timers whose captured variables are known. */
   readonly #described: (readonly [Alarm, Captures])[] = [];
-  #clockChanges: ((clock: TimerClock) => void)[] = [];
+  #timerChanges: TimerChange[] = [];
 
   constructor(options: SchedulerOptions) {
     this.#options = options;
@@ -202,13 +202,13 @@ export class Continuations {
     if (captures !== undefined) this.#described.push([alarm, captures]);
     if (alarm.origin.pending === 0) alarm.origin.revival = "due";
     this.#replace(alarm.key, alarm);
-    this.#clockChanges.push((clock) => clock.set(alarm.handler, alarm.key, alarm.milliseconds));
+    this.#timerChanges.push({ handler: alarm.handler, key: alarm.key, milliseconds: alarm.milliseconds });
   }
 
   /** Cancels an alarm. The clock hears of it even if the alarm has rung, because the order of the two matters. */
   disarm({ handler, key }: Pick<Alarm, "handler" | "key">): void {
     this.#replace(key, undefined);
-    this.#clockChanges.push((clock) => clock.clear(handler, key));
+    this.#timerChanges.push({ handler, key, milliseconds: undefined });
   }
 
   get alarms(): Iterable<Alarm> {
@@ -256,7 +256,6 @@ export class Continuations {
     if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
     for (const origin of this.#ran) this.#noteIfOpen(origin);
     this.#warnIfSlow();
-    if (this.#clockChanges.length > 0) this.postponeTimers()();
     for (const check of this.#checks) check();
     this.wasSuspended ||= this.#ran.some(({ pending, mayRevive }) => pending > 0 || mayRevive);
     this.wasUsed ||= this.isUsed;
@@ -266,15 +265,8 @@ export class Continuations {
     return failures;
   }
 
-  postponeTimers(): () => void {
-    const { clock } = this.#options;
-    const changes = this.#clockChanges.splice(0);
-    return () => {
-      for (const change of changes.splice(0)) {
-        if (clock === undefined) throw new Error("A handler set a timer, but this host has no clock.");
-        change(clock);
-      }
-    };
+  takeTimerChanges(): readonly TimerChange[] {
+    return this.#timerChanges.splice(0);
   }
 
   rollback(): void {
@@ -318,7 +310,7 @@ export class Continuations {
     this.#origin = undefined;
     if (this.#described.length > 0) this.#described.length = 0;
     [this.#ran, this.#jobs, this.#checks, this.#failures] = [[], [], [], []];
-    [this.#undo, this.#clockChanges] = [[], []];
+    [this.#undo, this.#timerChanges] = [[], []];
   }
 
   #run(origin: OriginActivation, job: () => void): void {

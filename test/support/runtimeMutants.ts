@@ -435,9 +435,9 @@ export const forgetsDecisions = patchHosts(({ coordination }) => {
 export const appliesLoansTwice = patchHosts(({ coordination }) => {
   if (!(coordination instanceof PartitionParticipant)) return;
   const begin = coordination.begin.bind(coordination);
-  coordination.begin = (message, method) => {
-    const chosen = begin(message, method);
-    return coordinationKind(message.handler) === "commit" ? method : chosen;
+  coordination.begin = (message, event) => {
+    const chosen = begin(message, event);
+    return coordinationKind(message.handler) === "commit" ? { ...chosen, method: event.method } : chosen;
   };
 });
 

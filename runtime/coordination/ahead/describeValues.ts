@@ -52,7 +52,8 @@ function describeObject(object: object, seen: Set<object>, depth: number): strin
   const entries: unknown[] = [];
   for (const name of Reflect.ownKeys(object)) {
     const property = Reflect.getOwnPropertyDescriptor(object, name) ?? {};
-    const isOrdinary = "value" in property && (property.enumerable === true || (isArray && name === "length"));
+    const isLength = isArray && name === "length";
+    const isOrdinary = "value" in property && (property.enumerable === true || isLength);
     if (!isOrdinary) return undefined;
     entries.push(name, property.value);
   }

@@ -6,6 +6,7 @@ import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { NodeReference } from "../../kernel/system/references.ts";
 import { printInstance, type DeployedInstance, type DeployedNode } from "../../kernel/wire/address.ts";
 import type { BorrowingHost, CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
+import type { Stage } from "../../kernel/parts/step.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { Borrower } from "../loans/borrower.ts";
 import type { Loan } from "../loans/loanRound.ts";
@@ -178,7 +179,12 @@ export class CoordinatorParticipant implements Participant {
     done();
   }
 
-  begin({ handler, ask }: Incoming, method: Method): Method {
+  /** An input takes the address of its reply along, so that the partitions can answer it. */
+  standBefore(next: Stage): Stage {
+    return (message, event) => next(message, { ...event, method: this.#methodFor(message, event.method) });
+  }
+
+  #methodFor({ handler, ask }: Incoming, method: Method): Method {
     if (coordinationKind(handler) === "escalate") return this.#escalated(ask);
     return ask === undefined || coordinationKind(handler) !== undefined ? method : this.#input(handler, ask);
   }

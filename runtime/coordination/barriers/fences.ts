@@ -191,7 +191,7 @@ class ProcessFences implements Fences {
   /** An id begins with the sender's position in its node. The rest differs from the ids of earlier incarnations. */
   #createId({ role, id, number }: DeployedInstance): string {
     const siblings = this.#options.deployment.roles.get(role)?.instances.get(id)?.flat() ?? [];
-    return `${String(siblings.findIndex((one) => one.number === number))} ${randomUUID()}`;
+    return `${String(siblings.findIndex((sibling) => sibling.number === number))} ${randomUUID()}`;
   }
 
   #tick(): void {

@@ -46,7 +46,7 @@ export class Fragments<M extends FragmentHeader> {
     if (!received.has(fragment.partition)) received.set(fragment.partition, message);
     if (received.size === fragment.partitions) {
       this.#finish(name, "complete");
-      return { whole: [...received].sort(([a], [b]) => a - b).map(([, one]) => one) };
+      return { whole: [...received].sort(([a], [b]) => a - b).map(([, piece]) => piece) };
     }
     return {};
   }

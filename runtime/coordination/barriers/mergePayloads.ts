@@ -14,7 +14,7 @@ import type { MergedColumn } from "../../kernel/routing/routingTable.ts";
 export function mergePayloads(fragments: readonly Uint8Array[], columns: readonly MergedColumn[]): Uint8Array {
   const payloads = fragments.map((bytes) => decodePayload(bytes));
   const merged = columns.reduce((payload, column) => {
-    const pieces = payloads.map((one) => valueAt(one, column.path));
+    const pieces = payloads.map((fragment) => valueAt(fragment, column.path));
     const all = unite(pieces, column);
     return all === undefined ? payload : withValueAt(payload, column.path, all);
   }, payloads[0]);

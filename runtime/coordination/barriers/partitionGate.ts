@@ -117,7 +117,9 @@ export class PartitionGate<M> {
   /** Dequeues the messages that may now be handled, up to and including the next prepare. */
   takeReady(): readonly M[] {
     const ready: M[] = [];
-    while (this.#open === 0 && this.#released && !(this.#escalates && ready.length > 0)) {
+    // A message that may escalate can stop those behind it, so they leave one at a time.
+    const most = this.#escalates ? 1 : Infinity;
+    while (this.#open === 0 && this.#released && ready.length < most) {
       const next = this.#dequeue();
       if (next === undefined) break;
       ready.push(next.message);

@@ -4,10 +4,11 @@ import type { DeployedComponent, DeployedHandler } from "../../kernel/system/dep
 import type { Method } from "../../kernel/system/componentObject.ts";
 import { type ChangeListener, FieldSlot } from "../../kernel/state/changes.ts";
 import type { Incoming } from "../../kernel/wire/message.ts";
-import type { ReplicatedSendRoute } from "../../kernel/routing/routingTable.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { printInstance, type DeployedInstance, type LogicalAddress } from "../../kernel/wire/address.ts";
-import type { CoordinationContext, ConfirmedLevel, Participant, Sending } from "../../kernel/parts/participant.ts";
+import type { CoordinationContext, ConfirmedLevel, Participant } from "../../kernel/parts/participant.ts";
+import { hasFailed, type InstanceEvent, type Stage } from "../../kernel/parts/step.ts";
+import { createSendPolicy } from "./sendPolicy.ts";
 import type { Release, Vote } from "./coordinatorParticipant.ts";
 import { Lender } from "../loans/lender.ts";
 import type { Escalation, LoanEnd, LoanRequest, LoanVote } from "../loans/messages.ts";
@@ -17,16 +18,6 @@ import { PartitionGate, type Arrival } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import { containerOf } from "../../../decorators/lattice.ts";
 
-/** An activation that every partition runs. */
-export interface Running {
-  readonly round: number;
-  readonly handler: DeployedHandler;
-  /** The number of sealed messages that it has sent. */
-  sealedMessages: number;
-}
-
-/** The sending instance sends the whole message. */
-const SEND_WHOLE: Sending = { leaves: true };
 const nothing: Method = () => undefined;
 
 export class PartitionParticipant implements Participant {
@@ -40,7 +31,6 @@ export class PartitionParticipant implements Participant {
   /** The last applied round. It is logged in the same record as that round's writes. */
   readonly #round = new FieldSlot("#round", 0);
   #writtenRound = 0;
-  #running: Running | undefined;
   /** The reading for the next commit. Both arrive on one ordered channel. */
   #clock: number | undefined;
   /** The pieces that precede the commit of a loan. */
@@ -92,21 +82,39 @@ export class PartitionParticipant implements Participant {
     return isDirect ? `${printInstance(instance)} accepts it only from its coordinator` : undefined;
   }
 
+  standBefore(next: Stage): Stage {
+    return (message, event) => {
+      const effects = next(message, this.begin(message, event));
+      if (effects.outcome === "stopped") return effects;
+      if (effects.outcome === "abandoned") this.#escalate(message);
+      this.#end(message, hasFailed(effects));
+      return effects;
+    };
+  }
+
   /**
-   * Skips a commit that an earlier incarnation has applied. A handler that fails does so on every partition, so its
-   * round still counts as applied, and is logged.
+   * Returns the event to run for a message. It skips a commit that an earlier incarnation has applied. A handler that
+   * fails does so on every partition, so its round still counts as applied, and is logged.
    */
-  begin(message: Incoming, method: Method): Method {
+  begin(message: Incoming, event: InstanceEvent): InstanceEvent {
     const handler = this.#replicatedHandler(message);
     const { round } = message;
-    if (handler === undefined || round === undefined) return this.#levels.observe(message.handler, method);
+    if (handler === undefined || round === undefined) {
+      const method = this.#levels.observe(message.handler, event.method);
+      return method === event.method ? event : { ...event, method };
+    }
     const clock = this.#clock;
     this.#clock = undefined;
-    if (round <= this.#last) return nothing;
     // A log that lacks earlier rounds must stay behind, so that the release exposes it.
-    if (this.own.length > 0 && round > this.#last + 1) return nothing;
-    this.#running = { round, handler, sealedMessages: 0 };
+    const lacksEarlierRounds = this.own.length > 0 && round > this.#last + 1;
+    if (round <= this.#last || lacksEarlierRounds) return { ...event, method: nothing };
     this.#round.value = round;
+    const sendPolicy = createSendPolicy(this.#context, this.#partitions, handler, round);
+    return { ...event, method: this.#commitMethod(handler, event.method, clock), sendPolicy };
+  }
+
+  /** @param clock The coordinator's reading of `Date.now()`, if the handler uses one. */
+  #commitMethod(handler: DeployedHandler, method: Method, clock: number | undefined): Method {
     const isRepeat = !this.gate.isReleased;
     if (isRepeat && handler.replicated?.repeats === false) return nothing;
     const { setClock, dropTimers } = this.#context;
@@ -124,24 +132,24 @@ export class PartitionParticipant implements Participant {
     };
   }
 
-  end(message: Incoming, hasFailed: boolean): void {
+  #end(message: Incoming, isFailure: boolean): void {
     if (message.round === undefined) {
-      if (!hasFailed) this.#levels.record(message.from, message.handler);
+      if (!isFailure) this.#levels.record(message.from, message.handler);
       return;
     }
     const fallen = this.#levels.findFallenField();
     if (fallen !== undefined) return this.#stop(`${fallen} has fallen, although senders rely on its growth`);
     if (this.#replicatedHandler(message) === undefined) return;
     const { instance, crash } = this.#context;
-    this.#running = undefined;
     this.#pieces = [];
     // A round of loans may have any number of commits, and ends with a message of its own.
     if (coordinationKind(message.handler) !== "commit") this.gate.applied();
-    else if (hasFailed)
+    else if (isFailure)
       crash(new Error(`${printInstance(instance)} has stopped, because it cannot store the changes of a loan.`));
   }
 
-  escalate({ handler, from: sender, payload, ask }: Incoming): void {
+  /** Passes on a message whose activation this partition has abandoned. */
+  #escalate({ handler, from: sender, payload, ask }: Incoming): void {
     const { instance, find, forward, run } = this.#context;
     if (this.#levels.isCovered(handler))
       return this.#stop(`${handler} has escalated, although its level rules that out`);
@@ -160,18 +168,6 @@ export class PartitionParticipant implements Participant {
   #stop(problem: string): void {
     const { instance, crash } = this.#context;
     crash(new Error(`${printInstance(instance)} has stopped, because ${problem}. ${REPORT_DEFECT}`));
-  }
-
-  sendingOf(role: string, message: string): Sending {
-    return this.#sending(this.#running?.handler.replicated?.sends[`${role}.${message}`]);
-  }
-
-  replyingOf(isRejection: boolean): Sending {
-    return this.#sending(isRejection ? undefined : this.#running?.handler.replicated?.sends["reply"]);
-  }
-
-  #sending(send: ReplicatedSendRoute | undefined): Sending {
-    return shareOfSend(this.#context, this.#partitions, this.#running, send);
   }
 
   /** Returns immediately, because the coordinator tracks the pending rounds. */
@@ -249,22 +245,6 @@ export class PartitionParticipant implements Participant {
       this.#writtenRound = this.#last;
     },
   };
-}
-
-/** Decides which part of a message one partition sends. */
-export function shareOfSend(
-  context: CoordinationContext,
-  partitions: number,
-  running: Running | undefined,
-  send: ReplicatedSendRoute | undefined,
-): Sending {
-  if (running === undefined || partitions === 1) return SEND_WHOLE;
-  const { handler, round } = running;
-  if (handler.replicated?.perEntry === true || send === "each") return SEND_WHOLE;
-  const { partition } = context.instance;
-  if (send === undefined) return { leaves: partition === 0 };
-  const position = { epoch: context.incarnation(), round, ordinal: ++running.sealedMessages };
-  return { leaves: true, fragment: { ...position, partition, partitions, by: handler.name } };
 }
 
 function empty(instance: object, field: string): void {

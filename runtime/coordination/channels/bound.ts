@@ -1,15 +1,11 @@
 /** Compares the bounds of forwards, which the receiver tests against a maximum. See `HandlerRoute.above`. */
+import { isTuple } from "../../kernel/routing/copyBound.ts";
 import type { Bound } from "../../kernel/routing/routingTable.ts";
 
 /** Tests whether `bound` may be larger than `other`. Incomparable bounds conservatively count as larger. */
 export function exceeds(bound: Bound, other: Bound): boolean {
   const comparison = compare(bound, other);
   return comparison === "above" || comparison === "incomparable";
-}
-
-/** Copies a bound, because a tuple may be part of the sender's mutable state. */
-export function copyBound(bound: Bound): Bound {
-  return isTuple(bound) ? bound.map(copyBound) : bound;
 }
 
 type Comparison = "above" | "equal" | "below" | "incomparable";
@@ -32,8 +28,4 @@ function compareScalars(bound: Bound, other: Bound): Comparison {
   if (bound > other) return "above";
   if (bound < other) return "below";
   return bound >= other ? "equal" : "incomparable";
-}
-
-function isTuple(bound: Bound): bound is readonly Bound[] {
-  return Array.isArray(bound);
 }

@@ -6,16 +6,10 @@
  */
 import type { Overdue } from "../../kernel/parts/coordinationPart.ts";
 import { weigh, type Outgoing, type Emit } from "../../kernel/wire/message.ts";
-import type { Bound, InternalChannel } from "../../kernel/routing/routingTable.ts";
-import { copyBound } from "./bound.ts";
-import { SendingStream, type Unacknowledged } from "./sendingStream.ts";
+import type { PendingSend } from "../../kernel/parts/step.ts";
+import type { InternalChannel } from "../../kernel/routing/routingTable.ts";
+import { SendingStream } from "./sendingStream.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
-
-/** The routing properties of a forward's handler. */
-export interface ForwardRoute {
-  readonly channel: InternalChannel;
-  readonly above?: ((payload: never) => Bound) | undefined;
-}
 
 interface Held {
   readonly messages: readonly Outgoing[];
@@ -33,8 +27,6 @@ export class ChannelSender {
   readonly #emit: Emit;
   readonly #onAcknowledged: (forward: Outgoing) => void;
   readonly #streams: SendingStream[] = [];
-  /** The forwards of the running activation. */
-  #pending: { readonly stream: SendingStream; readonly forward: Unacknowledged }[] = [];
   #held: Held[] = [];
   /** The oldest activation with an unapplied forward on an acknowledged channel. Output from it onwards is held. */
   #oldest = Number.POSITIVE_INFINITY;
@@ -55,37 +47,30 @@ export class ChannelSender {
   }
 
   /**
-   * Assigns a sequence number to a forward of the running activation.
+   * Numbers and retains the forwards of a committed activation, for which its other output now waits. A forward is
+   * suppressed if its bound does not exceed one that is known to be applied.
    *
-   * @param payload The argument of `above`.
-   * @returns undefined if the forward is suppressed, because its bound does not exceed one known to be applied.
+   * @returns the other messages, in their order.
    */
-  stamp(message: Outgoing, { channel, above }: ForwardRoute, payload: unknown): Outgoing | undefined {
-    const stream = this.#streamTo(message.destination.number, channel);
-    const bound = above === undefined ? undefined : copyBound(above(payload as never));
-    if (bound !== undefined && stream.isCovered(message.handler, bound)) return undefined;
-    const stamped = { ...message, stamp: { channel, sender: this.#sender, sequence: stream.next } };
-    const forward: Unacknowledged = { message: stamped, bound, activation: 0, isSent: false };
-    stream.add(forward);
-    this.#pending.push({ stream, forward });
-    return stamped;
-  }
-
-  /** Discards the forwards of an activation that is rolled back. */
-  rollback(): void {
-    for (const { stream } of this.#pending) stream.removeLast();
-    this.#pending = [];
-  }
-
-  /** Commits the forwards of the running activation. Its other output now waits for them. */
-  commit(activation: number): void {
-    if (this.#pending.length === 0) return;
-    for (const { stream, forward } of this.#pending) {
-      forward.activation = activation;
-      this.bytes += weigh(forward.message);
-      if (stream.channel === "acknowledged" && activation < this.#oldest) this.#oldest = activation;
+  number(sends: readonly PendingSend[], activation: number): readonly Outgoing[] {
+    const messages: Outgoing[] = [];
+    for (const send of sends) {
+      const message = send.channel === undefined ? send : this.#retain(send, send.channel, activation);
+      if (message !== undefined) messages.push(message);
     }
-    this.#pending = [];
+    return messages;
+  }
+
+  #retain(send: PendingSend, channel: InternalChannel, activation: number): Outgoing | undefined {
+    const { destination, handler, from, payload, internal, round, fragment, ask, bound } = send;
+    const stream = this.#streamTo(destination.number, channel);
+    if (bound !== undefined && stream.isCovered(handler, bound)) return undefined;
+    const stamp = { channel, sender: this.#sender, sequence: stream.next };
+    const message = { destination, handler, from, payload, internal, stamp, round, fragment, ask };
+    stream.add({ message, bound, activation, isSent: false });
+    this.bytes += weigh(message);
+    if (channel === "acknowledged") this.#oldest = Math.min(this.#oldest, activation);
+    return message;
   }
 
   /**

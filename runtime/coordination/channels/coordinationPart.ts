@@ -18,6 +18,7 @@ export const coordinationPart: CoordinationPart = {
 function openChannels(options: ChannelsOptions, participant: Participant | undefined): HostChannels {
   return new HostChannels({
     ...options,
+    isCoordinated: participant !== undefined,
     gate: participant instanceof PartitionParticipant ? participant.gate : undefined,
     waiting: participant instanceof CoordinatorParticipant ? () => participant.backlog : undefined,
     onAcknowledged: (forward) => participant?.acknowledged?.(forward),
@@ -27,8 +28,10 @@ function openChannels(options: ChannelsOptions, participant: Participant | undef
 function createParticipant(context: CoordinationContext, component: number): Participant | undefined {
   const { role } = context;
   const deployed = role.components[component];
-  if (deployed && [...role.handlers.values()].some((one) => one.component === component && one.broadcast))
-    return new BroadcastReceiver(context, deployed.partitions);
+  const receivesBroadcasts = [...role.handlers.values()].some(
+    (handler) => handler.component === component && handler.broadcast !== undefined,
+  );
+  if (deployed !== undefined && receivesBroadcasts) return new BroadcastReceiver(context, deployed.partitions);
   if (deployed?.coordinates !== undefined) return new CoordinatorParticipant(context, deployed.coordinates);
   return deployed?.coordinator === undefined
     ? undefined

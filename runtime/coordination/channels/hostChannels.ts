@@ -4,7 +4,8 @@ import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { FragmentIntake } from "../barriers/fragmentIntake.ts";
 import { PATIENCE_SECONDS, type PartitionGate } from "../barriers/partitionGate.ts";
 import { coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
-import type { DeployedHandler } from "../../kernel/system/deployment.ts";
+import type { ActivationLog } from "../../kernel/parts/durablePart.ts";
+import type { PendingSend, Stage } from "../../kernel/parts/step.ts";
 import { weigh, type Incoming, type Outgoing, type Emit } from "../../kernel/wire/message.ts";
 import { printInstance } from "../../kernel/wire/address.ts";
 import type { KeyFunction, KeyValue } from "../../kernel/routing/routingTable.ts";
@@ -12,7 +13,7 @@ import { ChannelReceiver } from "./channelReceiver.ts";
 import { ChannelSender } from "./channelSender.ts";
 import { Parking } from "./parking.ts";
 import { Watermarks } from "./watermarks.ts";
-import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
+import type { Acknowledgement, Stamp } from "../../kernel/wire/stamp.ts";
 
 /**
  * The bytes at which an instance that waits for a failed sibling sheds its input, which is equivalent to network
@@ -25,6 +26,8 @@ interface HostChannelsOptions extends ChannelsOptions {
   readonly gate?: PartitionGate<Incoming> | undefined;
   /** Returns the weight of the inputs that wait at a coordinator. */
   readonly waiting?: (() => number) | undefined;
+  /** True if the instance takes part in rounds or broadcasts. */
+  readonly isCoordinated: boolean;
   /** Called when a forward has been applied downstream. */
   readonly onAcknowledged?: ((forward: Outgoing) => void) | undefined;
 }
@@ -195,20 +198,8 @@ export class HostChannels implements Channels {
     return overdue;
   }
 
-  stamp(
-    message: Outgoing,
-    { channel, above }: Pick<DeployedHandler, "channel" | "above">,
-    payload: unknown,
-  ): Outgoing | undefined {
-    return channel === undefined ? message : this.#sender.stamp(message, { channel, above }, payload);
-  }
-
-  rollback(): void {
-    this.#sender.rollback();
-  }
-
-  commit(activation: number): void {
-    this.#sender.commit(activation);
+  number(sends: readonly PendingSend[], activation: number): readonly Outgoing[] {
+    return this.#sender.number(sends, activation);
   }
 
   readonly pass: Emit = (messages, activation) => {
@@ -217,8 +208,28 @@ export class HostChannels implements Channels {
     this.#options.counters.held += Math.max(0, this.#sender.held - before);
   };
 
-  applied({ stamp }: Incoming, activation: number): void {
-    if (stamp === undefined) return;
+  standBefore(next: Stage, log: Pick<ActivationLog, "fence" | "whenStable"> | undefined): Stage {
+    return (message, event) => {
+      const effects = next(message, event);
+      if (effects.outcome === "stopped") return effects; // The sender must not learn that its forward was applied.
+      const { stamp } = message;
+      if (stamp !== undefined) {
+        // The sender may have revealed its activation, and a later output could show which writes the fragment skipped.
+        // Rounds and logged forwards are repeated instead.
+        if (!this.#options.isCoordinated) log?.fence();
+        if (log === undefined) this.#applied(stamp, effects.activation);
+        else log.whenStable(() => this.#applied(stamp, effects.activation));
+      }
+      this.#wake(message);
+      return effects;
+    };
+  }
+
+  /**
+   * Records that the writes of a forward are on stable storage. On an acknowledged channel, the acknowledgement is held
+   * as long as the messages of the activation that applied it.
+   */
+  #applied(stamp: Stamp, activation: number): void {
     const acknowledge = (): void => {
       this.#receiver.applied(stamp);
       this.#options.onDue();
@@ -227,7 +238,7 @@ export class HostChannels implements Channels {
     else acknowledge();
   }
 
-  wake(message: Incoming): void {
+  #wake(message: Incoming): void {
     if (message.stamp !== undefined) this.#watermarks.noteHandled(message.stamp);
     // Only an entry that arrives exactly once may be deleted afterwards.
     const isHandedOver = message.stamp?.channel === "ordered";

@@ -3,11 +3,11 @@ import type { Outgoing } from "../../kernel/wire/message.ts";
 import type { Bound, InternalChannel } from "../../kernel/routing/routingTable.ts";
 import { exceeds } from "./bound.ts";
 
-export interface Unacknowledged {
+interface Unacknowledged {
   readonly message: Outgoing;
   readonly bound: Bound | undefined;
   /** The ordinal of the activation that forwarded it. */
-  activation: number;
+  readonly activation: number;
   /** True once the transport has the forward. A forward that waits for stable storage must not be retransmitted. */
   isSent: boolean;
 }
@@ -55,11 +55,6 @@ export class SendingStream {
     this.#unacknowledged.push(forward);
   }
 
-  /** Removes the last forward, whose activation is rolled back. */
-  removeLast(): void {
-    this.#unacknowledged.pop();
-  }
-
   markSent(sequence: number): void {
     const forward = this.#unacknowledged[sequence - this.#acknowledged - 1];
     if (forward !== undefined) forward.isSent = true;
@@ -87,7 +82,7 @@ export class SendingStream {
 
   /** The sent but unacknowledged forwards, oldest first. */
   get inFlight(): readonly Outgoing[] {
-    return this.#unacknowledged.filter(({ isSent: left }) => left).map(({ message }) => message);
+    return this.#unacknowledged.filter(({ isSent }) => isSent).map(({ message }) => message);
   }
 
   /** Reports the stream if a forward was in flight at the last call and none has been acknowledged since. */

@@ -88,7 +88,8 @@ function unpack(graph: Graph, names: Names, base: object = {}): readonly object[
   });
   graph.forEach(([kind, items, isFrozen], index) => {
     const object = objects[index];
-    if (object === undefined || kind === "at" || kind === "leaf" || kind === "node") return;
+    const isComplete = kind === "at" || kind === "leaf" || kind === "node";
+    if (object === undefined || isComplete) return;
     for (let i = 0; i < items.length; i += 2) put(object, valueOf(items[i]), valueOf(items[i + 1]));
     if (isFrozen === true) Object.freeze(object);
   });

@@ -3,7 +3,7 @@
  * write-ahead log, and its messages wait until the records that they depend on are stable. Activations continue during
  * a sync, and their records share the next one (group commit).
  */
-import type { Storage, ActivationLog } from "../../kernel/parts/durablePart.ts";
+import type { Storage, ActivationLog, LogWrite } from "../../kernel/parts/durablePart.ts";
 import { journalEntriesOf } from "./durableRecord.ts";
 import { DurableState, SIZE_LIMITS, type SizeLimits } from "./durableState.ts";
 import { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
@@ -39,8 +39,6 @@ export class Durability implements ActivationLog {
   #unsyncedPieces = 0;
   /** False if the latest activation has not committed. After a violation, the runtime's entries are ahead of the log. */
   #hasCommitted = false;
-  /** The record of the running activation. */
-  #record: Uint8Array | undefined;
   #wrote = false;
   #logsLoan = false;
   #keepsEarlier = false;
@@ -111,32 +109,26 @@ export class Durability implements ActivationLog {
     this.timerChanged();
   }
 
-  release(messages: readonly Outgoing[], activation: number): void {
-    this.#gate.pass(this.#dependsOn, messages, activation);
-  }
-
-  rollback(): void {
+  rollback(): LogWrite {
     this.#journals.end();
-    this.#dependsOn = Math.max(this.#floor, this.dependencies.position);
-    const record = this.state.encodeOwn();
-    if (record !== undefined) this.#dependsOn = this.#append(record);
+    return { record: this.state.encodeOwn(), isCommitted: false };
   }
 
-  prepare(): void {
+  prepare(): LogWrite {
     const limit = this.#logsLoan ? LOAN_RECORD_BYTES : this.#limits.recordBytes;
-    this.#record = this.state.encodeChanges(this.#journals.end(), limit);
+    const record = this.state.encodeChanges(this.#journals.end(), limit);
     if (this.state.wrote) this.#wrote = true;
+    return { record, isCommitted: true };
   }
 
-  commit(messages: readonly Outgoing[], activation: number): void {
-    const record = this.#record;
+  store({ record, isCommitted }: LogWrite, messages: readonly Outgoing[], activation: number): void {
     let position = Math.max(this.#floor, this.dependencies.position);
     if (record !== undefined) {
-      this.#record = undefined;
-      this.state.freezeStored();
+      if (isCommitted) this.state.freezeStored();
       position = this.#append(record);
     }
     this.#dependsOn = position;
+    if (!isCommitted) return this.#gate.pass(position, messages, activation);
     if (this.#wrote) this.dependencies.advance(position);
     if (this.dependencies.areUnknown) this.fence();
     this.#gate.pass(position, messages, activation);

@@ -1,66 +1,47 @@
 /**
- * Runs the activations of one instance. The writes, messages, timers and log record of each take effect together.
+ * Runs the activations of one instance. {@link Activations.step} changes only the state in memory, and returns the log
+ * record, the messages and the timers for the caller to carry out. It decides between three ends:
  *
- * An *exception* ends its handler, and the activation commits what has happened so far. A *fault*, such as a value that
- * the log cannot store, prevents the commit: the host undoes the activation if it can, and otherwise stops the
- * instance.
+ * ```ts
+ * this.count++; throw new Error("no");  // An exception ends the handler. What it has done so far commits.
+ * this.durable.set(key, () => 1);       // A fault, because the log cannot store a function. The activation is undone.
+ * this.cache.add(key); this.durable.set(key, () => 1); // If `cache` is untracked, it cannot be. The instance stops.
+ * ```
  */
-import { NATIVE_PROMISE, type ContinuationScheduler, type Thenable } from "../parts/asyncPart.ts";
-import type { Channels } from "../parts/coordinationPart.ts";
-import type { ActivationLog } from "../parts/durablePart.ts";
-import type { LoanSteps } from "../parts/participant.ts";
+import { NATIVE_PROMISE, type ContinuationScheduler, type Thenable, type TimerChange } from "../parts/asyncPart.ts";
+import type { ActivationLog, LogWrite } from "../parts/durablePart.ts";
+import type { Effects, EntryPoint, InstanceEvent, PendingSend, StepOutcome, StepProblems } from "../parts/step.ts";
 import type { HostScope } from "../scope/hostScope.ts";
 import { OutcomeUnknown, type Outcome, type Request } from "../system/replies.ts";
-import type { DrawTest } from "../scope/drawnKeys.ts";
 import { InputError } from "../schema/inputRules.ts";
 import type { StateMembrane } from "../state/membrane.ts";
-import type { Emit } from "../wire/message.ts";
 import { printableError, isStackOverflow } from "./thrownErrors.ts";
-import { isPromise, type Method } from "../system/componentObject.ts";
-import { NodeReference } from "../system/references.ts";
-import type { Choose, ClientDriver } from "../system/system.ts";
+import { isPromise } from "../system/componentObject.ts";
 import { printInstance } from "../wire/address.ts";
 import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
 import type { ComponentHostOptions, HostCounters, ActivationFailure } from "./hostOptions.ts";
 import type { HostOutbox } from "./hostOutbox.ts";
 import type { OneShotTimers } from "./oneShotTimers.ts";
-import type { OwnershipCheck, HandlerPermissions } from "./ownershipCheck.ts";
-import type { OwnershipError } from "./ownershipError.ts";
-
-/** The entry point of an activation: a handler, a coordination method, or an event that resumes a continuation. */
-export interface EntryPoint {
-  readonly name: string;
-  /** The name of the method, which differs from that of a variant's route. */
-  readonly message: string;
-  readonly decode: (payload: Uint8Array) => unknown;
-  /** Undefined when ownership is not checked. */
-  readonly scope: HandlerPermissions | undefined;
-  readonly drawTest?: DrawTest | undefined;
-  /** True for the handler of a one-shot timer. */
-  readonly isOneShot?: boolean;
-  /** Present when a coordinator runs a borrowing handler. */
-  readonly loan?: LoanSteps;
-}
-
-/** The result of an activation that had no effect, and whose message must run again with a loan, or a wider one. */
-export const ABANDONED = new Error("The activation was abandoned.");
+import type { OwnershipCheck } from "./ownershipCheck.ts";
 
 /** The parts of a host that an activation commits or rolls back. */
 export interface ActivationParts {
-  readonly options: ComponentHostOptions;
+  readonly options: Pick<ComponentHostOptions, "instance" | "guard">;
   readonly isServer: boolean;
-  readonly counters: HostCounters;
+  readonly counters: Pick<HostCounters, "activations">;
   readonly membrane: StateMembrane;
   readonly outbox: HostOutbox;
   readonly scope: HostScope;
   readonly continuations: ContinuationScheduler | undefined;
   readonly ownership: OwnershipCheck | undefined;
   readonly oneShots: OneShotTimers | undefined;
-  readonly durability: ActivationLog | undefined;
-  readonly channels: Channels | undefined;
-  /** Receives output that has passed the durability gate. Channels may still hold it. */
-  readonly emit: Emit;
+  readonly durability: Omit<ActivationLog, "store"> | undefined;
 }
+
+/** Ends an activation whose message must run again with a loan, or a wider one. */
+const ABANDONED = new Error("The activation was abandoned.");
+
+const NONE: readonly never[] = [];
 
 const STRAY_WRITE =
   "Only an activation may change durable state. A function that a package calls from its own timer or promise runs " +
@@ -75,7 +56,7 @@ export class Activations {
   readonly #parts: ActivationParts;
   /** The operations of a driver whose promises have settled, and that no activation has returned yet. */
   readonly #completed: string[] = [];
-  /** The failures of the running activation, which are reported once it has committed. */
+  /** The exceptions that have ended handlers in the running activation. */
   readonly #failures: Failure[] = [];
   #hasCrashed = false;
 
@@ -83,100 +64,121 @@ export class Activations {
     this.#parts = parts;
   }
 
-  /**
-   * Runs `method` and the reactions that follow it as one activation.
-   *
-   * @param argument An encoded payload if there is a sender, otherwise the method's argument.
-   * @param request Present if the sender waits for a reply.
-   */
-  run(
-    entry: EntryPoint,
-    method: Method,
-    from?: NodeReference,
-    argument?: Uint8Array | number | string,
-    request?: Request,
-  ): unknown {
-    const { options, isServer, counters, membrane, outbox, scope, continuations, ownership, oneShots, durability } =
-      this.#parts;
-    if (ownership?.violation !== undefined) return undefined;
-    this.undoStrayWrites();
-    if (this.#hasCrashed) return undefined;
-    if (isServer) protectBuiltIns();
-    const activation = ++counters.activations;
-    const sender = (from && NodeReference.targetOf(from).node) ?? options.instance.node;
-    const messages = outbox.open(sender, request);
-    membrane.begin();
-    oneShots?.begin();
-    durability?.begin();
-    if (entry.isOneShot === true) durability?.timerFired();
+  /** Runs an event and the reactions that follow it as one activation. Its effects must be carried out next. */
+  step(event: InstanceEvent): Effects {
+    const { options, isServer, scope, continuations, ownership } = this.#parts;
+    if (this.#hasCrashed || ownership?.violation !== undefined) return this.#withoutCommit("stopped");
+    const { entry } = event;
+    const { guard } = options;
+    this.#begin(event);
     let result: unknown;
+    let write: LogWrite | undefined;
     let hasEnded = false;
     scope.enter(entry);
     try {
-      const { guard } = options;
       entry.loan?.prepare();
-      result =
-        guard === undefined
-          ? this.#start(entry, method, from, argument, request)
-          : guard(() => this.#start(entry, method, from, argument, request));
+      result = guard === undefined ? this.#start(event) : guard(() => this.#start(event));
       if (continuations?.isUsed === true && !this.#isAbandoned(entry)) this.#drain(continuations);
       hasEnded = true;
       if (isServer && restoreBuiltIns()) this.#refuseReplacedBuiltIn(entry);
-      membrane.conclude();
-      const violation = this.#parts.ownership?.violation;
-      if (violation !== undefined) throw violation; // The handler caught it.
-      if (outbox.fault !== undefined) throw outbox.fault;
-      if (entry.loan?.isAbandoned() === true) throw ABANDONED;
-      entry.loan?.conclude(continuations?.isSuspended === true);
-      outbox.close();
-      durability?.prepare();
-    } catch (error) {
+      write = this.#prepareCommit(entry);
+    } catch (fault) {
       scope.leave();
       if (this.#isAbandoned(entry)) return this.#abandon();
-      this.#abort(entry.name, error, !this.#canUndo() || (hasEnded && continuations?.hasResumed === true), request);
-      return undefined;
+      const hasResumed = hasEnded && continuations?.hasResumed === true;
+      return this.#abort(event, fault, hasResumed || !this.#canUndo());
     }
     scope.leave();
-    const unhandled = continuations?.isUsed === true ? continuations.commit() : undefined;
-    membrane.commit();
-    oneShots?.commit();
-    outbox.commit(this.#failures);
-    const unsent = outbox.takeUnsent();
-    if (unsent !== undefined) this.#failures.push({ handler: entry.name, error: unsent, isAnswered: false });
-    counters.sent += messages.length;
-    this.#parts.channels?.commit(activation);
-    if (durability !== undefined) durability.commit(messages, activation);
-    else if (messages.length > 0) this.#parts.emit(messages, activation);
-    if (unhandled === undefined && this.#failures.length === 0) return result;
-    for (const error of unhandled ?? []) this.#failures.push({ handler: entry.name, error, isAnswered: false });
-    for (const { handler, error, isAnswered } of this.#failures.splice(0)) {
-      // The outbox has reported an InputError.
-      if (!(error instanceof InputError)) this.fail(handler, error, false, isAnswered);
-    }
-    return result ?? this.#completed.shift();
+    return this.#commit(entry, result, write);
   }
 
-  /** Makes a driver issue its n-th operation. Returns the operation's id, or undefined if the request failed. */
-  issue(
-    entry: EntryPoint,
-    request: ClientDriver["request"],
-    n: number,
-    choose: Choose | undefined,
-  ): string | undefined {
-    let promised: string | undefined;
-    const method: Method = () => {
-      const result: unknown = request.call(this.#parts.membrane.view, n, choose);
-      const { continuations } = this.#parts;
-      if (continuations?.isHosted(result) !== true || continuations.isRejected(result)) return result;
-      const id = (promised = `operation ${String(n)}`);
-      // A rejection is an answer, but a deadline is a lost message.
-      const complete = (outcome: unknown): unknown => outcome instanceof OutcomeUnknown || this.#completed.push(id);
-      result.then(complete, complete);
-      return undefined;
-    };
-    const operation = this.run(entry, method, undefined, n);
-    if (promised !== undefined) return operation === promised ? undefined : promised;
-    return typeof operation === "string" ? operation : undefined;
+  /**
+   * Undoes the writes since the last activation if the log would miss one of them. Untracked state may keep the other
+   * half of what that code did, such as the eviction from a cache whose `dispose` has written, so it stops the node.
+   *
+   * @returns undefined if there were none.
+   */
+  undoStrayWrites(): Effects | undefined {
+    const { membrane, durability } = this.#parts;
+    if (durability === undefined || this.#hasCrashed) return undefined;
+    membrane.closeRecords();
+    if (!durability.state.isChangedFromOutside) return undefined;
+    membrane.rollback();
+    const handler = "code outside an activation";
+    const error = new TypeError(STRAY_WRITE);
+    // A node that is stopping anyway would not report its crash, so the failure is reported too.
+    const failures = [this.describeFailure({ handler, error, isAnswered: false }, true)];
+    const stop = membrane.canUndo ? undefined : this.#crash(handler, error);
+    const problems = { deadLetters: NONE, rejections: NONE, failures, stop };
+    return this.#withoutCommit(stop === undefined ? "undone" : "stopped", problems);
+  }
+
+  /** Gives the operation of a driver the id `id`, which an activation will return once its promise has settled. */
+  followOperation(promise: Thenable, id: string): void {
+    // A rejection is an answer, but a deadline is a lost message.
+    const complete = (outcome: unknown): unknown => outcome instanceof OutcomeUnknown || this.#completed.push(id);
+    promise.then(complete, complete);
+  }
+
+  describeFailure({ handler, error, isAnswered }: Failure, isRolledBack: boolean): ActivationFailure {
+    const { instance } = this.#parts.options;
+    return { instance, handler, error: printableError(error), isRolledBack, ...(isAnswered && { isAnswered }) };
+  }
+
+  #begin(event: InstanceEvent): void {
+    const { isServer, counters, membrane, outbox, oneShots, durability } = this.#parts;
+    if (isServer) protectBuiltIns();
+    outbox.open(event);
+    counters.activations++;
+    membrane.begin();
+    oneShots?.begin();
+    durability?.begin();
+    if (event.entry.isOneShot === true) durability?.timerFired();
+  }
+
+  /**
+   * Does all that may still fail after the handler has ended.
+   *
+   * @throws the fault that prevents the commit.
+   */
+  #prepareCommit({ loan }: EntryPoint): LogWrite | undefined {
+    const { membrane, outbox, continuations, ownership, durability } = this.#parts;
+    membrane.conclude();
+    // The handler may have caught these two.
+    if (ownership?.violation !== undefined) throw ownership.violation;
+    if (outbox.fault !== undefined) throw outbox.fault;
+    if (loan?.isAbandoned() === true) throw ABANDONED;
+    loan?.conclude(continuations?.isSuspended === true);
+    outbox.close();
+    return durability?.prepare();
+  }
+
+  #commit({ name }: EntryPoint, returned: unknown, write: LogWrite | undefined): Effects {
+    const { counters, membrane, outbox, continuations, oneShots } = this.#parts;
+    let result = returned;
+    let timers: readonly TimerChange[] = oneShots?.takeChanges() ?? NONE;
+    let unhandled: readonly unknown[] = NONE;
+    if (continuations?.isUsed === true) {
+      timers = [...continuations.takeTimerChanges(), ...timers];
+      unhandled = continuations.commit();
+      result ??= this.#completed.shift();
+    }
+    membrane.commit();
+    const hasProblems = outbox.hasProblems || this.#failures.length > 0 || unhandled.length > 0;
+    const problems = hasProblems ? this.#takeProblems(name, unhandled) : undefined;
+    const activation = counters.activations;
+    return { outcome: "committed", activation, result, write, sends: outbox.sends, timers, problems };
+  }
+
+  /** @param unhandled The errors of promises that no code has handled. */
+  #takeProblems(handler: string, unhandled: readonly unknown[]): StepProblems {
+    const exceptions = this.#failures.splice(0);
+    const { deadLetters, rejections, unsent } = this.#parts.outbox.takeProblems(exceptions.map(({ error }) => error));
+    const others = unsent === undefined ? unhandled : [unsent, ...unhandled];
+    const failures = [...exceptions, ...others.map((error) => ({ handler, error, isAnswered: false }))]
+      .filter(({ error }) => !(error instanceof InputError)) // which is among the rejections
+      .map((failure) => this.describeFailure(failure, false));
+    return { deadLetters, rejections, failures };
   }
 
   /** Answers a request whose handler has returned. A value that cannot be sent rejects it. */
@@ -190,42 +192,12 @@ export class Activations {
     }
   }
 
-  /** Counts and reports an error that no code has handled. */
-  fail(handler: string, thrown: unknown, isRolledBack: boolean, isAnswered = false): void {
-    const error = printableError(thrown);
-    const { counters, options } = this.#parts;
-    counters.failures++;
-    options.onFailure({ instance: options.instance, handler, error, isRolledBack, ...(isAnswered && { isAnswered }) });
-  }
-
-  /**
-   * Undoes and reports the writes since the last activation if the log would miss one of them. Untracked state may keep
-   * the other half of what that code did, such as the eviction from a cache whose `dispose` has written, so it stops the node.
-   */
-  undoStrayWrites(): void {
-    const { membrane, durability } = this.#parts;
-    if (durability === undefined || this.#hasCrashed) return;
-    membrane.closeRecords();
-    if (!durability.state.isChangedFromOutside) return;
-    membrane.rollback();
-    const [subject, error] = ["code outside an activation", new TypeError(STRAY_WRITE)];
-    // A node that is stopping anyway would not report its crash.
-    this.fail(subject, error, true);
-    if (!membrane.canUndo) this.#crash(subject, error);
-  }
-
   /**
    * Runs a handler up to its first `await`, and arranges the reply.
    *
    * @returns the handler's result, unless that is a promise or a reply.
    */
-  #start(
-    entry: EntryPoint,
-    method: Method,
-    from: NodeReference | undefined,
-    argument: Uint8Array | number | string | undefined,
-    request: Request | undefined,
-  ): unknown {
+  #start({ entry, method, from, argument, request }: InstanceEvent): unknown {
     const { membrane, outbox, ownership, isServer } = this.#parts;
     try {
       const payload = argument instanceof Uint8Array ? entry.decode(argument) : argument;
@@ -300,26 +272,22 @@ export class Activations {
    * @param isFatal True if the activation has used untracked state or an isolated entry, or has run continuations. None
    * of these can be undone.
    */
-  #abort(handler: string, error: unknown, isFatal: boolean, request: Request | undefined): void {
-    const { counters, durability, channels, ownership } = this.#parts;
+  #abort({ entry, request }: InstanceEvent, fault: unknown, isFatal: boolean): Effects {
+    const { isServer, outbox, durability, ownership } = this.#parts;
     const violation = ownership?.violation;
-    if (this.#parts.isServer) restoreBuiltIns();
-    this.#failures.length = 0;
-    const rejection =
-      request && violation === undefined ? this.#parts.outbox.shareOfReply(request, { error }) : undefined;
-    this.#undo();
+    if (isServer) restoreBuiltIns();
+    const rejection = request && violation === undefined ? outbox.shareOfReply(request, { error: fault }) : undefined;
+    const undone = this.#undo();
     // The log is left alone, because it would record a replicated round as applied.
-    if (violation !== undefined) return this.#stop(violation);
-    durability?.rollback();
-    if (isFatal) return this.#crash(handler, printableError(error));
-    if (rejection !== undefined) {
-      const { activations } = counters;
-      counters.sent++;
-      channels?.commit(activations);
-      if (durability === undefined) this.#parts.emit([rejection], activations);
-      else durability.release([rejection], activations);
+    if (violation !== undefined) return this.#withoutCommit("stopped", { ...undone, stop: violation });
+    const write = durability?.rollback();
+    if (isFatal) {
+      const stop = this.#crash(entry.name, printableError(fault));
+      return this.#withoutCommit("stopped", { ...undone, stop }, write);
     }
-    this.fail(handler, error, true, request?.address !== undefined);
+    const failure = { handler: entry.name, error: fault, isAnswered: request?.address !== undefined };
+    const problems = { ...undone, failures: [this.describeFailure(failure, true)] };
+    return this.#withoutCommit("undone", problems, write, rejection === undefined ? NONE : [rejection]);
   }
 
   /** A continuation of an earlier activation cannot be undone, so a violation stays one once that has run. */
@@ -330,40 +298,40 @@ export class Activations {
     return field !== undefined && scope?.escalatesAt.includes(field) === true && continuations?.hasResumed !== true;
   }
 
-  #abandon(): Error {
-    const { ownership, durability, counters } = this.#parts;
+  #abandon(): Effects {
+    const { ownership, durability } = this.#parts;
     restoreBuiltIns();
-    this.#failures.length = 0;
-    this.#undo();
-    durability?.rollback();
+    const problems = this.#undo();
+    const write = durability?.rollback();
     if (ownership !== undefined) ownership.violation = undefined;
-    counters.abandoned++;
-    return ABANDONED;
+    return this.#withoutCommit("abandoned", problems, write);
   }
 
-  #undo(): void {
-    const { membrane, outbox, continuations, oneShots, channels } = this.#parts;
-    outbox.rollback();
+  /** Returns the problems that are reported although the activation is undone. */
+  #undo(): StepProblems {
+    const { membrane, outbox, continuations, oneShots } = this.#parts;
+    this.#failures.length = 0;
+    const rejections = outbox.rollback();
     continuations?.rollback();
     membrane.rollback();
     oneShots?.rollback();
-    channels?.rollback();
+    return { deadLetters: NONE, rejections, failures: NONE };
   }
 
-  #crash(handler: string, cause: unknown): void {
-    const { counters, options } = this.#parts;
-    const subject = `${printInstance(options.instance)} has stopped: ${handler}`;
-    const error = new Error(`${subject} can be neither committed nor rolled back. ${String(cause)}`, { cause });
+  #withoutCommit(
+    outcome: Exclude<StepOutcome, "committed">,
+    problems?: StepProblems,
+    write?: LogWrite,
+    sends: readonly PendingSend[] = NONE,
+  ): Effects {
+    const activation = this.#parts.counters.activations;
+    return { outcome, activation, result: undefined, write, sends, timers: NONE, problems };
+  }
+
+  /** Refuses all further events, and returns the error that says why. */
+  #crash(handler: string, cause: unknown): Error {
     this.#hasCrashed = true;
-    counters.failures++;
-    if (options.onCrash === undefined) throw error;
-    options.onCrash(error);
-  }
-
-  #stop(violation: OwnershipError): void {
-    const { onViolation } = this.#parts.options;
-    this.#parts.counters.failures++;
-    if (onViolation === undefined) throw violation;
-    onViolation(violation);
+    const subject = `${printInstance(this.#parts.options.instance)} has stopped: ${handler}`;
+    return new Error(`${subject} can be neither committed nor rolled back. ${String(cause)}`, { cause });
   }
 }

@@ -1,11 +1,15 @@
 /**
- * Turns the events of one instance into activations: messages, timers, its start and the requests of a driver. The host
+ * Turns what happens to one instance into events: messages, timers, its start and the requests of a driver. The host
  * uses no network and no clock, so real processes and the simulator run the same code.
+ *
+ * Coordination stands in front of the instance, and only where the plan needs it. The message `p2a` of an unchanged
+ * acceptor is run at once. At a partition of that acceptor, it first passes the stage of the channels, which
+ * acknowledges forwards, and that of the rounds, which replicates `p1a`.
  */
 import { ownProperty } from "../../../decorators/constants.ts";
 import type { AwaitedEvent } from "../parts/asyncPart.ts";
 import type { Channels, Front } from "../parts/coordinationPart.ts";
-import { ABANDONED, type EntryPoint } from "./activations.ts";
+import type { EntryPoint, InstanceEvent, Stage } from "../parts/step.ts";
 import type { Participant } from "../parts/participant.ts";
 import { resumptionOf } from "../wire/reservedHandlers.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
@@ -47,6 +51,7 @@ export class ComponentHost {
   readonly hasVolatileState: boolean;
 
   readonly #assembly: HostAssembly;
+  readonly #firstStage: Stage;
   /**
    * Starts the timers of the constructor. {@link start} calls it; a caller that fires the start handlers itself must do
    * so.
@@ -71,6 +76,9 @@ export class ComponentHost {
     this.recovered = assembly.recovered;
     this.hasVolatileState = assembly.hasVolatileState;
     this.startTimers = assembly.startTimers;
+    const instance: Stage = (_message, event) => assembly.run(event);
+    const rounds = assembly.coordination?.standBefore(instance) ?? instance;
+    this.#firstStage = assembly.channels?.standBefore(rounds, assembly.durability) ?? rounds;
   }
 
   /**
@@ -92,53 +100,43 @@ export class ComponentHost {
     }
   }
 
-  #deliver(incoming: Incoming): unknown {
-    const { references, front, routes, handlers, activations } = this.#assembly;
-    const from = references.find(incoming.from);
-    const onward = front && routes.role.handlers.get(incoming.handler)?.onward;
-    if (front && onward && from) return this.#computeAhead(front, onward, incoming, from);
-    const handler = handlers.get(incoming.handler);
-    if (handler === undefined && incoming.ask !== undefined) {
-      const resumption = resumptionOf(incoming.handler);
-      if (resumption?.kind === "reply") {
-        const receive = (): void => this.#assembly.continuations?.receiveReply(resumption.handler, incoming);
-        return activations.run(this.#resumption(incoming.handler), receive);
-      }
+  #deliver(message: Incoming): unknown {
+    const { references, front, routes, handlers } = this.#assembly;
+    const from = references.find(message.from);
+    const onward = front && routes.role.handlers.get(message.handler)?.onward;
+    if (front && onward && from) return this.#computeAhead(front, onward, message, from);
+    const handler = handlers.get(message.handler);
+    const resumption = handler === undefined && message.ask !== undefined ? resumptionOf(message.handler) : undefined;
+    if (resumption?.kind === "reply") {
+      const method = (): void => this.#assembly.continuations?.receiveReply(resumption.handler, message);
+      return this.#assembly.run({ entry: this.#resumption(message.handler), method }).result;
     }
-    const refusal = this.coordination?.refusalOf?.(incoming);
-    if (from === undefined || handler === undefined || refusal !== undefined) {
-      const reason =
-        from === undefined
-          ? `it comes from ${printLogical(incoming.from)}, which is not part of this system`
-          : (refusal ?? `${printInstance(this.instance)} does not handle it`);
-      this.#assembly.outbox.reportDeadLetter({
-        instance: this.instance,
-        to: this.instance.node,
-        handler: incoming.handler,
-        reason,
-      });
-      return undefined;
-    }
-    const { channels, coordination } = this;
-    const { ask } = handler;
+
+    if (from === undefined)
+      return this.#refuse(message, `it comes from ${printLogical(message.from)}, which is not part of this system`);
+    const refusal = this.coordination?.refusalOf?.(message);
+    if (refusal !== undefined) return this.#refuse(message, refusal);
+    if (handler === undefined) return this.#refuse(message, `${printInstance(this.instance)} does not handle it`);
+
+    const { outcome, result } = this.#firstStage(message, this.#eventOf(message, handler, from));
+    if (outcome !== "stopped") this.#advanceRounds();
+    return result;
+  }
+
+  #eventOf({ payload, ask: address }: Incoming, handler: HostedHandler, from: NodeReference): InstanceEvent {
+    const { options, routes } = this.#assembly;
+    const { ask, method } = handler;
+    // The payload of a forward that yields a result names the request which that result answers.
     const request = handler.yields
-      ? requestIn(handler.decode(incoming.payload), this.#assembly.options.deployment, routes.role)
-      : ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
-    if (channels === undefined) return activations.run(handler, handler.method, from, incoming.payload, request);
-    const { method } = handler;
-    const running = coordination?.begin?.(incoming, method) ?? method;
-    const { failures } = this.counters;
-    const result = activations.run(handler, running, from, incoming.payload, request);
-    if (this.violation !== undefined) return undefined; // The sender must not learn that its forward was applied.
-    if (result === ABANDONED) coordination?.escalate?.(incoming);
-    coordination?.end?.(incoming, this.counters.failures > failures);
-    if (incoming.stamp !== undefined) {
-      this.#fence();
-      this.#applied(channels, incoming);
-    }
-    channels.wake(incoming);
-    this.#advanceRounds();
-    return result === ABANDONED ? undefined : result;
+      ? requestIn(handler.decode(payload), options.deployment, routes.role)
+      : ask && { ask, asker: NodeReference.targetOf(from), address };
+    return { entry: handler, method, from, argument: payload, request, sendPolicy: undefined };
+  }
+
+  #refuse({ handler }: Incoming, reason: string): undefined {
+    const { instance } = this;
+    this.#assembly.effects.reportDeadLetter({ instance, to: instance.node, handler, reason });
+    return undefined;
   }
 
   #advanceRounds(): void {
@@ -148,14 +146,14 @@ export class ComponentHost {
 
   /** A message that only passes through the front, to stay in order, has no method there. */
   #computeAhead(front: Front, onward: DeployedHandler, incoming: Incoming, from: NodeReference): unknown {
-    const { membrane, outbox, activations } = this.#assembly;
+    const { membrane, outbox } = this.#assembly;
     const { view } = membrane;
     const { message, parameters } = onward;
     const method = ownProperty(Object.getPrototypeOf(view) as object, message)?.value as Method | undefined;
     const predict = (payload: unknown): unknown =>
       method && takingPayload(method, parameters).call(view, payload, from);
     const passOn = (): void => outbox.passOn(incoming, onward, front.pack(incoming.payload, predict));
-    return activations.run(this.#resumption(message), passOn, from);
+    return this.#assembly.run({ entry: this.#resumption(message), method: passOn, from }).result;
   }
 
   /** The violation of ownership that has stopped this instance. A stopped instance runs no handler. */
@@ -217,9 +215,8 @@ export class ComponentHost {
   }
 
   /**
-   * Holds all later output until the records of the latest activation are stable. The sender of a forward may have
-   * revealed its activation, and a later output could show which writes the fragment skipped. Rounds and logged
-   * forwards are repeated instead.
+   * Holds all later output until the records of a start handler are stable. A sibling may have revealed its own part of
+   * that handler, and a later output could show which writes this one skipped. Rounds are repeated instead.
    */
   #fence(): void {
     if (this.channels !== undefined && this.coordination === undefined) this.#assembly.durability?.fence();
@@ -231,31 +228,41 @@ export class ComponentHost {
    * @returns for a driver, the id of a completed operation.
    */
   expire(handler: string, key: string | undefined): unknown {
-    const { activations, continuations } = this.#assembly;
+    const { continuations } = this.#assembly;
     if (key === undefined || resumptionOf(handler) === undefined) return this.#run(handler, key);
-    return activations.run(this.#resumption(handler), () => continuations?.ring(key));
+    return this.#assembly.run({ entry: this.#resumption(handler), method: () => continuations?.ring(key) }).result;
   }
 
   /** Makes a driver issue its n-th operation. Returns the operation's id, or undefined if the request failed. */
   request(n: number, choose?: Choose): string | undefined {
-    const { routes, activations } = this.#assembly;
-    const handler = this.#require(requestMethodOf(routes.role.roleClass));
-    return activations.issue(handler, handler.method as ClientDriver["request"], n, choose);
+    const { routes, activations, membrane, continuations } = this.#assembly;
+    const entry = this.#require(requestMethodOf(routes.role.roleClass));
+    let promised: string | undefined;
+    const method: Method = () => {
+      const returned: unknown = (entry.method as ClientDriver["request"]).call(membrane.view, n, choose);
+      if (continuations?.isHosted(returned) !== true || continuations.isRejected(returned)) return returned;
+      promised = `operation ${String(n)}`;
+      activations.followOperation(returned, promised);
+      return undefined;
+    };
+    const { result } = this.#assembly.run({ entry, method, argument: n });
+    if (promised !== undefined) return result === promised ? undefined : promised;
+    return typeof result === "string" ? result : undefined;
   }
 
   /** Reports durable writes since the last activation, which no log has. Call it before the instance ends. */
   undoStrayWrites(): void {
-    this.#assembly.activations.undoStrayWrites();
+    this.#assembly.undoStrayWrites();
   }
 
   /** Counts and reports a message that its handler does not accept. */
   reportRejection(rejection: string): void {
-    this.#assembly.outbox.reportRejection(rejection);
+    this.#assembly.effects.reportRejection(rejection);
   }
 
   #run(name: string, argument?: string): unknown {
     const handler = this.#require(name);
-    return this.#assembly.activations.run(handler, handler.method, undefined, argument);
+    return this.#assembly.run({ entry: handler, method: handler.method, argument }).result;
   }
 
   #require(name: string): HostedHandler {
@@ -274,13 +281,5 @@ export class ComponentHost {
     const starting = this.instance.partition === 0 ? handlersFor(routes, "start") : [];
     const handlers = recovers ? handlersFor(routes, "recover") : starting;
     return [...(this.coordination?.startHandlers ?? []), ...handlers];
-  }
-
-  /** Acknowledges a forward once the state that its activation wrote or read is on stable storage. */
-  #applied(channels: Channels, forward: Incoming): void {
-    const { durability } = this.#assembly;
-    const activation = this.counters.activations;
-    if (durability === undefined) channels.applied(forward, activation);
-    else durability.whenStable(() => channels.applied(forward, activation));
   }
 }

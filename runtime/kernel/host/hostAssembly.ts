@@ -1,5 +1,9 @@
-/** Builds the parts of a host around the object of its component, in the order in which they depend on each other. */
-
+/**
+ * Builds the parts of a host around the object of its component, in the order in which they depend on each other. It
+ * decides which parts an instance pays for. A class with `count = 0` and `@On add() { this.count++ }` gets none of the
+ * optional ones. `@Durable count` adds a log and a membrane, an `await` adds a scheduler, and a plan that forwards in
+ * order adds channels.
+ */
 import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
 import { describeDurableClasses } from "../../../decorators/markers.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/schema.ts";
@@ -11,9 +15,11 @@ import { HostScope } from "../scope/hostScope.ts";
 import { KERNEL_GLOBALS } from "../scope/hostedGlobals.ts";
 import { requireSameInitialState } from "../system/initialState.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { Activations, type EntryPoint } from "./activations.ts";
+import { Activations } from "./activations.ts";
+import { EffectRunner } from "./effectRunner.ts";
 import { HostOutbox } from "./hostOutbox.ts";
-import type { LenderStorage, LoanInput, LoanSteps, Participant, CoordinationContext } from "../parts/participant.ts";
+import type { LenderStorage, LoanInput, Participant, CoordinationContext } from "../parts/participant.ts";
+import type { Effects, EntryPoint, InstanceEvent, LoanSteps } from "../parts/step.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import type { DeployedAsk, DeployedComponent } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
@@ -102,6 +108,7 @@ export class HostAssembly {
   readonly routes: InstanceRoutes;
   readonly outbox: HostOutbox;
   readonly activations: Activations;
+  readonly effects: EffectRunner;
   readonly durability: ActivationLog | undefined;
   readonly ownership: OwnershipCheck | undefined;
   readonly front: Front | undefined;
@@ -132,7 +139,7 @@ export class HostAssembly {
     scope.callPure = (this.front ?? this.precomputed ?? options).callPure;
     const continuations = this.#createScheduler();
     this.continuations = continuations;
-    this.outbox = new HostOutbox(this, options, role, component, () => continuations ?? this.#refuseScheduling());
+    this.outbox = new HostOutbox(options, role, component, () => continuations ?? this.#refuseScheduling());
     this.references = new References(deployment, instance.node, this.outbox);
     this.coordination = this.#coordinate();
     this.ownership = this.#createOwnershipCheck();
@@ -143,9 +150,9 @@ export class HostAssembly {
     const startsContinuations = continuations?.isUsed === true;
     this.#constructCoordinated(initial);
     this.timers = this.#listPeriodicTimers(initial);
-    const startTimers = continuations?.postponeTimers() ?? noop;
+    const initialTimers = [...(continuations?.takeTimerChanges() ?? [])];
     // A front may construct the role to read its configuration, but that object never acts.
-    this.startTimers = isFront ? noop : startTimers;
+    this.startTimers = isFront ? noop : () => this.effects.setTimers(initialTimers.splice(0));
     for (const error of continuations?.commit() ?? []) throw error;
 
     // These depend on what the constructor has created.
@@ -168,11 +175,24 @@ export class HostAssembly {
       ownership: this.ownership,
       oneShots: this.#oneShots,
       durability: this.durability,
-      channels: this.channels,
-      emit,
     });
+    const { counters, channels, durability } = this;
+    this.effects = new EffectRunner({ options, counters, channels, log: durability, emit });
     this.recovered = this.#recover();
     this.handlers = this.#findHandlers(object, initial);
+  }
+
+  /** Runs an event, and carries out its effects. Every activation of the instance passes through here. */
+  run(event: InstanceEvent): Effects {
+    if (this.ownership?.violation === undefined) this.undoStrayWrites();
+    const effects = this.activations.step(event);
+    this.effects.carryOut(effects);
+    return effects;
+  }
+
+  undoStrayWrites(): void {
+    const effects = this.activations.undoStrayWrites();
+    if (effects !== undefined) this.effects.carryOut(effects);
   }
 
   /** Stops the process too, because a `catch` in the handler would hide the error. */
@@ -207,11 +227,10 @@ export class HostAssembly {
   }
 
   #createScheduler(): ContinuationScheduler | undefined {
-    const { parts, clock, observer } = this.options;
+    const { parts, observer } = this.options;
     if (parts.async === undefined) return undefined;
     return new parts.async.Scheduler({
       scope: this.scope,
-      clock,
       observer: this.routes.role.external ? undefined : observer,
       save: () => {
         const { sender, request } = this.outbox;
@@ -225,7 +244,10 @@ export class HostAssembly {
       onContinue: () => this.durability?.continued(),
       onSlow: this.options.onSlow,
       open: this.options.open,
-      onStray: (error) => this.activations.fail("a continuation", error, false),
+      onStray: (error) => {
+        const failure = { handler: "a continuation", error, isAnswered: false };
+        this.effects.reportFailure(this.activations.describeFailure(failure, false));
+      },
     });
   }
 
@@ -240,7 +262,7 @@ export class HostAssembly {
       },
       journal: () => this.#journals.create(),
       timers: () => {
-        this.#oneShots ??= new OneShotTimers(this.options.clock, (timer, key) => {
+        this.#oneShots ??= new OneShotTimers((timer, key) => {
           this.ownership?.timer(timer, key);
           this.durability?.timerChanged();
         });
@@ -255,8 +277,8 @@ export class HostAssembly {
     if (route?.state !== undefined)
       requireSameInitialState(this.instance.node, object, route.mayDiffer ?? [], isolated);
     for (const [field, merge] of Object.entries(route?.merges ?? {})) {
-      const place = locateField(object, field);
-      Reflect.set(...place, shareOf(merge, Reflect.get(...place), this.instance.partition));
+      const [holder, name] = locateField(object, field);
+      Reflect.set(holder, name, shareOf(merge, Reflect.get(holder, name), this.instance.partition));
     }
     this.#journals.nameAfterFields(object);
     return { object, forwardsTo };
@@ -337,7 +359,7 @@ export class HostAssembly {
     const request = route?.ask && from && { ask: route.ask, asker: NodeReference.targetOf(from), address };
     const decode = this.outbox.decoderOf(name);
     const entry = { name, message: route?.message ?? name, decode, scope: undefined, loan };
-    this.activations.run(entry, takingPayload(method, route?.parameters), from, payload, request);
+    this.run({ entry, method: takingPayload(method, route?.parameters), from, argument: payload, request });
   }
 
   #findMethods(object: object, names: readonly string[], initial: InitialTimers): (readonly [string, Method])[] {
@@ -444,7 +466,7 @@ export class HostAssembly {
       },
       forward: (message) => this.outbox.forward(message),
       run: (name, method) =>
-        this.activations.run({ name, message: name, decode: decodePayload, scope: undefined }, method),
+        this.run({ entry: { name, message: name, decode: decodePayload, scope: undefined }, method }),
       awaitLog: () => this.durability?.dependencies.touchAll(),
       awaitDecision: () => this.durability?.fence(),
       logsLoan: () => this.durability?.logsLoan(),
@@ -484,9 +506,9 @@ export class HostAssembly {
     const { parts, instance, storage } = this.options;
     const { role, deployed } = this.routes;
     const own = this.coordination?.own ?? [];
-    const stores =
-      deployed.durable.length > 0 || this.#journals.exist || deployed.route.remembersStart === true || own.length > 0;
-    if (role.external || !stores) return undefined;
+    const protocolStores = deployed.durable.length > 0 || this.#journals.exist;
+    const runtimeStores = deployed.route.remembersStart === true || own.length > 0;
+    if (role.external || !(protocolStores || runtimeStores)) return undefined;
     const { Durability } = requirePart(parts, "durable", instance);
     if (storage === undefined)
       throw new Error(`${printInstance(instance)} has durable state, and was given no storage.`);

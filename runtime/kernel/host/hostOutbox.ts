@@ -1,27 +1,34 @@
-/** Turns the send statements of one instance into routed messages, and holds them until their activation ends. */
+/**
+ * Turns the send statements of one instance into routed messages, and collects them until their activation ends.
+ *
+ * ```ts
+ * from.page({ keys }); keys.length = 0; // The payload is encoded at the statement, so the receiver gets the keys.
+ * from.page({ keys: undefined });       // The receiver would reject this. The handler goes on, and then fails.
+ * ```
+ */
 import { framesOf } from "../system/errors.ts";
 import { printableError } from "./thrownErrors.ts";
 import type { ContinuationScheduler } from "../parts/asyncPart.ts";
-import type { Channels } from "../parts/coordinationPart.ts";
 import { replyTo, withRequest, type Outcome, type Request } from "../system/replies.ts";
-import type { Participant } from "../parts/participant.ts";
-import type { InternalChannel } from "../routing/routingTable.ts";
+import type { InstanceEvent, PendingSend, SendPolicy } from "../parts/step.ts";
+import { copyBound } from "../routing/copyBound.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
 import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
-import type { Outbox, ReferencedNode } from "../system/references.ts";
+import { NodeReference, type Outbox, type ReferencedNode } from "../system/references.ts";
 import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload, hasEncodedUnusual } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
-import type { ComponentHostOptions, DeadLetter, HostCounters } from "./hostOptions.ts";
+import type { ComponentHostOptions, DeadLetter } from "./hostOptions.ts";
 
-/** The parts of a host that are read only in activations, because they are created after its object. */
-interface SendingHost {
-  readonly counters: HostCounters;
-  readonly channels: Channels | undefined;
-  readonly coordination: Participant | undefined;
+/** The messages that a committed activation could not send. */
+interface UnsentMessages {
+  readonly deadLetters: readonly DeadLetter[];
+  readonly rejections: readonly string[];
+  /** The error with which the activation fails, for its first one-way message that cannot arrive. */
+  readonly unsent: Error | undefined;
 }
 
 export class HostOutbox implements Outbox {
@@ -33,16 +40,19 @@ export class HostOutbox implements Outbox {
    * Set if the running activation has lost a forward, and so must not commit. It outlasts any `catch` in the handler.
    */
   fault: RangeError | undefined;
+  /** The messages of the running activation, or of the latest one. */
+  sends: PendingSend[] = [];
 
-  readonly #host: SendingHost;
   readonly #options: ComponentHostOptions;
   readonly #instance: DeployedInstance;
   readonly #role: DeployedRole;
   readonly #component: number;
   readonly #requireScheduler: () => ContinuationScheduler;
   readonly #router: Router;
-  /** The messages of the running activation, or undefined between activations. */
-  #messages: Outgoing[] | undefined;
+  /** True while a handler runs, and may send. */
+  #isOpen = false;
+  #policy: SendPolicy | undefined;
+  #rejections: string[] = [];
   #deadLetters: DeadLetter[] = [];
   /** The running activation's forwards that yield a result, by the placeholder of that result. */
   #yielding: Map<symbol, { readonly handler: DeployedHandler; readonly forwards: readonly Outgoing[] }> | undefined;
@@ -54,13 +64,11 @@ export class HostOutbox implements Outbox {
   #unsent: Error | undefined;
 
   constructor(
-    host: SendingHost,
     options: ComponentHostOptions,
     role: DeployedRole,
     component: number,
     requireScheduler: () => ContinuationScheduler,
   ) {
-    this.#host = host;
     this.#options = options;
     this.#instance = options.instance;
     this.#role = role;
@@ -81,58 +89,67 @@ export class HostOutbox implements Outbox {
     return (payload) => decode(payload, reading);
   }
 
-  /** Begins an activation, and returns the list that receives its messages. */
-  open(sender: DeployedNode, request: Request | undefined): Outgoing[] {
+  /** Begins an activation. */
+  open({ from, request, sendPolicy }: InstanceEvent): void {
+    if (this.#isOpen) throw new Error(`Defect in Riven at ${printLogical(this.#instance)}: two activations overlap.`);
+    this.#isOpen = true;
+    this.sender = (from && NodeReference.targetOf(from).node) ?? this.#instance.node;
     this.request = request;
+    this.sends = [];
+    this.#policy = sendPolicy;
     this.#yielding = undefined;
-    this.sender = sender;
-    return (this.#messages = []);
   }
 
   /** Refuses further sends. */
   close(): void {
-    this.#messages = undefined;
+    this.#isOpen = false;
   }
 
-  /** Reports the messages that an activation has not sent, once it has committed. The host reports its `failures`. */
-  commit(failures: readonly { readonly error: unknown }[]): void {
-    if (this.#deadLetters.length > 0) for (const letter of this.#deadLetters.splice(0)) this.reportDeadLetter(letter);
-    if (this.#unencoded === undefined) return;
-    const { error, text } = this.#unencoded;
-    if (!failures.some((failure) => failure.error === error)) this.reportRejection(text);
-    this.#unencoded = undefined;
+  get hasProblems(): boolean {
+    const hasReports = this.#deadLetters.length > 0 || this.#rejections.length > 0;
+    return hasReports || this.#unencoded !== undefined || this.#unsent !== undefined;
   }
 
-  /** Returns the error with which the activation that has just committed fails, if it could not send a message. */
-  takeUnsent(): Error | undefined {
-    const error = this.#unsent;
-    this.#unsent = undefined;
-    return error;
+  /** @param exceptions The errors that have ended handlers, and need no second report. */
+  takeProblems(exceptions: readonly unknown[]): UnsentMessages {
+    const problems = { deadLetters: this.#deadLetters, rejections: this.#rejections, unsent: this.#unsent };
+    const unencoded = this.#unencoded;
+    if (unencoded !== undefined && !exceptions.includes(unencoded.error)) problems.rejections.push(unencoded.text);
+    this.#forgetProblems();
+    return problems;
   }
 
-  rollback(): void {
-    this.#unsent = undefined;
-    this.#messages = undefined;
-    this.#deadLetters = [];
+  /** Ends an activation that is undone, and returns its rejections, which may explain that. */
+  rollback(): readonly string[] {
+    const rejections = this.#rejections;
+    this.close();
     this.fault = undefined;
+    this.#forgetProblems();
+    return rejections;
+  }
+
+  #forgetProblems(): void {
+    this.#deadLetters = [];
+    this.#rejections = [];
     this.#unencoded = undefined;
+    this.#unsent = undefined;
   }
 
   /** Executes the call of a method on a reference, and returns the promise of the reply if there is one. */
   send(target: ReferencedNode, handler: DeployedHandler, payload: unknown): unknown {
     const { ask } = handler;
-    const sent = this.#messages?.length ?? 0;
+    const sent = this.sends.length;
     this.#send(target, handler, payload);
     if (handler.yields === true) {
       const placeholder = Symbol(handler.name);
-      (this.#yielding ??= new Map()).set(placeholder, { handler, forwards: this.#messages?.slice(sent) ?? [] });
+      (this.#yielding ??= new Map()).set(placeholder, { handler, forwards: this.sends.slice(sent) });
       return placeholder;
     }
     if (ask === undefined || handler.internal) return undefined;
     // A request that was dropped counts as lost, and meets its deadline.
-    const request = this.#messages?.[sent];
+    const request = this.sends[sent];
     const [id, reply] = this.#requireScheduler().beginRequest(ask, target, request);
-    if (request !== undefined) this.#messages?.splice(sent, 1, { ...request, ask: this.#addressOf(id) });
+    if (request !== undefined) this.sends[sent] = { ...request, ask: this.#addressOf(id) };
     return reply;
   }
 
@@ -154,7 +171,7 @@ export class HostOutbox implements Outbox {
     const outcome = request.failure === undefined ? result : { error: request.failure };
     if ("value" in outcome && typeof outcome.value === "symbol" && this.#delegate(request, outcome.value)) return;
     const reply = this.shareOfReply(request, outcome);
-    if (reply !== undefined) this.#messages?.push(reply);
+    if (reply !== undefined && this.#isOpen) this.sends.push(reply);
   }
 
   /** Lets the forward behind a placeholder answer a request. Any other symbol, or a second use, fails to encode. */
@@ -162,7 +179,7 @@ export class HostOutbox implements Outbox {
     const yielding = this.#yielding?.get(placeholder);
     if (yielding === undefined) return false;
     this.#yielding?.delete(placeholder);
-    // The forward has its place in the sequence, and its channel retains this object, but it has not left yet.
+    // The forward keeps its place among the messages of the activation.
     for (const forward of yielding.forwards)
       Object.assign(forward, { payload: withRequest(forward.payload, yielding.handler, request) });
     return true;
@@ -172,7 +189,7 @@ export class HostOutbox implements Outbox {
   shareOfReply(request: Request, outcome: Outcome): Outgoing | undefined {
     // Encoding may throw, so it runs even if another partition replies.
     const reply = replyTo(request, this.#instance.node, this.#withFrames(outcome, request));
-    const sending = this.#host.coordination?.replyingOf?.("error" in outcome);
+    const sending = this.#policy?.ofReply("error" in outcome);
     if (reply === undefined || sending?.leaves === false) return undefined;
     return sending?.fragment === undefined ? reply : { ...reply, fragment: sending.fragment };
   }
@@ -188,69 +205,88 @@ export class HostOutbox implements Outbox {
     const { sender: from } = this;
     const node = { instances: this.#role.instances.get(this.#instance.id) ?? [] };
     const destination = this.#router.destinationOf(node, onward, onward.key && decodePayload(original), from);
-    this.#messages?.splice(0); // a predictor is not trusted, so nothing that it has sent may leave
+    this.sends = []; // a predictor is not trusted, so nothing that it has sent may leave
     if (destination !== undefined)
-      this.#messages?.push({ destination, handler: onward.name, from, payload, internal: true, ask, expires });
+      this.sends.push({ destination, handler: onward.name, from, payload, internal: true, ask, expires });
   }
 
-  /** Sends a message of the coordination protocol. */
-  forward(message: Outgoing, channel: InternalChannel = "ordered"): void {
-    const stamped = this.#host.channels?.stamp(message, { channel, above: undefined }, undefined);
-    if (stamped !== undefined) this.#messages?.push(stamped);
+  /** Sends a message of the coordination protocol, on an ordered channel. */
+  forward(message: Outgoing): void {
+    this.#requireOpen(message.destination.role, message.handler);
+    this.sends.push({ ...message, channel: "ordered" });
   }
 
-  /** Executes a send statement. The payload is encoded immediately, so later mutations do not reach the receiver. */
+  #requireOpen(role: string, handler: string): void {
+    if (!this.#isOpen)
+      throw new Error(`${role}.${handler} was sent outside a handler. Only handlers can send messages.`);
+  }
+
+  /** Executes a send statement. */
   #send(target: ReferencedNode, handler: DeployedHandler, payload: unknown): void {
-    if (this.#messages === undefined) {
-      throw new Error(`${target.role}.${handler.name} was sent outside a handler. Only handlers can send messages.`);
-    }
     const { name, internal } = handler;
-    // Encoding may throw, so it runs even if another partition sends.
+    this.#requireOpen(target.role, name);
+    // Encoding and validation may fail, so they run even if another partition sends.
     const encoded = this.#encode(target, handler, payload);
+    const sending = this.#policy?.ofMessage(target.role, handler.message);
+    const leaves = sending?.leaves !== false;
+    if (!this.#validate(target, handler, payload, encoded, leaves) || !leaves) return;
+
+    const from = internal ? this.sender : this.#instance.node;
+    if (handler.broadcast !== undefined) {
+      const { channel = "ordered" } = handler;
+      for (const destination of target.instances[handler.component] ?? [])
+        this.sends.push({ destination, handler: name, from, payload: encoded, internal, channel });
+      return;
+    }
+    const fragment = sending?.fragment;
+    const destination = this.#router.destinationOf(target, handler, payload, from, fragment !== undefined);
+    if (destination === undefined) {
+      const reason = `there is no ${printLogical(target)}`;
+      this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
+      return;
+    }
+    const { channel, above } = handler;
+    const ask = internal && handler.ask !== undefined ? this.#takeRequest() : undefined;
+    const bound = channel && above && copyBound(above(payload as never));
+    this.sends.push({ destination, handler: name, from, payload: encoded, internal, fragment, ask, channel, bound });
+  }
+
+  /**
+   * Tests whether the receiver would accept a message, and records the problem otherwise. Call it right after encoding.
+   *
+   * @param leaves False if another partition sends the message, and reports it.
+   */
+  #validate(
+    target: ReferencedNode,
+    handler: DeployedHandler,
+    payload: unknown,
+    encoded: Uint8Array,
+    leaves: boolean,
+  ): boolean {
+    const { name: role, external } = this.#role;
+    const { name, input, internal } = handler;
     // The receiver of a request rejects it with a reply. Any other message would seem to have failed in its handler.
     const isUnusual = hasEncodedUnusual() && handler.ask === undefined;
-    const sending = this.#host.coordination?.sendingOf?.(target.role, handler.message);
-    const leaves = sending?.leaves !== false;
-    const { input } = handler;
-    const { name: role, external } = this.#role;
-    const refusal = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded, isUnusual);
-    const problem = refusal ?? findVariantProblem(handler, payload);
+    const mismatch = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded, isUnusual);
+    const problem = mismatch ?? findVariantProblem(handler, payload);
     if (problem !== undefined) {
       this.#fail(target, handler, problem);
       if (leaves) this.#reject(target, handler.message, problem);
-      return;
+      return false;
     }
-    const reason = findSizeProblem(encoded, internal ? "forward" : external ? "external" : "server");
+    const senderKind = external ? "external" : "server";
+    const reason = findSizeProblem(encoded, internal ? "forward" : senderKind);
     if (reason !== undefined) {
       if (internal) throw (this.fault ??= new RangeError(`${name} is not forwarded, because ${reason}.`));
-      if (external) return this.#reject(target, handler.message, reason);
+      if (external) this.#reject(target, handler.message, reason);
       this.#fail(target, handler, reason);
       if (leaves) this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
-      return;
+      return false;
     }
     // A client may have gone, but a server that is not a member has never existed.
     if (target.instances.length === 0 && this.#options.deployment.roles.get(target.role)?.external === false)
       this.#fail(target, handler, `there is no ${printLogical(target)}`);
-    if (!leaves) return;
-    const from = internal ? this.sender : this.#instance.node;
-    if (handler.broadcast !== undefined) {
-      for (const destination of target.instances[handler.component] ?? [])
-        this.forward({ destination, handler: name, from, payload: encoded, internal }, handler.channel);
-      return;
-    }
-    const destination = this.#router.destinationOf(target, handler, payload, from, sending?.fragment !== undefined);
-    if (destination === undefined) {
-      const absence = `there is no ${printLogical(target)}`;
-      this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason: absence });
-      return;
-    }
-    const { channels } = this.#host;
-    const stamp = undefined;
-    const fragment = sending?.fragment;
-    const ask = internal && handler.ask !== undefined ? this.#takeRequest() : undefined;
-    const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment, ask };
-    const stamped = channels === undefined ? message : channels.stamp(message, handler, payload);
-    if (stamped !== undefined) this.#messages.push(stamped);
+    return true;
   }
 
   #encode({ role }: ReferencedNode, { message, shapes }: DeployedHandler, payload: unknown): Uint8Array {
@@ -280,18 +316,7 @@ export class HostOutbox implements Outbox {
   /** @throws InputError when this is an external role. */
   #reject(target: ReferencedNode, handler: string, problem: string): void {
     const rejection = printRejection(printLogical(this.#instance), target.role, handler, problem);
-    this.reportRejection(rejection);
+    this.#rejections.push(rejection);
     if (this.#role.external) throw new InputError(rejection);
-  }
-
-  /** Counts and reports a message that its handler does not accept. */
-  reportRejection(rejection: string): void {
-    this.#host.counters.rejected++;
-    this.#options.onRejected?.(rejection);
-  }
-
-  reportDeadLetter(letter: DeadLetter): void {
-    this.#host.counters.deadLetters++;
-    this.#options.onDeadLetter(letter);
   }
 }

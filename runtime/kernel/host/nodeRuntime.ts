@@ -97,8 +97,9 @@ export class NodeRuntime implements Backlog {
   /** The time at which each frozen partition stopped, and the milliseconds of all earlier stops. */
   readonly #frozenSince = new Map<ComponentHost, number>();
   #frozenBefore = 0;
-  /** Defined while the process is suspended. It holds the periodic timers that have become due. */
-  #overdue: Set<() => void> | undefined;
+  #isSuspended = false;
+  /** The periodic timers that have become due while the process is suspended. */
+  readonly #overdue = new Set<() => void>();
   #incarnation = 0;
   #recovers: boolean | undefined;
   /** A log for each kind of problem. */
@@ -165,7 +166,10 @@ export class NodeRuntime implements Backlog {
       this.#unstarted.add(host);
       if (host.coordination?.isStopped !== true) this.#resume(host);
       for (const { handler, milliseconds } of this.#options.replayed === undefined ? host.timers : []) {
-        const tick = (): unknown => this.#overdue?.add(tick) ?? this.tick(host, handler);
+        const tick = (): void => {
+          if (this.#isSuspended) this.#overdue.add(tick);
+          else this.tick(host, handler);
+        };
         this.#timers.push(setLongInterval(tick, milliseconds));
       }
     }
@@ -175,12 +179,13 @@ export class NodeRuntime implements Backlog {
 
   /** Stops or resumes all activations. As after a pause of the process, each overdue timer then fires once. */
   suspend(isSuspended: boolean): void {
-    const overdue = this.#overdue;
-    this.#overdue = isSuspended ? (overdue ?? new Set()) : undefined;
+    this.#isSuspended = isSuspended;
     this.#channels.stop();
     if (isSuspended) return this.#mailbox.pause();
     for (const clock of this.#clocks.values()) clock.catchUp();
-    for (const tick of overdue ?? []) tick();
+    const overdue = [...this.#overdue];
+    this.#overdue.clear();
+    for (const tick of overdue) tick();
     this.#channels.start();
     this.#mailbox.open();
   }
@@ -237,9 +242,11 @@ export class NodeRuntime implements Backlog {
    * a drain. A leader's heartbeats to a dead follower do not count.
    */
   hasOpenRequests(): boolean {
-    const isNear = ({ destination, milliseconds, isOfOpenHandler }: AwaitedEvent): boolean =>
-      (isOfOpenHandler && milliseconds <= DRAIN_MILLISECONDS) ||
-      (destination !== undefined && this.transport.isDisconnected?.(destination) !== true);
+    const isNear = ({ destination, milliseconds, isOfOpenHandler }: AwaitedEvent): boolean => {
+      const ringsInTime = isOfOpenHandler && milliseconds <= DRAIN_MILLISECONDS;
+      const mayBeAnswered = destination !== undefined && this.transport.isDisconnected?.(destination) !== true;
+      return ringsInTime || mayBeAnswered;
+    };
     return this.open.count() > 0 || this.hosts.some((host) => [...host.awaited].some(isNear));
   }
 
@@ -317,7 +324,7 @@ export class NodeRuntime implements Backlog {
   #createHost(instance: DeployedInstance): ComponentHost {
     const { replayed } = this.#options;
     const expire = (handler: string, key: string | undefined): boolean => {
-      if (this.#overdue !== undefined || host.coordination?.isStopped === true) return false;
+      if (this.#isSuspended || host.coordination?.isStopped === true) return false;
       if (host.channels?.isFull === true) clock.set(handler, key, TIMER_RETRY_MILLISECONDS);
       else {
         this.#countsOf(handler).activations++;
@@ -476,7 +483,9 @@ export class NodeRuntime implements Backlog {
       this.#noteFreeze(host);
       if (host.coordination?.isStopped === false) this.#resume(host);
       const woken = host.channels?.takeWoken();
-      if (woken !== undefined && woken.length > 0) for (const one of woken.toReversed()) (waiting ??= []).push(one);
+      if (woken === undefined || woken.length === 0) continue;
+      waiting ??= [];
+      for (const unblocked of woken.toReversed()) waiting.push(unblocked);
     }
   }
 

@@ -1,26 +1,20 @@
-/** The one-shot timers of a component. Changes are buffered until the activation commits. */
+/**
+ * The one-shot timers of a component, as in `this.timers.retry.set(100)` for the handler `@After("retry")`. Changes are
+ * collected until the activation ends, so that one which is undone sets no timer.
+ */
 import { BOUND } from "../../../decorators/binding.ts";
-import type { TimerClock } from "../parts/asyncPart.ts";
-
-interface Change {
-  readonly handler: string;
-  readonly key: string | undefined;
-  /** Undefined when the timer was cleared. */
-  readonly milliseconds: number | undefined;
-}
+import type { TimerChange } from "../parts/asyncPart.ts";
 
 type OnChange = (timer: string, key: string | undefined) => void;
 
 export class OneShotTimers {
-  readonly #clock: TimerClock | undefined;
   readonly #onChange: OnChange;
   /** The changes of the running activation, if any. */
-  #changes: Change[] | undefined;
+  #changes: TimerChange[] | undefined;
   #running = false;
 
   /** @param onChange Called immediately when the running activation sets or clears a timer. */
-  constructor(clock: TimerClock | undefined, onChange: OnChange) {
-    this.#clock = clock;
+  constructor(onChange: OnChange) {
     this.#onChange = onChange;
   }
 
@@ -48,16 +42,11 @@ export class OneShotTimers {
     this.#running = true;
   }
 
-  commit(): void {
-    this.#running = false;
+  /** Ends an activation that commits, and returns its changes if it has any. */
+  takeChanges(): readonly TimerChange[] | undefined {
     const changes = this.#changes;
-    if (changes === undefined) return;
-    this.#changes = undefined;
-    const clock = this.#clock ?? fail("A handler set a timer, but this host has no clock.");
-    for (const { handler, key, milliseconds } of changes) {
-      if (milliseconds === undefined) clock.clear(handler, key);
-      else clock.set(handler, key, milliseconds);
-    }
+    this.rollback();
+    return changes;
   }
 
   rollback(): void {
@@ -76,7 +65,8 @@ export class OneShotTimers {
     return Object.freeze({
       set: (milliseconds: number, key?: string) => {
         // No delay is an error, as with `setTimeout`: the rules rely on `set` never throwing.
-        change(key, milliseconds === Infinity ? undefined : milliseconds > 0 ? milliseconds : 0);
+        const delay = milliseconds > 0 ? milliseconds : 0;
+        change(key, delay === Infinity ? undefined : delay);
       },
       clear: (key?: string) => {
         change(key, undefined);

@@ -96,7 +96,7 @@ export class OwnershipCheck implements StateGuard {
     // A drawn id shares the partition of the routing key, but differs from it. A function that is stored under one may
     // use both.
     const related = own?.continues === undefined ? [message] : Object.values(handlers);
-    const hasSecondKey = related.some((one) => one?.draws !== undefined && one.component === message?.component);
+    const hasSecondKey = related.some((route) => route?.draws !== undefined && route.component === message?.component);
     const escalates = message?.escalates !== undefined;
     // The runtime's own handlers lend the state, and apply the changes of loans.
     const isRuntime = coordinationKind(handler) !== undefined;
@@ -304,8 +304,9 @@ export class OwnershipCheck implements StateGuard {
     const pending = [root];
     while (pending.length > 0) {
       const value = containerOf(pending.pop());
-      if (typeof value !== "object" || value === null || isBound(value) || this.#readOnly.has(value)) continue;
-      if (helpers.has(value)) continue;
+      if (typeof value !== "object" || value === null) continue;
+      const isData = !isBound(value) && !helpers.has(value);
+      if (!isData || this.#readOnly.has(value)) continue;
       this.#markReadOnly(value, place);
       if (isContainer(value)) for (const [, inner] of entriesOf(value)) pending.push(inner);
     }
@@ -521,7 +522,8 @@ class KeyedPlace implements RestrictedLocation {
     if (key === this.#approved && check.epoch === this.#approvedIn) return undefined;
     if (this.outer.length + 1 < this.#depth)
       return new KeyedPlace(check, this.field, this.share, [...this.outer, key], [...this.areNames, isName]);
-    if (this.#isDirect && (typeof key === "string" || typeof key === "number") && check.owns(key)) return undefined;
+    const isScalar = typeof key === "string" || typeof key === "number";
+    if (this.#isDirect && isScalar && check.owns(key)) return undefined;
     this.#checkEntry(key, isName);
     return undefined;
   }
@@ -550,7 +552,7 @@ class KeyedPlace implements RestrictedLocation {
     const { check, field, share } = this;
     if (share.owner === "unknown") return;
     const keys = this.outer.length === 0 ? [key] : [...this.outer, key];
-    if (this.#isOwned(keys) || readingsOf(keys, [...this.areNames, isName]).some((one) => this.#isOwned(one))) {
+    if (this.#isOwned(keys) || readingsOf(keys, [...this.areNames, isName]).some((reading) => this.#isOwned(reading))) {
       this.#approved = key;
       this.#approvedIn = check.epoch;
       return;

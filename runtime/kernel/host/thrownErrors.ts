@@ -32,7 +32,8 @@ export function printableError(error: unknown): unknown {
   ];
   const toText = descriptorOf(raw, "toString")?.value;
   const isOrdinary = toText === Error.prototype.toString || toText === Object.prototype.toString;
-  if (raw === error && isOrdinary && !(Symbol.toPrimitive in raw) && names.every(isPrimitive)) return error;
+  const printsWithoutUserCode = isOrdinary && !(Symbol.toPrimitive in raw);
+  if (raw === error && printsWithoutUserCode && names.every(isPrimitive)) return error;
   const copy = Object.assign(new (LANGUAGE_ERRORS.find((kind) => raw instanceof kind) ?? Error)(), {
     stack: undefined,
   });
@@ -60,7 +61,8 @@ export function describeFailure(failure: ActivationFailure): string {
   const text =
     error instanceof Error || message === "" || Object(error) !== error ? String(error) : `${name}: ${message}`;
   if (isRefusal(failure)) return `${subject} rejected a request${isRolledBack ? ", and was rolled back" : ""}. ${text}`;
-  const detail = error instanceof Error ? (typeof error.stack === "string" ? error.stack : error.message) : text;
+  let detail = text;
+  if (error instanceof Error) detail = typeof error.stack === "string" ? error.stack : error.message;
   const outcome = isRolledBack
     ? `failed, was rolled back and sent ${isAnswered === true ? "only its error" : "nothing"}`
     : "failed, and its earlier effects stand";

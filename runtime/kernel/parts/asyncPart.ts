@@ -93,14 +93,14 @@ export interface ContinuationScheduler {
   /** Decides what outlives the activation. Call it after {@link drain}, and before the membrane concludes. */
   conclude(): void;
   /**
-   * Makes the activation's timers and suspensions permanent. Call it before the membrane commits.
+   * Makes the activation's suspensions permanent. Call it before the membrane commits.
    *
    * @returns the errors that no code has handled.
    */
   commit(): readonly unknown[];
   rollback(): void;
-  /** Takes the timers out of the next commit, and returns the function that starts them. */
-  postponeTimers(): () => void;
+  /** Returns the timers that the running activation has set or cleared. Call it before {@link commit}. */
+  takeTimerChanges(): readonly TimerChange[];
   isHosted(value: unknown): value is Thenable;
   /** Tests a promise without handling it. */
   isRejected(promise: Thenable): boolean;
@@ -122,7 +122,6 @@ export interface ContinuationScheduler {
 
 export interface SchedulerOptions {
   readonly scope: HostScope;
-  readonly clock: TimerClock | undefined;
   readonly observer: StateObserver | undefined;
   readonly open?: OpenHandlers | undefined;
   /** Returns a function that makes the host treat the running code as that of the current activation again. */
@@ -133,6 +132,14 @@ export interface SchedulerOptions {
   readonly onStray: (error: Error) => void;
   /** Receives a warning, at most once for each handler. */
   readonly onSlow?: ((line: string) => void) | undefined;
+}
+
+/** The setting or clearing of a one-shot timer, which takes effect when its activation commits. */
+export interface TimerChange {
+  readonly handler: string;
+  readonly key: string | undefined;
+  /** Undefined when the timer is cleared. */
+  readonly milliseconds: number | undefined;
 }
 
 /** Fires one-shot timers, in real or simulated time. */

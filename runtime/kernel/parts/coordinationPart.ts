@@ -1,12 +1,14 @@
 /** The interface to the optional part that implements stateful channels, parking, sealing, barriers and fronts. */
 import type { InternalChannel } from "../routing/routingTable.ts";
 import type { SealedColumns } from "../system/coordinationLayout.ts";
-import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
+import type { DeployedRole, Deployment } from "../system/deployment.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 import type { Incoming, Outgoing, Emit } from "../wire/message.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 import type { Delivery, Log, Transport } from "../wire/transport.ts";
 import type { CoordinationContext, HostCoordination, Participant } from "./participant.ts";
+import type { ActivationLog } from "./durablePart.ts";
+import type { PendingSend, Stage } from "./step.ts";
 import type { CallPure } from "../../../decorators/ambient.ts";
 
 export interface CoordinationPart {
@@ -113,19 +115,20 @@ export interface Channels {
   inFlight(): readonly Outgoing[];
   /** Returns the streams that made no progress since the last call. Call it once per second. */
   takeOverdue(): readonly Overdue[];
-  /** Stamps a message of the running activation if it uses a channel. Returns undefined if it is suppressed. */
-  stamp(message: Outgoing, route: Pick<DeployedHandler, "channel" | "above">, payload: unknown): Outgoing | undefined;
-  rollback(): void;
-  commit(activation: number): void;
+  /**
+   * Gives the forwards of a committed activation their sequence numbers, and retains them. Returns all messages but the
+   * suppressed forwards, in their order.
+   */
+  number(sends: readonly PendingSend[], activation: number): readonly Outgoing[];
   /** Sends or holds the messages of an activation whose records are on stable storage. */
   readonly pass: Emit;
   /**
-   * Records that the writes of a forward are on stable storage. On an acknowledged channel, the acknowledgement is held
-   * as long as the messages of the activation that applied it.
+   * Returns the stage that acknowledges each forward once `next` has applied it, and unparks the messages whose entries
+   * an activation has created, even if it then threw.
+   *
+   * @param log Absent if the instance has no durable state.
    */
-  applied(forward: Incoming, activation: number): void;
-  /** Unparks the messages whose entries the activation of `message` created, even if it then threw. */
-  wake(message: Incoming): void;
+  standBefore(next: Stage, log: Pick<ActivationLog, "fence" | "whenStable"> | undefined): Stage;
 }
 
 /** Message counts since the host was created. */

@@ -66,19 +66,28 @@ export interface ActivationLog {
    *
    * @throws TypeError when a value cannot be stored. The caller must then roll the activation back.
    */
-  prepare(): void;
-  /** Appends the prepared record, and releases the activation's messages once their dependencies are stable. */
-  commit(messages: readonly Outgoing[], activation: number): void;
-  /** Discards the changes of a failed activation. Changes to the runtime's own entries are still logged. */
-  rollback(): void;
-  /** Releases the rejection of an activation that was rolled back, once the state that it read is stable. */
-  release(messages: readonly Outgoing[], activation: number): void;
+  prepare(): LogWrite;
+  /** Discards the changes of a failed activation, and encodes those of the runtime's own entries, which stand. */
+  rollback(): LogWrite;
+  /**
+   * Appends the write of the latest activation, and releases its messages once the records that it has written or read
+   * are stable.
+   */
+  store(write: LogWrite, messages: readonly Outgoing[], activation: number): void;
   /** Calls `call` once every record that the latest activation depends on is stable. */
   whenStable(call: () => void): void;
   /** Makes all later activations wait for the records that the latest one depends on, whatever they read. */
   fence(): void;
   /** Raises the limit on the record of the running activation. See `SizeLimits`. */
   logsLoan(): void;
+}
+
+/** What one activation adds to the log. */
+export interface LogWrite {
+  /** Undefined if no durable state has changed. */
+  readonly record: Uint8Array | undefined;
+  /** False if the activation was undone. */
+  readonly isCommitted: boolean;
 }
 
 /** The durable fields of an instance, as its membrane sees them. */

@@ -6,7 +6,7 @@ import type { LoanViews } from "./membranePart.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/address.ts";
 import type { NodeReference } from "../system/references.ts";
-import type { Fragment } from "../wire/fragment.ts";
+import type { LoanSteps, Stage } from "./step.ts";
 import type { ComponentRoute } from "../routing/routingTable.ts";
 
 /** The services that a host provides to its {@link Participant}. */
@@ -53,15 +53,6 @@ export interface LoanInput {
   readonly ask?: ReplyAddress | undefined;
 }
 
-/** The steps around a borrowing handler. An error in one is a fault of its activation. */
-export interface LoanSteps {
-  prepare(): void;
-  /** True if the activation must end without any effect, not even a rejection. */
-  isAbandoned(): boolean;
-  /** @param isSuspended True if the handler has left a continuation or a timer. */
-  conclude(isSuspended: boolean): void;
-}
-
 /** The types of the partitions' durable fields. A partition cannot refuse a decision, so the coordinator checks it. */
 export interface LenderStorage {
   /** See `RoleSchema.durablePrimitives`. */
@@ -78,13 +69,6 @@ export interface BorrowingHost {
   createViews(): LoanViews;
   /** Runs a handler on that object, as an activation. */
   run(input: LoanInput, steps: LoanSteps): void;
-}
-
-/** The way one partition treats a message that its handler sends. */
-export interface Sending {
-  /** False when another partition sends the message instead. */
-  readonly leaves: boolean;
-  readonly fragment?: Fragment | undefined;
 }
 
 /**
@@ -148,22 +132,12 @@ export interface Participant extends HostCoordination {
 
   /** Is called on a coordinator before it recovers, if a handler borrows. */
   attach?(host: BorrowingHost): void;
-  /** Passes on a message whose activation this partition has abandoned. */
-  escalate?(message: Incoming): void;
   /** Resumes from the recovered values in {@link own}. */
   recover?(): void;
   /** Returns the reason why this instance must not handle a message, if there is one. */
   refusalOf?(message: Incoming): string | undefined;
-  /** Is called before a message is handled, and returns the method to run. */
-  begin?(message: Incoming, method: Method): Method;
-  /** Is called after a message was handled, even if the handler failed. */
-  end?(message: Incoming, hasFailed: boolean): void;
-  /** Decides how to treat a message that the running activation sends. By default the instance sends it whole. */
-  sendingOf?(role: string, message: string): Sending;
-  /**
-   * Decides how to treat the reply of the running activation, or its rejection. By default the instance sends it whole.
-   */
-  replyingOf?(isRejection: boolean): Sending;
+  /** Returns the stage that takes the messages of rounds and broadcasts, and passes each event on to `next`. */
+  standBefore(next: Stage): Stage;
   /**
    * Drops all further inputs, and calls `done` once every partition has applied and stored every decision. Without
    * durable state, it calls `done` immediately.

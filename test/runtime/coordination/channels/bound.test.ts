@@ -1,5 +1,6 @@
 import fc from "fast-check";
-import { copyBound, exceeds } from "../../../../runtime/coordination/channels/bound.ts";
+import { exceeds } from "../../../../runtime/coordination/channels/bound.ts";
+import { copyBound } from "../../../../runtime/kernel/routing/copyBound.ts";
 
 /** An independent implementation of lexicographic order. */
 function larger(one: readonly number[], other: readonly number[]): boolean {

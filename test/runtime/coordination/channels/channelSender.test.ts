@@ -17,10 +17,7 @@ describe("a held message", () => {
   it("is not overtaken by its successor, although the log has passed a later activation first", () => {
     const sent: string[] = [];
     const sender = new ChannelSender(7, (messages) => sent.push(...messages.map(({ handler }) => handler)));
-    for (const activation of [1, 4]) {
-      sender.stamp(forwardOf("keep"), { channel: "acknowledged" }, null);
-      sender.commit(activation);
-    }
+    for (const activation of [1, 4]) sender.number([{ ...forwardOf("keep"), channel: "acknowledged" }], activation);
     sender.pass([forwardOf("fourth")], 4);
     sender.pass([forwardOf("second")], 2);
     sender.acknowledge({ channel: "acknowledged", sender: 7, receiver: shelf?.number ?? -1, sequence: 1 });
@@ -33,8 +30,7 @@ describe("an instance's own acknowledgement", () => {
   it("waits for the forwards of the same and earlier activations", () => {
     const sender = new ChannelSender(7, () => undefined);
     const calls: string[] = [];
-    sender.stamp(forwardOf("keep"), { channel: "acknowledged" }, null);
-    sender.commit(1);
+    sender.number([{ ...forwardOf("keep"), channel: "acknowledged" }], 1);
     sender.whenApplied(1, () => calls.push("first"));
     sender.whenApplied(2, () => calls.push("second"));
     expect([calls, sender.held]).toEqual([[], 0]);

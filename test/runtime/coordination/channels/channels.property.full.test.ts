@@ -19,7 +19,7 @@ const sending: fc.Arbitrary<Sending> = fc.oneof(
 );
 
 type Event =
-  | { readonly kind: "activate"; readonly sendings: readonly Sending[]; readonly fails: boolean }
+  | { readonly kind: "activate"; readonly sendings: readonly Sending[] }
   | { readonly kind: "deliver" | "acknowledge"; readonly index: number; readonly keep: boolean }
   | { readonly kind: "lose" | "loseAcknowledgement"; readonly index: number }
   | { readonly kind: "pass" | "endTurn" | "reconnect" };
@@ -31,7 +31,6 @@ const event: fc.Arbitrary<Event> = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant("activate" as const),
       sendings: fc.array(sending, { maxLength: 4 }),
-      fails: fc.boolean(),
     }),
   },
   { weight: 4, arbitrary: fc.record({ kind: fc.constant("pass" as const) }) },
@@ -46,7 +45,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
 function happen(ends: TwoEnds, event: Event): void {
   switch (event.kind) {
     case "activate":
-      ends.activate(event.sendings, event.fails);
+      ends.activate(event.sendings);
       return;
     case "pass":
       ends.pass();
@@ -125,7 +124,7 @@ describe("channels on a faulty network", () => {
     );
   });
 
-  it("streams have no gaps when activations fail", () => {
+  it("streams have no gaps when forwards are suppressed", () => {
     whatever((ends) => {
       for (const to of [1, 2]) {
         for (const channel of CHANNELS) {
@@ -206,7 +205,7 @@ describe("channels on a faulty network", () => {
         const bounds = new Map<string, number>();
         for (const event of events) {
           if (event.kind === "activate") {
-            const { suppressed, messages, ordinal } = ends.activate(event.sendings, event.fails);
+            const { suppressed, messages, ordinal } = ends.activate(event.sendings);
             const covered = event.sendings.filter(
               ({ to, bound }) => bound !== undefined && bound <= (applied.get(to) ?? -1),
             );
@@ -214,7 +213,7 @@ describe("channels on a faulty network", () => {
             const sent = event.sendings.filter((sending) => !suppressed.includes(sending));
             for (const [place, { stamp, destination }] of messages.entries()) {
               const bound = sent[place]?.bound;
-              if (!event.fails && stamp?.channel === "acknowledged" && bound !== undefined)
+              if (stamp?.channel === "acknowledged" && bound !== undefined)
                 bounds.set(`${String(destination.number)} ${String(stamp.sequence)}`, bound);
             }
             expect(ordinal).toBeGreaterThan(0);

@@ -1,6 +1,6 @@
 /** A sender and its receivers on a network that may drop, duplicate and reorder messages. */
 import { ChannelReceiver, type Stamped } from "../../../../runtime/coordination/channels/channelReceiver.ts";
-import { ChannelSender, type ForwardRoute } from "../../../../runtime/coordination/channels/channelSender.ts";
+import { ChannelSender } from "../../../../runtime/coordination/channels/channelSender.ts";
 import type { Acknowledgement, Stamp } from "../../../../runtime/kernel/wire/stamp.ts";
 import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
 import type { DeployedInstance, DeployedNode } from "../../../../runtime/kernel/wire/address.ts";
@@ -49,21 +49,16 @@ export class TwoEnds {
   readonly sequences = new Map<string, number>();
   #ordinal = 0;
 
-  activate(sendings: readonly Sending[], fails: boolean): Activation {
+  activate(sendings: readonly Sending[]): Activation {
     const ordinal = ++this.#ordinal;
     const messages: Outgoing[] = [];
     const suppressed: Sending[] = [];
     for (const sending of sendings) {
-      const message = this.#stamp(sending);
+      const message = this.#number(sending, ordinal);
       if (message === undefined) suppressed.push(sending);
       else messages.push(message);
     }
     const activation = { ordinal, messages, suppressed };
-    if (fails) {
-      this.sender.rollback();
-      return activation;
-    }
-    this.sender.commit(ordinal);
     this.committed.push(activation);
     this.unstable.push(activation);
     return activation;
@@ -122,7 +117,7 @@ export class TwoEnds {
     return (this.applied[to - 1] ?? []).flatMap(({ stamp }) => (stamp?.channel === channel ? [stamp.sequence] : []));
   }
 
-  #stamp({ to, channel, bound }: Sending): Outgoing | undefined {
+  #number({ to, channel, bound }: Sending, ordinal: number): Outgoing | undefined {
     const message: Outgoing = {
       destination: instance(to),
       handler: "raise",
@@ -130,10 +125,7 @@ export class TwoEnds {
       payload: new Uint8Array(),
       internal: channel !== undefined,
     };
-    if (channel === undefined) return message;
-    const route: ForwardRoute =
-      bound === undefined ? { channel } : { channel, above: (payload: { bound: number }) => payload.bound };
-    return this.sender.stamp(message, route, { bound });
+    return this.sender.number([{ ...message, channel, bound }], ordinal)[0];
   }
 }
 

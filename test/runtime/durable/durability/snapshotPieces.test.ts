@@ -25,11 +25,14 @@ function open<T extends object>(
     membrane.begin();
     durable.begin();
     handler(object);
-    if (fails) return [membrane, durable].forEach((one) => one.rollback());
+    if (fails) {
+      membrane.rollback();
+      return durable.store(durable.rollback(), [], 0);
+    }
     membrane.conclude();
-    durable.prepare();
+    const write = durable.prepare();
     membrane.commit();
-    durable.commit([], 0);
+    durable.store(write, [], 0);
   };
   const beginSnapshot = (): void => run(() => (durable.state.charged = Infinity));
   const sync = (): void => log.syncs.splice(0).forEach((done) => done());

@@ -1,0 +1,128 @@
+/**
+ * The input and the output of one step of an instance. As in etcd's raft, an event gives one value, which lists what to
+ * store, send and schedule. For this handler, the event is the message `put`, and the effects are a log record with the
+ * new entry, a change of the timer `flush`, and the message `stored`:
+ *
+ * ```ts
+ * @On put(m: Put, from: Ref<Client>) {
+ *   this.entries.set(m.key, m.value); // durable
+ *   this.timers.flush.set(10);
+ *   from.stored({ key: m.key });
+ * }
+ * ```
+ */
+import type { Bound, InternalChannel } from "../routing/routingTable.ts";
+import type { DrawTest } from "../scope/drawnKeys.ts";
+import type { Method } from "../system/componentObject.ts";
+import type { NodeReference } from "../system/references.ts";
+import type { Request } from "../system/replies.ts";
+import type { Fragment } from "../wire/fragment.ts";
+import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { ActivationFailure, DeadLetter } from "../host/hostOptions.ts";
+import type { HandlerPermissions } from "../host/ownershipCheck.ts";
+import type { TimerChange } from "./asyncPart.ts";
+import type { LogWrite } from "./durablePart.ts";
+
+/** The entry point of an activation: a handler, a coordination method, or an event that resumes a continuation. */
+export interface EntryPoint {
+  readonly name: string;
+  /** The name of the method, which differs from that of a variant's route. */
+  readonly message: string;
+  readonly decode: (payload: Uint8Array) => unknown;
+  /** Undefined when ownership is not checked. */
+  readonly scope: HandlerPermissions | undefined;
+  readonly drawTest?: DrawTest | undefined;
+  /** True for the handler of a one-shot timer. */
+  readonly isOneShot?: boolean;
+  /** Present when a coordinator runs a borrowing handler. */
+  readonly loan?: LoanSteps;
+}
+
+/** The steps around a borrowing handler. An error in one is a fault of its activation. */
+export interface LoanSteps {
+  prepare(): void;
+  /** True if the activation must end without any effect, not even a rejection. */
+  isAbandoned(): boolean;
+  /** @param isSuspended True if the handler has left a continuation or a timer. */
+  conclude(isSuspended: boolean): void;
+}
+
+/** Something that starts an activation: a message, a timer, the start of the node, or a step of a round. */
+export interface InstanceEvent {
+  readonly entry: EntryPoint;
+  readonly method: Method;
+  readonly from?: NodeReference | undefined;
+  /** An encoded payload if there is a sender, otherwise the method's argument. */
+  readonly argument?: Uint8Array | number | string | undefined;
+  /** Present if the sender waits for a reply. */
+  readonly request?: Request | undefined;
+  /** Present if every partition runs the event. Otherwise this instance sends each of its messages whole. */
+  readonly sendPolicy?: SendPolicy | undefined;
+}
+
+/** Divides the messages of an activation among the partitions that all run it. */
+export interface SendPolicy {
+  ofMessage(role: string, message: string): Sending;
+  ofReply(isRejection: boolean): Sending;
+}
+
+/** The way one partition treats a message that its handler sends. */
+export interface Sending {
+  /** False when another partition sends the message instead. */
+  readonly leaves: boolean;
+  readonly fragment?: Fragment | undefined;
+}
+
+/** A message of an activation, before a stateful channel has given it a sequence number. */
+export interface PendingSend extends Outgoing {
+  /** Present on a forward that uses a stateful channel. */
+  readonly channel?: InternalChannel | undefined;
+  /** The value of `HandlerRoute.above` at the send statement. */
+  readonly bound?: Bound | undefined;
+}
+
+export type StepOutcome =
+  /** The handler has returned or thrown, and what it did stands. */
+  | "committed"
+  /** A fault has undone the activation. It sends only the rejection of its request. */
+  | "undone"
+  /** The activation was undone, and its message must run again with a loan, or a wider one. */
+  | "abandoned"
+  /** The instance has stopped, in this step or an earlier one. */
+  | "stopped";
+
+/** All that an activation asks of the world outside its instance. None of it has happened yet. */
+export interface Effects {
+  readonly outcome: StepOutcome;
+  /** The ordinal of the activation within its host. */
+  readonly activation: number;
+  /** The handler's result, which for a driver is the id of a completed operation. */
+  readonly result: unknown;
+  /** Undefined if the instance has no log, or must leave it alone. */
+  readonly write: LogWrite | undefined;
+  /** In the order of the send statements. */
+  readonly sends: readonly PendingSend[];
+  readonly timers: readonly TimerChange[];
+  /** Undefined if there are none, which is the rule. */
+  readonly problems: StepProblems | undefined;
+}
+
+export interface StepProblems {
+  readonly deadLetters: readonly DeadLetter[];
+  /** Describes each message that failed validation, or could not be encoded. */
+  readonly rejections: readonly string[];
+  readonly failures: readonly ActivationFailure[];
+  /** The reason why the instance stops in this step. It is an `OwnershipError` for a violation of ownership. */
+  readonly stop?: Error | undefined;
+}
+
+/**
+ * Runs the event of a message, and returns its effects after they were carried out. Each kind of coordination is a
+ * stage that wraps the next, and the last stage is the instance itself.
+ */
+export type Stage = (message: Incoming, event: InstanceEvent) => Effects;
+
+/** Tests whether the handler of a step has failed, be it by an exception or by a fault. */
+export function hasFailed({ problems }: Effects): boolean {
+  return problems !== undefined && problems.failures.length > 0;
+}

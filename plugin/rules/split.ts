@@ -23,3 +23,8 @@ export interface SplitComponent {
   readonly component: string;
   readonly role: Role;
 }
+
+/** Maps the name of a slice to the handler that contains it. A handler name maps to itself. */
+export function originalOf(split: Split, name: string): string {
+  return split.slices.find((slice) => slice.name === name)?.handler ?? name;
+}

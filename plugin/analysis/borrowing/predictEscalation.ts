@@ -43,7 +43,6 @@ import type { ComparedColumn, EscalationPrediction } from "../../model/component
 import type { Condition, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
 import { distinct } from "../../model/lists.ts";
-import { lookUp } from "../../model/lookUp.ts";
 import { entryFor, isOneOf, type OperatorTable } from "../../model/operator.ts";
 import { findColumn, shapeOf, writesTo, type Handler, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";

@@ -104,15 +104,10 @@ export function renaming(
       return run.giveUp("a function or an iterator that outlives its iteration of a loop");
     const known = objects.get(object);
     if (known !== undefined) return known;
-    const created = run.local(object.kind, object.site);
+    const { creation } = object;
+    const created = run.local(object.kind, object.site).object;
     const prototype = typeof object.prototype === "object" ? value(object.prototype) : object.prototype;
-    const copy: LocalObject = {
-      ...created.object,
-      creation: object.creation,
-      prototype,
-      scope: scope(object.scope),
-      mustNotChange: true,
-    };
+    const copy: LocalObject = { ...created, creation, prototype, scope: scope(object.scope), mustNotChange: true };
     const result: LocalReference = { kind: "local", object: copy };
     objects.set(object, result);
     object.mustNotChange = true;

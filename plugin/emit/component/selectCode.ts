@@ -88,13 +88,11 @@ export function selectCode(
     [...component.handlers, ...component.forwards.map(({ handler }) => handler)].some(
       (name) => findHandler(role, name)?.variant !== undefined,
     );
-  const isState = (name: string): boolean =>
-    role.fields.some((field) => memberOfField(field.name) === name && field.is.kind === "state");
   const isAccessed = (name: string): boolean =>
     rewritten.components.some((other) =>
       workOf(role, rewritten, other).some(({ fields }) => [...fields].map(memberOfField).includes(name)),
     );
-  const isElsewhere = (name: string): boolean => hasDeadBranches && isState(name) && isAccessed(name);
+  const isElsewhere = (name: string): boolean => hasDeadBranches && holdsState(role, name) && isAccessed(name);
   const helpers = work.flatMap(({ fields }) =>
     [...fields].filter((name) => memberOfField(name) !== name).map(memberOfField),
   );
@@ -106,18 +104,10 @@ export function selectCode(
     ...helpers,
   ]);
 
-  // A component stores no field that it only logs, or that only its initialisers read. A log would make its coordinator
-  // repeat rounds on volatile state.
-  for (const { name, is } of role.fields.filter(({ durable }) => durable)) {
-    const isIdle = is.kind === "state" && work.every(({ isUnderstood }) => isUnderstood) && isAccessed(name);
-    if ((isIdle || work.some(({ sinks }) => sinks.includes(name))) && !work.some(({ fields }) => fields.has(name)))
-      used.delete(name);
-  }
+  for (const name of unstoredFields(role, work, isAccessed)) used.delete(name);
 
   const constructors = all.filter(ts.isConstructorDeclaration);
   const hasStatements = constructors.some(({ body }) => (body?.statements.length ?? 0) > 0);
-  const isPassive = (name: string | undefined): boolean =>
-    role.fields.some((field) => field.name === name && ["peers", "peer", "self"].includes(field.is.kind));
   // The timers of a constructor are known by their order, so a component that runs one keeps all initialisation.
   const starting = component.handlers.some(isInitialTimer)
     ? all.filter((member) => isField(member) || ts.isConstructorDeclaration(member))
@@ -149,7 +139,7 @@ export function selectCode(
       named(mention).every((member) => !isField(member));
     const mayChangeMember = (mention: Mention): boolean => {
       if (mention.name === undefined || isUndeclared(mention)) return true;
-      return !isPassive(mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, primitives);
+      return !isTopology(role, mention.name) && named(mention).some(isShared) && !readsPrimitive(mention, primitives);
     };
     const mayAct = (member: MemberNode): boolean => {
       if (ts.isConstructorDeclaration(member)) return true;
@@ -169,6 +159,34 @@ export function selectCode(
   const mentions = [...inSlices, ...[...members].flatMap(mentionsOf)];
   const mentioned = new Set(mentions.flatMap(named).flatMap((member) => nameOf(member) ?? []));
   return { classes, members, used, mentioned, outgoing, incoming };
+}
+
+/**
+ * Lists the durable fields that a component only logs, or that only its initialisers read. It does not store them,
+ * because a log would make its coordinator repeat rounds on volatile state.
+ *
+ * @param isAccessed Tests whether any component uses a field.
+ */
+function unstoredFields(
+  role: Role,
+  work: ReturnType<typeof workOf>,
+  isAccessed: (name: string) => boolean,
+): readonly string[] {
+  const isUnstored = ({ name, is, durable }: Role["fields"][number]): boolean => {
+    if (!durable || work.some(({ fields }) => fields.has(name))) return false;
+    const isIdle = is.kind === "state" && work.every(({ isUnderstood }) => isUnderstood) && isAccessed(name);
+    return isIdle || work.some(({ sinks }) => sinks.includes(name));
+  };
+  return role.fields.filter(isUnstored).map(({ name }) => name);
+}
+
+function holdsState({ fields }: Role, member: string): boolean {
+  return fields.some((field) => memberOfField(field.name) === member && field.is.kind === "state");
+}
+
+/** Tests for a field such as `acceptors = peers(() => Acceptor)`, which no code can change. */
+function isTopology({ fields }: Role, name: string): boolean {
+  return fields.some((field) => field.name === name && ["peers", "peer", "self"].includes(field.is.kind));
 }
 
 /** Tests for the only use of a field that certainly leaves it as it is. */

@@ -10,7 +10,15 @@
  */
 import { NATIVE_PROMISE, type ContinuationScheduler, type Thenable, type TimerChange } from "../parts/asyncPart.ts";
 import type { ActivationLog, LogWrite } from "../parts/durablePart.ts";
-import type { Effects, EntryPoint, InstanceEvent, PendingSend, StepOutcome, StepProblems } from "../parts/step.ts";
+import type {
+  ActivationFailure,
+  Effects,
+  EntryPoint,
+  InstanceEvent,
+  PendingSend,
+  StepOutcome,
+  StepProblems,
+} from "../parts/step.ts";
 import type { HostScope } from "../scope/hostScope.ts";
 import { OutcomeUnknown, type Outcome, type Request } from "../system/replies.ts";
 import { InputError } from "../schema/inputRules.ts";
@@ -19,7 +27,7 @@ import { printableError, isStackOverflow } from "./thrownErrors.ts";
 import { isPromise } from "../system/componentObject.ts";
 import { printInstance } from "../wire/address.ts";
 import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
-import type { ComponentHostOptions, HostCounters, ActivationFailure } from "./hostOptions.ts";
+import type { ComponentHostOptions, HostCounters } from "./hostOptions.ts";
 import type { HostOutbox } from "./hostOutbox.ts";
 import type { OneShotTimers } from "./oneShotTimers.ts";
 import type { OwnershipCheck } from "./ownershipCheck.ts";

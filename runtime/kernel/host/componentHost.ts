@@ -112,11 +112,14 @@ export class ComponentHost {
       return this.#assembly.run({ entry: this.#resumption(message.handler), method }).result;
     }
 
-    if (from === undefined)
-      return this.#refuse(message, `it comes from ${printLogical(message.from)}, which is not part of this system`);
     const refusal = this.coordination?.refusalOf?.(message);
-    if (refusal !== undefined) return this.#refuse(message, refusal);
-    if (handler === undefined) return this.#refuse(message, `${printInstance(this.instance)} does not handle it`);
+    if (from === undefined || handler === undefined || refusal !== undefined) {
+      const stranger = `it comes from ${printLogical(message.from)}, which is not part of this system`;
+      const reason = from === undefined ? stranger : (refusal ?? `${printInstance(this.instance)} does not handle it`);
+      const { instance } = this;
+      this.#assembly.effects.reportDeadLetter({ instance, to: instance.node, handler: message.handler, reason });
+      return undefined;
+    }
 
     const { outcome, result } = this.#firstStage(message, this.#eventOf(message, handler, from));
     if (outcome !== "stopped") this.#advanceRounds();
@@ -131,12 +134,6 @@ export class ComponentHost {
       ? requestIn(handler.decode(payload), options.deployment, routes.role)
       : ask && { ask, asker: NodeReference.targetOf(from), address };
     return { entry: handler, method, from, argument: payload, request, sendPolicy: undefined };
-  }
-
-  #refuse({ handler }: Incoming, reason: string): undefined {
-    const { instance } = this;
-    this.#assembly.effects.reportDeadLetter({ instance, to: instance.node, handler, reason });
-    return undefined;
   }
 
   #advanceRounds(): void {

@@ -7,10 +7,10 @@
 import type { TimerChange } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
-import type { Effects, PendingSend, StepProblems } from "../parts/step.ts";
+import type { ActivationFailure, DeadLetter, Effects, PendingSend, StepProblems } from "../parts/step.ts";
 import { printInstance } from "../wire/address.ts";
 import type { Emit, Outgoing } from "../wire/message.ts";
-import type { ActivationFailure, ComponentHostOptions, DeadLetter, HostCounters } from "./hostOptions.ts";
+import type { ComponentHostOptions, HostCounters } from "./hostOptions.ts";
 import { OwnershipError } from "./ownershipError.ts";
 
 export interface EffectTargets {

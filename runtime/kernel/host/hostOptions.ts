@@ -2,36 +2,15 @@
 import type { OpenHandlers, TimerClock } from "../parts/asyncPart.ts";
 import type { AheadCounters, ChannelCounters, ChannelsOptions } from "../parts/coordinationPart.ts";
 import type { Parts } from "../parts/parts.ts";
+import type { ActivationFailure, DeadLetter } from "../parts/step.ts";
 import type { Deployment } from "../system/deployment.ts";
-import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
+import type { DeployedInstance } from "../wire/address.ts";
 import type { Storage } from "../parts/durablePart.ts";
 import type { Emit } from "../wire/message.ts";
 import type { OwnershipError } from "./ownershipError.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 import type { InputSource } from "../scope/inputs.ts";
 import type { CallPure } from "../../../decorators/ambient.ts";
-
-/** An error that no code of an activation handled. */
-export interface ActivationFailure {
-  readonly instance: DeployedInstance;
-  readonly handler: string;
-  readonly error: unknown;
-  /**
-   * True for a fault, after which the activation's changes and messages were discarded. An exception undoes nothing.
-   */
-  readonly isRolledBack: boolean;
-  /** The error was sent to the asker, as the reply to a request. */
-  readonly isAnswered?: true;
-}
-
-/** An undeliverable message. */
-export interface DeadLetter {
-  /** The sender if the destination id is unknown, or the receiver if it refuses the message. */
-  readonly instance: DeployedInstance;
-  readonly to: LogicalAddress;
-  readonly handler: string;
-  readonly reason: string;
-}
 
 export interface ComponentHostOptions {
   readonly deployment: Deployment;

@@ -10,7 +10,7 @@ import { framesOf } from "../system/errors.ts";
 import { printableError } from "./thrownErrors.ts";
 import type { ContinuationScheduler } from "../parts/asyncPart.ts";
 import { replyTo, withRequest, type Outcome, type Request } from "../system/replies.ts";
-import type { InstanceEvent, PendingSend, SendPolicy } from "../parts/step.ts";
+import type { DeadLetter, InstanceEvent, PendingSend, SendPolicy } from "../parts/step.ts";
 import { copyBound } from "../routing/copyBound.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
 import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
@@ -21,7 +21,7 @@ import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload, hasEncodedUnusual } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
-import type { ComponentHostOptions, DeadLetter } from "./hostOptions.ts";
+import type { ComponentHostOptions } from "./hostOptions.ts";
 
 /** The messages that a committed activation could not send. */
 interface UnsentMessages {

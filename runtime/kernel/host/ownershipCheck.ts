@@ -8,10 +8,11 @@
  */
 import { isBound } from "../../../decorators/binding.ts";
 import { containerOf, contentOf, isLattice } from "../../../decorators/lattice.ts";
+import type { HandlerPermissions } from "../parts/step.ts";
 import { locateField } from "../routing/fieldPaths.ts";
 import { ownerOf } from "../routing/ownerOf.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
-import type { KeyedState, KeyFunction, KeyValue, RoleRoutes, StateShare } from "../routing/routingTable.ts";
+import type { KeyedState, KeyValue, RoleRoutes, StateShare } from "../routing/routingTable.ts";
 import { type StateActivity, listenToTargets } from "../state/changes.ts";
 import { hasVisibleKeys, isOrdinaryProperty } from "../state/checkedFields.ts";
 import type { FieldValue, RestrictedLocation, StateGuard } from "../state/membrane.ts";
@@ -24,18 +25,6 @@ import type { DeployedInstance } from "../wire/address.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import { isPausedInDebugger } from "./debugger.ts";
 import { OwnershipError, printKey } from "./ownershipError.ts";
-
-/** What the activations of one handler may do beyond the component's ordinary rules. */
-export interface HandlerPermissions {
-  readonly handler: string;
-  readonly key: KeyFunction | undefined;
-  readonly isMessage: boolean;
-  readonly isReplicated: boolean;
-  readonly iterates: readonly string[];
-  readonly unchecked: readonly string[];
-  /** The fields in which a refused access escalates the message. */
-  readonly escalatesAt: readonly string[];
-}
 
 type Rule = StateShare | "replica" | "lent" | "constant" | { readonly component: string };
 

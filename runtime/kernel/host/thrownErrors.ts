@@ -3,7 +3,7 @@ import { isNativeError } from "node:util/types";
 import { descriptorOf } from "../../../decorators/metadata.ts";
 import { ERROR_CODES } from "../../../decorators/schema.ts";
 import { rawOf } from "../state/membraneViews.ts";
-import type { ActivationFailure, DeadLetter } from "./hostOptions.ts";
+import type { ActivationFailure, DeadLetter } from "../parts/step.ts";
 import { printInstance, printLogical } from "../wire/address.ts";
 import { describeHandler } from "../wire/reservedHandlers.ts";
 import { describeError } from "../system/errors.ts";

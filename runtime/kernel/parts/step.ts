@@ -11,15 +11,14 @@
  * }
  * ```
  */
-import type { Bound, InternalChannel } from "../routing/routingTable.ts";
+import type { Bound, InternalChannel, KeyFunction } from "../routing/routingTable.ts";
 import type { DrawTest } from "../scope/drawnKeys.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { NodeReference } from "../system/references.ts";
 import type { Request } from "../system/replies.ts";
+import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
-import type { ActivationFailure, DeadLetter } from "../host/hostOptions.ts";
-import type { HandlerPermissions } from "../host/ownershipCheck.ts";
 import type { TimerChange } from "./asyncPart.ts";
 import type { LogWrite } from "./durablePart.ts";
 
@@ -36,6 +35,18 @@ export interface EntryPoint {
   readonly isOneShot?: boolean;
   /** Present when a coordinator runs a borrowing handler. */
   readonly loan?: LoanSteps;
+}
+
+/** What the activations of one handler may do beyond the component's ordinary rules. */
+export interface HandlerPermissions {
+  readonly handler: string;
+  readonly key: KeyFunction | undefined;
+  readonly isMessage: boolean;
+  readonly isReplicated: boolean;
+  readonly iterates: readonly string[];
+  readonly unchecked: readonly string[];
+  /** The fields in which a refused access escalates the message. */
+  readonly escalatesAt: readonly string[];
 }
 
 /** The steps around a borrowing handler. An error in one is a fault of its activation. */
@@ -114,6 +125,28 @@ export interface StepProblems {
   readonly failures: readonly ActivationFailure[];
   /** The reason why the instance stops in this step. It is an `OwnershipError` for a violation of ownership. */
   readonly stop?: Error | undefined;
+}
+
+/** An error that no code of an activation handled. */
+export interface ActivationFailure {
+  readonly instance: DeployedInstance;
+  readonly handler: string;
+  readonly error: unknown;
+  /**
+   * True for a fault, after which the activation's changes and messages were discarded. An exception undoes nothing.
+   */
+  readonly isRolledBack: boolean;
+  /** The error was sent to the asker, as the reply to a request. */
+  readonly isAnswered?: true;
+}
+
+/** An undeliverable message. */
+export interface DeadLetter {
+  /** The sender if the destination id is unknown, or the receiver if it refuses the message. */
+  readonly instance: DeployedInstance;
+  readonly to: LogicalAddress;
+  readonly handler: string;
+  readonly reason: string;
 }
 
 /**

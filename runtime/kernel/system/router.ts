@@ -74,6 +74,7 @@ export function findVariantProblem({ variant }: DeployedHandler, payload: unknow
 const SIZE_LIMITS = { external: MAX_PAYLOAD_BYTES / 2, server: MAX_PAYLOAD_BYTES, forward: MAX_FORWARD_BYTES };
 
 export function findSizeProblem({ length }: Uint8Array, kind: keyof typeof SIZE_LIMITS): string | undefined {
+  if (length <= SIZE_LIMITS.external) return undefined; // the smallest limit, which spares nearly all a lookup by name
   const limit = SIZE_LIMITS[kind];
   return length <= limit ? undefined : `it has ${String(length)} bytes, and the limit is ${String(limit)}`;
 }

@@ -107,6 +107,10 @@ function isBelow(number: number, limit: number): boolean {
   return number >= 0 && number < limit;
 }
 
+function notHosted({ to }: MessageFrame): FrameError {
+  return new FrameError(`a message for instance ${String(to)}, which this process does not host`);
+}
+
 /** Every method throws a FrameError when a frame is malformed or the peer may not send it. */
 export class LinkDecoder {
   readonly #numbering: Numbering;
@@ -116,6 +120,8 @@ export class LinkDecoder {
   readonly #named = new Map<number, DeployedInstance>();
   #handlers: readonly (string | undefined)[];
   #trace: string | undefined;
+  /** The route of the latest message, which has passed its checks. Most messages of a link repeat it. */
+  #admitted: { readonly from: LogicalAddress; readonly to: DeployedInstance; readonly handler: string } | undefined;
 
   constructor(numbering: Numbering, peer: Peer) {
     this.#numbering = numbering;
@@ -149,18 +155,19 @@ export class LinkDecoder {
   }
 
   message(frame: MessageFrame, caller?: Delivery["caller"]): Delivery {
-    const { deployment, nodes, local } = this.#numbering;
+    const { deployment, nodes } = this.#numbering;
     const { payload, stamp, round, ask } = frame;
     const handler = this.#handlers[frame.handler];
     const from = frame.from < nodes ? deployment.nodes[frame.from] : this.#named.get(frame.from - nodes)?.node;
     const to = this.destinationOf(frame);
     if (handler === undefined) throw new FrameError(`the number ${String(frame.handler)}, which names no handler`);
     if (from === undefined) throw new FrameError(`the number ${String(frame.from)}, which names no node`);
-    if (to === undefined || !local.has(to.number))
-      throw new FrameError(`a message for instance ${String(frame.to)}, which this process does not host`);
+    if (to === undefined) throw notHosted(frame);
+    const admitted = this.#admitted;
+    const isAdmitted = admitted?.handler === handler && admitted.from === from && admitted.to === to;
+    if (!isAdmitted) this.#admit(frame, from, to, handler);
     if (payload.length > MAX_PAYLOAD_BYTES && this.#peer.kind !== "sibling")
       throw new FrameError(`a payload of ${String(payload.length)} bytes`);
-    if (this.#peer.kind !== "sibling") this.#checkSender(from, to, handler);
     if (stamp !== undefined && !this.#mayForward(stamp.sender, to.number))
       throw new FrameError("a forward with a forged sender");
     const fragment = frame.fragment && this.#fragment(frame.fragment);
@@ -176,6 +183,12 @@ export class LinkDecoder {
       throw new FrameError(`an acknowledgement for instance ${String(sender)}, which this process does not host`);
     if (!this.#mayForward(receiver, sender)) throw new FrameError("an acknowledgement with a forged sender");
     return acknowledgement;
+  }
+
+  #admit(frame: MessageFrame, from: LogicalAddress, to: DeployedInstance, handler: string): void {
+    if (!this.#numbering.local.has(to.number)) throw notHosted(frame);
+    if (this.#peer.kind !== "sibling") this.#checkSender(from, to, handler);
+    this.#admitted = { from, to, handler };
   }
 
   /**

@@ -1,7 +1,8 @@
 /** Hosts a role whose handlers run whatever a test gives them, with a clock and a disk that the test controls. */
 import { Ask, Durable, On, peer, Role, type Ref } from "../../../decorators/index.ts";
 import { ComponentHost } from "../../../runtime/kernel/host/componentHost.ts";
-import type { ActivationFailure, ComponentHostOptions } from "../../../runtime/kernel/host/hostOptions.ts";
+import type { ActivationFailure } from "../../../runtime/kernel/parts/step.ts";
+import type { ComponentHostOptions } from "../../../runtime/kernel/host/hostOptions.ts";
 import {
   decodePayload,
   deploy,

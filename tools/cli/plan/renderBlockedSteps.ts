@@ -1,5 +1,6 @@
 /** Renders the steps that `riven plan` would take if the compiler did not refuse them. */
 import {
+  type Colours,
   count,
   type Diagnostic,
   diagnosticToJson,
@@ -9,7 +10,11 @@ import {
 } from "../../../plugin/diagnostics/index.ts";
 import { type BlockedStep, type BlockedSteps, type Prediction, UNORDERED } from "../../../plugin/internal.ts";
 import { printPlace } from "../../../plugin/model/index.ts";
-import type { RenderOptions } from "./renderPrediction.ts";
+
+export interface RefusalStyle {
+  readonly sources: Sources;
+  readonly colours: Colours;
+}
 
 /** The most refusals that are shown for a step. `--json` lists all of them. */
 const REFUSALS = 3;
@@ -18,14 +23,14 @@ const DIVIDE_HANDLER =
   "Let the handler only count, in a map that no other handler uses. At the quorum, let it send its own node a message, whose handler does the rest.";
 
 /** @param reached The speedup of the best legal plan. */
-export function renderBlockedSteps(blocked: BlockedSteps, reached: number, options: RenderOptions): string {
+export function renderBlockedSteps(blocked: BlockedSteps, reached: number, options: RefusalStyle): string {
   const { steps } = blocked;
   const lead = options.colours.bold(steps.length === 1 ? "An edit would help." : "These edits would help together.");
   const sections = steps.flatMap((step) => renderStep(step, options));
   return [wrap(`${lead} ${describeGain(blocked, reached)}`), ...sections].join("\n\n");
 }
 
-function renderStep(step: BlockedStep, options: RenderOptions): readonly string[] {
+function renderStep(step: BlockedStep, options: RefusalStyle): readonly string[] {
   const { guide, refusals, shared } = step;
   if (shared.length === 0)
     return [
@@ -72,7 +77,7 @@ function describeStep({ role, edit, component, moves, by }: BlockedStep): string
   }
 }
 
-export function renderRefusals(refusals: readonly Diagnostic[], { sources, colours }: RenderOptions): string {
+export function renderRefusals(refusals: readonly Diagnostic[], { sources, colours }: RefusalStyle): string {
   const colour = colours.bold("text") !== "text";
   const shown = refusals.slice(0, REFUSALS).map((refusal) => renderDiagnostic(refusal, sources, { colour }));
   const hidden = refusals.length - shown.length;

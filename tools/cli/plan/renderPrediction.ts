@@ -1,15 +1,13 @@
 /** Renders the result of `riven plan`. */
-import { count, renderTable, wrap, type Colours, type Sources } from "../../../plugin/diagnostics/index.ts";
+import { count, renderTable, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { Limit, PredictedComponent, PredictedPlan, Prediction, Suggestion } from "../../../plugin/internal.ts";
 import { printPlace, type Span } from "../../../plugin/model/index.ts";
 import { printComponent, printSpeedup } from "../../performance/optimizer/describeAllocation.ts";
-import { renderBlockedSteps, renderRefusals } from "./renderBlockedSteps.ts";
+import { renderBlockedSteps, renderRefusals, type RefusalStyle } from "./renderBlockedSteps.ts";
 import { describeImbalance, describeWorkload } from "./renderThreads.ts";
 
-export interface RenderOptions {
+export interface RenderOptions extends RefusalStyle {
   readonly showsCurve: boolean;
-  readonly sources: Sources;
-  readonly colours: Colours;
 }
 
 /** The most unused moves that are shown for a role. `--json` lists all of them. */

@@ -15,7 +15,7 @@ import { guideTo } from "../../../diagnostics/guideTo.ts";
 import { effectsIn, findHandler, type Role } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import { statefulFragments, type DecouplingStep } from "../../rule.ts";
-import type { SplitComponent, Split } from "../../split.ts";
+import { originalOf, type SplitComponent, type Split } from "../../split.ts";
 import { headline, neededInBoth, requestedAt, verbOf } from "../../wording.ts";
 import { refuseSlice } from "./sliceRefusals.ts";
 
@@ -173,9 +173,4 @@ function moveCompanions({ role, handlers, component }: DecouplingStep, field: st
   if (companions === undefined) return [];
   const added = [...moved.map(({ handler }) => handler), ...companions].filter((name) => !isNamed(name));
   return added.length === 0 ? [] : [{ kind: "move", component, moves: added }];
-}
-
-/** Maps the name of a slice to the handler that contains it. A handler name maps to itself. */
-export function originalOf(split: Split, name: string): string {
-  return split.slices.find((slice) => slice.name === name)?.handler ?? name;
 }

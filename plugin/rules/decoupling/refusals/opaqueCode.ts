@@ -8,8 +8,7 @@ import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import { contains } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
-import { originalOf } from "./dependentComponents.ts";
-import type { SplitComponent, Split } from "../../split.ts";
+import { originalOf, type SplitComponent, type Split } from "../../split.ts";
 import { cannotSlice, headline, relatedAt, requestedAt } from "../../wording.ts";
 
 /** Refuses to separate an opaque handler from a handler that uses any field of the class. */

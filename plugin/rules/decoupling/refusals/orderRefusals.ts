@@ -13,9 +13,8 @@ import { findHandler, type Handler } from "../../../model/protocol.ts";
 import type { Effect, HandlerBody } from "../../../model/effect.ts";
 import { contains, isSameSpan, type Span } from "../../../model/span.ts";
 import { cellsRead, type Term, sameTerm } from "../../../model/term.ts";
-import { originalOf } from "./dependentComponents.ts";
 import type { DecouplingStep, Verdict } from "../../rule.ts";
-import type { Split } from "../../split.ts";
+import { originalOf, type Split } from "../../split.ts";
 import { requestedAt, cannotMove, columnsBehind, printColumn, AMBIGUITIES } from "../../wording.ts";
 import { compoundOf } from "../../../analysis/dependencies/compoundKeys.ts";
 

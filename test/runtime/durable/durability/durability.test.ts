@@ -8,7 +8,7 @@ import { decodeRecord } from "../../../../runtime/durable/durability/durableReco
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
 import type { SnapshotOptions, Storage } from "../../../../runtime/kernel/parts/durablePart.ts";
 import { Depositor, saving } from "./vault.ts";
-import type { ActivationFailure } from "../../../../runtime/kernel/host/hostOptions.ts";
+import type { ActivationFailure } from "../../../../runtime/kernel/parts/step.ts";
 
 /** Storage whose syncs complete on demand, and whose crashes lose all unsynced records. */
 class HeldStorage implements Storage {

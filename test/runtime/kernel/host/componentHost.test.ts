@@ -15,11 +15,8 @@ import { printInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
 import { banking, Depositor, rewrittenBanking, type Customer } from "./banking.ts";
-import type {
-  ActivationFailure,
-  ComponentHostOptions,
-  DeadLetter,
-} from "../../../../runtime/kernel/host/hostOptions.ts";
+import type { ComponentHostOptions } from "../../../../runtime/kernel/host/hostOptions.ts";
+import type { ActivationFailure, DeadLetter } from "../../../../runtime/kernel/parts/step.ts";
 
 interface Stage {
   readonly host: ComponentHost;

@@ -6,7 +6,7 @@ import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts"
 import { isImmutable } from "../../../../runtime/kernel/state/membraneViews.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
 import type { Storage } from "../../../../runtime/kernel/parts/durablePart.ts";
-import type { ActivationFailure } from "../../../../runtime/kernel/host/hostOptions.ts";
+import type { ActivationFailure } from "../../../../runtime/kernel/parts/step.ts";
 
 const freeze = Object.freeze;
 

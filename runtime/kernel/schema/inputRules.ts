@@ -79,8 +79,10 @@ export function createInputRules(
   let reads = 0;
   const isServer = roleSchemaOf(schema, role)?.external === false;
   const senders = new Set(described?.senders);
+  // Most handlers have one sender, and a comparison is cheaper than a lookup.
+  const [firstSender] = senders;
   const findSenderProblem = (sender: string): string | undefined => {
-    if (senders.has(sender)) return undefined;
+    if (sender === firstSender || senders.has(sender)) return undefined;
     if (described === undefined) return "the schema does not list the handler; if it is new, run riven build";
     const permitted = senders.size === 0 ? "no role" : `only ${described.senders.join(" and ")}`;
     return `${permitted} may send it; to accept ${sender}, name that role in the type of the from parameter or, if the role is external and there is no such parameter, give the decorator the option external: true`;

@@ -68,6 +68,8 @@ export class LinkEncoder {
   /** The slots of external nodes, by role and id. */
   readonly #slots = new Map<string, Map<string, number>>();
   #used = 0;
+  /** The handler of the latest message, which most messages of a link repeat. */
+  #latest = { name: "", number: 0 };
 
   constructor(numbering: Numbering) {
     this.#numbering = numbering;
@@ -84,11 +86,12 @@ export class LinkEncoder {
       ? destination.number
       : instances + this.#slotOf(frames, destination);
     const sender = isBelow(from.number, nodes) ? from.number : nodes + this.#slotOf(frames, from);
-    const handler = handlers.get(message.handler) ?? 0;
+    if (message.handler !== this.#latest.name)
+      this.#latest = { name: message.handler, number: handlers.get(message.handler) ?? 0 };
     if (trace !== undefined) appendControl(frames, { kind: "trace", trace });
     const fragment = message.fragment && { ...message.fragment, by: handlers.get(message.fragment.by) ?? 0 };
     const remaining = message.expires === undefined ? undefined : message.expires - performance.now();
-    frames.appendMessage(handler, to, sender, message.payload, { ask, stamp, round, fragment, remaining });
+    frames.appendMessage(this.#latest.number, to, sender, message.payload, { ask, stamp, round, fragment, remaining });
   }
 
   #slotOf(frames: FrameBuffer, { role, id }: LogicalAddress): number {

@@ -38,6 +38,8 @@ class LastRead {
   readonly #records = Array.from({ length: MAX_RECORDS }, (): object => NO_RECORD);
   readonly #starts = new Uint32Array(MAX_RECORDS);
   readonly #ends = new Uint32Array(MAX_RECORDS);
+  /** The bytes of the records that were copied already, as by `for (const peer of peers) peer.commit({ value })`. */
+  readonly #views = new Array<Uint8Array | undefined>(MAX_RECORDS).fill(undefined);
   /** The whole payload, or undefined if it cannot be copied. */
   #value: unknown;
   #headroom = 0;
@@ -72,6 +74,7 @@ class LastRead {
   add(record: object, start: number, end: number): void {
     if (this.#count === MAX_RECORDS) return;
     this.#records[this.#count] = record;
+    this.#views[this.#count] = undefined;
     this.#starts[this.#count] = start;
     this.#ends[this.#count++] = end;
   }
@@ -93,7 +96,7 @@ class LastRead {
     const source = this.#source;
     const start = this.#starts[index] ?? 0;
     const length = this.lengthOf(index);
-    if (length > SHORT_COPY) target.set(source.subarray(start, start + length), position);
+    if (length > SHORT_COPY) target.set((this.#views[index] ??= source.subarray(start, start + length)), position);
     else for (let i = 0; i < length; i++) target[position + i] = source[start + i] ?? 0;
   }
 

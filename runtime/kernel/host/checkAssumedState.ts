@@ -1,6 +1,12 @@
 /**
  * A rewrite may rely on facts about state that no handler has produced: that of a constructor's argument, or of the
  * log. The compiler cannot see that state, so an instance checks the facts before it starts.
+ *
+ *     constructor(private jobs: Map<string, Job>) {}
+ *     @On() add(m: Job) { this.jobs.set(m.id, m); }
+ *
+ * The handlers keep each job under its `id`, so a plan may route by `job.id`. A node that is given
+ * `new Map([["a", { id: "b" }]])` would break that, and refuses to start.
  */
 import type { ValuePath } from "../../../decorators/schema.ts";
 import { findNaN } from "../wire/codec/findNaN.ts";

@@ -1,3 +1,8 @@
+/**
+ * Tells a mailbox when a turn has worked long enough. If `@On() verify(m)` takes 2 ms and 100 messages are queued, the
+ * first replies should not wait 200 ms for the last.
+ */
+
 /** Starts a budget of CPU milliseconds, and returns a function that tests whether it is spent. */
 export type CpuBudget = (milliseconds: number) => () => boolean;
 

@@ -1,4 +1,9 @@
-/** Records one OpenTelemetry span for each fragment that handles a message of a sampled trace. */
+/**
+ * Records one OpenTelemetry span for each fragment that handles a message of a sampled trace.
+ *
+ * If a plan moves the last statement of `@On() put(m) { this.rows.set(m.key, m); this.audit.logged(m); }` to another
+ * process, a trace shows two spans for `put`, and the span of `logged` as a child of the second.
+ */
 import { ROOT_CONTEXT, SpanKind, SpanStatusCode, trace, TraceFlags, type Span } from "@opentelemetry/api";
 import { printInstance, printLogical } from "../wire/address.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";

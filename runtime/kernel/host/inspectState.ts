@@ -5,6 +5,10 @@
  * Each field is copied into frozen containers on its first read, so an invariant pays only for the fields that it uses.
  * Bytes and dates cannot be frozen and are only copied. Memberships and references are shared with the node, because
  * they cannot send outside a handler. So are isolated entries, which cannot be copied.
+ *
+ *     @Invariant() static ordered(nodes) { return nodes.all(Replica).every(({ log }) => log.sort()[0] === 1); }
+ *
+ * The `sort` would reorder the log of a running node. On the view it throws.
  */
 import { typedArrayTag } from "../wire/codec/typedArrays.ts";
 import { contentOf, isLattice, latticeOver, type LatticeContent } from "../../../decorators/lattice.ts";

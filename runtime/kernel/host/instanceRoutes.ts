@@ -1,4 +1,10 @@
-/** Selects what a deployment says about one instance. */
+/**
+ * Selects what a deployment says about one instance.
+ *
+ * It also decides whether a crashed instance may restart alone. With only `@Durable() votes = new Map()`, its log
+ * restores everything. With a further `seen = new Set()`, it would come back without `seen` while its siblings keep
+ * their state, which no crash of the original does, so the whole node restarts.
+ */
 import type { Trigger } from "../../../decorators/markers.ts";
 import { memberOf } from "../routing/fieldPaths.ts";
 import type { ComponentRoute } from "../routing/routingTable.ts";

@@ -1,4 +1,11 @@
-/** The lifetime of requests at the process that handles them. */
+/**
+ * The lifetime of requests at the process that handles them.
+ *
+ *     @Ask() async lock(m: { name: string }) { await this.released(m.name); }
+ *
+ * While this waits, the request is open, and a clean stop waits for it. Once its deadline has passed or its caller has
+ * gone, it no longer delays the stop, and a request that is still queued is skipped.
+ */
 import { DEFAULT_DEADLINE } from "../../../decorators/markers.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";

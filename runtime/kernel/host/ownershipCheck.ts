@@ -5,6 +5,11 @@
  * Fields, and containers above the routing key, have a {@link RestrictedLocation} that sees each access before it happens. The
  * entries below the key have none, and cost nothing. A constant container may be stored anywhere, so writes to those
  * are found by identity, in the undo log, which only a tracked instance has.
+ *
+ * In a partition that is routed by `m.user`:
+ *
+ *     this.hits.set(m.user, count);    // permitted
+ *     this.hits.get(m.friend);         // stops the instance, if another partition owns that key
  */
 import { isBound } from "../../../decorators/binding.ts";
 import { containerOf, contentOf, isLattice } from "../../../decorators/lattice.ts";

@@ -1,6 +1,9 @@
 /**
  * Hosts *untracked* state: handlers and their continuations use its objects directly, and no write can be undone. The
  * ownership check sees only the restricted fields, and the keys of their containers.
+ *
+ * A class with `hits = new Map()` and `@On() hit(m) { this.hits.set(m.user, 1); }` has no log, so nothing needs to know
+ * its writes, and `this.hits` is as fast as in the plain class. A `@Durable() hits` needs the membrane instead.
  */
 import { BOUND, isBound } from "../../../decorators/binding.ts";
 import { containerOf } from "../../../decorators/lattice.ts";

@@ -1,3 +1,7 @@
+/**
+ * Fires the timers of one host in real time. A coordinator that runs `this.timers.abort.set(1000, m.id)` for each
+ * transaction, and clears it at the commit, has thousands pending. They cost one Node timeout in all.
+ */
 import type { TimerClock } from "../parts/asyncPart.ts";
 
 type Key = string | undefined;

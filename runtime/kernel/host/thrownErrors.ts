@@ -1,4 +1,9 @@
-/** Prepares the errors of handlers for logs and reports, which read them after their activation has ended. */
+/**
+ * Prepares the errors of handlers for logs and reports, which read them after their activation has ended.
+ *
+ *     throw new Error("full");                          // is reported as it is
+ *     throw { toString: () => String(this.count++) };   // is copied, because printing it would change the state
+ */
 import { isNativeError } from "node:util/types";
 import { descriptorOf } from "../../../decorators/metadata.ts";
 import { ERROR_CODES } from "../../../decorators/schema.ts";

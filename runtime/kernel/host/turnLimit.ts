@@ -1,3 +1,8 @@
+/**
+ * Decides when a process stops handling messages, to write its output and read more input. A leader whose
+ * `@On() request(m)` takes a microsecond handles its whole batch, and sends it on in one write. If the handler checks a
+ * signature for a millisecond, the turn ends early, so that the acceptors can begin.
+ */
 import { cpuBudget, type CpuBudget } from "./cpuBudget.ts";
 
 /**

@@ -1,3 +1,7 @@
+/**
+ * Decides whether a message from a client's process may reach its handler. For `@On() put(m: { key: string })`,
+ * partitioned by `m.key`, it refuses `{ key: 7 }`, and also `{ key: "a" }` at a partition that does not own "a".
+ */
 import type { Deployment } from "../system/deployment.ts";
 import { findSizeProblem } from "../system/router.ts";
 import type { DeployedInstance } from "../wire/address.ts";

@@ -1,4 +1,9 @@
-/** The interface to the optional part that runs the promises, timers and requests of handlers. */
+/**
+ * The interface to the optional part that runs the promises, timers and requests of handlers.
+ *
+ * A protocol needs it for `const vote = await peer.prepare(m)` or `setTimeout(() => this.retry(), 100)`. The code after
+ * the `await`, and the callback, then run as later activations of the same host. The kernel has only these types.
+ */
 import type { HostScope } from "../scope/hostScope.ts";
 import type { InitialTimers } from "../scope/initialTimers.ts";
 import type { StateObserver } from "../state/stateObserver.ts";

@@ -1,4 +1,10 @@
-/** The interface to the optional part that implements stateful channels, parking, sealing, barriers and fronts. */
+/**
+ * The interface to the optional part that implements stateful channels, parking, sealing, barriers and fronts.
+ *
+ * A protocol needs it when its plan makes components cooperate. Moving `this.log.push(m)` to another process needs an
+ * ordered channel, and `@On() p1a(m) { this.ballot = m.ballot; }` beside a partitioned log needs a barrier. The kernel
+ * has only these types.
+ */
 import type { InternalChannel } from "../routing/routingTable.ts";
 import type { SealedColumns } from "../system/coordinationLayout.ts";
 import type { DeployedRole, Deployment } from "../system/deployment.ts";

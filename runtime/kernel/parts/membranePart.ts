@@ -1,4 +1,9 @@
-/** The interface to the optional part that gives handlers views of their state, for a log, an observer or a loan. */
+/**
+ * The interface to the optional part that gives handlers views of their state, for a log, an observer or a loan.
+ *
+ * A protocol needs it for `@Durable() rows = new Map()`. In `this.rows.get(m.id).count++`, the views tell the log which
+ * entry has changed, and allow the write to be undone. The kernel has only these types.
+ */
 import type { FieldSlot } from "../state/changes.ts";
 import type { RestrictedLocation, StateGuard, StateMembrane } from "../state/membrane.ts";
 import type { StateObserver } from "../state/stateObserver.ts";

@@ -1,4 +1,10 @@
-/** The interface between a host and the coordination logic of a coordinator or a coordinated partition. */
+/**
+ * The interface between a host and the coordination logic of a coordinator or a coordinated partition.
+ *
+ * An acceptor that is partitioned by slot needs it for `@On() p1a(m) { this.ballot = m.ballot; }`, because every
+ * partition reads `ballot`. A coordinator stops all partitions, runs `p1a` on each, and lets them go on. The kernel has
+ * only these types.
+ */
 import type { DeployedRole } from "../system/deployment.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";

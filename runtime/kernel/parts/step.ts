@@ -4,7 +4,7 @@
  * new entry, a change of the timer `flush`, and the message `stored`:
  *
  * ```ts
- * @On put(m: Put, from: Ref<Client>) {
+ * @On() put(m: Put, from: Ref<Client>) {
  *   this.entries.set(m.key, m.value); // durable
  *   this.timers.flush.set(10);
  *   from.stored({ key: m.key });

@@ -13,6 +13,7 @@ import { pictureOf } from "./pictureOf.ts";
 const pictures = join(repository, "test", ".tmp", "page");
 const file = join(pictures, "voting.html");
 const fileOfRun = join(pictures, "run.html");
+const fileOfWide = join(pictures, "wide.html");
 let browser: Browser;
 let page: Page;
 /** Errors, console output and requests for anything but the page. */
@@ -32,7 +33,7 @@ beforeEach(async () => {
   page.on("pageerror", (error) => problems.push(String(error)));
   page.on("console", (message) => problems.push(message.text()));
   page.on("request", (request) => {
-    if (![file, fileOfRun].some((one) => request.url().split("#")[0] === pathToFileURL(one).href))
+    if (![file, fileOfRun, fileOfWide].some((one) => request.url().split("#")[0] === pathToFileURL(one).href))
       problems.push(`requested ${request.url()}`);
   });
   await page.goto(pathToFileURL(file).href);
@@ -101,6 +102,30 @@ test("steps through a run with buttons and keys", async () => {
   await page.keyboard.press("ArrowLeft");
   await isAt(8);
   expect(await details().innerText()).toBe(before);
+});
+
+test("keeps the labels legible and the legend in view, if the diagram does not fit", async () => {
+  await page.setViewportSize({ width: 280, height: 400 });
+  const diagram = page.locator("svg.diagram.after");
+  const scale = ((await diagram.boundingBox())?.width ?? 0) / Number(await diagram.getAttribute("width"));
+  expect(scale).toBeGreaterThan(0.9);
+  await page.evaluate('document.querySelector(".canvas").scrollLeft = 1000');
+  const legend = await page.getByRole("list", { name: "Legend" }).boundingBox();
+  expect(legend?.x).toBeGreaterThanOrEqual(0);
+  expect(legend?.y).toBeLessThan(200);
+});
+
+test("fits a wide diagram to the window on request", async () => {
+  const picture = pictureOf("voting");
+  const layouts = await computeLayout(picture);
+  const wide = { ...layouts, after: { ...layouts.after, width: 2000 } };
+  writeFileSync(fileOfWide, fillPage(builtPage().page, picture, wide));
+  await page.goto(pathToFileURL(fileOfWide).href);
+  const width = async (): Promise<number | undefined> => (await page.locator("svg.diagram").boundingBox())?.width;
+  expect(await width()).toBeGreaterThan(1800);
+  await page.getByRole("button", { name: "Fit to width" }).click();
+  await page.getByRole("button", { name: "Enlarge" }).waitFor();
+  expect(await width()).toBeLessThan(1280);
 });
 
 test("does not overflow a narrow screen", async () => {

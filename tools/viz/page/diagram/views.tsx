@@ -18,16 +18,26 @@ interface ViewsProps extends Drawing {
   readonly selection: Selection;
 }
 
-/** A diagram wraps or scrolls instead of shrinking below both of these, where it would be illegible. */
-const MIN_SCALE = 0.7;
-const MIN_WIDTH = 720;
+/** A diagram wraps or scrolls instead of shrinking further. At this scale, the smallest labels have 10 pixels. */
+const MIN_SCALE = 10 / 11;
+/** A diagram above this width is likely to scroll, so the reader can choose to shrink it. */
+const WIDE = 720;
 
 export function Views({ picture, layouts, shown, selection }: ViewsProps): JSX.Element {
   const [pointed, setPointed] = useState<Selection>({ kind: "nothing" });
+  const [isFitted, setFitted] = useState(false);
   const views: readonly View[] = shown === "both" ? ["before", "after"] : [shown];
   return (
     <>
-      <div class={`views ${shown}`}>
+      <div class="above-views">
+        <Legend picture={picture} />
+        {views.some((view) => layouts[view].width > WIDE) && (
+          <button type="button" onClick={() => setFitted(!isFitted)}>
+            {isFitted ? "Enlarge" : "Fit to width"}
+          </button>
+        )}
+      </div>
+      <div class={`views ${shown} ${isFitted ? "fitted" : ""}`}>
         {views.map((view, index) => (
           <figure key={index} style={sizeOf(layouts[view])}>
             {shown === "both" && <figcaption>{view === "before" ? "As written" : "Rewritten"}</figcaption>}
@@ -41,14 +51,16 @@ export function Views({ picture, layouts, shown, selection }: ViewsProps): JSX.E
           </figure>
         ))}
       </div>
-      <Legend picture={picture} />
     </>
   );
 }
 
-function sizeOf({ width }: Layout): { readonly flex: string; readonly maxWidth: string } {
-  const least = Math.min(width * MIN_SCALE, MIN_WIDTH);
-  return { flex: `${String(width)} 0 ${String(least)}px`, maxWidth: `${String(width)}px` };
+function sizeOf({ width }: Layout): {
+  readonly flexGrow: number;
+  readonly flexBasis: string;
+  readonly maxWidth: string;
+} {
+  return { flexGrow: width, flexBasis: `${String(width * MIN_SCALE)}px`, maxWidth: `${String(width)}px` };
 }
 
 export function isRewritten({ cards }: Picture): boolean {

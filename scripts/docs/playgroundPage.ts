@@ -19,4 +19,5 @@ export async function buildPage(outdir: string): Promise<void> {
     define: { EXAMPLES: JSON.stringify(readExamples()) },
   });
   cpSync(join(source, "index.html"), join(outdir, "index.html"));
+  cpSync(join(source, "../../.vitepress/favicon.ico"), join(outdir, "favicon.ico"));
 }

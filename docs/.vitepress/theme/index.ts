@@ -1,6 +1,7 @@
 import { useData, withBase, type Theme } from "vitepress";
 import DefaultTheme from "vitepress/theme";
 import { defineComponent, h, onMounted, ref, watch } from "vue";
+import { data as home } from "./home.data.ts";
 import "./style.css";
 
 let diagrams = 0;
@@ -33,5 +34,9 @@ const Viewer = defineComponent({
 
 export default {
   extends: DefaultTheme,
+  Layout: () =>
+    h(DefaultTheme.Layout, null, {
+      "home-hero-image": () => h("div", { class: "vp-doc quick-start", innerHTML: home.html }),
+    }),
   enhanceApp: ({ app }) => void app.component("Mermaid", Mermaid).component("Viewer", Viewer),
 } satisfies Theme;

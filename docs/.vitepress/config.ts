@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { defineConfig, type DefaultTheme, type MarkdownRenderer, type Plugin } from "vitepress";
 import { withPlaygroundLinks } from "../../scripts/docs/playgroundLinks.ts";
+import { listSamples, updateViewers, viewerOf } from "../../scripts/docs/viewers.ts";
 import { SECTIONS } from "./sections.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -22,7 +23,7 @@ function pagesOf(folder: string, first: readonly string[] = []): DefaultTheme.Si
   return [...new Set([...first, ...names])].map((name) => page(`${folder}/${name}`));
 }
 
-const samples = readdirSync(join(root, "samples"), { withFileTypes: true }).filter((entry) => entry.isDirectory());
+const samples = listSamples(root);
 
 const guide = [
   { text: "Learn", items: [page("docs/tutorial/index")] },
@@ -69,12 +70,15 @@ const guide = [
   {
     text: "Samples",
     collapsed: true,
-    items: [page("samples/README"), ...samples.map(({ name }) => page(`samples/${name}/README`))],
+    items: [page("samples/README"), ...samples.map((name) => page(`samples/${name}/README`))],
   },
   {
     text: "Internals",
     collapsed: true,
-    items: [...["ARCHITECTURE", "CONTRIBUTING", "SECURITY", "CHANGELOG"].map(page), ...pagesOf("docs/internals")],
+    items: [
+      ...["ARCHITECTURE", "CONTRIBUTING", "SECURITY", "CHANGELOG"].map(page),
+      ...pagesOf("docs/internals", ["glossary"]),
+    ],
   },
 ];
 
@@ -146,10 +150,24 @@ const servePlaygroundIndex: Plugin = {
     }),
 };
 
+/** Lets the development server start without the samples' viewers. */
+const drawViewersOnRequest: Plugin = {
+  name: "viewers-on-request",
+  configureServer: ({ middlewares }) =>
+    void middlewares.use((request, response, next) => {
+      const sample = samples.find((name) => request.url === `${base}viz/${name}.html`);
+      if (sample === undefined) return next();
+      updateViewers(root, [sample])
+        .then(() => response.setHeader("content-type", "text/html").end(readFileSync(viewerOf(root, sample))))
+        .catch(next);
+    }),
+};
+
 export default defineConfig({
   base,
   title: "Riven",
-  description: "Scale out a distributed protocol written in TypeScript.",
+  description: "Scale out a class or a protocol written in TypeScript.",
+  head: [["link", { rel: "icon", href: `${base}favicon.ico` }]],
   srcDir: "..",
   srcExclude: [
     "{decorators,dist,plugin,riven-bench,runtime,scripts,test,tools}/**",
@@ -159,7 +177,9 @@ export default defineConfig({
   rewrites: { "docs/index.md": "index.md" },
   vite: {
     publicDir: join(import.meta.dirname, "public"),
-    plugins: [servePlaygroundIndex],
+    plugins: [servePlaygroundIndex, drawViewersOnRequest],
+    // By default, Vite would look for imports in the source of the playground, which esbuild bundles.
+    optimizeDeps: { entries: [] },
     build: { chunkSizeWarningLimit: 2000 },
     // Only browsers load Mermaid. Vite would bundle it for the server too, because it is not installed in the root.
     ssr: { external: ["mermaid"] },

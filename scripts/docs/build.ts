@@ -3,12 +3,11 @@
  * builds or serves the site. DOCS_BASE names the path at which it will be served.
  */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
-import { main } from "../../tools/cli/main.ts";
 import { findDeadLinks } from "./links.ts";
 import { buildPlayground } from "./playground.ts";
+import { listSamples, updateViewers } from "./viewers.ts";
 
 const root = join(import.meta.dirname, "../..");
 const tools = join(root, "docs/.vitepress/node_modules");
@@ -16,25 +15,6 @@ const [mode = "build", ...options] = process.argv.slice(2);
 
 function run(program: string, ...args: readonly string[]): void {
   execFileSync(process.execPath, [join(tools, program), ...args], { cwd: root, stdio: "inherit" });
-}
-
-async function drawSample(name: string): Promise<void> {
-  const folder = join(root, "docs/.vitepress/public/viz");
-  mkdirSync(folder, { recursive: true });
-  rmSync(join(folder, `${name}.html`), { force: true });
-  const exitCode = await main(["viz", `samples/${name}`, "--out", join(folder, `${name}.html`)], {
-    out: () => undefined,
-    err: (text) => process.stderr.write(text),
-    cwd: root,
-    colour: false,
-    interactive: false,
-    columns: undefined,
-    version: "",
-    importModule: (file) => import(pathToFileURL(file).href),
-    interrupted: () => new Promise(() => undefined),
-  });
-  // Exit code 1 means that the plan is refused, which the viewer shows.
-  if (exitCode > 1) throw new Error(`riven viz failed on samples/${name}.`);
 }
 
 if (!["build", "dev", "preview"].includes(mode)) {
@@ -56,10 +36,8 @@ if (mode !== "preview") {
     join(tools, "vitepress/dist/client/theme-default/fonts/inter-roman-latin.woff2"),
     join(playground, "inter.woff2"),
   );
-  const samples = readdirSync(join(root, "samples"), { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  for (const { name } of samples) {
-    console.log(`Drawing samples/${name}`);
-    await drawSample(name);
-  }
+  cpSync(join(root, "docs/.vitepress/favicon.ico"), join(root, "docs/.vitepress/public/favicon.ico"));
 }
+// The development server draws a viewer when a browser asks for it.
+if (mode === "build") await updateViewers(root, listSamples(root));
 run("vitepress/bin/vitepress.js", mode, "docs", ...options);

@@ -1,8 +1,8 @@
 /**
  * Builds the parts of a host around the object of its component, in the order in which they depend on each other. It
- * decides which parts an instance pays for. A class with `count = 0` and `@On() add() { this.count++ }` gets none of the
- * optional ones. `@Durable() count` adds a log and a membrane, an `await` adds a scheduler, and a plan that forwards in
- * order adds channels.
+ * decides which parts an instance pays for. A class with `count = 0` and `@On() add() { this.count++ }` gets none of
+ * the optional ones. `@Durable() count` adds a log and a membrane, an `await` adds a scheduler, and a plan that
+ * forwards in order adds channels.
  */
 import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
 import { describeDurableClasses } from "../../../decorators/markers.ts";

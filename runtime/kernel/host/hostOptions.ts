@@ -2,8 +2,8 @@
  * The options, callbacks and counters of a component host.
  *
  * This file decides nothing. It is what a real process, a worker thread and the simulator each give to a host. For
- * `@On() ping(m, from) { from.pong(m); }`, the first passes an `emit` that writes to a socket, and the last one that may
- * lose the message.
+ * `@On() ping(m, from) { from.pong(m); }`, the first passes an `emit` that writes to a socket, and the last one that
+ * may lose the message.
  */
 import type { OpenHandlers, TimerClock } from "../parts/asyncPart.ts";
 import type { AheadCounters, ChannelCounters, ChannelsOptions } from "../parts/coordinationPart.ts";

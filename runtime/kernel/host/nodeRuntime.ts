@@ -2,8 +2,8 @@
  * Runs the instances of one process, connecting their hosts to a transport, timers and storage.
  *
  * It decides when each message and timer reaches a host. For an acceptor with `@Durable() promised`, `@On() p1a(m)` and
- * `@Every(100) heartbeat()`, it opens the log, runs the start handlers before any `p1a`, rejects a malformed message from
- * a client, and skips the heartbeat while the acceptor is frozen at a barrier.
+ * `@Every(100) heartbeat()`, it opens the log, runs the start handlers before any `p1a`, rejects a malformed message
+ * from a client, and skips the heartbeat while the acceptor is frozen at a barrier.
  */
 import type { AwaitedEvent, PortCalls } from "../parts/asyncPart.ts";
 import type { Fences } from "../parts/coordinationPart.ts";

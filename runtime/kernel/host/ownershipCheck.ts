@@ -2,9 +2,9 @@
  * Checks at run time that each activation touches only what the routing table gives to its instance. The compiler has
  * proved that it does, so a violation reveals a defect in the compiler, or code that breaks one of its assumptions.
  *
- * Fields, and containers above the routing key, have a {@link RestrictedLocation} that sees each access before it happens. The
- * entries below the key have none, and cost nothing. A constant container may be stored anywhere, so writes to those
- * are found by identity, in the undo log, which only a tracked instance has.
+ * Fields, and containers above the routing key, have a {@link RestrictedLocation} that sees each access before it
+ * happens. The entries below the key have none, and cost nothing. A constant container may be stored anywhere, so
+ * writes to those are found by identity, in the undo log, which only a tracked instance has.
  *
  * In a partition that is routed by `m.user`:
  *

@@ -1,6 +1,7 @@
 /**
  * The error that stops an instance at an access which its rewrite does not allow. If `put` is routed by `m.key`, but a
- * defect of the compiler has overlooked `this.rows.get(m.other)`, the partition would answer from entries that it lacks.
+ * defect of the compiler has overlooked `this.rows.get(m.other)`, the partition would answer from entries that it
+ * lacks.
  */
 import { inspect } from "node:util";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";

@@ -1,8 +1,8 @@
 /**
  * The interface to the optional part that stores durable fields and journals.
  *
- * A protocol needs it for `@Durable() promised = 0`. After `this.promised = m.ballot; from.promise(m)`, the message then
- * waits until the write is on disk. The kernel has only these types.
+ * A protocol needs it for `@Durable() promised = 0`. After `this.promised = m.ballot; from.promise(m)`, the message
+ * then waits until the write is on disk. The kernel has only these types.
  */
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import type { Journals } from "../state/journals.ts";

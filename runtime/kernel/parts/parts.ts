@@ -1,8 +1,8 @@
 /**
  * The kernel imports no optional part. The creator of a host passes those that its system needs.
  *
- * A class with `count = 0` and `@On() add() { this.count++; }` loads none. One with `@Durable() count` needs `durable` and
- * `membrane`, and fails to start with a clear error if a stale build has left them out.
+ * A class with `count = 0` and `@On() add() { this.count++; }` loads none. One with `@Durable() count` needs `durable`
+ * and `membrane`, and fails to start with a clear error if a stale build has left them out.
  */
 import { printInstance, type InstanceAddress } from "../wire/address.ts";
 import type { AsyncPart } from "./asyncPart.ts";

@@ -1,4 +1,8 @@
-/** The graph of a finished plan. Its nodes are components, and its edges are the forwards that access state. */
+/**
+ * The graph of a finished plan. Its nodes are components, and its edges are the forwards that access state.
+ *
+ * This file decides nothing. The composition rules, such as channelShapes.ts, search the graph.
+ */
 import type { Component, Forward } from "../../model/component.ts";
 
 export interface ChannelEdge {

@@ -2,6 +2,18 @@
  * Allows only those graphs of stateful channels for which the argument below holds. A decoupling rule proves one
  * channel in isolation. This rule reads the final graph, so the order in which the steps were decided does not matter.
  *
+ * Take two queries, and a handler that feeds both:
+ *
+ *     @On() buy(m: { id: string }) { this.seen.add(m.id); this.rows.set(m.id, ++this.count); }
+ *     @Ask() has(m: { id: string }) { return this.seen.has(m.id); }
+ *     @Ask() get(m: { id: string }) { return this.rows.get(m.id); }
+ *
+ * Accepts `{ a: { moves: ["has", "get"], hold: true } }`, which has one channel. Refuses
+ * `{ a: { moves: ["has"], hold: true }, b: { moves: ["get"], hold: true } }` (RVN227), because `main` would wait for
+ * two components, and one could reveal a `buy` that the other has not applied.
+ *
+ * The plans of these examples declare the network unordered.
+ *
  * All forwards into a component use one kind of channel, which makes the component one of three things:
  *
  * - A **hub** receives acknowledged forwards, or none. It has one instance, or else it and all its senders are

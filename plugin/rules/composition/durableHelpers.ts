@@ -1,3 +1,21 @@
+/**
+ * Keeps the properties of a durable helper object in one component. The log stores the object as a whole, so two
+ * components would each store a copy in which only their own properties are current, and no later plan could tell
+ * which.
+ *
+ * Let `ledger` and `members` be durable instances of a class with two sets. Accepts `{ desk: { moves: ["join"] } }`
+ * for:
+ *
+ *     @On() lend(m: { id: string }) { this.ledger.books.add(m.id); }
+ *     @On() join(m: { id: string }) { this.members.readers.add(m.id); }
+ *
+ * Refuses it (RVN183) if both handlers write the same object:
+ *
+ *     @On() join(m: { id: string }) { this.ledger.readers.add(m.id); }
+ *
+ * A property that no handler writes is read only there, too. An earlier version may have stored another value than the
+ * initial one.
+ */
 import { workOf } from "../../analysis/slicing/work.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -7,14 +25,6 @@ import { contains, type Span } from "../../model/span.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { durableWritesOf } from "./startupDurability.ts";
 
-/**
- * Keeps the properties of a durable helper object in one component. The log stores the object as a whole, so two
- * components would each store a copy in which only their own properties are current, and no later plan could tell
- * which.
- *
- * A property that no handler writes is read only there, too. An earlier version may have stored another value than the
- * initial one.
- */
 export const durableHelpers: CompositionRule = {
   name: "durable helpers",
   needsValidPlan: true,

@@ -1,8 +1,23 @@
 /**
- * Extends the argument for a channel to forwards that read an unstable record. Let the fragment of an activation a of S
- * read, in R, an effect of an activation d whose record a crash then loses. In the original, the outputs of a would
- * have waited for that record. Here S may have revealed a, and a later reader in R could infer d from a write that the
- * fragment skipped.
+ * Refuses a plan under which a forward could read a durable write before it is logged, while its sender goes on.
+ *
+ * Accepts `{ store: { moves: ["epoch", "rows"] } }` here, because `main` has no output:
+ *
+ *     @Durable() private epoch = 0;
+ *     @OnStart() begin() { this.epoch = 1; }
+ *     @On() visit(m: { id: string }) { this.rows.set(m.id, this.epoch + ++this.count); }
+ *
+ * Refuses it (RVN213) if `main` answers, because a crash could then lose the write of `begin`, which `visit` has read:
+ *
+ *     @On() visit(m: { id: string }, from: Ref<Client>) {
+ *       from.got({ n: ++this.count });
+ *       this.rows.set(m.id, this.epoch);
+ *     }
+ *
+ * The rule extends the argument for a channel to forwards that read an unstable record. Let the fragment of an
+ * activation a of S read, in R, an effect of an activation d whose record a crash then loses. In the original, the
+ * outputs of a would have waited for that record. Here S may have revealed a, and a later reader in R could infer d
+ * from a write that the fragment skipped.
  *
  * Mechanism. Once an instance has applied a forward, or has run its start handlers, all of its later outputs and
  * acknowledgements wait for the records on which that depended. So the crash leaves no trace of d, nor of anything that

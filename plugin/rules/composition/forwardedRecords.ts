@@ -1,7 +1,18 @@
 /**
- * Allows a forward to write durable state only if nothing can reveal its activation before the record is stable. Let an
- * activation a of S forward such a write to R. The *dependants* of a are a itself and, if it changes state in S, all
- * code in S that may follow it there. The log of R knows nothing of that dependency.
+ * Refuses a plan under which an output could reveal a forwarded durable write before it is logged.
+ *
+ * Accepts `{ store: { moves: ["saved"] } }` here, because `main` has no output:
+ *
+ *     @Durable() private readonly saved = new Map<string, number>();
+ *     @On() put(m: { id: string }) { this.saved.set(m.id, ++this.count); }
+ *
+ * Refuses it (RVN213) if a reply of `main` can show that `put` ran, unless `store` has `hold: true`:
+ *
+ *     @Ask() peek() { return this.count; }
+ *
+ * The rule allows a forward to write durable state only if nothing can reveal its activation before the record is
+ * stable. Let an activation a of S forward such a write to R. The *dependants* of a are a itself and, if it changes
+ * state in S, all code in S that may follow it there. The log of R knows nothing of that dependency.
  *
  * Precondition:
  * - S has no log of its own (`oneLog.ts`), and forwards durable writes to no other component.

@@ -1,6 +1,15 @@
 /**
  * The conditions on a plan that declares isolated entries.
  *
+ * Accepts `{ main: { by: "id", into: 2, isolated: ["books"] } }` here, because each book has its own counter:
+ *
+ *     @Ask() place(m: { id: string }) {
+ *       if (!this.books.has(m.id)) this.books.set(m.id, new Book({ last: 0 }));
+ *       return this.books.get(m.id)?.add();
+ *     }
+ *
+ * Refuses it (RVN370) if the handler calls `new Book(this.ids)`, which gives all entries one mutable object.
+ *
  * The analysis takes an entry, with all that it has received or returned, for one cell, which every use writes
  * (core/interpreter/isolatedEntries.ts). The partitioning rules then need no case of their own, provided that:
  * - each isolated field is a volatile `Map` that starts empty, so that handlers have created all entries;

@@ -1,6 +1,13 @@
 /**
  * Refuses a forward that writes durable state if its sender has a log too.
  *
+ * Accepts `{ store: { moves: ["saved"], hold: true } }` here, because only `store` has a log:
+ *
+ *     @Durable() private readonly saved = new Map<string, number>();
+ *     @On() put(m: { id: string }) { this.saved.set(m.id, ++this.count); }
+ *
+ * The plan is refused (RVN213) if `count` is durable too. For a plan of one step, the step's own check reports that.
+ *
  * The original node has one log, and a crash preserves a prefix of it. The logs of two components become stable
  * independently, so a crash could keep the sender's half of an activation, or a later activation, and lose the forwarded
  * write. Each decoupling step checks this for the components that it sees (`refusals/separatedDurability.ts`). This rule

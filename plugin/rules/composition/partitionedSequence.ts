@@ -1,20 +1,20 @@
-import { inferEffectFootprint } from "../../analysis/footprints/inferFootprints.ts";
-import { findPath } from "../../analysis/footprints/inferStaleReads.ts";
-import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
-import { isDurable } from "../../analysis/footprints/unstableReads.ts";
-import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { lookUp } from "../../model/lookUp.ts";
-import type { Component, RoutingKey } from "../../model/component.ts";
-import { effectsIn, findHandler, isFifo, movedEffects, type Protocol, type Role } from "../../model/protocol.ts";
-import { findUpstreamAccess } from "../decoupling/refusals/separatedDurability.ts";
-import type { Composition, CompositionRule } from "../rule.ts";
-import { headline } from "../wording.ts";
-import { edgesOf, type ChannelEdge } from "./channelGraph.ts";
-
 /**
  * Re-proves each ordered or acknowledged channel after its ends have been partitioned. Such a channel orders the
- * forwards between two instances only. For a channel from S to R:
+ * forwards between two instances only.
+ *
+ * Take a handler that numbers its messages by user, and stores the number by id:
+ *
+ *     @On() put(m: { user: string; id: string }) {
+ *       const n = (this.counts.get(m.user) ?? 0) + 1;
+ *       this.counts.set(m.user, n);
+ *       this.rows.set(m.id, n);
+ *     }
+ *
+ * Accepts `{ store: { moves: ["rows"], by: "id", into: 2 } }`. Refuses
+ * `{ main: { by: "user", into: 2 }, store: { moves: ["rows"] } }` (RVN319), because the forwards of two partitions of
+ * `main` could overtake each other.
+ *
+ * For a channel from S to R:
  *
  * - Neither is partitioned: the decoupling rule's proof applies.
  * - Only S is partitioned. If the channel is acknowledged, each instance of S waits for its own forwards, the instances
@@ -32,6 +32,20 @@ import { edgesOf, type ChannelEdge } from "./channelGraph.ts";
  *   reach R after a later forward for another key, with an update of a replicated cell between them. The earlier
  *   activation would then observe the update and the later one would not, so the channel is refused.
  */
+import { inferEffectFootprint } from "../../analysis/footprints/inferFootprints.ts";
+import { findPath } from "../../analysis/footprints/inferStaleReads.ts";
+import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
+import { isDurable } from "../../analysis/footprints/unstableReads.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { lookUp } from "../../model/lookUp.ts";
+import type { Component, RoutingKey } from "../../model/component.ts";
+import { effectsIn, findHandler, isFifo, movedEffects, type Protocol, type Role } from "../../model/protocol.ts";
+import { findUpstreamAccess } from "../decoupling/refusals/separatedDurability.ts";
+import type { Composition, CompositionRule } from "../rule.ts";
+import { headline } from "../wording.ts";
+import { edgesOf, type ChannelEdge } from "./channelGraph.ts";
+
 export const partitionedSequence: CompositionRule = {
   name: "partitioned sequence",
   needsValidPlan: false,

@@ -3,6 +3,15 @@
  * crashing as a whole, the original may crash **for a set of keys**. It then loses the volatile entries, the timers,
  * the continuations and the unsynced writes under those keys, and runs the iterations of its recovery handlers for them.
  *
+ * Accepts `{ main: { by: "id", into: 2, restart: "alone" } }` if all state has a key:
+ *
+ *     @Ask() take(m: { id: string }) { this.seen.add(m.id); }
+ *
+ * Refuses it (RVN385) with a field that every partition replicates, because one restart would reset only one replica:
+ *
+ *     @Ask() take(m: { id: string }) { if (!this.isClosed) this.seen.add(m.id); }
+ *     @Ask() close() { this.isClosed = true; }
+ *
  * Precondition:
  * - The role is one partitioned component, and at most a front. There are no forwards, whose channels would have state
  *   at both ends.

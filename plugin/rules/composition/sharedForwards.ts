@@ -2,6 +2,17 @@
  * The rules treat a slice of a shared helper as one forward per calling handler. The generated helper makes a single
  * call, so these forwards become one route. That changes no run if they agree on all that the runtime computes from the
  * forwarded values.
+ *
+ * Let two handlers call a helper whose last statement moves:
+ *
+ *     @Ask() one(m: { a: string }) { this.note(m.a, m.a); }
+ *     @Ask() two(m: { a: string; b: string }) { this.note(m.b, m.a); }
+ *     private note(tag: string, key: string) { const n = ++this.count; this.rows.set(key, tag.length + n); }
+ *
+ * Refuses `{ store: { moves: ["rows"], into: 2 } }` (RVN209), because both `tag` and `key` hold the routing key of
+ * `one`, but only `key` holds that of `two`. Accepts it if the callers agree:
+ *
+ *     @Ask() one(m: { a: string; b: string }) { this.note(m.b, m.a); }
  */
 import { holdersOf } from "../../analysis/keys/forwardKeys.ts";
 import { forwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";

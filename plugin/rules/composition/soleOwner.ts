@@ -2,6 +2,18 @@
  * Gives each field that changes a single owner. Every other argument assumes that conflict order arises only within a
  * component. A step compares just the components that it separates, so this rule compares the final code of all of
  * them.
+ *
+ * Accepts `{ a: { moves: ["stats"] }, b: { moves: ["get"] } }` here, where `get` forwards its last statement to `a`:
+ *
+ *     @Ask() put() { return ++this.count; }
+ *     @Ask() stats() { return this.total; }
+ *     @On() get(m: object, from: Ref<Client>) { from.got({ n: ++this.hits }); this.total += 1; }
+ *
+ * Refuses it (RVN216) if that forward would read `count` in `a`, while `put` writes it in `main`:
+ *
+ *     @On() get(m: object, from: Ref<Client>) { from.got({ n: ++this.hits }); this.total += this.count; }
+ *
+ * The plans of these examples declare the network unordered.
  */
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";

@@ -1,3 +1,22 @@
+/**
+ * Keeps the durable writes of start and recovery handlers in the same log as all other durable writes.
+ *
+ * Accepts `{ main: { by: "id", into: 2 } }` for:
+ *
+ *     @Durable() private readonly saved = new Set<string>();
+ *     @Ask() put(m: { id: string }) { this.saved.add(m.id); }
+ *
+ * Refuses it (RVN213) with a start handler whose record only the first partition would log:
+ *
+ *     @Durable() private starts = 0;
+ *     @OnStart() open() { this.starts += 1; }
+ *
+ * Start and recovery handlers write before anything else in an incarnation. A node has one log, and a crash preserves a
+ * prefix of it, so no later record survives without theirs. Each component and each partition has its own log, so a
+ * later record could survive in one log while the startup record is lost in another. The lost record of a message
+ * handler can be explained as a lost message. These handlers consume no message, so the original could never recover
+ * into that state.
+ */
 import { isDurable, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -14,14 +33,6 @@ interface DurableWrite {
   readonly effect: Effect;
 }
 
-/**
- * Keeps the durable writes of start and recovery handlers in the same log as all other durable writes.
- *
- * These handlers write before anything else in an incarnation. A node has one log, and a crash preserves a prefix of
- * it, so no later record survives without theirs. Each component and each partition has its own log, so a later record
- * could survive in one log while the startup record is lost in another. The lost record of a message handler can be
- * explained as a lost message. These handlers consume no message, so the original could never recover into that state.
- */
 export const startupDurability: CompositionRule = {
   name: "startup durability",
   needsValidPlan: false,

@@ -2,6 +2,18 @@
  * Asymmetric decoupling moves handlers to a new component C2. Their effects on shared state are forwarded back to the
  * component C1 that owns it, and their outputs wait for C1's acknowledgement. (Chu et al., appendix A.5.)
  *
+ * Accepts `{ desk: { moves: ["order"] } }` here. The update of `total` returns to `main`, and the message waits for it:
+ *
+ *     @Ask() report() { return this.total; }
+ *     @On() reset() { this.total = 0; }
+ *     @On() order(m: { n: number }, from: Ref<Client>) { from.got({ n: ++this.count }); this.total += m.n; }
+ *
+ * Refuses it (RVN201) if the state of `desk` depends on that of `main`:
+ *
+ *     @On() order(m: { n: number }) { this.total += ++this.count; this.count += this.total; }
+ *
+ * The plans of these examples declare the network unordered.
+ *
  * Precondition:
  * - C2 observes no state of C1, and a returned fragment observes no state of C2. Values that the fragment needs are
  *   computed before it is forwarded.

@@ -1,4 +1,17 @@
-/** Finds the sends that can reveal an activation before its forwarded fragment has run. */
+/**
+ * Finds the sends that can reveal an activation before its forwarded fragment has run.
+ *
+ * Under `{ store: { moves: ["get"] } }`, `put` forwards its write. Nothing reveals it here, so the plan is accepted:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, ++this.count); }
+ *     @On() get(m: { id: string }, from: Ref<Client>) { from.got({ n: this.rows.get(m.id) ?? 0 }); }
+ *
+ * This send reveals it through `count`, and the client may react with a `get`, so the plan is refused (RVN215):
+ *
+ *     @On() peek(m: object, from: Ref<Client>) { from.got({ n: this.count }); }
+ *
+ * The plans of these examples declare the network unordered.
+ */
 import type { Causes } from "../../analysis/footprints/inferStaleReads.ts";
 import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
 import { projectComponent, type PlacedSlice } from "../../analysis/slicing/projectComponent.ts";

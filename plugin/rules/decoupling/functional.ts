@@ -2,6 +2,14 @@
  * Functional decoupling moves sends to a stateless component C2. The handler stays in C1 and forwards the values that
  * the sends need. (Chu et al., section 3.3 and appendix A.3.)
  *
+ * Accepts `{ sender: { moves: ["post -> Client.got"] } }` here. The forward carries `n`:
+ *
+ *     @On() post() { const n = ++this.count; for (const client of this.clients) client.got({ n }); }
+ *
+ * Refuses it (RVN209) if the statement that sends also writes:
+ *
+ *     @On() post() { this.clients.ids.forEach((id) => this.clients.at(id).got({ n: ++this.count })); }
+ *
  * Precondition:
  * - The slice consists of whole statements whose only effects are sends: no writes, journal appends or timers.
  * - The slice observes no mutable state and cannot throw. An expression that does either is hoisted: C1 evaluates it,

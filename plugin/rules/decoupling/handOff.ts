@@ -3,6 +3,14 @@
  * leader of Chu et al. (section 5) for code with promises. The moved code, or *cut*, is the tail of a method whose
  * outcome no code of the role uses. It takes the right to reply with it.
  *
+ * Accepts `{ proxy: { moves: ["propose -> Acceptor.accept"] } }` here. The forward carries `ballot`:
+ *
+ *     @Ask() async propose() { const ballot = ++this.count; return await this.acceptor.accept({ ballot }); }
+ *
+ * Refuses it (RVN265) if the code after the reply uses state:
+ *
+ *     @Ask() async propose() { return (await this.acceptor.accept({ ballot: 1 })) ? ++this.count : 0; }
+ *
  * Precondition:
  * - The cut has no effect but sends, none of them to a `@Fifo` handler, and reads neither state nor the clock. C1
  *   evaluates in advance the reads that certainly precede the cut's first `await`.

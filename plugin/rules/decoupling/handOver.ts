@@ -1,25 +1,23 @@
-import { inferGates, type GateBlocker } from "../../analysis/uniqueness/inferGates.ts";
-import { names } from "../../analysis/quote.ts";
-import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { exactlyUntilThrow } from "../../model/exact.ts";
-import { printTerm } from "../../model/printTerm.ts";
-import { statefulFragments, type DecouplingRule, type DecouplingStep } from "../rule.ts";
-import { originalOf, type Split } from "../split.ts";
-import { cannotMove, describeSplit, relatedAt, requestedAt } from "../wording.ts";
-import { refuseOrders } from "./refusals/orderRefusals.ts";
-import { awaitedEntry, repeatedKeysOf, uniqueKeysOf, wakesOf } from "./parking.ts";
-import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
-import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
-import { refuseSeveralFragments } from "./refusals/splitRefusals.ts";
-import { prepareForwards } from "./splitCode.ts";
-import { exactPartOf } from "../../analysis/footprints/exactPart.ts";
-
 /**
  * Hand-over decoupling moves a table of pending requests to a new component C2. A handler in C1 creates each entry
  * under a key that it never uses again, and hands the entry over. From then on only C2 accesses it, so the code in C2
  * need not be monotone: it may count, overwrite, delete, arm timers, and answer with whichever message came first. (The
  * rule extends the parking of Chu et al., appendix A.2, to a cell with a single upstream write.)
+ *
+ * Accepts `{ desk: { moves: ["coats", "collect"] } }` here, because `collect` does nothing without its entry:
+ *
+ *     @On() leave(m: { n: number }, from: Ref<Client>) {
+ *       const id = this.count++;
+ *       this.coats.set(id, m.n);
+ *       from.got({ n: id });
+ *     }
+ *     @On() collect(m: { id: number }, from: Ref<Client>) { if (this.coats.delete(m.id)) from.got({ n: m.id }); }
+ *
+ * Refuses it (RVN241) if `collect` also answers while the entry may be in flight:
+ *
+ *     @On() collect(m: { id: number }, from: Ref<Client>) { from.got({ n: this.coats.get(m.id) ?? 0 }); }
+ *
+ * The plans of these examples declare the network unordered.
  *
  * Precondition:
  * - No code in C1 accesses the moved state, and no code in C2 accesses other state. Values that a fragment needs are
@@ -60,6 +58,23 @@ import { exactPartOf } from "../../analysis/footprints/exactPart.ts";
  * Durability: as for monotonic decoupling. A volatile counter or mark may repeat a key after a crash, but the entries
  * are volatile too, and C2 rejects forwards of earlier incarnations.
  */
+import { inferGates, type GateBlocker } from "../../analysis/uniqueness/inferGates.ts";
+import { names } from "../../analysis/quote.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { exactlyUntilThrow } from "../../model/exact.ts";
+import { printTerm } from "../../model/printTerm.ts";
+import { statefulFragments, type DecouplingRule, type DecouplingStep } from "../rule.ts";
+import { originalOf, type Split } from "../split.ts";
+import { cannotMove, describeSplit, relatedAt, requestedAt } from "../wording.ts";
+import { refuseOrders } from "./refusals/orderRefusals.ts";
+import { awaitedEntry, repeatedKeysOf, uniqueKeysOf, wakesOf } from "./parking.ts";
+import { refuseDurableInAnyOrder } from "./refusals/separatedDurability.ts";
+import { refuseParkedFifo } from "./refusals/separatedFifo.ts";
+import { refuseSeveralFragments } from "./refusals/splitRefusals.ts";
+import { prepareForwards } from "./splitCode.ts";
+import { exactPartOf } from "../../analysis/footprints/exactPart.ts";
+
 export const handOver: DecouplingRule = {
   name: "hand-over decoupling",
   obligation: "forwarded state",

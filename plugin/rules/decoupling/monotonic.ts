@@ -2,6 +2,18 @@
  * Monotonic decoupling moves monotone state, and the effects that it triggers, to a new component C2. The handlers in
  * C1 forward their updates and do not wait. (Chu et al., section 3.2 and appendix A.2.)
  *
+ * Accepts `{ gate: { moves: ["seen", "enter"] } }` here, because `seen` only grows, and `enter` can wait for its
+ * element:
+ *
+ *     @On() allow(m: { id: string }, from: Ref<Client>) { this.seen.add(m.id); from.got({ n: ++this.count }); }
+ *     @On() enter(m: { id: string }, from: Ref<Client>) { if (this.seen.has(m.id)) from.got({ n: 0 }); }
+ *
+ * Refuses it (RVN220) if a forward that is still in flight could make the condition false:
+ *
+ *     @On() enter(m: { id: string }, from: Ref<Client>) { if (!this.seen.has(m.id)) from.got({ n: 0 }); }
+ *
+ * The plans of these examples declare the network unordered.
+ *
  * Precondition:
  * - No code in C1 accesses the moved state, and no code in C2 accesses other state. Values that a fragment needs are
  *   computed before it is forwarded.

@@ -2,6 +2,15 @@
  * Mutually independent decoupling moves whole handlers to a new component, because they share no mutable state with the
  * other handlers. (Chu et al., section 3.1 and appendix A.1.)
  *
+ * Accepts `{ other: { moves: ["visit"] } }` for:
+ *
+ *     @Ask() order() { return ++this.count; }
+ *     @Ask() visit() { return ++this.hits; }
+ *
+ * Refuses it (RVN201) if both handlers use `count`:
+ *
+ *     @Ask() visit() { return ++this.count; }
+ *
  * Precondition:
  * - No field that a handler writes is used in both components. The pending flag of a one-shot timer counts as such a
  *   field: arming, disarming and firing all write it.

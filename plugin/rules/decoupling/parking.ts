@@ -1,6 +1,17 @@
 /**
  * Turns the entries that an analysis wants handlers to wait for into keys that the runtime can evaluate.
  *
+ * Under `{ gate: { moves: ["seen", "enter"] } }`, a message to `enter` is parked until a forward has added `m.id`:
+ *
+ *     @On() allow(m: { id: string }, from: Ref<Client>) { this.seen.add(m.id); from.got({ n: ++this.count }); }
+ *     @On() enter(m: { id: string }, from: Ref<Client>) { if (this.seen.has(m.id)) from.got({ n: 0 }); }
+ *
+ * The plan is refused (RVN220) if `gate` also takes this handler, because only a forward wakes a parked message:
+ *
+ *     @On() invite(m: { id: string }) { this.seen.add(m.id); }
+ *
+ * The plans of these examples declare the network unordered.
+ *
  * Parking ends. After a message d has arrived at time t without its entry, C2 asks every instance of every upstream
  * component for its watermark, and handles the forwards up to it. If one creates the entry, d runs with it. Otherwise d
  * is parked in vain: it runs without the entry, and τ(d) = t.

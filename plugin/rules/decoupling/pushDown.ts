@@ -3,6 +3,20 @@
  * `max` to `x` under no other condition, and no write in the role lowers `max`. Once `x` has been applied, the maximum
  * is at least `x`, so the test fails for every value that is not above `x`.
  *
+ * Under `{ desk: { moves: ["bid"] } }`, `bid` forwards only a value above those that `main` has acknowledged:
+ *
+ *     @On() top(m: object, from: Ref<Client>) { from.got({ n: this.max }); }
+ *     @On() bid(m: { n: number }, from: Ref<Client>) {
+ *       from.got({ n: ++this.count });
+ *       if (m.n > this.max) this.max = m.n;
+ *     }
+ *
+ * With a handler that lowers the maximum, the plan is still accepted, but no forward is suppressed:
+ *
+ *     @On() reset() { this.max = 0; }
+ *
+ * The plans of these examples declare the network unordered.
+ *
  * A suppressed forward takes effect when the acknowledged forward that covers it did, or when its own activation ran if
  * that is later. At that instant it would have read the cell, failed the test and done nothing, so it has no outgoing
  * conflict or causal edge that the asymmetric rule does not already order. External and channel order are as in that

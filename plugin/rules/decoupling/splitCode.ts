@@ -1,3 +1,15 @@
+/**
+ * Divides handlers into the code that stays and the slices that are forwarded, and checks the conditions that all rules
+ * for forwarded or returned state share.
+ *
+ * Under `{ store: { moves: ["rows"] } }`, `main` keeps the first statement here, and forwards the second:
+ *
+ *     @On() put(m: { id: string }) { const n = ++this.count; this.rows.set(m.id, n); }
+ *
+ * No rule accepts the plan (RVN216) if code that stays needs the moved state:
+ *
+ *     @On() put(m: { id: string }) { this.count += this.rows.get(m.id) ?? 1; this.rows.set(m.id, this.count); }
+ */
 import { byStatement, exactlyUntilThrow } from "../../model/exact.ts";
 import { isDurable } from "../../analysis/footprints/unstableReads.ts";
 import { forwardName } from "../../analysis/slicing/freshNames.ts";

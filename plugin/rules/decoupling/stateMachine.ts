@@ -3,6 +3,17 @@
  * The code in C2 need be neither commutative nor monotone. (Chu et al., appendix A.4. Direct inputs and held outputs
  * are extensions.)
  *
+ * Accepts `{ store: { moves: ["get"] } }` here, because no output of `main` can cause a `get`:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, ++this.count); }
+ *     @On() get(m: { id: string }, from: Ref<Client>) { from.got({ n: this.rows.get(m.id) ?? 0 }); }
+ *
+ * Refuses it (RVN215) if `put` answers while its forward is in flight, unless `store` has `hold: true`:
+ *
+ *     @On() put(m: { id: string }, from: Ref<Client>) { this.rows.set(m.id, ++this.count); from.got({ n: 0 }); }
+ *
+ * The plans of these examples declare the network unordered.
+ *
  * Precondition:
  * - No code in C1 accesses the moved state, and no code in C2 accesses other state. Values that a fragment needs are
  *   computed before it is forwarded.

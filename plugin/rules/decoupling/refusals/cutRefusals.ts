@@ -1,4 +1,14 @@
-/** Explains why no cut around a send can be handed off. */
+/**
+ * Explains why no cut around a send can be handed off.
+ *
+ * `{ proxy: { moves: ["propose -> Acceptor.accept"] } }` is refused (RVN265) if the code after the reply uses state:
+ *
+ *     @Ask() async propose() { return (await this.acceptor.accept({ ballot: 1 })) ? this.count++ : 0; }
+ *
+ * It is accepted once the state is used only before the request:
+ *
+ *     @Ask() async propose() { const n = this.count++; return (await this.acceptor.accept({ ballot: 1 })) ? n : 0; }
+ */
 import type { TriedCut } from "../../../analysis/slicing/chooseCuts.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";

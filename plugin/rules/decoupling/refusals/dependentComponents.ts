@@ -1,4 +1,14 @@
-/** Refuses a split in which one component would access the state of the other. */
+/**
+ * Refuses a split in which one component would access the state of the other.
+ *
+ * Accepts `{ store: { moves: ["rows"] } }` here, because a forward can carry a value from `main` to `store`:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, ++this.count); }
+ *
+ * Refuses it (RVN216) if a value would also have to come back:
+ *
+ *     @On() add(m: { id: string }) { this.count += this.rows.get(m.id) ?? 0; }
+ */
 import {
   inferEffectFootprint,
   inferFootprint,

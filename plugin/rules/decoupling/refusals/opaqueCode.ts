@@ -1,4 +1,15 @@
-/** Opaque code may access any field of its class, so it must stay with every handler that uses a field. */
+/**
+ * Opaque code may access any field of its class, so it must stay with every handler that uses a field.
+ *
+ * Accepts `{ other: { moves: ["visit"] } }` for:
+ *
+ *     @Ask() visit() { return ++this.hits; }
+ *     @On() put(m: { id: string }) { this.seen.add(m.id); }
+ *
+ * Refuses it (RVN212) if `put` could change any field, including `hits`:
+ *
+ *     @On() put(m: { id: string }) { Reflect.set(this, m.id, 0); }
+ */
 import { reasonParts } from "../../../model/reason.ts";
 import type { Inexact } from "../../../model/exact.ts";
 import { inferFootprint, type Footprint } from "../../../analysis/footprints/inferFootprints.ts";

@@ -1,4 +1,16 @@
-/** Explains why a component cannot tolerate forwards that are reordered or duplicated. */
+/**
+ * Explains why a component cannot tolerate forwards that are reordered or duplicated.
+ *
+ * `{ gate: { moves: ["call"] } }` is refused (RVN220) here, because `call` could run before the forward of `block`:
+ *
+ *     @On() block(m: { id: string }, from: Ref<Client>) { this.seen.add(m.id); from.got({ n: ++this.count }); }
+ *     @On() call(m: { id: string }, from: Ref<Client>) { if (!this.seen.has(m.id)) from.got({ n: 0 }); }
+ *
+ * It is accepted once `gate` has `hold: true`. Other codes of this file are RVN218, for an update such as an increment,
+ * and RVN222, for an effect that a duplicate would repeat.
+ *
+ * The plans of these examples declare the network unordered.
+ */
 import { findFlow, findFlowThrough, pathOf, type Flow } from "../../../analysis/footprints/flows.ts";
 import type { OrderBlocker, RepeatedKey } from "../../../analysis/monotonicity/orderBlocker.ts";
 import { names } from "../../../analysis/quote.ts";

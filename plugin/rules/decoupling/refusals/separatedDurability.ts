@@ -1,4 +1,13 @@
-/** Keeps a durable write with the messages of its activation, and with the node's other durable state. */
+/**
+ * Keeps a durable write with the messages of its activation, and with the node's other durable state.
+ *
+ * Refuses `{ store: { moves: ["saved"] } }` (RVN213) here, because the message could leave before the write is logged:
+ *
+ *     @Durable() private readonly saved = new Set<string>();
+ *     @On() put(m: { id: string }, from: Ref<Client>) { this.saved.add(m.id); from.got({ n: ++this.count }); }
+ *
+ * Accepts it once `store` has `hold: true`, which makes the message wait.
+ */
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { isDurable } from "../../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";

@@ -1,3 +1,16 @@
+/**
+ * Refuses to forward code that may throw, if the rest of its handler would take effect regardless.
+ *
+ * Refuses `{ store: { moves: ["rows"] } }` (RVN206) here, because `count` would grow even if `repeat` throws in
+ * `store`:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, "x".repeat(this.rows.size - 1).length); this.count++; }
+ *     @Ask() peek() { return this.count; }
+ *
+ * Accepts it if `main` can evaluate the call before it forwards:
+ *
+ *     @On() put(m: { id: string; n: number }) { this.rows.set(m.id, "x".repeat(m.n).length); this.count++; }
+ */
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";

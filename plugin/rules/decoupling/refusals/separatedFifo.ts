@@ -1,4 +1,13 @@
-/** Preserves the per-sender order that `@Fifo` handlers rely on. That order holds only between two instances. */
+/**
+ * Preserves the per-sender order that `@Fifo` handlers rely on. That order holds only between two instances.
+ *
+ * Accepts `{ other: { moves: ["visit"] } }` for:
+ *
+ *     @On() @Fifo() put(m: { id: string }) { this.seen.add(m.id); }
+ *     @On() visit(m: { id: string }) { this.rows.set(m.id, 1); }
+ *
+ * Refuses it (RVN210) if `visit` is `@Fifo` too, because it could overtake an earlier `put` of its sender.
+ */
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { fifoTargets, mayBeFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";

@@ -1,3 +1,15 @@
+/**
+ * Refuses ordered forwards that do not all come from one component, because only a single sender defines an order.
+ *
+ * `{ store: { moves: ["rows"] } }` is accepted for:
+ *
+ *     @On() goal(m: { id: string }) { this.rows.set(m.id, ++this.count); }
+ *     @On() foul(m: { id: string }) { this.rows.set(m.id, ++this.hits); }
+ *
+ * `{ fouls: { moves: ["foul"] }, store: { moves: ["rows"] } }` is refused, because `main` and `fouls` would both
+ * forward to `store`. This file words the reason of state machine decoupling (RVN227). The diagnostic leads with that
+ * of monotonic decoupling (RVN218).
+ */
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { names } from "../../../analysis/quote.ts";
@@ -5,7 +17,6 @@ import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import type { Split } from "../../split.ts";
 import { requestedAt, headline } from "../../wording.ts";
 
-/** Refuses ordered forwards that do not all come from one component, because only a single sender defines an order. */
 export function refuseTwoSequences(
   step: DecouplingStep,
   split: Split,

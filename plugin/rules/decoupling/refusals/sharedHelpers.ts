@@ -1,4 +1,15 @@
-/** Requires the statements of a helper with several callers to move in the same way for all of them. */
+/**
+ * Requires the statements of a helper with several callers to move in the same way for all of them.
+ *
+ * Let two handlers send through one helper:
+ *
+ *     @On() open() { this.tell(1); }
+ *     @On() close() { this.tell(-1); }
+ *     private tell(step: number) { const n = (this.count += step); for (const c of this.clients) c.got({ n }); }
+ *
+ * Accepts `{ sender: { moves: ["open -> Client.got", "close -> Client.got"] } }`. Refuses
+ * `{ sender: { moves: ["open -> Client.got"] } }` (RVN209), because the forward would replace the loop for `close` too.
+ */
 import { handlersRunning } from "../../../analysis/slicing/executions.ts";
 import type { PlacedSlice } from "../../../analysis/slicing/projectComponent.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";

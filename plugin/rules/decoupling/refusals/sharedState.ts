@@ -1,4 +1,15 @@
-/** Components share no memory, so a field that any handler writes must belong to one component. */
+/**
+ * Components share no memory, so a field that any handler writes must belong to one component.
+ *
+ * Refuses `{ other: { moves: ["spend"] } }` (RVN201) here, because each component would have its own `total`:
+ *
+ *     @Ask() win() { return ++this.total; }
+ *     @Ask() spend() { return --this.total; }
+ *
+ * Accepts it once `spend` has a field of its own:
+ *
+ *     @Ask() spend() { return ++this.count; }
+ */
 import { accessesBy, type Footprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { inferMessageFlow } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { findPath } from "../../../analysis/footprints/inferStaleReads.ts";

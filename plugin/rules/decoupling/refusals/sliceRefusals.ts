@@ -1,4 +1,18 @@
-/** Explains why an effect cannot be sliced out of its handler. */
+/**
+ * Explains why an effect cannot be sliced out of its handler.
+ *
+ * `{ sender: { moves: ["open -> Client.got"] } }` is refused (RVN209) if the statement that sends also writes:
+ *
+ *     @On() open() { this.clients.ids.forEach((id) => this.clients.at(id).got({ n: this.count++ })); }
+ *
+ * It is accepted once the write has a statement of its own:
+ *
+ *     @On() open() {
+ *       const first = this.count;
+ *       this.count += this.clients.ids.length;
+ *       this.clients.ids.forEach((id, i) => this.clients.at(id).got({ n: first + i }));
+ *     }
+ */
 import { stepsBefore } from "../../../analysis/footprints/flows.ts";
 import type { SliceBlocker, RefusedEffect } from "../../../analysis/slicing/inferSlices.ts";
 import type { Code } from "../../../diagnostics/catalog.ts";

@@ -1,4 +1,19 @@
-/** Refuses splits that break the atomicity of an activation, or the precedence of start and recovery handlers. */
+/**
+ * Refuses splits that break the atomicity of an activation, or the precedence of start and recovery handlers.
+ *
+ * Refuses `{ rooms: { moves: ["seen", "enter"] } }` (RVN228) here, because `enter` could precede the forward of `open`:
+ *
+ *     @OnStart() open() { this.count = 1; this.seen.add("lobby"); }
+ *     @Ask() enter(m: { id: string }) { return this.seen.has(m.id); }
+ *     @Ask() next() { return ++this.count; }
+ *
+ * Accepts it with one start handler for each component:
+ *
+ *     @OnStart() open() { this.seen.add("lobby"); }
+ *     @OnStart() begin() { this.count = 1; }
+ *
+ * An activation that forwards twice is refused with RVN216, if another activation could run between the two forwards.
+ */
 import { areMutuallyExclusive } from "../../../analysis/footprints/mutualExclusion.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";

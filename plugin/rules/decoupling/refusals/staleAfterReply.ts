@@ -1,5 +1,14 @@
 /**
  * Explains a stale read: a message that an activation caused reaches the downstream component before its forward does.
+ *
+ * `{ store: { moves: ["get"] } }` is refused (RVN215) here, because a client may react to `got` with a `get`:
+ *
+ *     @On() put(m: { id: string }, from: Ref<Client>) { this.rows.set(m.id, ++this.count); from.got({ n: 0 }); }
+ *     @On() get(m: { id: string }, from: Ref<Client>) { from.got({ n: this.rows.get(m.id) ?? 0 }); }
+ *
+ * It is accepted once `store` has `hold: true`, which delays `got` until the forward has been applied.
+ *
+ * The plans of these examples declare the network unordered.
  */
 import { accessesBy } from "../../../analysis/footprints/inferFootprints.ts";
 import type { MessageHop } from "../../../analysis/footprints/inferMessageFlow.ts";

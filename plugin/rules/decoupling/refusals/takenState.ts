@@ -1,4 +1,14 @@
-/** A moved handler takes its state along. A refusal about that state begins at the access that has taken it. */
+/**
+ * A moved handler takes its state along. A refusal about that state begins at the access that has taken it.
+ *
+ * This file decides nothing: it adds one step to the path of another refusal.
+ *
+ * `{ other: { moves: ["give"] } }` does not name `total`, so its refusal (RVN218) first shows that `give` takes it
+ * along:
+ *
+ *     @On() order(m: object, from: Ref<Client>) { this.total += 1; from.got({ n: ++this.count }); }
+ *     @On() give(m: object, from: Ref<Client>) { this.total += 10; from.got({ n: this.total }); }
+ */
 import { accessesBy } from "../../../analysis/footprints/inferFootprints.ts";
 import { withEarlierStep } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";

@@ -1,4 +1,25 @@
-/** Explains why a handler that counts votes cannot become a collector, and names the edit that lets it. */
+/**
+ * Explains why a handler that counts votes cannot become a collector, and names the edit that lets it.
+ *
+ * `{ collector: { moves: ["vote"] } }` is refused (RVN201) here, because `vote` also uses `view`, which `main` needs:
+ *
+ *     @Ask() next() { return ++this.view; }
+ *     @On() vote(m: { view: number }, from: Ref<Client>) {
+ *       if (m.view !== this.view) return;
+ *       const votes = this.votes.get(m.view) ?? new Set<string>();
+ *       this.votes.set(m.view, votes.add(from.id));
+ *       if (votes.size >= 2) this.view++;
+ *     }
+ *
+ * It is accepted once `vote` only counts, and tells its own node of the quorum:
+ *
+ *     @On() vote(m: { view: number }, from: Ref<Client>) {
+ *       const votes = this.votes.get(m.view) ?? new Set<string>();
+ *       this.votes.set(m.view, votes.add(from.id));
+ *       if (votes.size >= 2) this.server.decide(m);
+ *     }
+ *     @On() decide(m: { view: number }) { if (m.view === this.view) this.view++; }
+ */
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { spansOf } from "../../../analysis/footprints/regionReads.ts";
 import { findQuorum, findTies, isKeyed, onlyUpdates, type Quorum } from "../../../analysis/footprints/ties.ts";

@@ -1,4 +1,16 @@
-/** Chooses how each handler with a non-local access runs. borrowing.ts has the precondition and the argument. */
+/**
+ * Chooses how each handler with a non-local access runs. borrowing.ts has the precondition and the argument.
+ *
+ * Under `{ main: { by: "id", into: 2, borrows: ["copy"] } }`, `clear` needs no loan, because each partition can run it
+ * on its own entries. `copy` uses two keys, so it borrows:
+ *
+ *     @Ask() put(m: { id: string }) { this.rows.set(m.id, 1); }
+ *     @Ask() clear() { this.rows.clear(); }
+ *     @Ask() copy(m: { id: string; to: string }) { this.rows.set(m.to, this.rows.get(m.id) ?? 0); }
+ *
+ * `copy` also has a routing key, so it first runs on the partition of `id`, and escalates only if `to` lives on
+ * another. This file refuses nothing; refusals/loanRefusals.ts checks the result.
+ */
 import { firstKeys, isOwn } from "../../analysis/borrowing/assignRoutes.ts";
 import type { Classification } from "../../analysis/borrowing/classifyState.ts";
 import { deriveLoan, loanKeyOf } from "../../analysis/borrowing/deriveLoan.ts";

@@ -2,6 +2,16 @@
  * Borrowing runs a rare handler unchanged and once, on the coordinator, with copies of the state that it needs.
  * Escalation decides that for each activation of a keyed handler.
  *
+ * Accepts `{ main: { by: "id", into: 2, borrows: ["copy"] } }` here, although `copy` uses two keys:
+ *
+ *     @Ask() hit(m: { id: string }) { const box = this.boxes.get(m.id); return box ? ++box.n : 0; }
+ *     @Ask() add(m: { id: string }) { this.boxes.set(m.id, { n: 0 }); }
+ *     @Ask() copy(m: { id: string; to: string }) { this.boxes.set(m.to, { n: this.boxes.get(m.id)?.n ?? 0 }); }
+ *
+ * Refuses it (RVN360) if the loan would give one mutable object to two keys:
+ *
+ *     @Ask() copy(m: { id: string; to: string }) { this.boxes.set(m.to, this.boxes.get(m.id) ?? { n: 0 }); }
+ *
  * Precondition. Each field is partitioned by its first key, replicated, only lent, or divided into *shares*: a number
  * that keyed handlers update without observing it (analysis/borrowing/mergedNumbers.ts), or a second index
  * (secondIndex.ts). An access is *non-local* if it writes a replica, uses an entry that is not its message's, or uses

@@ -2,6 +2,15 @@
  * A broadcast is a forward that takes one position in the sequence of every partition. It lets an ordered partitioning
  * clear, sweep, count or list its state, without a coordinator and without a pause.
  *
+ * Accepts `{ store: { moves: ["rows"], by: "id", into: 2 } }` here. The forward of `reset` goes to every partition:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, ++this.count); }
+ *     @On() reset() { this.count = 0; this.rows.clear(); }
+ *
+ * Refuses it (RVN334) if an iteration uses another entry than its own:
+ *
+ *     @On() reset() { this.count = 0; for (const id of [...this.rows.keys()]) this.rows.delete(id + "!"); }
+ *
  * Precondition:
  * - The other forwards meet the precondition of ordered partitioning.
  * - A broadcast treats each entry on its own, as a replicated handler does (partialPartitioning.ts), and there is no

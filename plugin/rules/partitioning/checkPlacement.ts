@@ -1,3 +1,16 @@
+/**
+ * Collects all that prevents one placement of partial partitioning: in the handlers that would run on every partition,
+ * in their triggers, in the state, and in the receivers of sealed messages.
+ *
+ * Under `{ main: { by: "id", into: 2 } }`, nothing prevents a replica of `epoch` here:
+ *
+ *     @Ask() put(m: { id: string }) { this.rows.set(m.id, this.epoch); }
+ *     @Ask() begin() { this.epoch += 1; }
+ *
+ * A start handler that writes the replica does (RVN338), because a partition could handle a message before it:
+ *
+ *     @OnStart() open() { this.epoch = 7; }
+ */
 import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
 import type { StatePlacement } from "../../analysis/replication/placeState.ts";
 import {

@@ -1,5 +1,11 @@
 /**
  * Chooses the routing key of each message: the key that the plan requests, or else the legal key with the most values.
+ *
+ * For this handler, `{ main: { into: 2 } }` chooses `id`, and `{ main: { by: "id", into: 2 } }` is accepted too:
+ *
+ *     @Ask() put(m: { id: string; user: string }) { this.rows.set(m.id, m.user.length); }
+ *
+ * `{ main: { by: "user", into: 2 } }` is refused (RVN304), because two users could write one entry on two partitions.
  */
 import { accessesBy } from "../../analysis/footprints/inferFootprints.ts";
 import {

@@ -1,6 +1,14 @@
 /**
  * Co-hashing partitions the state and the messages of a component by one key. (Chu et al., section 4.1, appendix B.1.)
  *
+ * Accepts `{ main: { by: "id", into: 2 } }` here, because every access has the key `m.id`:
+ *
+ *     @Ask() put(m: { id: string }) { this.seen.add(m.id); this.rows.set(m.id, 1); }
+ *
+ * Refuses it if a handler uses two keys. The dependencies rule then reports RVN303:
+ *
+ *     @Ask() copy(m: { id: string; to: string }) { this.rows.set(m.to, this.rows.get(m.id) ?? 0); }
+ *
  * Precondition:
  * - Every handler has a routing key: a column of its message, a tuple of columns, or its sender. Every field has a key
  *   position, and each access to the field uses the handler's routing key at that position. Columns are used exactly as

@@ -2,6 +2,14 @@
  * The dependencies rule extends co-hashing to keys that are equal through functions. (Chu et al., section 4.2, appendix
  * B.2.)
  *
+ * Accepts `{ main: { by: "tenant", into: 2 } }` here, because the key of an entry determines its tenant:
+ *
+ *     @Ask() use(m: { tenant: string; user: string }) { this.seen.add(JSON.stringify([m.tenant, m.user])); }
+ *
+ * Refuses it (RVN321) if two tenants can build the same key, as "a" with "bc" and "ab" with "c" do:
+ *
+ *     @Ask() use(m: { tenant: string; user: string }) { this.seen.add(`${m.tenant}${m.user}`); }
+ *
  * Precondition:
  * - Every handler has a routing key t, a term over the columns of its message, its sender and constants, which senders
  *   can evaluate (analysis/dependencies/routeFunctions.ts).

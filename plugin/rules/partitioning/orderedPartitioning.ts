@@ -3,6 +3,15 @@
  * order, and no partition waits for another. A replicated state machine can thus order its commands in one place, and
  * execute them in parallel by key. (The rule goes beyond Chu et al.)
  *
+ * Accepts `{ store: { moves: ["rows"], by: "id", into: 2 } }` here. `main` numbers the commands, and `store` applies
+ * them:
+ *
+ *     @On() put(m: { id: string }) { this.rows.set(m.id, ++this.count); }
+ *
+ * Refuses it (RVN303) if one forward needs the entries of two keys:
+ *
+ *     @On() copy(m: { id: string; to: string }) { this.rows.set(m.to, ++this.count + (this.rows.get(m.id) ?? 0)); }
+ *
  * Precondition:
  * - The component R runs nothing but forwards of one component S, on one ordered or acknowledged channel. It has no
  *   direct inputs, timers, continuations or start handlers, and it forwards nothing itself.

@@ -2,6 +2,15 @@
  * Partial partitioning replicates some state on every partition and partitions the rest. (Chu et al., section 4.3,
  * appendix B.3.)
  *
+ * Accepts `{ main: { by: "id", into: 2 } }` here. Each partition has a replica of `epoch`, and all of them run `begin`:
+ *
+ *     @Ask() begin() { this.epoch += 1; }
+ *     @Ask() put(m: { id: string; epoch: number }) { if (m.epoch === this.epoch) this.rows.set(m.id, m.epoch); }
+ *
+ * Refuses it (RVN330) if the handler that runs on one partition also writes the replica:
+ *
+ *     @Ask() put(m: { id: string; epoch: number }) { this.rows.set(m.id, this.epoch); this.epoch = m.epoch; }
+ *
  * Precondition. The fields are divided into replicated fields R and partitioned fields K. A handler that writes R, or
  * uses a whole field of K, is *replicated*: every partition runs it. All other handlers are *keyed*.
  * - Every replicated handler is exact, apart from the constructs that `sequentially` admits (model/exact.ts). A keyed

@@ -1,4 +1,14 @@
-/** The decision procedure that all partitioning rules share. They differ only in the routing keys that they allow. */
+/**
+ * The decision procedure that all partitioning rules share. They differ only in the routing keys that they allow.
+ *
+ * Accepts `{ main: { by: "id", into: 2 } }` if every access has the routing key:
+ *
+ *     @Ask() buy(m: { id: string }) { this.rows.set(m.id, (this.rows.get(m.id) ?? 0) + 1); }
+ *
+ * Refuses it (RVN301) if all keys share a field:
+ *
+ *     @Ask() buy(m: { id: string }) { this.rows.set(m.id, ++this.count); }
+ */
 import type { KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { isPrintable } from "../../analysis/dependencies/printableKey.ts";
 import { toOwner } from "../../analysis/dependencies/ownership.ts";

@@ -1,3 +1,16 @@
+/**
+ * Lists the placements that partial partitioning tries, with the facts about each that do not depend on the routing
+ * key. It reports no refusal; checkPlacement.ts checks each candidate.
+ *
+ * Under `{ main: { by: "id", into: 2 } }`, one candidate replicates `epoch`, runs `begin` everywhere, and routes `put`:
+ *
+ *     @Ask() begin() { this.epoch += 1; }
+ *     @Ask() put(m: { id: string }) { this.rows.set(m.id, this.epoch); }
+ *
+ * That placement is no candidate if no keyed message uses partitioned state, because partitioning would gain nothing:
+ *
+ *     @Ask() put(m: { id: string }) { return this.epoch; }
+ */
 import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";

@@ -1,4 +1,8 @@
-/** Words the proof of a partitioning by keys. Generated components and `riven explain` show it. */
+/**
+ * Words the proof of a partitioning by keys. Generated components and `riven explain` show it.
+ *
+ * This file decides nothing: partitionByKeys.ts has accepted the keys.
+ */
 import type { PartitioningStep } from "../rule.ts";
 import { compoundOf } from "../../analysis/dependencies/compoundKeys.ts";
 import { formsOf, type Equation } from "../../analysis/dependencies/equations.ts";

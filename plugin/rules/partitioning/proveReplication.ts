@@ -1,3 +1,7 @@
+/**
+ * Words the proof of a partial partitioning: which fields have replicas, which handlers run on all partitions, and
+ * which partitions send their messages. This file decides nothing; checkPlacement.ts finds the blockers.
+ */
 import { names } from "../../analysis/quote.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import type { StatePlacement } from "../../analysis/replication/placeState.ts";

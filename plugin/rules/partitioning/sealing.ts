@@ -1,6 +1,15 @@
 /**
  * Sealing sends a message that lists all partitioned entries as one fragment per partition. (Chu et al., appendix B.4.)
  *
+ * Accepts `{ main: { by: "id", into: 2 } }` here, because the receiver's runtime can merge the sorted fragments:
+ *
+ *     @On() put(m: { id: number }) { this.slots.add(m.id); }
+ *     @On() list(m: object, from: Ref<Client>) { from.listed({ ids: [...this.slots].sort((a, b) => a - b) }); }
+ *
+ * Refuses it (RVN335) if the client could observe the order of insertion, which no partition knows:
+ *
+ *     @On() list(m: object, from: Ref<Client>) { from.listed({ ids: [...this.slots] }); }
+ *
  * Precondition:
  * - In a replicated handler, the send's guard, destination and other columns depend on no partitioned state, so they
  *   are equal on all partitions.

@@ -4,6 +4,10 @@
  *     @Ask() add(m: { user: string }) { …; this.adds++; }
  *     @Ask() stats() { return { users: this.carts.size, adds: this.adds }; }
  *
+ * `{ main: { by: "user", into: 2 } }` is accepted for those. It is refused (RVN330) if `add` observes the counter:
+ *
+ *     @Ask() add(m: { user: string }) { this.carts.add(m.user); return ++this.adds; }
+ *
  * Precondition. Without the counters, the component satisfies partial partitioning.
  * - A keyed handler only adds small integers to a counter, and never observes it (analysis/borrowing/mergedNumbers.ts).
  * - Any other handler that uses a counter is replicated, and handles a message. It may set the counter to 0. The value

@@ -1,3 +1,17 @@
+/**
+ * Chooses the refusal to report if no placement is legal. It prefers the placement that the author probably had in
+ * mind.
+ *
+ * `{ main: { by: "id", into: 2 } }` is refused here. `begin` looks like a change of settings, so the refusal blames the
+ * write in `put` (RVN330), and not the fact that `epoch` has no key:
+ *
+ *     @Ask() begin() { this.epoch += 1; }
+ *     @Ask() put(m: { id: string; epoch: number }) { this.rows.set(m.id, this.epoch); this.epoch = m.epoch; }
+ *
+ * It is accepted without that write:
+ *
+ *     @Ask() put(m: { id: string }) { this.rows.set(m.id, this.epoch); }
+ */
 import { keyScopeOf } from "../../../analysis/dependencies/keyScope.ts";
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { placementsOf, isKeyless, type StatePlacement } from "../../../analysis/replication/placeState.ts";

@@ -1,4 +1,16 @@
-/** Refusals for a routing key that a message lacks, or that its senders cannot compute. */
+/**
+ * Refusals for a routing key that a message lacks, or that its senders cannot compute.
+ *
+ * `{ main: { by: "id", into: 2 } }` is refused (RVN310) here, because a message without `id` would have no partition:
+ *
+ *     @Ask() put(m: { id?: string }) { if (m.id !== undefined) this.seen.add(m.id); }
+ *
+ * It is accepted once the column is required:
+ *
+ *     @Ask() put(m: { id: string }) { this.seen.add(m.id); }
+ *
+ * A message that lacks the column gets RVN305, and a function that senders cannot evaluate gets RVN320.
+ */
 import { isForwarded } from "../../../analysis/footprints/forwardedValue.ts";
 import { inferMessageFlow, sendersOf, type Sender } from "../../../analysis/footprints/inferMessageFlow.ts";
 import type { KeyBlocker } from "../../../analysis/keys/keyBlockers.ts";

@@ -1,4 +1,14 @@
-/** Refusals for a key of the state that is no column of the message. */
+/**
+ * Refusals for a key of the state that is no column of the message.
+ *
+ * `{ main: { by: "id", into: 2 } }` is refused (RVN304) here, because "A" and "a" could reach one entry on two
+ * partitions:
+ *
+ *     @Ask() put(m: { id: string }) { this.seen.add(m.id.toLowerCase()); }
+ *
+ * `{ main: { by: (m) => m.id.toLowerCase(), into: 2 } }` is accepted. A key that is read from state gets RVN305, and
+ * one that changes with each element of a list gets RVN303.
+ */
 import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import { findRoutingProblem, isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";

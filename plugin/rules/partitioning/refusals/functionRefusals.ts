@@ -1,4 +1,14 @@
-/** Refusals for keys that are functions of columns and do not determine the routing key. */
+/**
+ * Refusals for keys that are functions of columns and do not determine the routing key.
+ *
+ * `{ main: { by: "tenant", into: 2 } }` is refused (RVN321) here, because "a" with "bc" gives the key of "ab" with "c":
+ *
+ *     @Ask() use(m: { tenant: string; user: string }) { this.seen.add(`${m.tenant}${m.user}`); }
+ *
+ * It is accepted once the tenant can be recovered from the key:
+ *
+ *     @Ask() use(m: { tenant: string; user: string }) { this.seen.add(JSON.stringify([m.tenant, m.user])); }
+ */
 import type { UnreliableEquation } from "../../../analysis/dependencies/keyScope.ts";
 import { isZeroSafe } from "../../../analysis/dependencies/ownership.ts";
 import type { StateAccess } from "../../../analysis/footprints/inferFootprints.ts";

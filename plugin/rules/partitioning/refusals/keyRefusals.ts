@@ -1,4 +1,16 @@
-/** Refusals for state accesses that do not use the routing key. */
+/**
+ * Refusals for state accesses that do not use the routing key.
+ *
+ * `{ main: { by: "id", into: 2 } }` is refused (RVN301) here, because each partition would have its own `count`:
+ *
+ *     @Ask() buy(m: { id: string }) { this.seen.add(m.id); return ++this.count; }
+ *
+ * It is accepted once the number is stored per key:
+ *
+ *     @Ask() buy(m: { id: string }) { const n = (this.rows.get(m.id) ?? 0) + 1; this.rows.set(m.id, n); return n; }
+ *
+ * A whole collection gets RVN302, two keys in one handler RVN303, and another key than the routing key RVN304.
+ */
 import { leavesOf } from "../../../analysis/dependencies/equations.ts";
 import { primitiveOfTerm } from "../../../analysis/dependencies/primitives.ts";
 import { accessesBy, inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";

@@ -1,4 +1,18 @@
-/** Checks the conditions that borrowing.ts puts on loans, and words their refusals. */
+/**
+ * Checks the conditions that borrowing.ts puts on loans, and words their refusals.
+ *
+ * Accepts `{ main: { by: "id", into: 2, borrows: ["copy"] } }` for:
+ *
+ *     @Ask() put(m: { id: string }) { this.rows.set(m.id, 1); }
+ *     @Ask() copy(m: { id: string; to: string }) { this.rows.set(m.to, this.rows.get(m.id) ?? 0); }
+ *
+ * Refuses it (RVN360) if `copy` sets a timer, because a loan ends with its activation:
+ *
+ *     @Ask() copy(m: { id: string; to: string }) {
+ *       this.rows.set(m.to, this.rows.get(m.id) ?? 0);
+ *       setTimeout(() => this.rows.delete(m.id), 100);
+ *     }
+ */
 import { isOwn } from "../../../analysis/borrowing/assignRoutes.ts";
 import {
   inferFootprint,

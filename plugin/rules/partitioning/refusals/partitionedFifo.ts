@@ -1,6 +1,14 @@
 /**
  * Per-sender order survives partitioning only if a single partition sends, or receives, all ordered messages of a
  * sender.
+ *
+ * Accepts `{ main: { by: "from.id", into: 2 } }` for:
+ *
+ *     @On() @Fifo() draw(m: { n: number }, from: Ref<Client>) { this.rows.set(from.id, m.n); }
+ *
+ * Refuses `{ main: { by: "id", into: 2 } }` (RVN312) here, because one sender's messages could go to two partitions:
+ *
+ *     @On() @Fifo() draw(m: { id: string; n: number }) { this.rows.set(m.id, m.n); }
  */
 import type { KeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list } from "../../../analysis/quote.ts";

@@ -1,4 +1,16 @@
-/** Refusals for a recovery or periodic handler that cannot run separately on each partition. */
+/**
+ * Refusals for a recovery or periodic handler that cannot run separately on each partition.
+ *
+ * `{ main: { by: "id", into: 2 } }` is refused (RVN334) here, because an iteration uses the entry of another key:
+ *
+ *     @Durable() private readonly saved = new Set<string>();
+ *     @Ask() put(m: { id: string }) { this.saved.add(m.id); return this.seen.has(m.id); }
+ *     @OnRecover() resume() { for (const id of this.saved) this.seen.add(id + "!"); }
+ *
+ * It is accepted once each iteration uses only its own key:
+ *
+ *     @OnRecover() resume() { for (const id of this.saved) this.seen.add(id); }
+ */
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { reasonParts } from "../../../model/reason.ts";
 import type { RecoveryBlocker, RecoveryProblem } from "../../../analysis/replication/recoveryBlockers.ts";

@@ -1,3 +1,7 @@
+/**
+ * The form that all refusals of a partitioning share, and helpers that quote keys in them. This file decides nothing:
+ * it turns the text from another file of this folder into a diagnostic with the headline "cannot partition `main`: …".
+ */
 import { printKey } from "../../../analysis/keys/keyTerms.ts";
 import { forwardedColumns } from "../../../analysis/slicing/forwardedColumns.ts";
 import type { Code } from "../../../diagnostics/catalog.ts";

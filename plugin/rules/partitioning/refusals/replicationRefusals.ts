@@ -1,4 +1,16 @@
-/** Refusals of partial partitioning: handlers that every partition would have to run, and cannot. */
+/**
+ * Refusals of partial partitioning: handlers that every partition would have to run, and cannot.
+ *
+ * `{ main: { by: "id", into: 2 } }` is refused (RVN334) here, because the entry of `id + "!"` may be on another
+ * partition:
+ *
+ *     @Ask() put(m: { id: string }) { this.rows.set(m.id, this.epoch); }
+ *     @Ask() begin() { this.epoch++; for (const id of [...this.rows.keys()]) this.rows.delete(id + "!"); }
+ *
+ * It is accepted once each iteration uses only its own entry:
+ *
+ *     @Ask() begin() { this.epoch++; for (const [id, n] of this.rows) if (n < this.epoch) this.rows.delete(id); }
+ */
 import { accessesBy, inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { originOf } from "../../../analysis/footprints/origins.ts";
 import { faultyComparator, type Seal } from "../../../analysis/replication/seals.ts";

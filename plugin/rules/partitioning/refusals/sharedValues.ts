@@ -1,4 +1,14 @@
-/** Words the path of a value that all keys share, for every refusal that such a value causes. */
+/**
+ * Words the path of a value that all keys share, for every refusal that such a value causes.
+ *
+ * `{ main: { by: "id", into: 2 } }` is refused (RVN301) here. The path leads from the write of `count` to its read:
+ *
+ *     @Ask() buy(m: { id: string }) { this.count += 1; this.rows.set(m.id, this.count); }
+ *
+ * It is accepted once the number is stored per key:
+ *
+ *     @Ask() buy(m: { id: string }) { this.rows.set(m.id, (this.rows.get(m.id) ?? 0) + 1); }
+ */
 import { accessesBy, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { findSharing, type Sharing } from "../../../analysis/keys/sharing.ts";
 import { isCount } from "../../../analysis/replication/integers.ts";

@@ -2,6 +2,14 @@
  * Computing ahead: messages pass through a stateless front, whose predictors make pure calls for them. The
  * handler runs unchanged, and a call takes the front's result if the function and the operands are equal.
  *
+ * Let `isSigned` be a `pure` function. Accepts `{ front: { ahead: { append: (m) => isSigned(m.text) }, into: 2 } }`
+ * for:
+ *
+ *     @Ask() append(m: { text: string }) { if (isSigned(m.text)) this.count++; }
+ *
+ * Refuses it (RVN261) if `append` is `@Fifo` and the front has `by: "text"`, because two messages of one sender could
+ * pass different partitions.
+ *
  * The rule assumes nothing about the handlers, which may be inexact or opaque, or about the prediction. It relies on
  * `pure`, and on what the runtime enforces: only a sibling can supply a result, the operands and the constants that the
  * function captures are equal, and nothing else refers to the result. The compiler admits only captures

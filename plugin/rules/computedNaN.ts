@@ -3,6 +3,10 @@
  * server can compute one from valid input:
  *
  *     @On() close(m: { samples: number[] }): void { this.server.closed({ mean: sum(m.samples) / m.samples.length }); }
+ *
+ * That gets RVN382 if the receiver is partitioned and lists its entries sorted by `mean`. A guarded send does not:
+ *
+ *     if (Number.isFinite(mean)) this.server.closed({ mean });
  */
 import { findComparedValues } from "../analysis/comparisons/comparedValues.ts";
 import { listLikelyNaN } from "../analysis/comparisons/mayComputeNaN.ts";

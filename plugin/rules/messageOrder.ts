@@ -3,6 +3,15 @@
  * on that without saying so, although the model promises it only to `@Fifo` handlers. The other rules argue within the
  * model, so this one checks the paths that they have created.
  *
+ * Let `decode` be a `pure` function. Accepts `{ front: { ahead: { chunk: (m) => decode(m.data) }, into: 2 } }` for:
+ *
+ *     @On() chunk(m: { data: string }) { this.seen.add(decode(m.data)); }
+ *
+ * Refuses it (RVN380) if two chunks, which may pass different partitions of the front, do not commute:
+ *
+ *     @On() chunk(m: { data: string }) { this.text += decode(m.data); }
+ *     @Ask() finish() { return this.text; }
+ *
  * Precondition, unless the plan declares the network unordered. If two messages have one sender and one receiver, and
  * have an order (see `Ordering`), then they take the same path, or they commute:
  * - Into the role, the path leads through the front to the instance that has the state.

@@ -1,4 +1,14 @@
-/** Words the refusals of messageOrder.ts. */
+/**
+ * Words the refusals of messageOrder.ts.
+ *
+ * Let `decode` be a `pure` function. `{ front: { ahead: { chunk: (m) => decode(m.data) }, into: 2 } }` is refused
+ * (RVN380) here, because the messages of one client could take different paths:
+ *
+ *     @On() chunk(m: { data: string }) { this.text += decode(m.data); }
+ *     @Ask() finish() { return this.text; }
+ *
+ * It is accepted once `front` has `by: "from.id"`. A loop that sends in the order of partitioned entries gets RVN335.
+ */
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import type { OrderConflict } from "../analysis/paths/commutation.ts";
 import type { Fork, Hop } from "../analysis/paths/hops.ts";

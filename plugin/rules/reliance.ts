@@ -1,4 +1,16 @@
-/** Finds what the proofs of a rewrite assume about messages, so that the runtime enforces no more than that. */
+/**
+ * Finds what the proofs of a rewrite assume about messages, so that the runtime enforces no more than that.
+ *
+ * This file refuses no plan. Under `{ main: { by: "id", into: 2 } }`, the proof for this handler uses only its key, so
+ * it relies on no comparison:
+ *
+ *     @Ask() put(m: { id: number }) { this.slots.add(m.id); }
+ *
+ * With this handler, the proof takes the order of the sorted list to be total, which NaN would break. The role is then
+ * listed in `onSortsOf`:
+ *
+ *     @Ask() list() { return [...this.slots].sort((a, b) => a - b); }
+ */
 import {
   runEverywhere,
   withoutFronts,

@@ -1,3 +1,22 @@
+/**
+ * Warns of code that a restart leaves incomplete, or never reaches. The warnings concern the protocol, whatever its
+ * plan.
+ *
+ * Warns (RVN167) that a crash during the wait would leave the id in the durable `pending` for ever:
+ *
+ *     @Durable() private readonly pending = new Set<string>();
+ *     @On() async reserve(m: { id: string }) {
+ *       this.pending.add(m.id);
+ *       await new Promise((resolve) => setTimeout(resolve, 1000));
+ *       this.pending.delete(m.id);
+ *     }
+ *
+ * Is silent once the role has a recovery handler:
+ *
+ *     @OnRecover() release() { this.pending.clear(); }
+ *
+ * A lost timer that would update durable state gets RVN165, and a recovery handler without durable state RVN166.
+ */
 import { findLostTimers } from "../analysis/footprints/lostTimers.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";

@@ -1,6 +1,8 @@
 /**
  * The interfaces of rewrite rules. Each rule has its own file, with its precondition, mechanism and correctness
  * argument. No other code in the compiler knows a rule by name. A rule works on the model alone and fails closed.
+ *
+ * This file decides nothing: it has only types, and helpers that select the parts of a step or build a verdict.
  */
 import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { ForwardedSlice, PlacedSlice } from "../analysis/slicing/projectComponent.ts";

@@ -1,4 +1,8 @@
-/** The rule lists. The planner iterates over them and knows no rule by name. */
+/**
+ * The rule lists. The planner iterates over them and knows no rule by name.
+ *
+ * This file checks no precondition. It fixes only the order in which the rules are tried.
+ */
 import { partitionedSequence } from "./composition/partitionedSequence.ts";
 import { soleOwner } from "./composition/soleOwner.ts";
 import { forwardedReads } from "./composition/forwardedReads.ts";

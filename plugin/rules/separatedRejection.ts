@@ -8,6 +8,8 @@
  *
  * moves to another component, `close` has succeeded by the time that the NaN of an empty list is refused.
  *
+ * Such a plan gets RVN206 if a proof compares the column. With `m.sum + 1`, which cannot be NaN, the send may move.
+ *
  * Precondition: if a request's one-way send runs in a forward without the reply, or on only some of the partitions that
  * answer together, then its payload has the receiver's type, no number in a compared column is computed by an operation
  * that may yield NaN, and no message or state supplies the id of a receiving server.

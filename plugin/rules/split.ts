@@ -1,4 +1,8 @@
-/** A split describes the code on both ends of a stateful channel, and the slices forwarded over it. */
+/**
+ * A split describes the code on both ends of a stateful channel, and the slices forwarded over it.
+ *
+ * This file decides nothing. decoupling/splitCode.ts creates and checks a split.
+ */
 import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { ForwardedSlice } from "../analysis/slicing/projectComponent.ts";
 import type { Role } from "../model/protocol.ts";

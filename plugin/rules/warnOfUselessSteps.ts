@@ -1,4 +1,17 @@
-/** Warns of accepted steps that probably make the node no faster. These are estimates, and no proof depends on them. */
+/**
+ * Warns of accepted steps that probably make the node no faster. These are estimates, and no proof depends on them.
+ *
+ * Under `{ sender: { moves: ["post -> Client.got"] } }`, warns (RVN251) that each send would only become a forward:
+ *
+ *     @On() post(m: { n: number }) { for (const client of this.clients) { this.seen.add(client.id); client.got(m); } }
+ *
+ * Is silent once the sends have a loop of their own, which moves as one forward:
+ *
+ *     @On() post(m: { n: number }) {
+ *       for (const client of this.clients) this.seen.add(client.id);
+ *       for (const client of this.clients) client.got(m);
+ *     }
+ */
 import { hasFewValues } from "../analysis/keys/keyRanking.ts";
 import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";

@@ -1,4 +1,8 @@
-/** Helpers that phrase diagnostics and proofs in the protocol's own names. */
+/**
+ * Helpers that phrase diagnostics and proofs in the protocol's own names.
+ *
+ * This file decides nothing.
+ */
 import type { StateAccess } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
 import type { Slice } from "../analysis/slicing/inferSlices.ts";

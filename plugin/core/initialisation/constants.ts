@@ -1,7 +1,7 @@
 /**
  * Decides which constants and classes the analysis relies on. The compiler does not prove that they stay as their
- * modules have left them: runtime/kernel/constants freezes them. Both must agree on which parts of a constant that
- * covers.
+ * modules have left them: runtime/kernel/constants freezes them. So the two must agree on which parts of a constant
+ * are frozen.
  *
  * `LIMITS` is listed, because a handler reads it. `BANNER` is not, and the application may change it:
  *

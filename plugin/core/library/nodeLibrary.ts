@@ -1,8 +1,18 @@
 /**
- * The rows and models of Node's own modules: `buffer`, `crypto`, `util` and `assert`. They make this handler exact:
+ * Tells the analysis how the calls of Node's `buffer`, `crypto`, `util` and `assert` behave. It would otherwise assume
+ * that this handler may do anything to its state, and refuse to partition it:
  *
  *     import assert from "node:assert";
  *     @On() put(m: { id: string }) { assert(m.id !== ""); this.totals.set(Buffer.from(m.id).toString("hex"), 0); }
+ *
+ * A *row* describes one function. `crypto#verify` names the export of a module, and `Buffer.prototype.copy` a method.
+ *
+ *     rows("Buffer.", "compare", pure("number", takes(anything, bytes, bytes)))
+ *
+ * This says that `Buffer.compare` changes nothing and returns a number. It cannot throw if the receiver, which comes
+ * first, is anything, and both arguments are bytes. Without that test, called `total`, any call may throw. With
+ * `applies`, the row covers only the calls that pass. A `"rearrange"` row changes its receiver, or with `into` its
+ * first argument. A *model* is TypeScript source that is analysed in place of a function, such as `assert`.
  */
 import {
   absent,
@@ -76,7 +86,7 @@ const BUFFERS: NamedRows = [
 
 const algorithm = oneOf("md5", "sha1", "sha224", "sha256", "sha384", "sha512", "sha3-256", "sha3-512");
 const open = ({ isOpen }: CallOperand): boolean => isOpen === true;
-/** An unknown encoding is ignored, and then the result is a buffer. */
+/** Node ignores an encoding that it does not know, and returns a buffer. So `digest(m.encoding)` may yield either. */
 const digest = (total: CallTest, at = 0): PureRow =>
   pure(["string", "buffer"], total, {
     narrow: (_, args) => {

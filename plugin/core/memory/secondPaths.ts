@@ -1,12 +1,12 @@
 /**
  * Records where objects are stored, and explains from that how one has gained a second path. The store that is to blame
- * is usually far from the access that it makes inexact:
+ * is usually far from the access that the analysis can then no longer follow:
  *
- *     this.reports.set(from.id, m); // 1. `reports` holds the array
- *     this.log = best.log;          // 2. `log` now holds it too
- *     this.log.push(entry);         // 3. this changes both
+ *     this.reports.set(from.id, m.log);     // 1. `reports` holds the array
+ *     this.log = this.reports.get(best);    // 2. `log` now holds it too
+ *     this.log.push(entry);                 // 3. this changes both
  *
- * Only diagnostics use these records. The flag `shared` decides.
+ * Only diagnostics use these records, to mark line 2. Whether a plan is refused is decided without them.
  */
 import { ALIASED } from "../../model/effect.ts";
 import type { Provenance, ProvenanceStep } from "../../model/provenance.ts";

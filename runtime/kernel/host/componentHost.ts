@@ -199,7 +199,7 @@ export class ComponentHost {
    * @param recovers True if the node has run before, which the log of one instance may not show.
    */
   start(recovers = this.recovered): void {
-    this.#assembly.recovers = recovers;
+    this.#assembly.hasNodeRunBefore = recovers;
     this.startTimers();
     for (const handler of this.#startHandlers(recovers)) this.fire(handler);
   }

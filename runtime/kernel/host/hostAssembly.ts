@@ -1,8 +1,17 @@
 /**
  * Builds the parts of a host around the object of its component, in the order in which they depend on each other. It
- * decides which parts an instance pays for. A class with `count = 0` and `@On() add() { this.count++ }` gets none of
- * the optional ones. `@Durable() count` adds a log and a membrane, an `await` adds a scheduler, and a plan that
- * forwards in order adds channels.
+ * decides which parts an instance pays for. A class with `count = 0` and `@On() add() { this.count++; }` uses none of
+ * these:
+ *
+ * | in the class or its plan | part | what it does |
+ * | --- | --- | --- |
+ * | `await peer.ask(m)` | scheduler | runs promise callbacks (*reactions*) and timers as activations |
+ * | `@Durable() count` | log and *membrane* | stores the writes, which the membrane records and can undo |
+ * | `moves: ["log"]` | channels | carry the messages between the components of a node (*forwards*) in order |
+ * | `by: "id"` | ownership check | stops a partition that touches the entry of another |
+ * | a write to a field that all partitions read | coordination | runs that handler on all of them, in a *round* |
+ * | `borrows: ["transfer"]` | coordination | runs `transfer` on the coordinator, on copies of entries (a *loan*) |
+ * | `ahead`, for a `pure` call | *front* | computes the call early; the role then finds it *precomputed* |
  */
 import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
 import { describeDurableClasses } from "../../../decorators/markers.ts";
@@ -63,7 +72,10 @@ import { requireLoader } from "../scope/requireLoader.ts";
 import { drawTestsOf } from "../scope/drawnKeys.ts";
 import { requirePrivateFields } from "../state/hiddenProperties.ts";
 
-/** Creates a membrane that neither tracks nor rolls back, for drivers (application code) and stateless coordinators. */
+/**
+ * Creates a membrane that does nothing, for clients, fronts and coordinators. It claims that it can undo, because they
+ * have no state of the protocol, so a fault need not stop them.
+ */
 function unwatched(instance: object): StateMembrane {
   return {
     view: instance,
@@ -91,15 +103,17 @@ export interface HostedHandler extends EntryPoint {
   readonly method: Method;
 }
 
-/** `ComponentHost` documents the members that it exposes. */
 export class HostAssembly {
   readonly instance: DeployedInstance;
   readonly timers: readonly HostTimer[];
   readonly counters = createCounters();
   readonly channels: Channels | undefined;
   readonly coordination: Participant | undefined;
+  /** True if the log of this instance had records. */
   readonly recovered: boolean;
+  /** True if a crash loses state, so that the whole node must restart. */
   readonly hasVolatileState: boolean;
+  /** Starts the timers that the constructor has set. */
   readonly startTimers: () => void;
   readonly options: ComponentHostOptions;
   readonly references: References;
@@ -114,8 +128,8 @@ export class HostAssembly {
   readonly front: Front | undefined;
   readonly precomputed: Precomputed | undefined;
   readonly continuations: ContinuationScheduler | undefined;
-  /** Set at the start: true if the node has run before. */
-  recovers: boolean | undefined;
+  /** Set at the start. A sibling's log may show this although the instance's own is empty. */
+  hasNodeRunBefore: boolean | undefined;
   readonly #journals = new Journals();
   #oneShots: OneShotTimers | undefined;
   readonly scope: HostScope;
@@ -470,7 +484,7 @@ export class HostAssembly {
       awaitLog: () => this.durability?.dependencies.touchAll(),
       awaitDecision: () => this.durability?.fence(),
       logsLoan: () => this.durability?.logsLoan(),
-      recoveries: () => ((this.recovers ?? this.recovered) ? handlersFor(this.routes, "recover") : []),
+      recoveries: () => ((this.hasNodeRunBefore ?? this.recovered) ? handlersFor(this.routes, "recover") : []),
       dropTimers: () => {
         this.continuations?.abandon();
         this.#oneShots?.rollback();

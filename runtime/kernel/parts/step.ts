@@ -10,6 +10,14 @@
  *   from.stored({ key: m.key });
  * }
  * ```
+ *
+ * This file decides nothing. Its other types serve a role that is partitioned by `m.key`:
+ *
+ * - `put` may touch only the entries of its own partition: see {@link HandlerPermissions}.
+ * - `@On() clear() { this.epoch++; from.cleared({}); }` runs on every partition, in a *round*, if all of them read
+ *   `epoch`. Only one may send `cleared`: see {@link SendPolicy}.
+ * - `@On() move(m) { this.entries.set(m.to, this.entries.get(m.from)); }` needs two partitions. If the plan lets it
+ *   *borrow*, a coordinator runs it on copies of both entries, which are a *loan*: see {@link LoanSteps}.
  */
 import type { Bound, InternalChannel, KeyFunction } from "../routing/routingTable.ts";
 import type { DrawTest } from "../scope/drawnKeys.ts";
@@ -25,11 +33,12 @@ import type { LogWrite } from "./durablePart.ts";
 /** The entry point of an activation: a handler, a coordination method, or an event that resumes a continuation. */
 export interface EntryPoint {
   readonly name: string;
-  /** The name of the method, which differs from that of a variant's route. */
+  /** The name of the method. It differs if a plan routes `{ op: "get" }` and `{ op: "put" }` apart. */
   readonly message: string;
   readonly decode: (payload: Uint8Array) => unknown;
   /** Undefined when ownership is not checked. */
   readonly scope: HandlerPermissions | undefined;
+  /** Tests whether a random id that the handler has drawn belongs to this partition. */
   readonly drawTest?: DrawTest | undefined;
   /** True for the handler of a one-shot timer. */
   readonly isOneShot?: boolean;
@@ -40,12 +49,17 @@ export interface EntryPoint {
 /** What the activations of one handler may do beyond the component's ordinary rules. */
 export interface HandlerPermissions {
   readonly handler: string;
+  /** Computes the routing key of a message, if that is the only key which the handler uses. */
   readonly key: KeyFunction | undefined;
+  /** False for a timer or a start handler. */
   readonly isMessage: boolean;
+  /** True if every partition runs the handler, which may then write the fields that all of them hold. */
   readonly isReplicated: boolean;
+  /** The partitioned fields over whose local entries it may loop. */
   readonly iterates: readonly string[];
+  /** The fields in which it may access any key. */
   readonly unchecked: readonly string[];
-  /** The fields in which a refused access escalates the message. */
+  /** The fields in which a foreign key is no violation. The activation is undone, and its message borrows instead. */
   readonly escalatesAt: readonly string[];
 }
 
@@ -88,16 +102,16 @@ export interface Sending {
 export interface PendingSend extends Outgoing {
   /** Present on a forward that uses a stateful channel. */
   readonly channel?: InternalChannel | undefined;
-  /** The value of `HandlerRoute.above` at the send statement. */
+  /** The value that the receiver only compares with a maximum. The channel drops a forward that cannot raise that. */
   readonly bound?: Bound | undefined;
 }
 
 export type StepOutcome =
   /** The handler has returned or thrown, and what it did stands. */
   | "committed"
-  /** A fault has undone the activation. It sends only the rejection of its request. */
+  /** The runtime could not commit it, as when the log cannot store a value. Only its request is answered. */
   | "undone"
-  /** The activation was undone, and its message must run again with a loan, or a wider one. */
+  /** The activation was undone, and its message must run again with a loan, or with one of more entries. */
   | "abandoned"
   /** The instance has stopped, in this step or an earlier one. */
   | "stopped";
@@ -107,14 +121,14 @@ export interface Effects {
   readonly outcome: StepOutcome;
   /** The ordinal of the activation within its host. */
   readonly activation: number;
-  /** The handler's result, which for a driver is the id of a completed operation. */
+  /** The handler's result, which for the client of a test is the id of a completed operation. */
   readonly result: unknown;
   /** Undefined if the instance has no log, or must leave it alone. */
   readonly write: LogWrite | undefined;
   /** In the order of the send statements. */
   readonly sends: readonly PendingSend[];
   readonly timers: readonly TimerChange[];
-  /** Undefined if there are none, which is the rule. */
+  /** Undefined if there are none, as in nearly all steps. */
   readonly problems: StepProblems | undefined;
 }
 

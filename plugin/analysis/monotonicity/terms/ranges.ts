@@ -1,18 +1,25 @@
 /**
- * The terms that stand for two kinds of reads of state, once the proof about the order of messages has shown that they
- * behave like functions of a key.
+ * Decides whether a key stands for all keys of a collection, or only for one. The proof that the order of messages does
+ * not matter asks that after each write: is the condition that this write could make true tested again?
  *
- *     @On() learn(m: { id: string }) { this.names.set(m.id, m.id.toUpperCase()); }
+ *     @On() learn(m: { id: string }) { this.names.set(m.id, m.id.toUpperCase()); this.announce(); }
+ *     announce() { for (const id of this.names.keys()) if (this.votes.has(id)) … } // `id` covers whatever was written
+ *     announce() { if (this.votes.has("a")) … }                                    // "a" does not cover `m.id`
  *
- * An entry of `names` is settled: it never changes once it exists. `this.names.get(id)` then becomes a `settledTerm` of
- * `id`. In `for (const id of this.names.keys())`, the variable ranges over a `membersTerm`: all ids that will ever
- * arrive.
+ * {@link isRanging} accepts the variable of a loop over a constant, over an entry that never changes, or over the
+ * members of a collection that only grows. Two terms describe those. The keys of `names` are a {@link membersTerm}: all
+ * ids that will ever arrive. `this.names.get(id)` is a {@link settledTerm}: a function of `id`.
  */
 import { isOfKind } from "../../../model/operator.ts";
 import type { Term } from "../../../model/term.ts";
 import { isFixed } from "./normaliseTerms.ts";
 
-/** The value at a write-once location, which is a function of its keys. */
+/**
+ * The value of an entry that is written once, which is a function of its keys.
+ *
+ * @param location The path without its keys, such as `names[*]`.
+ * @param display The text for diagnostics.
+ */
 export function settledTerm(location: string, keys: readonly Term[], display: string): Term {
   return { kind: "pure", op: { kind: "settled", location }, args: keys, display, injective: false };
 }
@@ -26,7 +33,7 @@ export function isMember(term: Term): boolean {
   return term.kind === "element" && term.of.kind === "pure" && isOfKind(term.of.op, "members");
 }
 
-/** Tests whether a key takes every value that matters to a rule, because a loop or a quantifier enumerates them. */
+/** Tests whether a term is the variable of a loop or of `every` over such a collection, or an entry under that. */
 export function isRanging(key: Term): boolean {
   if (key.kind === "element") {
     const hasUnchangingSource = isFixed(key) || isSettled(key.of);

@@ -56,6 +56,7 @@ class LastRead {
     this.#isCopyable = source.length <= LONGEST;
     this.#arrayCount = 0;
     this.#source = source;
+    for (let index = 0; index < this.#count; index++) this.#views[index] = undefined;
     this.#count = 0;
     this.batch = NO_RECORD;
   }
@@ -74,7 +75,6 @@ class LastRead {
   add(record: object, start: number, end: number): void {
     if (this.#count === MAX_RECORDS) return;
     this.#records[this.#count] = record;
-    this.#views[this.#count] = undefined;
     this.#starts[this.#count] = start;
     this.#ends[this.#count++] = end;
   }

@@ -1,6 +1,6 @@
 /**
- * Prints plain data canonically, so that two values print alike exactly when the language considers them equal.
- * Property order is ignored, but the order of a Map or Set is not.
+ * Prints plain data canonically, so that two values print alike exactly when they count as the same message. Property
+ * order and identity are ignored, but the order of a Map or Set is not, nor is the sign of zero.
  *
  *     client.got({ a: 1, b: 2 }); client.got({ b: 2, a: 1 });                     // both print as `{ a: 1, b: 2 }`
  *     client.got({ ids: new Set([1, 2]) }); client.got({ ids: new Set([2, 1]) }); // these differ

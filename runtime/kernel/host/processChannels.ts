@@ -1,7 +1,7 @@
 /**
  * Drives acknowledgement and retransmission for the stateful channels of all instances in one process.
  *
- * If a plan moves `this.log.set(m.slot, m.value)` to another process, that write travels as a forward, and must not be
+ * If a plan moves `this.log.set(m.slot, m.value)` to another process, that write is sent as a forward, and must not be
  * lost. This sends the acknowledgements at the end of each turn, and repeats a forward that has none after a second.
  */
 import type { Channels } from "../parts/coordinationPart.ts";

@@ -1,5 +1,5 @@
 /** The command line of the fuzzers that examine one generated program per seed. */
-import { parseArgs } from "node:util";
+import { inspect, parseArgs } from "node:util";
 
 type Outcome = { readonly kind: string; readonly why?: string; readonly files?: { readonly [path: string]: string } };
 
@@ -29,9 +29,10 @@ Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
     process.stderr.write("--count and --seed take whole numbers.\n");
     return 2;
   }
+  process.stdout.write(`${name}: ${String(count)} programs from seed ${String(first)}\n`);
   const tally: Record<string, number> = { failed: 0 };
   for (let seed = first; seed < first + count; seed++) {
-    const { kind, why, files = {} } = await examine(seed);
+    const { kind, why, files = {} } = await examineOrFail(examine, seed);
     tally[kind] = (tally[kind] ?? 0) + 1;
     if (why === undefined) continue;
     const texts = Object.entries(files)
@@ -41,4 +42,13 @@ Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
   }
   console.table(tally);
   return tally["failed"] === 0 ? 0 : 1;
+}
+
+/** Turns a crash of the compiler into a failure, so that its seed is printed and the search goes on. */
+async function examineOrFail(examine: (seed: number) => Outcome | Promise<Outcome>, seed: number): Promise<Outcome> {
+  try {
+    return await examine(seed);
+  } catch (error) {
+    return { kind: "failed", why: inspect(error) };
+  }
 }

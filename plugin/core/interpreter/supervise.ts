@@ -84,20 +84,22 @@ export function supervise<T extends Value | undefined>(
   const all = cached(encountered, run, () => ({ unknowns: [], exits: [] }));
   const [checkpoint, first, firstExit] = [run.checkpoint(), all.unknowns.length, all.exits.length];
   const result = execute();
-  all.unknowns.push(
-    ...(unknownsIn?.(run.log.since(checkpoint)) ?? []),
-    ...(result === undefined ? [] : unknownsOf(run, result)),
-  );
+  if (unknownsIn !== undefined) append(all.unknowns, unknownsIn(run.log.since(checkpoint)));
+  if (result !== undefined) append(all.unknowns, unknownsOf(run, result));
   // The code between an uncertain exit and its target runs in some processes only.
   const pending = run.control.exits.slice(checkpoint.exits);
   const hasJoined = all.exits.slice(firstExit).some((exit) => !pending.includes(exit));
   if (all.unknowns.length === first || (unknownsIn === undefined && !hasJoined)) return result;
   const unknowns = [...new Set(all.unknowns.splice(first))];
-  // Nested loops over unknown values can produce more terms than a call takes arguments.
-  for (const unknown of unknowns) all.unknowns.push(unknown);
+  append(all.unknowns, unknowns);
   all.exits.splice(firstExit, Infinity, ...pending);
   distrustChanges(run, checkpoint, unknowns);
   return result === undefined || !run.control.reachable ? result : distrusted(run, result, unknowns);
+}
+
+/** Nested loops over unknown values can produce more terms than `push(...terms)` takes arguments. */
+function append(list: Term[], terms: readonly Term[]): void {
+  for (const term of terms) list.push(term);
 }
 
 /** These yield the same thing in every process, whatever they receive. */
@@ -161,13 +163,13 @@ function unknownsOf(run: Activation, value: Value): readonly Term[] {
   for (const part of all) {
     if (part.kind === "choice") {
       all.add(part.yes).add(part.no);
-      found.push(...unknownParts(part.on));
+      append(found, unknownParts(part.on));
       continue;
     }
     const objects = part.kind === "local" ? [part.object.site] : part.objects;
     const cause = objects.find(({ escape }) => escape !== undefined)?.escape;
     if (cause !== undefined) return [run.terms.unknown(cause.why)];
-    if (part.kind === "data") found.push(...unknownParts(part.term));
+    if (part.kind === "data") append(found, unknownParts(part.term));
   }
   return found;
 }

@@ -1,13 +1,14 @@
 /**
  * Decides what is still known about the variables and local objects that a callback captures, if it runs at an unknown
- * time. Objects, and variables that are assigned again, pass to the flow-insensitive heap.
+ * time. While a handler runs, the analysis follows each local statement by statement. What may change before the
+ * callback runs is instead *published* to the abstract heap, which knows only all values that it ever has.
  *
- * Accepted, because `key` never changes, so the callback uses `m.id`:
+ * Partitioning by `m.id` accepts this handler. `key` never changes, so it stays local, and the callback uses `m.id`:
  *
  *     let key = m.id;
  *     setTimeout(() => this.totals.delete(key), 10);
  *
- * Refused, because `key` may have any of its values when the callback runs:
+ * It refuses this one. `key` is published, so the callback may delete any key, even that of another partition:
  *
  *     let key = m.id;
  *     setTimeout(() => this.totals.delete(key), 10);

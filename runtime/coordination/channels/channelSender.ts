@@ -53,24 +53,22 @@ export class ChannelSender {
    * @returns the other messages, in their order.
    */
   number(sends: readonly PendingSend[], activation: number): readonly Outgoing[] {
-    const messages: Outgoing[] = [];
+    let hasSuppressed = false;
     for (const send of sends) {
-      const message = send.channel === undefined ? send : this.#retain(send, send.channel, activation);
-      if (message !== undefined) messages.push(message);
+      if (send.channel === undefined) continue;
+      const stream = this.#streamTo(send.destination.number, send.channel);
+      if (send.bound !== undefined && stream.isCovered(send.handler, send.bound)) hasSuppressed = true;
+      else this.#retain(send, stream, activation);
     }
-    return messages;
+    return hasSuppressed ? sends.filter(({ channel, stamp }) => channel === undefined || stamp !== undefined) : sends;
   }
 
-  #retain(send: PendingSend, channel: InternalChannel, activation: number): Outgoing | undefined {
-    const { destination, handler, from, payload, internal, round, fragment, ask, bound } = send;
-    const stream = this.#streamTo(destination.number, channel);
-    if (bound !== undefined && stream.isCovered(handler, bound)) return undefined;
-    const stamp = { channel, sender: this.#sender, sequence: stream.next };
-    const message = { destination, handler, from, payload, internal, stamp, round, fragment, ask };
-    stream.add({ message, bound, activation, isSent: false });
+  #retain(message: PendingSend, stream: SendingStream, activation: number): void {
+    const { channel } = stream;
+    message.stamp = { channel, sender: this.#sender, sequence: stream.next };
+    stream.add({ message, bound: message.bound, activation, isSent: false });
     this.bytes += weigh(message);
     if (channel === "acknowledged") this.#oldest = Math.min(this.#oldest, activation);
-    return message;
   }
 
   /**

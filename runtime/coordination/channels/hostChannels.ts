@@ -37,6 +37,7 @@ export class HostChannels implements Channels {
   readonly #sender: ChannelSender;
   readonly #receiver: ChannelReceiver;
   readonly #parking = new Parking<Incoming>();
+  readonly #mayPark: boolean;
   readonly #intake: FragmentIntake;
   #woken: Incoming[] = [];
   /** The time for which the gate, and the slowest stream, have made no progress. */
@@ -49,6 +50,7 @@ export class HostChannels implements Channels {
   constructor(options: HostChannelsOptions) {
     const { instance, emit, onAcknowledged, onDrop, keep } = options;
     this.#options = options;
+    this.#mayPark = [...options.role.handlers.values()].some(({ parks }) => parks !== undefined);
     this.#watermarks = new Watermarks(options.role, instance);
     this.#intake = new FragmentIntake(options);
     this.#sender = new ChannelSender(instance.number, emit, onAcknowledged);
@@ -113,6 +115,7 @@ export class HostChannels implements Channels {
 
   /** Tests whether a message has the entry that it needs, if any, and parks it otherwise. */
   #hasEntryOrPark(message: Incoming): boolean {
+    if (!this.#mayPark) return true;
     const { role, counters, peek, keep } = this.#options;
     const parks = role.handlers.get(message.handler)?.parks;
     if (parks === undefined || message.stamp !== undefined) return true;

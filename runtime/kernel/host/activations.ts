@@ -1,12 +1,16 @@
 /**
- * Runs the activations of one instance. {@link Activations.step} changes only the state in memory, and returns the log
- * record, the messages and the timers for the caller to carry out. It decides between three ends:
+ * Runs the activations of one instance: each is a handler with the promise callbacks (*reactions*) that follow it.
+ * {@link Activations.step} changes only the state in memory, and returns the log record, the messages and the timers
+ * for the caller to carry out. It decides between four outcomes:
  *
- * ```ts
- * this.count++; throw new Error("no");  // An exception ends the handler. What it has done so far commits.
- * this.durable.set(key, () => 1);       // A fault, because the log cannot store a function. The activation is undone.
- * this.cache.add(key); this.durable.set(key, () => 1); // If `cache` is untracked, it cannot be. The instance stops.
- * ```
+ * - *Committed.* `this.count++; throw new Error("no");` keeps its write, as in the plain class.
+ * - *Undone.* After `this.durable.set(key, () => 1)`, the log cannot store the function. The membrane, which records
+ *   the writes to the state, takes them back, and only the error is sent.
+ * - *Stopped.* The same fault after `this.cache.add(key)`, if nothing has recorded the writes to `cache`, which is then
+ *   called *untracked*. The state is half changed, so the instance runs nothing more.
+ * - *Abandoned.* In a partition by `m.from`, `this.accounts.get(m.to)` finds that another partition has the key. If the
+ *   plan lets the handler *borrow*, it is undone silently, and a coordinator runs it again on copies of the entries: a
+ *   *loan*.
  */
 import { NATIVE_PROMISE, type ContinuationScheduler, type Thenable, type TimerChange } from "../parts/asyncPart.ts";
 import type { ActivationLog, LogWrite } from "../parts/durablePart.ts";

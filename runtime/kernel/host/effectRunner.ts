@@ -34,7 +34,7 @@ export class EffectRunner {
     const { outcome, activation, write, timers, problems } = effects;
     if (outcome !== "committed") this.#assertUncommitted(effects);
     if (outcome === "abandoned") counters.abandoned++;
-    this.setTimers(timers);
+    if (timers.length > 0) this.setTimers(timers);
     if (problems !== undefined) this.#reportUnsent(problems);
 
     const messages = this.#number(effects.sends, activation);

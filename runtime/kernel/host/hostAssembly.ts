@@ -74,7 +74,7 @@ import { requirePrivateFields } from "../state/hiddenProperties.ts";
 
 /**
  * Creates a membrane that does nothing, for clients, fronts and coordinators. It claims that it can undo, because they
- * have no state of the protocol, so a fault need not stop them.
+ * keep no state of the protocol between activations, so a fault need not stop them.
  */
 function unwatched(instance: object): StateMembrane {
   return {

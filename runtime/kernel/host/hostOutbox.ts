@@ -248,7 +248,19 @@ export class HostOutbox implements Outbox {
     const { channel, above } = handler;
     const ask = internal && handler.ask !== undefined ? this.#takeRequest() : undefined;
     const bound = channel && above && copyBound(above(payload as never));
-    this.sends.push({ destination, handler: name, from, payload: encoded, internal, fragment, ask, channel, bound });
+    const stamp = undefined; // Adding it later would give the record another hidden class.
+    this.sends.push({
+      destination,
+      handler: name,
+      from,
+      payload: encoded,
+      internal,
+      stamp,
+      fragment,
+      ask,
+      channel,
+      bound,
+    });
   }
 
   /**

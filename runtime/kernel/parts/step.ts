@@ -14,7 +14,7 @@
  * This file decides nothing. Its other types serve a role that is partitioned by `m.key`:
  *
  * - `put` may touch only the entries of its own partition: see {@link HandlerPermissions}.
- * - `@On() clear() { this.epoch++; from.cleared({}); }` runs on every partition, in a *round*, if all of them read
+ * - `@On() clear(m, from) { this.epoch++; from.cleared({}); }` runs on every partition, in a *round*, if all of them read
  *   `epoch`. Only one may send `cleared`: see {@link SendPolicy}.
  * - `@On() move(m) { this.entries.set(m.to, this.entries.get(m.from)); }` needs two partitions. If the plan lets it
  *   *borrow*, a coordinator runs it on copies of both entries, which are a *loan*: see {@link LoanSteps}.
@@ -27,13 +27,15 @@ import type { Request } from "../system/replies.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { Stamp } from "../wire/stamp.ts";
 import type { TimerChange } from "./asyncPart.ts";
 import type { LogWrite } from "./durablePart.ts";
 
 /** The entry point of an activation: a handler, a coordination method, or an event that resumes a continuation. */
 export interface EntryPoint {
+  /** The name in the routing table. A plan that routes `{ op: "get" }` and `{ op: "put" }` apart gives them two. */
   readonly name: string;
-  /** The name of the method. It differs if a plan routes `{ op: "get" }` and `{ op: "put" }` apart. */
+  /** The name of the author's method. */
   readonly message: string;
   readonly decode: (payload: Uint8Array) => unknown;
   /** Undefined when ownership is not checked. */
@@ -59,7 +61,7 @@ export interface HandlerPermissions {
   readonly iterates: readonly string[];
   /** The fields in which it may access any key. */
   readonly unchecked: readonly string[];
-  /** The fields in which a foreign key is no violation. The activation is undone, and its message borrows instead. */
+  /** The fields in which another partition's key is no violation. The message then runs again, and borrows. */
   readonly escalatesAt: readonly string[];
 }
 
@@ -98,8 +100,10 @@ export interface Sending {
   readonly fragment?: Fragment | undefined;
 }
 
-/** A message of an activation, before a stateful channel has given it a sequence number. */
+/** A message of an activation. The same record then passes the channel, the log and the transport. */
 export interface PendingSend extends Outgoing {
+  /** The sequence number, which the channel fills in. */
+  stamp?: Stamp | undefined;
   /** Present on a forward that uses a stateful channel. */
   readonly channel?: InternalChannel | undefined;
   /** The value that the receiver only compares with a maximum. The channel drops a forward that cannot raise that. */
@@ -116,7 +120,7 @@ export type StepOutcome =
   /** The instance has stopped, in this step or an earlier one. */
   | "stopped";
 
-/** All that an activation asks of the world outside its instance. None of it has happened yet. */
+/** All that an activation asks of the world outside its instance. The step itself does none of it. */
 export interface Effects {
   readonly outcome: StepOutcome;
   /** The ordinal of the activation within its host. */

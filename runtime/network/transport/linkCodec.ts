@@ -124,7 +124,7 @@ export class LinkDecoder {
   #handlers: readonly (string | undefined)[];
   #trace: string | undefined;
   /** The route of the latest message, which has passed its checks. Most messages of a link repeat it. */
-  #admitted: { readonly from: LogicalAddress; readonly to: DeployedInstance; readonly handler: string } | undefined;
+  #admitted: { readonly role: string; readonly to: DeployedInstance; readonly handler: string } | undefined;
 
   constructor(numbering: Numbering, peer: Peer) {
     this.#numbering = numbering;
@@ -166,8 +166,10 @@ export class LinkDecoder {
     if (handler === undefined) throw new FrameError(`the number ${String(frame.handler)}, which names no handler`);
     if (from === undefined) throw new FrameError(`the number ${String(frame.from)}, which names no node`);
     if (to === undefined) throw notHosted(frame);
+    const isForged = this.#peer.kind !== "sibling" && !this.#peerNodes.has(from);
+    if (isForged) throw new FrameError("a message with a forged sender");
     const admitted = this.#admitted;
-    const isAdmitted = admitted?.handler === handler && admitted.from === from && admitted.to === to;
+    const isAdmitted = admitted?.handler === handler && admitted.role === from.role && admitted.to === to;
     if (!isAdmitted) this.#admit(frame, from, to, handler);
     if (payload.length > MAX_PAYLOAD_BYTES && this.#peer.kind !== "sibling")
       throw new FrameError(`a payload of ${String(payload.length)} bytes`);
@@ -191,14 +193,13 @@ export class LinkDecoder {
   #admit(frame: MessageFrame, from: LogicalAddress, to: DeployedInstance, handler: string): void {
     if (!this.#numbering.local.has(to.number)) throw notHosted(frame);
     if (this.#peer.kind !== "sibling") this.#checkSender(from, to, handler);
-    this.#admitted = { from, to, handler };
+    this.#admitted = { role: from.role, to, handler };
   }
 
   /**
    * Only siblings may use internal channels and carry another sender. A client's role is checked later, with a reply.
    */
   #checkSender(from: LogicalAddress, to: DeployedInstance, name: string): void {
-    if (!this.#peerNodes.has(from)) throw new FrameError("a message with a forged sender");
     const handler = this.#numbering.deployment.roles.get(to.role)?.handlers.get(name);
     if (handler?.internal === true) throw new FrameError(`a message on the internal channel ${name}`);
     if (this.#peer.kind === "server" && handler?.input?.findSenderProblem(from.role) !== undefined)

@@ -1,14 +1,16 @@
 /**
- * Decides whether a key stands for all keys of a collection, or only for one. The proof that the order of messages does
- * not matter asks that after each write: is the condition that this write could make true tested again?
+ * Decides whether a key stands for all keys of a collection, or only for one. Messages may be reordered only if an
+ * output happens whichever of them comes last, so each write must be followed by a test of what it has written:
  *
- *     @On() learn(m: { id: string }) { this.names.set(m.id, m.id.toUpperCase()); this.announce(); }
- *     announce() { for (const id of this.names.keys()) if (this.votes.has(id)) … } // `id` covers whatever was written
- *     announce() { if (this.votes.has("a")) … }                                    // "a" does not cover `m.id`
+ *     @On() learn(m: { id: string }) { this.known.add(m.id); this.announce(); }
+ *     @On() vote(m: { id: string }) { this.votes.add(m.id); this.announce(); }
+ *     announce() { for (const id of this.known) if (this.votes.has(id)) this.peer.ready({ id }); }
+ *
+ * `id` covers `m.id`, so `ready` is sent in both orders. A test of `this.votes.has(m.other)` would miss the new vote.
  *
  * {@link isRanging} accepts the variable of a loop over a constant, over an entry that never changes, or over the
- * members of a collection that only grows. Two terms describe those. The keys of `names` are a {@link membersTerm}: all
- * ids that will ever arrive. `this.names.get(id)` is a {@link settledTerm}: a function of `id`.
+ * members of a collection that only grows. Two terms describe those. The members of `known` are a {@link membersTerm}:
+ * all ids that will ever arrive. An entry that is written once is a {@link settledTerm}: a function of its key.
  */
 import { isOfKind } from "../../../model/operator.ts";
 import type { Term } from "../../../model/term.ts";

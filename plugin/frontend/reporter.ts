@@ -77,6 +77,6 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
     "only the classes with `@Role` in the protocol's folder are analysed, so a rewrite could not account for this one.",
   ],
   RVN192: ["the loaders bind an installed package only if it depends on `riven`."],
-  RVN193: ["the wrapped object receives `undefined` in location of a function, so that it cannot affect the node."],
+  RVN193: ["the wrapped object receives `undefined` in place of a function, so that it cannot affect the node."],
   RVN144: ["the compiler can rely on a lattice being monotone only if it is never replaced or aliased."],
 };

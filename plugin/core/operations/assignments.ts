@@ -210,7 +210,7 @@ export function remove(run: Activation, object: Value, key: Value): Value {
       return unanalysed(
         run,
         {
-          what: "`delete` on a value that may be a map, a set, a date or bytes, as target of the type `any` may",
+          what: "`delete` on a value that may be a map, a set, a date or bytes, as one of the type `any` may",
           fix: "copy the record with a spread first",
         },
         [target],

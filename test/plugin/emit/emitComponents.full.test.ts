@@ -230,7 +230,7 @@ const partitioned: Plans = {
           keys: {
             sealed: [
               applied("%", applied("+", applied("hash.ts#hash", column("digest")), constant(1)), constant(16)),
-              applied("`\\`${}-${}`", column("part"), { kind: "sender" }),
+              applied("``${}-${}`", column("part"), { kind: "sender" }),
             ],
           },
           positions: {},

@@ -42,7 +42,7 @@ describe("collections whose keys have different separators", () => {
 it("does not assume that a record keeps the order of a sort", () => {
   const list =
     "@Ask() keys() { return Object.keys(Object.fromEntries([...this.queues].sort((a, b) => (a[0] < b[0] ? -1 : 1)))); }";
-  expect(codesOf(QUEUES + list, BY_KEY)).toEqual([expect.stringMatching(/^RVN33/)]);
+  expect(codesOf(QUEUES + list, BY_KEY)).toEqual(["RVN302"]);
 });
 
 it.each([

@@ -78,9 +78,9 @@ it.each(["{ count: number }", "{ title?: string; count: number }"])(
   },
 );
 
-it("says so if `hold` would not get a partitioned plan accepted", () => {
+it("advises `hold` only if it gets the plan accepted", () => {
   const files = twinOf(COUNTER, "++this.lastTicket;", "++this.lastTicket % 100;");
   const plan = files["riven.plan.ts"]?.replace('"called"]', '"called"], into: 2') ?? "";
-  expect(checkFixture({ files }).errors[0]?.help).not.toContain("not enough");
-  expect(checkFixture({ files: { ...files, "riven.plan.ts": plan } }).errors[0]?.help).toContain("not enough: RVN319");
+  expect(checkFixture({ files }).errors[0]?.help).toContain("hold");
+  expect(checkFixture({ files: { ...files, "riven.plan.ts": plan } }).errors[0]?.help).not.toContain("hold");
 });

@@ -120,8 +120,8 @@ it("points at the statement that has put a collection into two fields", () => {
     @Every(10) rotate(): void { this.old = this.active; }`;
   const fixture = serverFixture(members, BY_KEY);
   const [error] = checkFixture(fixture).errors;
-  const marked = error?.related.map(({ span }) => fixture.files[span.file]?.slice(span.start, span.end));
-  expect([error?.code, marked?.[0], error?.help]).toEqual([
+  const marked = error && fixture.files[error.span.file]?.slice(error.span.start, error.span.end);
+  expect([error?.code, marked, error?.help]).toEqual([
     "RVN302",
     "this.old = this.active",
     expect.stringContaining("loop"),

@@ -222,7 +222,7 @@ describe("co-hashing", () => {
     ],
     [
       "RVN305",
-      "this.store.set(",
+      "this.owner.get(m.id)",
       `private readonly owner = new Map<string, string>();
   @On() own(m: { id: string; owner: string }): void { this.owner.set(m.id, m.owner); }
   @On() put(m: { id: string }): void { const owner = this.owner.get(m.id) ?? ""; this.store.set(owner, 1); }`,

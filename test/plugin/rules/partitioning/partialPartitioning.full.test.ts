@@ -101,7 +101,7 @@ describe("seals", () => {
     ["from.keys({ slots: [...this.log.values()].map((e, i) => i) });", "RVN302"],
     ["if (this.log.has(3)) from.no({ ballot: 1 });", "RVN30"],
     ["if (this.log.size > 3) from.no({ ballot: 1 });", "RVN302"],
-    ["let n = 0; for (const _ of this.log) n = 7; from.no({ ballot: n });", "RVN33"],
+    ["let n = 0; for (const _ of this.log) n = 7; from.no({ ballot: n });", "RVN302"],
     ["const r = { ballot: 0 }; for (const _ of this.log) r.ballot = 5; from.no(r);", "RVN302"],
     ["for (const slot of this.log.keys()) { if (slot > 3) break; this.log.delete(slot); }", "RVN334"],
     ["for (const slot of [...this.log.keys()]) this.log.delete(slot - 1);", "RVN334"],
@@ -193,12 +193,12 @@ it.each([
   @On() wait(m: { slot: number }): void { this.ballot += 1; this.timers.due.set(5); }
   @After("due") due(): void {}`,
     ),
-    "RVN301 this.ballot",
+    "RVN301 this.ballot += 1",
   ],
   [
     "only a timer writes the keyless state",
     acceptor("").replace(/@On\(\) prepare[^]*?\n {2}}/, "@Every(9) tick(): void { this.ballot = this.log.size; }"),
-    "RVN301 this.ballot",
+    expect.stringMatching(/^RVN301 this.ballot = /),
   ],
 ])("does not mention replication if %s", (_why, source, refusal) => {
   expect(refused(source)).toEqual([refusal]);

@@ -159,7 +159,7 @@ describe("a request that uses a whole collection", () => {
 
   it("is not told to run everywhere if it also uses one key", () => {
     const [refusal] = apply("@Ask() add(m: { id: number }): void { this.store.set(m.id, this.store.size); }");
-    expect(refusal?.help).toMatch(/^access one entry/);
+    expect(refusal?.help).toBe("let `add` use nothing of `store` but the entry for its key.");
   });
 });
 

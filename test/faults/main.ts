@@ -66,7 +66,10 @@ const PLANTED: Record<
     sample: "ledger",
     faults: 1,
     only: { fault: "kill", victims: /^ledger-1/ },
-    plant: replacing(/changes: changes\[partition\] \?\? \[\]/, "changes: (partition === 0 && changes[0]) || []"),
+    plant: replacing(
+      /\(ofPartition\) => (encodePayload\d*)\(ofPartition\)/,
+      "(ofPartition, partition) => $1(partition === 0 ? ofPartition : {})",
+    ),
     symptom: /the balances add up|the epoch never falls/,
   },
   "an emptied directory serves": {

@@ -14,8 +14,12 @@ import { parseArgs } from "node:util";
 import { loadSample, SAMPLES, VOLATILE } from "../sampleNames.ts";
 import { surviveCrashes } from "./crashRun.ts";
 
-/** `twopc-postgres` needs a database, so test/samples/postgres kills its processes. */
-const DEFAULT_SAMPLES = SAMPLES.filter((name) => !VOLATILE.has(name) && name !== "twopc-postgres");
+const EXCLUDED: ReadonlySet<string> = new Set([
+  ...VOLATILE,
+  "twopc-postgres", // It needs a database, so test/samples/postgres kills its processes.
+  "viewstamped", // It has no recovery protocol, so the original too stalls once most replicas have forgotten their logs.
+]);
+const DEFAULT_SAMPLES = SAMPLES.filter((name) => !EXCLUDED.has(name));
 
 const { values } = parseArgs({
   options: {

@@ -2,8 +2,9 @@
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { main } from "../../tools/cli/main.ts";
 
-interface Printed {
-  readonly diagnostics: readonly (Omit<Diagnostic, "help"> & { readonly help: string | null })[];
+/** JSON has `null` where a diagnostic lacks a property. */
+function nullAsAbsent(_key: string, value: unknown): unknown {
+  return value ?? undefined;
 }
 
 /** @param project The folder that file names are relative to. */
@@ -20,6 +21,5 @@ export async function checkOnCommandLine(project: string, folder: string): Promi
     importModule: async (file) => (await import(file)) as unknown,
   });
   if (out === "") throw new Error(`riven check ${folder} printed nothing. ${err}`);
-  const { diagnostics } = JSON.parse(out) as Printed;
-  return diagnostics.map(({ help, ...diagnostic }) => ({ ...diagnostic, help: help ?? undefined }));
+  return (JSON.parse(out, nullAsAbsent) as { readonly diagnostics: readonly Diagnostic[] }).diagnostics;
 }

@@ -1,11 +1,12 @@
 /** `npm run test:nightly -- vscode`: see HELP. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { chromium, type Locator, type Page } from "playwright-core";
+import { UNORDERED } from "../../../plugin/model/requestedPlan.ts";
 import { startCodeServer } from "./codeServer.ts";
 
 const HELP = `Packages the extension, installs it in VS Code, uses each feature in Chromium, and saves a screenshot of each step.
@@ -131,6 +132,8 @@ function copyDemo(folder: string): void {
   rmSync(join(folder, "package.json"));
   const protocol = join(folder, "protocol.ts");
   writeFileSync(protocol, readFileSync(protocol, "utf8").replace("private decisions", "decisions"));
+  // The counter numbers the decisions in the order of the votes, so no lens may otherwise offer to split their senders.
+  appendFileSync(join(folder, "riven.plan.ts"), UNORDERED);
 }
 
 async function run(screenshots: string, picture: string | undefined): Promise<void> {

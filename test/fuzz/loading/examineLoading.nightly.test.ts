@@ -5,3 +5,7 @@ it("finds no fault in the initialisation of 30 generated programs, and both acce
   expect(results.filter(({ kind }) => kind === "failed")).toEqual([]);
   expect(results.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["refused", "live"]));
 }, 120_000);
+
+it("lets the runtime refuse a process in which an exported function has changed the elements of a constant", () => {
+  expect(examineLoading(968_310).kind).toBe("equal");
+});

@@ -1,4 +1,6 @@
 /** Compares what the compiler concludes about initialisation with processes that V8 runs. */
+import { freezeConstants } from "../../../runtime/kernel/constants/freezeConstants.ts";
+import type { ModuleConstant } from "../../../runtime/kernel/constants/moduleConstant.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
 import { Random } from "../generate/random.ts";
@@ -34,6 +36,26 @@ interface Server {
   hit(m: { user: string; other: string }, from: { reply(m: { v: string }): void }): void;
 }
 
+const CONSTANTS = "rewritten/constants.ts";
+
+/** Stands for the reply of a process that the runtime does not start. */
+const NOT_STARTED = "(not started)";
+
+/**
+ * Freezes the listed constants, as a rewritten system does, and tests whether they were unchanged. The compiler leaves a
+ * write such as `for (const row of ROWS) row.n += 1` in an exported function to this check.
+ */
+function canStart(modules: ModulesInMemory): boolean {
+  const { constants } = modules.load(CONSTANTS) as { readonly constants: readonly ModuleConstant[] };
+  try {
+    freezeConstants(constants);
+    return true;
+  } catch (error) {
+    if (String(error).includes("has changed since its module was loaded")) return false;
+    throw error;
+  }
+}
+
 /** Returns the reply of a fresh process, or undefined if it throws. */
 function replyOf(files: Files, path: string, { seed, before = [], after = [], acts }: Process): string | undefined {
   const [random, now] = [Math.random, Date.now];
@@ -41,10 +63,14 @@ function replyOf(files: Files, path: string, { seed, before = [], after = [], ac
   [Math.random, Date.now] = [() => draws.below(1000) / 1000, () => draws.below(1000)];
   try {
     const modules = new ModulesInMemory(Object.entries(files));
-    for (const other of [...before, path, ...after]) {
+    const loadForApplication = (other: string): void => {
       const exported = Object.entries(modules.load(other));
       for (const [name, act] of acts ? exported : []) if (name.startsWith("act")) (act as () => void)();
-    }
+    };
+    for (const other of before) loadForApplication(other);
+    modules.load(path);
+    for (const other of after) loadForApplication(other);
+    if (acts && CONSTANTS in files && !canStart(modules)) return NOT_STARTED;
     const [, Class] = Object.entries(modules.load(path)).find(([name]) => name.startsWith("Server")) ?? [];
     let reply: string | undefined;
     const server = new (Class as new () => Server)();
@@ -68,7 +94,7 @@ export type Examined =
   | { readonly kind: "failed"; readonly why: string; readonly files: Files };
 
 /**
- * A partition that the compiler accepts must reply as the original does, in every process. A branch that some process takes must
+ * A partition that the compiler accepts must reply as the original does, in every process that starts. A branch that some process takes must
  * not count as dead.
  */
 export function examineLoading(seed: number): Examined {
@@ -86,7 +112,8 @@ export function examineLoading(seed: number): Examined {
 
   const output = { ...files, ...Object.fromEntries(result.files.map(({ path, text }) => [path, text])) };
   const emitted = PROCESSES.map((one) => replyOf(output, "rewritten/server.main.ts", one));
-  if (new Set([...replies, ...emitted]).size > 1)
+  const isStarted = (_: unknown, position: number): boolean => emitted[position] !== NOT_STARTED;
+  if (new Set([...replies.filter(isStarted), ...emitted.filter(isStarted)]).size > 1)
     return {
       kind: "failed",
       why: `the role replies ${replies.join(" ")}, and its partition ${emitted.join(" ")}`,

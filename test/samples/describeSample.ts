@@ -16,8 +16,11 @@ import { folderOfSample, loadSample, VOLATILE } from "./sampleNames.ts";
 const SEEDS = 30;
 const SEEDS_WITH_FAULTS = 15;
 const SEEDS_ON_PUSH = 5;
-/** Under faults, few runs of this sample keep a leader for long enough to reach every instance. */
-const MORE_SEEDS_WITH_FAULTS: ReadonlyMap<string, number> = new Map([["paxos-textbook", 80]]);
+/** Under faults, few runs of these samples keep a leader for long enough to reach every instance. */
+const MORE_SEEDS_WITH_FAULTS: ReadonlyMap<string, number> = new Map([
+  ["paxos-textbook", 80],
+  ["viewstamped", 400],
+]);
 
 const results = new Map<string, CompileResult>();
 const editor = new Engine();

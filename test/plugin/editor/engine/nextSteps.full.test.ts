@@ -36,9 +36,12 @@ it.each(SAMPLES)("steps lead from no plan to the components of %s", (sample) => 
         ...tryNextSteps(protocol, role, { ...toRequestedPlan(role, requests), isUnordered: true }, isWanted),
       ];
       const size = (step: Step): number => ("moves" in step ? step.moves.length : 0);
+      // A component takes its code from those before it, so the steps follow the order of the plan.
+      const position = (step: Step): number =>
+        target.components.findIndex((goal) => "moves" in step && goal === goalOf(step.moves));
       return tried
         .flatMap(({ step, component }) => (component === undefined ? [] : [step]))
-        .sort((a, b) => size(b) - size(a))[0];
+        .sort((a, b) => position(a) - position(b) || size(b) - size(a))[0];
     };
     for (let step = next(isMove) ?? next(isSplit); step !== undefined; step = next(isMove) ?? next(isSplit)) {
       const name = step.component;

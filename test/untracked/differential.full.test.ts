@@ -29,6 +29,15 @@ const DIFFERENCES = new Map([
   ["sticky-pattern", / tracked: \S+ fails in check: TypeError$/],
   // RVN301: only views find a write inside the object of a replica; see the limits in ownership.md.
   ["replica-changed-through-an-entry", / tracked: .* its handler take wrote to the replica of pool/],
+  // RVN370: the same holds for the object of a constant.
+  ["books-that-share-their-ids", / tracked: .* its handler place wrote to ids, which is constant/],
+  // RVN340: only views check the keys that a loop meets; see the limits in ownership.md.
+  ["acceptor-promised-from-the-start", / tracked: .* its handler prepare accessed log\[0\]/],
+  ["initial-stock-announced", / tracked: .* its handler reset accessed stock\["b"\]/],
+  // Two fields hold one container. Both instances stop, and each names another of the fields.
+  ["constructor-aliases-fields", / untracked: .* accessed visits,.*\n +tracked: .* accessed loans,/],
+  ["constructor-shares-a-container", / untracked: .* accessed published,.*\n +tracked: .* accessed counts,/],
+  ["fields-share-a-container", / untracked: .* accessed index,.*\n +tracked: .* accessed entries,/],
 ]);
 
 /** Compares each subject, and requires that a fair share of them has an untracked instance. */

@@ -42,7 +42,7 @@ afterAll(() => {
 async function expectHttpService(): Promise<void> {
   const port = String(await freePort());
   const env = { TLS: "certs/Client/web", PORT: port };
-  const service = node(["--import", typescriptLoaderUrl(), join(sample, "../service.ts")], env);
+  const service = node(["--import", typescriptLoaderUrl(), join(repository, "test/fixtures/counterService.ts")], env);
   await once(service.stdout ?? service, "data");
   const counts = [];
   for (const path of ["a", "b", "c", "a"]) counts.push(await (await fetch(`http://127.0.0.1:${port}/${path}`)).text());

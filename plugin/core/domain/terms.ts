@@ -63,6 +63,8 @@ export interface Implication {
  */
 export interface DependenceBudget {
   left: number;
+  /** The number of terms that the activation has searched so far. */
+  spent: number;
 }
 
 interface Facts {
@@ -107,7 +109,7 @@ export class Terms {
   /** Returns the operands of the running instruction, unless that only directs the control flow. */
   operands: (() => readonly Term[]) | undefined;
   /** The budget of the running activation. */
-  budget: DependenceBudget = { left: Infinity };
+  budget: DependenceBudget = { left: Infinity, spent: 0 };
   readonly #interned = new Map<string, Term>();
   readonly #literals = new Map<Constant | typeof NEGATIVE_ZERO, Term>();
   readonly #facts = new Map<Term, Facts>();
@@ -249,6 +251,7 @@ export class Terms {
       else if (term.kind !== "literal") leaves.push(term);
     }
     this.budget.left -= all.size;
+    this.budget.spent += all.size;
     return leaves;
   }
 

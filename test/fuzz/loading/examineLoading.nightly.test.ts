@@ -9,3 +9,7 @@ it("finds no fault in the initialisation of 30 generated programs, and both acce
 it("lets the runtime refuse a process in which an exported function has changed the elements of a constant", () => {
   expect(examineLoading(968_310).kind).toBe("equal");
 });
+
+it("refuses nested loops over a table that a draw has shaped, whose analysis would exhaust the memory", () => {
+  expect(examineLoading(38_498).kind).toBe("refused");
+}, 120_000);

@@ -117,7 +117,9 @@ export function withWatchdog<T>(run: () => T, campaign: object = {}, isLong = fa
     } finally {
       current = undefined;
     }
-    if (attempt.isStarved) stretch *= 2;
+    // Pauses that move from attempt to attempt, as the collections of a large heap do, must come to fit into the limit.
+    const contradictsPrevious = previous !== undefined;
+    if (attempt.isStarved || contradictsPrevious) stretch *= 2;
     previous = attempt;
   }
 }

@@ -17,6 +17,21 @@ it("executes a long run of short activations once, as soon as its campaign is kn
   expect(executions).toBe(1);
 });
 
+it("finds no runaway if each attempt pauses in another activation, as for garbage collections of a large heap", () => {
+  let executions = 0;
+  const pause = (): void => {
+    for (const end = performance.now() + 500; performance.now() < end;);
+  };
+  const pausingRun = (): string => {
+    executions += 1;
+    const guard = currentGuard(() => undefined);
+    for (let position = 1; position < executions; position++) guard?.(() => undefined);
+    guard?.(pause);
+    return "ended";
+  };
+  expect(withWatchdog(pausingRun)).toBe("ended");
+});
+
 it("lets sinks work again after it has terminated a simulation", () => {
   const hang = (): void => {
     for (;;);

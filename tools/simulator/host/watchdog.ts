@@ -15,6 +15,8 @@ import { restoringTraps } from "./hostCalls.ts";
 /** The time that one activation may take, in milliseconds. */
 const ACTIVATION_LIMIT = 400;
 const MAX_ATTEMPTS = 6;
+/** A loop that gets the processor allocates for all of its time, so a longer limit could exhaust the memory. */
+const MAX_STRETCH_FOR_PAUSES = 4;
 
 /** The time for a whole run, once a run of the same campaign has turned out to consist of many short activations. */
 const LONG_RUN_LIMIT = 12_000;
@@ -92,7 +94,8 @@ export function currentGuard(running: () => Parameters<ActivationMonitor["begin"
 
 /**
  * Calls the deterministic function `run`, and calls it again under a guard if it takes long. An activation that then
- * exceeds 400 ms in two consecutive attempts fails with an error that {@link isRunaway} recognises.
+ * exceeds 400 ms in two consecutive attempts fails with an error that {@link isRunaway} recognises. If the attempts
+ * disagree, or the machine is busy, the next one has a longer limit.
  *
  * @param campaign Any object that is the same for runs of a similar length.
  * @param isLong True if those runs are known to be long, which saves the attempts that would show it.
@@ -118,8 +121,8 @@ export function withWatchdog<T>(run: () => T, campaign: object = {}, isLong = fa
       current = undefined;
     }
     // Pauses that move from attempt to attempt, as the collections of a large heap do, must come to fit into the limit.
-    const contradictsPrevious = previous !== undefined;
-    if (attempt.isStarved || contradictsPrevious) stretch *= 2;
+    const mayHavePaused = previous !== undefined && stretch < MAX_STRETCH_FOR_PAUSES;
+    if (attempt.isStarved || mayHavePaused) stretch *= 2;
     previous = attempt;
   }
 }

@@ -56,6 +56,16 @@ function canStart(modules: ModulesInMemory): boolean {
   }
 }
 
+/** Returns undefined if the runtime refuses an assignment to a constant, as it does even if a setter would ignore it. */
+function construct(Class: new () => Server): Server | undefined {
+  try {
+    return new Class();
+  } catch (error) {
+    if (String(error).includes("is frozen, because a rewritten system relies on it")) return undefined;
+    throw error;
+  }
+}
+
 /** Returns the reply of a fresh process, or undefined if it throws. */
 function replyOf(files: Files, path: string, { seed, before = [], after = [], acts }: Process): string | undefined {
   const [random, now] = [Math.random, Date.now];
@@ -73,7 +83,8 @@ function replyOf(files: Files, path: string, { seed, before = [], after = [], ac
     if (acts && CONSTANTS in files && !canStart(modules)) return NOT_STARTED;
     const [, Class] = Object.entries(modules.load(path)).find(([name]) => name.startsWith("Server")) ?? [];
     let reply: string | undefined;
-    const server = new (Class as new () => Server)();
+    const server = construct(Class as new () => Server);
+    if (server === undefined) return NOT_STARTED;
     // A handler may draw, as in `const next = () => Math.random()`. The host supplies those values, not the process.
     draws = new Random(0);
     server.hit({ user: "a", other: "b" }, { reply: ({ v }) => (reply = v) });

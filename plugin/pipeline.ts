@@ -5,7 +5,7 @@
 import { inferRewrites } from "./planner/inferRewrites.ts";
 import { dropSinks } from "./analysis/footprints/dropSinks.ts";
 import { type Diagnostic, isError } from "./diagnostics/diagnostic.ts";
-import { deepNesting } from "./frontend/deepNesting.ts";
+import { explainExceededLimit } from "./frontend/explainExceededLimit.ts";
 import { openProject, type OpenProject } from "./frontend/project/openProject.ts";
 import { firstTypeErrors } from "./frontend/unreadableCode.ts";
 import { watchAnalysis } from "./frontend/offerIsolation.ts";
@@ -93,8 +93,7 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
   try {
     result = runPasses(open, { ...options, beforeHandler });
   } catch (error) {
-    // The passes are recursive, and TypeScript accepts deeper code than they can follow.
-    const cause = error instanceof RangeError ? deepNesting(open) : undefined;
+    const cause = explainExceededLimit(open, error);
     if (cause === undefined) throw error;
     return { ...emptyResult(open.folder, [cause]), root: open.root, isUnreadable: true };
   }

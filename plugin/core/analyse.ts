@@ -22,6 +22,7 @@ import type { Binding } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline } from "./interpreter/execute.ts";
 import { useEntry } from "./interpreter/isolatedEntries.ts";
+import { withinStackLimit } from "./interpreter/unfinishedInitialisation.ts";
 import { constantsUsed } from "./initialisation/constants.ts";
 import { initializeModules } from "./initialisation/initialHeap.ts";
 import { distrustLateChanges, type Loading } from "./initialisation/loading.ts";
@@ -313,5 +314,6 @@ function createWorld(
     freezeForEntry: (objects) => freezeForEntry(world, declarations.topLevel, objects),
     entryCode: new Set(),
   };
-  return Object.assign(world, { loading: initializeModules(world, declarations.topLevel, span) });
+  const loading = withinStackLimit(world, () => initializeModules(world, declarations.topLevel, span));
+  return Object.assign(world, { loading });
 }

@@ -60,6 +60,7 @@ import type { Inline } from "./enter.ts";
 import { noteIfInert, onlyCallsSink } from "./inertStatements.ts";
 import { mayUseEntries } from "./isolatedEntries.ts";
 import { superviseInstruction } from "./supervise.ts";
+import { UnfinishedInitialisation } from "./unfinishedInitialisation.ts";
 import { type CallFrame, targetOf, use, bindingOf, read, write, isUnused, usesOf } from "./frame.ts";
 import { noteUse } from "../memory/entryLoops.ts";
 import { callGenerator } from "./generators.ts";
@@ -245,6 +246,7 @@ function exceedsLimit(run: Activation): boolean {
 /** Ends an execution that is too long. The code that remains may change anything in the modules. */
 function stop(run: Activation): void {
   const { span, world } = run;
+  if (run.phase !== "handler") throw new UnfinishedInitialisation(span);
   const cause = {
     why: {
       kind: "too-long" as const,
@@ -256,7 +258,7 @@ function stop(run: Activation): void {
   };
   escape(run, [], [...world.globals.values()], cause);
   for (const [slot, binding] of run.speculates ? [] : world.globals) if (isAssignable(slot)) binding.escape ??= cause;
-  if (run.phase === "handler" && !run.speculates) run.instance.isTooLong = true;
+  if (!run.speculates) run.instance.isTooLong = true;
   run.meetUnknown(cause.why);
   run.exit(undefined, run.never, span);
 }

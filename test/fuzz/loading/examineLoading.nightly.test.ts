@@ -11,5 +11,13 @@ it("lets the runtime refuse a process in which an exported function has changed 
 });
 
 it("refuses nested loops over a table that a draw has shaped, whose analysis would exhaust the memory", () => {
-  expect(examineLoading(38_498).kind).toBe("refused");
+  expect(examineLoading(38_498).kind).toBe("not emitted");
 }, 120_000);
+
+it("refuses a module whose values nest more deeply than the stack of the compiler allows", () => {
+  expect(examineLoading(481_700).kind).toBe("not emitted");
+}, 120_000);
+
+it("lets the runtime refuse a process whose constructor calls a setter of a constant", () => {
+  expect(examineLoading(868_845).kind).toMatch(/^(equal|live)$/);
+});

@@ -84,3 +84,38 @@ it("accepts a role of which the application keeps a singleton", () => {
   const { errors } = checkFixture(serverFixture(members, '{ main: { by: "key", into: 3 } }', top));
   expect(errors).toEqual([]);
 });
+
+describe("an initialisation that exceeds the limits of the analysis", () => {
+  const calls = (name: string): string => `x = ${name}(x);`.repeat(8);
+  const WORK = `function first(x: number): number { let sum = x; ${"sum = sum + 1;".repeat(100)} return x; }
+    function second(x: number): number { ${calls("first")} return x; }
+    function third(x: number): number { ${calls("second")} return x; }
+    function work(x: number): number { ${calls("third")} return x; }`;
+  const HANDLER = `${SEEN} private keyOf = (key: string): string => key;
+    @Ask() add(m: { key: string }): void { this.seen.add(this.keyOf(m.key)); }`;
+  const PLAN = '{ main: { by: "key", into: 3 } }';
+  const refusal = [{ code: "RVN431", message: expect.stringContaining("runs this much code") as unknown }];
+
+  it("is refused if the rest of one path through a constructor changes the key", () => {
+    const constructor = `constructor(isShared: boolean) { if (isShared) { work(work(work(1))); this.keyOf = () => "all"; } }`;
+    expect(checkFixture(serverFixture(`${HANDLER} ${constructor}`, PLAN, WORK)).errors).toMatchObject(refusal);
+  });
+
+  it("is refused if the rest of a module replaces a handler", () => {
+    const { files, ...fixture } = serverFixture(HANDLER, PLAN, WORK);
+    const protocol = `${files["protocol.ts"] ?? ""} work(work(work(1))); Server.prototype.add = () => {};`;
+    expect(checkFixture({ ...fixture, files: { ...files, "protocol.ts": protocol } }).errors).toMatchObject(refusal);
+  });
+
+  it("is refused without a plan too, because the other checks would miss the rest of the code", () => {
+    const members = "constructor() { work(work(work(1))); } @Ask() next(): number { return ++count; }";
+    const { files, ...fixture } = serverFixture(members, PLAN, `${WORK} let count = 0;`);
+    const withoutPlan = { "protocol.ts": files["protocol.ts"] ?? "" };
+    expect(checkFixture({ ...fixture, files: withoutPlan }).errors).toMatchObject(refusal);
+  });
+
+  it("differs from a long loop, which is not unrolled", () => {
+    const constructor = "private total = 0; constructor() { for (let i = 0; i < 1_000_000; i++) this.total += i; }";
+    expect(checkFixture(serverFixture(`${HANDLER} ${constructor}`, PLAN)).errors).toEqual([]);
+  });
+});

@@ -1,4 +1,5 @@
 import { ts } from "ts-morph";
+import { UnfinishedInitialisation } from "../core/interpreter/unfinishedInitialisation.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { modulesReached } from "./project/modulesReached.ts";
@@ -8,8 +9,26 @@ import { spanOf } from "./syntax/source/spanOf.ts";
 /** Code of this depth cannot exhaust the stack, so an overflow is then a fault of the compiler. */
 const HARMLESS_DEPTH = 200;
 
+/** Turns an exception of a pass into a diagnostic, if the code is too large or too deep for the compiler. */
+export function explainExceededLimit(open: OpenProject, error: unknown): Diagnostic | undefined {
+  // The passes are recursive, and TypeScript accepts deeper code than they can follow.
+  if (error instanceof RangeError) return deepNesting(open);
+  if (!(error instanceof UnfinishedInitialisation)) return undefined;
+  const ofNesting = error.cause instanceof RangeError ? deepNesting(open) : undefined;
+  return (
+    ofNesting ??
+    createDiagnostic("RVN431", "cannot compile a module or a constructor that runs this much code", error.span, {
+      label: "the analysis has reached its limit here",
+      scenario: [
+        "the code that follows may replace a method, change a constant or start a timer, and no check would see it.",
+      ],
+      help: "look for a recursion. Otherwise compute or load the data outside the protocol's folder, and pass it to the constructor.",
+    })
+  );
+}
+
 /** Explains a stack overflow in a pass by the most deeply nested code, if there is any that could have caused it. */
-export function deepNesting(open: OpenProject): Diagnostic | undefined {
+function deepNesting(open: OpenProject): Diagnostic | undefined {
   let level: readonly ts.Node[] = [...modulesReached(open, () => true).keys()];
   for (let depth = 0; level[0] !== undefined; depth += 1) {
     // The clauses of a switch become nested blocks.

@@ -1,0 +1,35 @@
+/**
+ * Ends the compilation if the modules or a constructor exceed the limits of the analysis. The code that remains may
+ * replace any method, change any constant or start a timer, so not even a role without a plan can be checked.
+ *
+ * Accepted, because a loop with many iterations is analysed without being unrolled:
+ *
+ *     constructor() { for (let i = 0; i < 1_000_000; i++) this.total += i; }
+ *
+ * Refused, because `put` seems to be keyed by `m.id` until the last assignment has run:
+ *
+ *     private keyOf = (id: string) => id;
+ *     constructor(isShared: boolean) { if (isShared) { thousandsOfCalls(); this.keyOf = () => "all"; } }
+ *     @On() put(m: { id: string }) { this.totals.set(this.keyOf(m.id), 0); }
+ */
+import type { Span } from "../../model/span.ts";
+import type { ProgramContext } from "../memory/activation.ts";
+
+export class UnfinishedInitialisation extends Error {
+  /** @param span The code that the analysis had reached. */
+  constructor(
+    readonly span: Span,
+    options?: ErrorOptions,
+  ) {
+    super(`A module or a constructor runs too much code to analyse, at ${span.file}:${String(span.line)}.`, options);
+  }
+}
+
+/** Runs an initialisation. Values that nest more deeply than the compiler's stack allows exceed a limit too. */
+export function withinStackLimit<T>({ terms }: ProgramContext, initialise: () => T): T {
+  try {
+    return initialise();
+  } catch (error) {
+    throw error instanceof RangeError ? new UnfinishedInitialisation(terms.span, { cause: error }) : error;
+  }
+}

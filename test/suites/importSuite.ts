@@ -3,7 +3,7 @@
  * A tier therefore runs a few suites, each of which imports the test files of some folders, in alphabetical order.
  */
 import { readdirSync } from "node:fs";
-import { join, sep } from "node:path";
+import { join, posix } from "node:path";
 
 /** A file belongs to the first suite with a prefix of its path. The last suite takes all that remain. */
 const PREFIXES = {
@@ -25,8 +25,8 @@ const PREFIXES = {
 type Suite = keyof typeof PREFIXES;
 
 const TESTS = join(__dirname, "..");
-/** Jest runs an isolated file by itself. The other folders hold inputs and the output of earlier tests. */
-const OUTSIDE_SUITES = /\.isolated\.|^fixtures\/|^\.tmp\/|\/node_modules\//;
+/** These hold inputs and scratch files. A walk must not enter them, because other workers delete folders in `.tmp`. */
+const WITHOUT_TESTS = /^(fixtures|\.tmp)$|\/node_modules$/;
 
 /** Declares the tests of the suite's files in the current tier, each file under its path. */
 export function importSuite(suite: Suite): void {
@@ -45,11 +45,19 @@ function belongsToTier(file: string): boolean {
   return !/\.(full|nightly)\.test\.ts$/.test(file);
 }
 
+/** Omits the isolated files, which Jest runs by themselves. */
 function testFiles(): readonly string[] {
-  return readdirSync(TESTS, { recursive: true, encoding: "utf8" })
-    .map((file) => file.replaceAll(sep, "/"))
-    .filter((file) => file.endsWith(".test.ts") && !OUTSIDE_SUITES.test(file))
+  return filesIn("")
+    .filter((file) => file.endsWith(".test.ts") && !file.includes(".isolated."))
     .sort();
+}
+
+function filesIn(folder: string): readonly string[] {
+  return readdirSync(join(TESTS, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = posix.join(folder, entry.name);
+    if (!entry.isDirectory()) return [path];
+    return WITHOUT_TESTS.test(path) ? [] : filesIn(path);
+  });
 }
 
 function suiteOf(file: string): string | undefined {

@@ -2,7 +2,7 @@
  * Connects modules to the host that runs them. Riven's loaders make a module read `Promise`, the timers, the clock and
  * the random sources from {@link ambient}, at each use. Outside an activation it supplies Node's own.
  */
-import type { LoadedModules } from "./constants.ts";
+import type { Content, LoadedModules } from "./constants.ts";
 
 /** A function that `pure` or `injective` has returned. */
 export type PureFunction = (...operands: never) => unknown;
@@ -43,6 +43,8 @@ export interface Ambient {
   boundClasses?: WeakSet<object>;
   /** Absent until a loader has bound a module. */
   modules?: LoadedModules;
+  /** The members of the roles' classes and prototypes; see roleMembers.ts. */
+  roleMembers?: WeakMap<object, Content>;
   /** The classes whose `#` members a loader has lowered, with the name of the property that holds their fields. */
   lowered?: WeakMap<object, string>;
   /** Prepares an argument of a function that would misread the runtime's views. Absent until the runtime is loaded. */

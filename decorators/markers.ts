@@ -17,6 +17,7 @@ import {
   type Trigger,
   type Dependency,
 } from "./metadata.ts";
+import { recordMembers } from "./roleMembers.ts";
 
 export type { Dependency, RoleDescription, Trigger };
 
@@ -116,6 +117,9 @@ export function markRole(
   return (target, context) => {
     const description = { name: context?.name ?? declaredName(target), ...kind };
     marksToExtend(decorator, target, context).role = { description, prototype: target.prototype, file };
+    // A standard decorator runs before the static fields are defined, and a legacy one afterwards.
+    if (context === undefined) recordMembers(target);
+    else context.addInitializer(() => recordMembers(target));
   };
 }
 

@@ -50,7 +50,7 @@ import { knownElements } from "./operations/iteration.ts";
 import { load } from "./operations/properties.ts";
 import { timerKey } from "./operations/rivenCalls.ts";
 import { ownedBy, helperFields } from "./memory/helpers.ts";
-import { classNamesOf } from "./domain/classes.ts";
+import { ancestryOf, classNamesOf } from "./domain/classes.ts";
 import {
   closuresWithDurableState,
   closuresWithState,
@@ -356,10 +356,28 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
       ...distinguishedMethods(instance),
       ...undeclaredFields(instance, fields, handlers, role.span),
       ...constructed.undescribed,
+      ...changesBeforeDefinition(constructed),
     ]
       .slice(0, 1)
       .map(({ why, span }) => ({ why, span })),
   };
+}
+
+/**
+ * Lists the unanalysed code that may replace a method before the role is defined. The runtime finds only later changes.
+ *
+ *     each(mixins, (mixin) => Object.assign(Base.prototype, mixin));
+ *     @Role() export class Server extends Base {}
+ */
+function changesBeforeDefinition({ world, role }: Constructed): AnalysedRole["opaque"] {
+  const roleClass = world.globals.get(role.slot)?.value;
+  const why = {
+    what: "code that may replace a method of its class or base class before the role is defined",
+    fix: "move that code below the role's class",
+  };
+  return (roleClass === undefined ? [] : ancestryOf(world.terms, roleClass)).flatMap(({ exposureBeforeRole }) =>
+    exposureBeforeRole === undefined ? [] : [{ why, span: exposureBeforeRole.span }],
+  );
 }
 
 /** Lists the handlers whose payloads have a part that passes a test. */

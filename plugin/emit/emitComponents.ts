@@ -100,6 +100,7 @@ export function emitComponents(
   // Without a rewritten role, no proof relies on a constant. But a service runs on other threads than its application.
   const needsConstants = selections.length > 0 || services.length > 0;
   const constants = needsConstants ? analysis.constants([...readByPure, ...readAsWritten]) : [];
+  const unfrozen = classRoles(protocol).filter((role) => !needsConstants || isUnanalysed(role));
   assertListed(readByPure, constants, sources);
   const tables = [
     "routing",
@@ -113,7 +114,7 @@ export function emitComponents(
     const hidden = constants.find((constant) => !constant.isExported && analysis.dependsOnApplication(constant));
     if (hidden !== undefined) throw hiddenFromApplication(hidden, context);
     const exported = constants.filter(({ isExported }) => isExported);
-    return emitServices(protocol, { constants: exported, errors, digests }, context);
+    return emitServices(protocol, { constants: exported, unfrozen, errors, digests }, context);
   };
   return [
     ...(hasServices ? [emitForServices()] : []),
@@ -122,6 +123,11 @@ export function emitComponents(
     ...(constants.length === 0 ? [] : [emitConstants(protocol, constants, components, context)]),
     emitRouting(protocol, rewrite, { ...options, ...context, keyCode: keyCodeOf(open, protocol) }, membersOf),
     ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
-    emitIndex(protocol, rewrite, classes, { ...context, tables, digests }),
+    emitIndex(protocol, rewrite, classes, { ...context, tables, unfrozen, digests }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+/** No proof relies on such a role, so a package's decorator or a mixin may change its methods. */
+function isUnanalysed({ opaque, isSkipped }: Role): boolean {
+  return opaque.length > 0 || isSkipped === true;
 }

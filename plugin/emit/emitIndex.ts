@@ -3,7 +3,7 @@ import { SCHEDULERS } from "../../decorators/ambient.ts";
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import { memoise } from "../model/term.ts";
 import type { Rewrite } from "../model/component.ts";
-import { classRoles, findRole, type Protocol } from "../model/protocol.ts";
+import { classRoles, findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
 import { printTableKey } from "./text/names.ts";
@@ -26,13 +26,18 @@ const OWN_NAMES = ["rewritten", "RewrittenSystem", "Error"];
  * Emits `index.ts`, which exports the component classes together with the generated tables.
  *
  * @param context.tables The names of the tables, each of which a file of that name exports.
+ * @param context.unfrozen The roles on whose methods no proof relies.
  * @param context.digests The lines that identify the sources.
  */
 export function emitIndex(
   protocol: Protocol,
   rewrite: Rewrite,
   classes: readonly OutputClass[],
-  context: OutputContext & { readonly tables: readonly string[]; readonly digests: readonly string[] },
+  context: OutputContext & {
+    readonly tables: readonly string[];
+    readonly unfrozen: readonly Role[];
+    readonly digests: readonly string[];
+  },
 ): EmittedFile {
   const { folder, ending, tables, sources, digests } = context;
   const imports: ImportedName[] = [
@@ -41,9 +46,10 @@ export function emitIndex(
   ];
   const rename = avoidNames([...OWN_NAMES, ...tables]);
   // Without a plan, nothing is proven, and a role need not be exported.
-  const roles = (rewrite.roles.length === 0 ? [] : protocol.roles)
-    .filter(({ external }) => !external)
-    .map((role) => rename(originalRole(role, context)));
+  const proven = (rewrite.roles.length === 0 ? [] : protocol.roles).filter(({ external }) => !external);
+  const importRole = (role: Role): ImportedName => rename(originalRole(role, context));
+  const roles = proven.map(importRole);
+  const unfrozen = proven.filter((role) => context.unfrozen.includes(role)).map((role) => importRole(role).local);
   const lines = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
     if (role === undefined || role.external) return [];
@@ -73,6 +79,7 @@ export function emitIndex(
     ...lines,
     "  },",
     `  roles: [${roles.map(({ local }) => local).join(", ")}],`,
+    ...(unfrozen.length === 0 ? [] : [`  unfrozenRoles: [${unfrozen.join(", ")}],`]),
     ...(uses.length === 0 ? [] : [`  uses: ${printStrings(uses)},`]),
     ...tables.map((name) => `  ${name},`),
     ...digests,

@@ -4,6 +4,7 @@ import { ambient } from "../../decorators/ambient.ts";
 import { MAX_PARTITIONS } from "../../decorators/plan.ts";
 import { findDifference, type StartingValue } from "../kernel/constants/digests.ts";
 import { freezeConstants, freezeExported } from "../kernel/constants/freezeConstants.ts";
+import { freezeRoles } from "../kernel/constants/freezeRoles.ts";
 import { findConstant, hasIdentity, type ModuleConstant } from "../kernel/constants/moduleConstant.ts";
 import type { Deployment } from "../kernel/system/deployment.ts";
 import { serverInstances } from "../kernel/system/membership.ts";
@@ -67,6 +68,8 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
   const { deployment, membership, data, log } = options;
   const system = systemDataOf(deployment, membership);
   const ownValues = deployment.constants.flatMap(freezeOwnCopy);
+  // The workers load the classes anew, so they would miss a method that the application has replaced.
+  freezeRoles(deployment.frozenRoles);
   const count = Math.min(settings.threads, serverInstances(deployment).length);
   const backlogs = new Backlogs(count + 1);
   const workers = new Workers({

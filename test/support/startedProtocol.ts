@@ -1,5 +1,6 @@
 /** Loads an accepted fixture as a process does, to see what becomes of a change to its constants. */
 import { freezeConstants } from "../../runtime/kernel/constants/freezeConstants.ts";
+import { freezeRoles, rolesToFreeze } from "../../runtime/kernel/constants/freezeRoles.ts";
 import type { RewrittenSystem } from "../../runtime/kernel/system/system.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { checkFixture, type CheckedFixture, type Fixture } from "./fixtures.ts";
@@ -8,7 +9,7 @@ type Sources = Pick<Fixture, "name" | "files">;
 
 interface LoadedProtocol {
   readonly modules: ModulesInMemory;
-  /** Does to the constants what the start of the rewritten system does. */
+  /** Does to the constants and the roles what the start of the rewritten system does. */
   readonly start: () => void;
 }
 
@@ -20,8 +21,9 @@ export function loadProtocol(
   const emitted = files.map(({ path, text }) => [path, text] as const);
   const modules = new ModulesInMemory([...Object.entries(fixture.files), ...emitted]);
   const start = (): void => {
-    const { constants = [] } = modules.loadDefault("rewritten/index.ts") as RewrittenSystem;
-    freezeConstants(constants);
+    const rewritten = modules.loadDefault("rewritten/index.ts") as RewrittenSystem;
+    freezeConstants(rewritten.constants ?? []);
+    freezeRoles(rolesToFreeze(rewritten));
   };
   return { modules, start };
 }

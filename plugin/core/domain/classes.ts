@@ -13,7 +13,9 @@
  */
 import type { Reason } from "../../model/reason.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
+import { leavesOf } from "./choices.ts";
 import { isClassPrototype, type HeapObject } from "./heap.ts";
+import type { Terms } from "./terms.ts";
 import { ABSENT, NOTHING } from "./types.ts";
 import type { LocalObject, Value } from "./values.ts";
 
@@ -47,6 +49,18 @@ export function chainOf(object: HeapObject): readonly HeapObject[] {
   for (const { prototype } of chain)
     if (typeof prototype === "object") for (const base of prototype.objects) chain.add(base);
   return [...chain];
+}
+
+/**
+ * Lists the objects that a value may be, and those from which they inherit. The heap may not know the base of a local
+ * object yet.
+ */
+export function ancestryOf(terms: Terms, value: Value): readonly HeapObject[] {
+  return leavesOf(terms, value).flatMap((leaf) => {
+    if (leaf.kind !== "local") return leaf.objects.flatMap(chainOf);
+    const { site, prototype } = leaf.object;
+    return [...chainOf(site), ...(typeof prototype === "object" ? ancestryOf(terms, prototype) : [])];
+  });
 }
 
 export function isClassOrPrototype(object: HeapObject): boolean {

@@ -195,6 +195,11 @@ export interface HeapObject {
   escape?: Escape;
   /** Set for a function that unanalysed code can reach. That code may store data in it. */
   exposure?: Escape;
+  /**
+   * Set for a function that unanalysed code has reached while it was no class of a defined role. If it becomes one, the
+   * runtime's record of its methods may already include a change.
+   */
+  exposureBeforeRole?: Escape;
   /** Set for a class with an opaque decorator; see `escapeDecorated`. */
   decorated?: Escape;
   /** The top-level code of a module that has created the object. */

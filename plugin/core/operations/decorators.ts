@@ -21,6 +21,7 @@
 import { consequence, type Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
+import { ancestryOf } from "../domain/classes.ts";
 import type { Escape } from "../domain/heap.ts";
 import { ANY, UNDEFINED } from "../domain/types.ts";
 import {
@@ -41,7 +42,7 @@ import { contentsOf, partsOf } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { allocate, libraryValue, storeMetadata } from "./objects.ts";
-import { ancestryOf, objectsOf, unanalysed } from "./operators.ts";
+import { objectsOf, unanalysed } from "./operators.ts";
 import { load } from "./properties.ts";
 import { define } from "./assignments.ts";
 
@@ -409,14 +410,14 @@ export function useDecorated(
   const operands = operandsOf(instruction).map(valueOf);
   // The result of a standard decorator may receive the value of a static field, which is defined later.
   if (instruction.op === "define" && instruction.hidden !== true)
-    for (const { decorated } of ancestryOf(run, valueOf(instruction.object)))
+    for (const { decorated } of ancestryOf(run.terms, valueOf(instruction.object)))
       if (decorated !== undefined) escape(run, [valueOf(instruction.value)], [], decorated);
   // A role that inherits the decorator is reported as a whole.
   const mayBeRoleClass = (value: Value): boolean =>
     value.kind === "data" && value.objects.some((object) => object === run.role?.target);
   if (op === "construct" && operands.some(mayBeRoleClass)) return undefined;
   const cause = inspectedBy(run, instruction, valueOf)
-    .flatMap((temp) => ancestryOf(run, valueOf(temp)))
+    .flatMap((temp) => ancestryOf(run.terms, valueOf(temp)))
     .find((ancestor) => ancestor.escape === undefined && ancestor.decorated)?.decorated;
   if (cause === undefined) return undefined;
   return run.phase === "module"

@@ -35,7 +35,7 @@ import { nullishTest } from "../memory/dispatch.ts";
 import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { inspect } from "../memory/state.ts";
-import { chainOf } from "../domain/classes.ts";
+import { ancestryOf } from "../domain/classes.ts";
 import { mayCoincide, type HeapObject } from "../domain/heap.ts";
 import { runConversions, TO_PRIMITIVE, withDateText } from "./conversions.ts";
 
@@ -308,7 +308,7 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
     for (const object of objectsOf(run, value)) object.witnesses.testedAt ??= run.span;
   }
   // A class may define `Symbol.hasInstance`, which makes it escape, and its subclasses inherit that method.
-  const patched = ancestryOf(run, type).filter((ancestor) => ancestor.escape !== undefined);
+  const patched = ancestryOf(run.terms, type).filter((ancestor) => ancestor.escape !== undefined);
   inspect(run, objectsOf(run, type), "prototype");
   inspect(run, patched, undefined);
   const custom = patched[0]?.escape;
@@ -320,17 +320,6 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   return isPrimitive(value)
     ? run.terms.literal(false)
     : run.terms.opaque("a test of a class", [peek(run, value), peek(run, type)]);
-}
-
-/**
- * Lists the objects that a value may be, and those from which they inherit. The heap may not know the base of a local
- * object yet.
- */
-export function ancestryOf(run: Activation, value: Value): readonly HeapObject[] {
-  const bases = leavesOf(run.terms, value).flatMap((leaf) =>
-    leaf.kind === "local" && typeof leaf.object.prototype === "object" ? ancestryOf(run, leaf.object.prototype) : [],
-  );
-  return [...objectsOf(run, value).flatMap(chainOf), ...bases];
 }
 
 function isClass(leaf: Data | LocalReference): boolean {

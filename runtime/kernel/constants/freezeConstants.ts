@@ -10,6 +10,7 @@
  */
 import { types } from "node:util";
 import { FROZEN_MEMBER, MUTATORS, type Content, type LoadedModules } from "../../../decorators/constants.ts";
+import { membersOf } from "../../../decorators/roleMembers.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
 import { partsOf } from "./digests.ts";
 import { findConstant, hasIdentity, mayChange, requireSeparateModules, type ModuleConstant } from "./moduleConstant.ts";
@@ -86,8 +87,9 @@ function unfrozenParts(constant: ModuleConstant, root: unknown, modules: LoadedM
 }
 
 function requireUnchanged(constant: ModuleConstant, { object, path, loaded }: Part, modules: LoadedModules): void {
-  const now = modules.contentOf(object);
   const isClass = typeof object === "function";
+  // `freezeRoles` may have frozen the methods of this class for another rewrite.
+  const now = isClass || isPrototype(object) ? membersOf(object) : modules.contentOf(object);
   const late = isClass && constant.onlyMethods === true ? findReplacedMethod(loaded, now) : findChange(loaded, now);
   if (late !== undefined) {
     const changed = describe(constant, [...path, ...late]);
@@ -105,7 +107,7 @@ function requireUnchanged(constant: ModuleConstant, { object, path, loaded }: Pa
 }
 
 /** Returns the name of a property that differs, no name for any other difference, or undefined. */
-function findChange(before: Content, now: Content): readonly string[] | undefined {
+export function findChange(before: Content, now: Content): readonly string[] | undefined {
   const longer = now.values.length > before.values.length ? now : before;
   const isSameAt = (index: number): boolean =>
     before.names[index] === now.names[index] && Object.is(before.values[index], now.values[index]);
@@ -115,7 +117,7 @@ function findChange(before: Content, now: Content): readonly string[] | undefine
 }
 
 /** Like {@link findChange}, but ignores the static fields of a class. */
-function findReplacedMethod(before: Content, now: Content): readonly string[] | undefined {
+export function findReplacedMethod(before: Content, now: Content): readonly string[] | undefined {
   const replaced = before.names.find((name, index) => {
     const member = before.values[index];
     return typeof member === "function" && member !== now.values[now.names.indexOf(name)];
@@ -160,7 +162,8 @@ function classWithSlots(object: object): string | undefined {
   return types.isDate(object) ? "Date" : undefined;
 }
 
-function fixMembers(owner: object, keepsFields: boolean, refuse: () => never): void {
+/** Makes an assignment to a member of a class or a prototype call `refuse`. */
+export function fixMembers(owner: object, keepsFields: boolean, refuse: () => never): void {
   for (const name of Reflect.ownKeys(owner)) {
     const property: TypedPropertyDescriptor<unknown> = Object.getOwnPropertyDescriptor(owner, name) ?? {};
     const isField = "value" in property && typeof property.value !== "function";

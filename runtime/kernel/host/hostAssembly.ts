@@ -68,6 +68,7 @@ import { messageOf } from "../routing/variants.ts";
 import { InitialTimers } from "../scope/initialTimers.ts";
 import { machineInputs } from "../scope/inputs.ts";
 import { freezeConstants } from "../constants/freezeConstants.ts";
+import { freezeRoles } from "../constants/freezeRoles.ts";
 import { requireLoader } from "../scope/requireLoader.ts";
 import { drawTestsOf } from "../scope/drawnKeys.ts";
 import { requirePrivateFields } from "../state/hiddenProperties.ts";
@@ -233,6 +234,7 @@ export class HostAssembly {
     const { role, deployed } = this.routes;
     protectBuiltIns();
     freezeConstants(deployment.constants);
+    freezeRoles(deployment.frozenRoles);
     const hasCode = deployed.componentClass !== CoordinatorOfPartitions;
     const schema = hasCode ? deployment.schema?.roles[role.name] : undefined;
     const continues = requireLoader(role.name, deployed.componentClass, deployed.route.continues ?? false, schema);

@@ -12,6 +12,7 @@
 import { initialInterval, isInitialTimer, type ProtocolSchema, type RoleSchema } from "../../../decorators/schema.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../../decorators/markers.ts";
+import { rolesToFreeze } from "../constants/freezeRoles.ts";
 import type { ModuleConstant } from "../constants/moduleConstant.ts";
 import { findInstanceOf, isOfPackageAt } from "../schema/isCopyable.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
@@ -178,6 +179,8 @@ export interface Deployment {
   readonly rewritten: boolean;
   /** See {@link RewrittenSystem.constants}. */
   readonly constants: readonly ModuleConstant[];
+  /** The roles on whose methods the rewrite relies. */
+  readonly frozenRoles: readonly RoleClass[];
   /** See {@link RewrittenSystem.uses}. Undefined unless the compiler has analysed the class of every role. */
   readonly uses: RewrittenSystem["uses"];
   /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
@@ -235,6 +238,7 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
     uses: isAnalysed ? (options.rewritten?.uses ?? []) : undefined,
     rewritten: options.rewritten !== undefined,
     constants: options.rewritten?.constants ?? [],
+    frozenRoles: rolesToFreeze(options.rewritten),
     schema,
     clients,
     table,

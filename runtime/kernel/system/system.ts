@@ -142,6 +142,8 @@ export interface RewrittenSystem {
   readonly components: { readonly [role: string]: { readonly [component: string]: NodeClass } };
   /** The classes for which the rewrite is proven. A system with any other role does not start. */
   readonly roles?: readonly RoleClass[];
+  /** Those of {@link roles} on whose methods no proof relies. A process freezes the methods of the others. */
+  readonly unfrozenRoles?: readonly RoleClass[];
   /** The constants and classes on which the rewrite relies. A process freezes them before it runs a role. */
   readonly constants?: readonly ModuleConstant[] | undefined;
   /** The exported error classes, by name, for a program that runs without the loader, which would find them. */

@@ -13,8 +13,9 @@
  */
 import { cached } from "../../../model/lookUp.ts";
 import { consequence } from "../../../model/reason.ts";
+import { contains } from "../../../model/span.ts";
 import { leavesOf } from "../../domain/choices.ts";
-import { isClassOrPrototype } from "../../domain/classes.ts";
+import { ancestryOf, isClassOrPrototype } from "../../domain/classes.ts";
 import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } from "../../domain/heap.ts";
 import { NOTHING, type Type } from "../../domain/types.ts";
 import type { Binding, Closure, Data, Value } from "../../domain/values.ts";
@@ -62,11 +63,14 @@ export function markReachable(
   const roles = new Set(world.roles.flatMap((slot) => closuresOf(run, world.globals.get(slot)?.value)));
   const [visited, called] = [new Set<Binding>(), new Set<HeapObject>()];
   const isRole = ({ callee }: HeapObject): boolean => callee?.kind === "closure" && roles.has(callee.closure);
+  const recorded = recordedClasses(run);
 
   function expose({ objects }: Type): void {
     for (const object of reachable(objects, (holder) => !isRole(holder))) {
       if (isRole(object) && cause.keepsRoles === true) continue;
       if (object.origin !== "library") exposeObject(run, object, cause);
+      const mayChangeUnrecorded = run.phase === "module" && cause.keepsRoles !== true && !recorded.has(object);
+      if (mayChangeUnrecorded && object.kind === "function") object.exposureBeforeRole ??= cause;
       if (called.has(object)) continue;
       called.add(object);
       // `new.target` stands for the class of the role, through which code could replace a method or change a static
@@ -136,6 +140,19 @@ export function markReachable(
     exposeCode(callee.closure);
     expose(properties.get("prototype") ?? NOTHING);
   }
+}
+
+/**
+ * Lists the classes of the roles that have been defined, in which the runtime therefore finds any further change. A
+ * static block or field is still part of the definition.
+ */
+function recordedClasses({ world, heap: { loading }, terms }: Activation): ReadonlySet<HeapObject> {
+  const isBeingDefined = ({ createdAt }: HeapObject): boolean =>
+    createdAt !== undefined && loading !== undefined && contains(createdAt, loading);
+  const lineages = world.roles
+    .flatMap((slot) => world.globals.get(slot)?.value ?? [])
+    .map((role) => ancestryOf(terms, role));
+  return new Set(lineages.filter((classes) => !classes.some(isBeingDefined)).flat());
 }
 
 /**

@@ -1,0 +1,36 @@
+/**
+ * Records the members that a role's classes have when the role has been defined. A rewritten system compares them before
+ * it starts; see runtime/kernel/constants/freezeRoles.ts. This needs no loader.
+ */
+import { ambient, HIDDEN } from "./ambient.ts";
+import type { RoleClass } from "./binding.ts";
+import { ownProperty, type Content } from "./constants.ts";
+import { ancestorsOf } from "./metadata.ts";
+
+/** Lists the class of a role and its base classes, each followed by its prototype, with their names in the source. */
+export function memberHoldersOf(role: RoleClass): readonly { readonly holder: object; readonly name: string }[] {
+  return ancestorsOf(role).flatMap(({ owner, prototype }) => {
+    const name = String(Reflect.get(owner, "name"));
+    return [
+      { holder: owner, name },
+      { holder: prototype, name: `${name}.prototype` },
+    ];
+  });
+}
+
+/** A base class keeps its earliest record, which another role or the loader may have taken. */
+export function recordMembers(role: RoleClass): void {
+  const recorded = (ambient.roleMembers ??= new WeakMap());
+  for (const { holder } of memberHoldersOf(role))
+    if (!recorded.has(holder)) recorded.set(holder, ambient.modules?.loaded.get(holder) ?? membersOf(holder));
+}
+
+/** Copies the members of a class or a prototype, as they were before any freeze, without running a getter. */
+export function membersOf(holder: object): Content {
+  const names = Object.getOwnPropertyNames(holder).filter((name) => !name.startsWith(HIDDEN));
+  const values = names.map((name) => {
+    const property = ownProperty(holder, name);
+    return property?.get ?? property?.set ?? property?.value;
+  });
+  return { names, values, prototype: Object.getPrototypeOf(holder) };
+}

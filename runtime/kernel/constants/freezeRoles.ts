@@ -1,0 +1,67 @@
+/**
+ * Enforces that the roles keep the methods that the compiler has analysed. Components are copies of the source text, so
+ * they would go on running the old `hit` after this line, in the application or in a callback that a package calls:
+ *
+ *     Server.prototype.hit = function () { … };
+ *
+ * Before the system starts, that makes the start fail. Afterwards the assignment itself throws. The compiler refuses a
+ * change that could come before the role is defined; see `changesBeforeDefinition` in plugin/core/analyseRole.ts.
+ */
+import { ambient } from "../../../decorators/ambient.ts";
+import type { RoleClass } from "../../../decorators/binding.ts";
+import type { Content } from "../../../decorators/constants.ts";
+import { memberHoldersOf, membersOf } from "../../../decorators/roleMembers.ts";
+import type { RewrittenSystem } from "../system/system.ts";
+import { findChange, findReplacedMethod, fixMembers } from "./freezeConstants.ts";
+
+const HELP = "Declare the member in the class, or pass a function to the role's constructor.";
+
+/** The simulator constructs thousands of hosts, which then find nothing left to do. */
+const frozenRoles = new WeakSet<RoleClass>();
+
+/** Lists the roles on whose methods a rewrite relies. */
+export function rolesToFreeze(rewritten: RewrittenSystem | undefined): readonly RoleClass[] {
+  return rewritten?.roles?.filter((role) => rewritten.unfrozenRoles?.includes(role) !== true) ?? [];
+}
+
+/**
+ * Freezes the methods of some roles and of their base classes, for the life of the process. Static data is left to
+ * `freezeConstants`.
+ *
+ * @throws Error when a method has been replaced, added or deleted since the role was defined.
+ */
+export function freezeRoles(roles: readonly RoleClass[]): void {
+  for (const role of roles) {
+    if (frozenRoles.has(role)) continue;
+    const holders = memberHoldersOf(role);
+    for (const { holder, name } of holders) requireUnchanged(holder, name);
+    for (const { holder, name } of holders) freezeMembers(holder, name);
+    frozenRoles.add(role);
+  }
+}
+
+function requireUnchanged(holder: object, name: string): void {
+  const defined = ambient.roleMembers?.get(holder);
+  if (defined === undefined) throw new Error(`${name} is not the class that @Role() has marked.`);
+  const now = membersOf(holder);
+  const change = typeof holder === "function" ? findStaticChange(defined, now) : findChange(defined, now);
+  if (change === undefined) return;
+  throw new Error(
+    `${[name, ...change].join(".")} has changed since its class was defined, but the rewrite relies on it. ${HELP}`,
+  );
+}
+
+/** A new static member matters only if it hides a method of the base class. */
+function findStaticChange(defined: Content, now: Content): readonly string[] | undefined {
+  const added = now.names.filter((name) => !defined.names.includes(name));
+  const hiding = added.find((name) => typeof Reflect.get(now.prototype as object, name) === "function");
+  return hiding === undefined ? findReplacedMethod(defined, now) : [hiding];
+}
+
+function freezeMembers(holder: object, name: string): void {
+  const isClass = typeof holder === "function";
+  fixMembers(holder, isClass, () => {
+    throw new TypeError(`${name} is frozen, because a rewritten system relies on it. ${HELP}`);
+  });
+  if (!isClass) Object.preventExtensions(holder);
+}

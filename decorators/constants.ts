@@ -26,7 +26,10 @@ export const MUTATORS: ReadonlyMap<string, readonly string[]> = new Map([
 
 /** A shallow copy of an object, taken without running any code of the author. */
 export interface Content {
-  /** The names of the own properties. An array, a map, a set and a date have none. */
+  /**
+   * The names of the own properties. One that has a getter and a setter is repeated at the end, for the setter. An array,
+   * a map, a set and a date have none.
+   */
   readonly names: readonly string[];
   /** The values or accessors of those properties, or else the elements, the keys and values in turn, or the time. */
   readonly values: readonly unknown[];

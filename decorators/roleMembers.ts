@@ -28,9 +28,11 @@ export function recordMembers(role: RoleClass): void {
 /** Copies the members of a class or a prototype, as they were before any freeze, without running a getter. */
 export function membersOf(holder: object): Content {
   const names = Object.getOwnPropertyNames(holder).filter((name) => !name.startsWith(HIDDEN));
-  const values = names.map((name) => {
-    const property = ownProperty(holder, name);
-    return property?.get ?? property?.set ?? property?.value;
-  });
-  return { names, values, prototype: Object.getPrototypeOf(holder) };
+  const properties = names.map((name) => ({ name, ...ownProperty(holder, name) }));
+  const paired = properties.filter(({ get, set }) => get !== undefined && set !== undefined);
+  return {
+    names: [...names, ...paired.map(({ name }) => name)],
+    values: [...properties.map(({ get, set, value }) => get ?? set ?? value), ...paired.map(({ set }) => set)],
+    prototype: Object.getPrototypeOf(holder),
+  };
 }

@@ -35,11 +35,14 @@ const itemsOf = (object) => {
   if (types.isDate(object)) return [Date.prototype.getTime.call(object)];
 };
 const valueAt = (object, name) => { const property = Object.getOwnPropertyDescriptor(object, name); return property?.get ?? property?.set ?? property?.value; };
+const setterBesideGetter = (object, name) => { const property = Object.getOwnPropertyDescriptor(object, name); return property?.get && property.set; };
 const contentOf = (object) => {
   const items = itemsOf(object);
   if (items) return { names: [], values: items, prototype: null };
   const names = Object.getOwnPropertyNames(object).filter((name) => !name.startsWith("${HIDDEN}") && (name !== "stack" || !types.isNativeError(object)));
-  return { names, values: names.map((name) => valueAt(object, name)), prototype: Object.getPrototypeOf(object) };
+  const paired = names.filter((name) => setterBesideGetter(object, name));
+  const values = [...names.map((name) => valueAt(object, name)), ...paired.map((name) => setterBesideGetter(object, name))];
+  return { names: [...names, ...paired], values, prototype: Object.getPrototypeOf(object) };
 };
 const isRecordable = (value) => {
   if (value === globalThis || types.isProxy(value) || types.isModuleNamespaceObject(value)) return false;

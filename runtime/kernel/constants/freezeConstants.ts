@@ -120,7 +120,9 @@ export function findChange(before: Content, now: Content): readonly string[] | u
 export function findReplacedMethod(before: Content, now: Content): readonly string[] | undefined {
   const replaced = before.names.find((name, index) => {
     const member = before.values[index];
-    return typeof member === "function" && member !== now.values[now.names.indexOf(name)];
+    const isSetter = before.names.indexOf(name) < index;
+    const current = now.values[isSetter ? now.names.lastIndexOf(name) : now.names.indexOf(name)];
+    return typeof member === "function" && member !== current;
   });
   if (replaced !== undefined) return [replaced];
   return before.prototype === now.prototype ? undefined : [];
@@ -162,25 +164,32 @@ function classWithSlots(object: object): string | undefined {
   return types.isDate(object) ? "Date" : undefined;
 }
 
+/** For each class and prototype whose members are fixed, a function that throws the error for a write to one. */
+const refusalsOfMembers = new WeakMap<object, () => never>();
+
 /** Makes an assignment to a member of a class or a prototype call `refuse`. */
 export function fixMembers(owner: object, keepsFields: boolean, refuse: () => never): void {
+  refusalsOfMembers.set(owner, refuse);
   for (const name of Reflect.ownKeys(owner)) {
     const property: TypedPropertyDescriptor<unknown> = Object.getOwnPropertyDescriptor(owner, name) ?? {};
     const isField = "value" in property && typeof property.value !== "function";
     if (isField && (keepsFields || typeof name === "symbol")) continue;
     // Printers and deep comparisons find the class of an object only through a data property.
     const needsAccessor = property.writable === true && name !== "constructor";
-    const accessor = needsAccessor ? overridable(owner, name, property.value, refuse) : {};
+    const accessor = needsAccessor ? overridable(name, property.value) : {};
     Reflect.defineProperty(owner, name, { ...accessor, configurable: false });
   }
 }
 
-/** A read-only method would make `this.close = this.close.bind(this)` throw, so an heir may still hide the member. */
-function overridable(owner: object, name: PropertyKey, member: unknown, refuse: () => never): PropertyDescriptor {
+/**
+ * A read-only method would make `this.close = this.close.bind(this)` throw, so an heir may still hide the member, unless
+ * it is frozen itself.
+ */
+function overridable(name: PropertyKey, member: unknown): PropertyDescriptor {
   return {
     get: Object.assign(() => member, { [FROZEN_MEMBER]: true }),
     set(this: object, value: unknown) {
-      if (this === owner) refuse();
+      refusalsOfMembers.get(this)?.();
       Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
     },
   };

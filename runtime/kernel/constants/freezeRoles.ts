@@ -10,19 +10,14 @@
 import { ambient } from "../../../decorators/ambient.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import type { Content } from "../../../decorators/constants.ts";
+import { ancestorsOf, type Ancestor } from "../../../decorators/metadata.ts";
 import { memberHoldersOf, membersOf } from "../../../decorators/roleMembers.ts";
-import type { RewrittenSystem } from "../system/system.ts";
 import { findChange, findReplacedMethod, fixMembers } from "./freezeConstants.ts";
 
 const HELP = "Declare the member in the class, or pass a function to the role's constructor.";
 
 /** The simulator constructs thousands of hosts, which then find nothing left to do. */
 const frozenRoles = new WeakSet<RoleClass>();
-
-/** Lists the roles on whose methods a rewrite relies. */
-export function rolesToFreeze(rewritten: RewrittenSystem | undefined): readonly RoleClass[] {
-  return rewritten?.roles?.filter((role) => rewritten.unfrozenRoles?.includes(role) !== true) ?? [];
-}
 
 /**
  * Freezes the methods of some roles and of their base classes, for the life of the process. Static data is left to
@@ -35,6 +30,7 @@ export function freezeRoles(roles: readonly RoleClass[]): void {
     if (frozenRoles.has(role)) continue;
     const holders = memberHoldersOf(role);
     for (const { holder, name } of holders) requireUnchanged(holder, name);
+    for (const base of ancestorsOf(role).slice(1)) requireAsDeclared(base);
     for (const { holder, name } of holders) freezeMembers(holder, name);
     frozenRoles.add(role);
   }
@@ -51,10 +47,31 @@ function requireUnchanged(holder: object, name: string): void {
   );
 }
 
-/** A new static member matters only if it hides a method of the base class. */
+/**
+ * Without the loader, a base class is first recorded together with the role, and another module may have changed it by
+ * then. But the engine keeps the source of a class, and that contains the source of each method that it declares.
+ */
+function requireAsDeclared({ owner, prototype }: Ancestor): void {
+  if (ambient.boundClasses?.has(owner) === true) return;
+  const sourceOf = (code: unknown): string => Function.prototype.toString.call(code);
+  const declaration = sourceOf(owner);
+  for (const { names, values } of [membersOf(owner), membersOf(prototype)]) {
+    const foreign = values.findIndex(
+      (member) => typeof member === "function" && !declaration.includes(sourceOf(member)),
+    );
+    if (foreign < 0) continue;
+    const member = `\`${String(names[foreign])}\` of the base class ${String(Reflect.get(owner, "name"))}`;
+    throw new Error(
+      `The rewrite relies on ${member}, and without Riven's loader it cannot tell whether that has been replaced. ` +
+        "Declare it as a method of that class, or start the program with node --import riven/register.",
+    );
+  }
+}
+
+/** A new static member matters only if it hides one of the base class. */
 function findStaticChange(defined: Content, now: Content): readonly string[] | undefined {
   const added = now.names.filter((name) => !defined.names.includes(name));
-  const hiding = added.find((name) => typeof Reflect.get(now.prototype as object, name) === "function");
+  const hiding = added.find((name) => name in (now.prototype as object));
   return hiding === undefined ? findReplacedMethod(defined, now) : [hiding];
 }
 

@@ -12,7 +12,6 @@
 import { initialInterval, isInitialTimer, type ProtocolSchema, type RoleSchema } from "../../../decorators/schema.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../../decorators/markers.ts";
-import { rolesToFreeze } from "../constants/freezeRoles.ts";
 import type { ModuleConstant } from "../constants/moduleConstant.ts";
 import { findInstanceOf, isOfPackageAt } from "../schema/isCopyable.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
@@ -247,6 +246,11 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
     ...numbering,
     handlers: [...new Set([...roles.values()].flatMap(namesOnTheWire))].sort(),
   };
+}
+
+/** Lists the roles on whose methods a rewrite relies. */
+export function rolesToFreeze(rewritten: RewrittenSystem | undefined): readonly RoleClass[] {
+  return rewritten?.roles?.filter((role) => rewritten.unfrozenRoles?.includes(role) !== true) ?? [];
 }
 
 function schemaOf(system: SystemDefinition, options: DeploymentOptions): ProtocolSchema | undefined {

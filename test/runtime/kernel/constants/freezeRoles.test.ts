@@ -1,4 +1,7 @@
 /** The compiler and the runtime together keep a role's methods as the analysis has seen them. */
+import { Role } from "riven";
+import type { RoleClass } from "../../../../decorators/binding.ts";
+import { freezeRoles } from "../../../../runtime/kernel/constants/freezeRoles.ts";
 import { checkFixture, removeScratchFolder, type Fixture } from "../../../support/fixtures.ts";
 import { expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 import { loadProtocol, STOPPED } from "../../../support/startedProtocol.ts";
@@ -10,7 +13,8 @@ const handlerFor = (result: string): string => `private readonly seen = new Set<
   @Ask() get(m: { id: string }): number { this.seen.add(m.id); return ${result}; }`;
 const HANDLER = handlerFor("this.fee()");
 const WITH_STATICS = `${handlerFor("this.fee() + Server.rate() + Server.bonus()")} static bonus = (): number => 1;`;
-const BASE = "export class Base { fee(): number { return 1; } static rate(): number { return 1; } }";
+const BASE =
+  "export class Base { fee(): number { return 1; } static rate(): number { return 1; } get limit(): number { return 1; } set limit(_: number) {} }";
 
 /** Runs statements as the callback of a package would: the analysis does not execute them. */
 const unanalysed = (statements: string): string => `Reflect.apply(() => { ${statements} }, null, []);`;
@@ -47,6 +51,8 @@ it.each([
   ["a new override", "Server.prototype.fee = () => 0;", "Server.prototype.fee"],
   ["a deleted method", "delete Base.prototype.fee;", "Base.prototype.fee"],
   ["a static method", "Base.rate = () => 0;", "Base.rate"],
+  ["a hidden static method", "Server.rate = () => 0;", "Server.rate"],
+  ["a setter", 'Object.defineProperty(Base.prototype, "limit", { set() {} });', "Base.prototype.limit"],
   ["a function in a static field", "Server.bonus = () => 0;", "Server.bonus"],
 ])("stops the application's change of %s, before the start and after it", (_, application, path) => {
   const fixture = project({ members: WITH_STATICS, application });
@@ -90,6 +96,30 @@ it("finds a change to a base class between its module and that of the role", () 
   const { modules, start } = loadProtocol({ name, files: split });
   modules.load("app.js");
   expect(start).toThrow("Base.prototype.fee has changed");
+});
+
+describe("a base class that the loader has not seen", () => {
+  // The loader does not bind code that is evaluated from a string.
+  // oxlint-disable-next-line typescript/no-implied-eval
+  const declareBase = new Function(
+    "return class Base { fee() { return 1; } static rate = () => 1; }",
+  ) as () => RoleClass;
+
+  function roleOn(Base: RoleClass): RoleClass {
+    @Role()
+    class Server extends Base {}
+    return Server;
+  }
+
+  it("is accepted as it was declared", () => {
+    expect(() => freezeRoles([roleOn(declareBase())])).not.toThrow();
+  });
+
+  it("is refused if a method was replaced before the role was defined", () => {
+    const Base = declareBase();
+    Object.assign(Base.prototype as object, { fee: () => 2 });
+    expect(() => freezeRoles([roleOn(Base)])).toThrow("`fee` of the base class Base");
+  });
 });
 
 it("lets instances and subclasses hide a method of a frozen role", () => {

@@ -60,5 +60,6 @@ export const FROZEN_MEMBER = Symbol.for("riven.frozenMember");
 /** Describes an own property as it was before its class was frozen. */
 export function ownProperty(object: object, name: PropertyKey): TypedPropertyDescriptor<unknown> | undefined {
   const property: TypedPropertyDescriptor<unknown> | undefined = Object.getOwnPropertyDescriptor(object, name);
-  return property?.get !== undefined && FROZEN_MEMBER in property.get ? { value: property.get() } : property;
+  if (property?.get === undefined || !(FROZEN_MEMBER in property.get)) return property;
+  return { value: property.get(), writable: true, enumerable: property.enumerable === true, configurable: true };
 }

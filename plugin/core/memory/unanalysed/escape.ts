@@ -64,12 +64,15 @@ export function markReachable(
   const [visited, called] = [new Set<Binding>(), new Set<HeapObject>()];
   const isRole = ({ callee }: HeapObject): boolean => callee?.kind === "closure" && roles.has(callee.closure);
   const recorded = recordedClasses(run);
+  // With `spares`, a decorated role only names a later one, as in `peer(() => Server)`. The calls that its decorator
+  // makes, and its base classes, escape separately.
+  const mayReplaceMethods = run.phase === "module" && cause.keepsRoles !== true && spares.length === 0;
 
   function expose({ objects }: Type): void {
     for (const object of reachable(objects, (holder) => !isRole(holder))) {
       if (isRole(object) && cause.keepsRoles === true) continue;
       if (object.origin !== "library") exposeObject(run, object, cause);
-      const mayChangeUnrecorded = run.phase === "module" && cause.keepsRoles !== true && !recorded.has(object);
+      const mayChangeUnrecorded = mayReplaceMethods && !recorded.has(object);
       if (mayChangeUnrecorded && object.kind === "function") object.exposureBeforeRole ??= cause;
       if (called.has(object)) continue;
       called.add(object);

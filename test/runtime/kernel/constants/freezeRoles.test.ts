@@ -79,6 +79,13 @@ it.each([
 
 it.each([
   ["above the role", { above: unanalysed("Base.prototype.fee = () => 0;") }],
+  [
+    "in a decorator of an earlier role",
+    {
+      above: `function patching(..._: unknown[]): void { ${unanalysed("Base.prototype.fee = () => 0;")} }
+        @Role() @patching export class Audit {}`,
+    },
+  ],
   ["in a static block", { members: `static { ${unanalysed("Server.prototype.fee = () => 0;")} }` }],
   ["in a static field", { members: `static done = ${unanalysed("Base.prototype.fee = () => 0;")}` }],
 ])("refuses a change %s, which the runtime could not see", (_, parts: Parts) => {

@@ -29,7 +29,7 @@ const RESULT = "bench/results/threads.json";
 const PAGE = "docs/internals/benchmarks.md";
 
 /** The sizes are the microseconds of a direct call. */
-const COMPLETE = { sizes: [15, 30, 60, 125, 250, 1000, 8000], rounds: 7, starts: 3 };
+const COMPLETE = { sizes: [8, 15, 30, 60, 125, 250, 1000, 8000], rounds: 7, starts: 3 };
 const QUICK = { sizes: [15, 60, 1000, 8000], rounds: 5, starts: 1 };
 const WARM_UP_MILLISECONDS = 2000;
 

@@ -71,7 +71,7 @@ export function renderThreadGains({ sizes }: ThreadsResult): Promise<string> {
         field: "microseconds",
         type: "quantitative",
         title: "CPU time of one call",
-        scale: { type: "log", domain: [10, 10_000] },
+        scale: { type: "log", domain: [5, 10_000] },
         axis: {
           values: [10, 30, 100, 300, 1000, 3000, 10_000],
           labelExpr: "datum.value < 1000 ? datum.value + ' µs' : datum.value / 1000 + ' ms'",

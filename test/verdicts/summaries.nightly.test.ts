@@ -2,6 +2,7 @@
  * Few fixtures are large enough to be summarised, so these tests force that. Whatever a summary proves, the precise analysis
  * must prove too, with the same warnings and the same output.
  */
+import { UnfinishedInitialisation } from "../../plugin/core/interpreter/unfinishedInitialisation.ts";
 import { analyseProject } from "../../plugin/frontend/read/analyseRoles.ts";
 import type { OpenProject } from "../../plugin/frontend/project/project.ts";
 import type { CompileResult } from "../../plugin/compileResult.ts";
@@ -14,17 +15,20 @@ import { ALL } from "./selections.ts";
 
 class NeedsPrecision extends Error {}
 
-/** Returns the result that rests on summaries, or undefined if the compiler goes on to the precise analysis. */
+/**
+ * Returns the result that rests on summaries. There is none if the compiler goes on to the precise analysis, or if it
+ * refuses the modules before it reaches a handler.
+ */
 function compileSummarised(open: OpenProject): CompileResult | undefined {
-  analyseProject(open, { precision: "summary" });
   let readings = 0;
   const beforePass = (pass: string): void => {
     if (pass === "readProtocol" && ++readings > 1) throw new NeedsPrecision();
   };
   try {
+    analyseProject(open, { precision: "summary" });
     return compileProject(open, { ...VERDICT_ONLY, beforePass });
   } catch (error) {
-    if (error instanceof NeedsPrecision) return undefined;
+    if (error instanceof NeedsPrecision || error instanceof UnfinishedInitialisation) return undefined;
     throw error;
   }
 }

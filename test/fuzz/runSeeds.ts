@@ -32,6 +32,8 @@ Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
   process.stdout.write(`${name}: ${String(count)} programs from seed ${String(first)}\n`);
   const tally: Record<string, number> = { failed: 0 };
   for (let seed = first; seed < first + count; seed++) {
+    // If a program hangs, `ps` shows which one.
+    process.title = `${name} --seed ${String(seed)}`;
     const { kind, why, files = {} } = await examineOrFail(examine, seed);
     tally[kind] = (tally[kind] ?? 0) + 1;
     if (why === undefined) continue;

@@ -80,11 +80,26 @@ export function choose(terms: Terms, test: Term, ifTrue: Value, ifFalse: Value):
     if (merged !== undefined) return merged;
   }
   const size = isPrimitive(yes) && isPrimitive(no) ? 0 : sizeOf(yes) + sizeOf(no);
+  if (size >= LARGE_CHOICE) countVisit(terms);
   return { kind: "choice", on, yes, no, bits: bitsOf(yes) | bitsOf(no), size, identity: {} };
 }
 
 /** The number of alternatives from which a choice is too large to be treated as a tree. */
 const LARGE_CHOICE = 16;
+
+/** The number of times that an activation may build or refine a large choice. */
+const MAX_VISITS = 2_000_000;
+
+/**
+ * Bounds the work within an instruction, which no count of instructions sees. In `Object.assign(row, row)`, each copied
+ * property can double the size of a choice, and every walk that depends on the guard must take each path through it.
+ *
+ * @throws RangeError, like a stack overflow. It makes a handler opaque, and refuses a module or a constructor.
+ */
+function countVisit(terms: Terms): void {
+  terms.visitsOfChoices += 1;
+  if (terms.visitsOfChoices > MAX_VISITS) throw new RangeError("A value has too many alternatives.");
+}
 
 /** Returns `value` if all conjuncts hold, and `otherwise` if one fails. */
 export function under(terms: Terms, conjuncts: readonly Conjunct[], value: Value, otherwise: Value): Value {
@@ -149,6 +164,7 @@ type Refinements = Map<Value, { readonly bits: number; readonly result: Value }>
 /** Removes the alternatives that a guard excludes, and those outside `bits`. */
 export function refine(terms: Terms, guard: Guard, value: Value, bits = ANY, done?: Refinements): Value {
   if (value.kind !== "choice" || value.size < LARGE_CHOICE) return refineAfresh(terms, guard, value, bits, undefined);
+  countVisit(terms);
   const known = done?.get(value);
   if (known?.bits === bits) return known.result;
   const result = refineAfresh(terms, guard, value, bits, done ?? new Map());

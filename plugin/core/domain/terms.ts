@@ -110,6 +110,8 @@ export class Terms {
   operands: (() => readonly Term[]) | undefined;
   /** The budget of the running activation. */
   budget: DependenceBudget = { left: Infinity, spent: 0 };
+  /** How often the running activation has built or refined a large choice. */
+  visitsOfChoices = 0;
   readonly #interned = new Map<string, Term>();
   readonly #literals = new Map<Constant | typeof NEGATIVE_ZERO, Term>();
   readonly #facts = new Map<Term, Facts>();

@@ -314,6 +314,7 @@ export class Activation {
     this.terms.span = span;
     // Initialisation needs the dependences to tell which values differ between processes.
     this.terms.budget = this.budget = { left: phase === "handler" ? DEPENDENCE_BUDGET : Infinity, spent: 0 };
+    this.terms.visitsOfChoices = 0;
     if (this.isSummary) this.summarise();
     this.context = { stack: [], callString: `${instance.key} ${name}`, creationTime: 0, isModel: false, guardedBy: [] };
     this.undefined = this.constant(undefined);

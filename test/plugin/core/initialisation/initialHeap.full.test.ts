@@ -101,6 +101,15 @@ describe("an initialisation that exceeds the limits of the analysis", () => {
     expect(checkFixture(serverFixture(`${HANDLER} ${constructor}`, PLAN, WORK)).errors).toMatchObject(refusal);
   });
 
+  it("is refused if a single instruction doubles the alternatives of a value again and again", () => {
+    const top = `export const ROW: { n: number; list: number[]; extra?: number } = { n: 0, list: [3] };
+      if (Math.random() > 0.5) ROW.extra = Object.keys(ROW).length;
+      ROW.n = 0;
+      Object.assign(ROW, Number("2") < 3 ? { n: 0, list: [2] } : { n: 1, list: [2] });
+      Object.assign(ROW, ROW);`;
+    expect(checkFixture(serverFixture(HANDLER, PLAN, top)).errors).toMatchObject(refusal);
+  });
+
   it("is refused if the rest of a module replaces a handler", () => {
     const { files, ...fixture } = serverFixture(HANDLER, PLAN, WORK);
     const protocol = `${files["protocol.ts"] ?? ""} work(work(work(1))); Server.prototype.add = () => {};`;

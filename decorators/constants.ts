@@ -53,13 +53,3 @@ export interface LoadedModules {
   readonly errors: WeakMap<object, ReadonlyMap<string, object>>;
   contentOf(object: object): Content;
 }
-
-/** Marks the getter that stands for a member of a frozen class. */
-export const FROZEN_MEMBER = Symbol.for("riven.frozenMember");
-
-/** Describes an own property as it was before its class was frozen. */
-export function ownProperty(object: object, name: PropertyKey): TypedPropertyDescriptor<unknown> | undefined {
-  const property: TypedPropertyDescriptor<unknown> | undefined = Object.getOwnPropertyDescriptor(object, name);
-  if (property?.get === undefined || !(FROZEN_MEMBER in property.get)) return property;
-  return { value: property.get(), writable: true, enumerable: property.enumerable === true, configurable: true };
-}

@@ -4,7 +4,6 @@
  * whose `no-conflict` entry adds no methods to the global `Reflect`.
  */
 import { defineMetadata, getOwnMetadata } from "reflect-metadata/no-conflict";
-import { ownProperty } from "./constants.ts";
 import type { AnyClass, RoleClass } from "./binding.ts";
 
 /** The metadata that `@Role` records. */
@@ -202,5 +201,5 @@ function noMarks(): Marks {
 /** Finds an own or inherited property without running its getter. */
 export function descriptorOf(object: object | null, name: PropertyKey): { readonly value?: unknown } | undefined {
   if (object === null) return undefined;
-  return ownProperty(object, name) ?? descriptorOf(Reflect.getPrototypeOf(object), name);
+  return Object.getOwnPropertyDescriptor(object, name) ?? descriptorOf(Reflect.getPrototypeOf(object), name);
 }

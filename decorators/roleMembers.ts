@@ -4,31 +4,34 @@
  */
 import { ambient, HIDDEN } from "./ambient.ts";
 import type { RoleClass } from "./binding.ts";
-import { ownProperty, type Content } from "./constants.ts";
-import { ancestorsOf } from "./metadata.ts";
+import type { Content } from "./constants.ts";
+import { ancestorsOf, type Ancestor } from "./metadata.ts";
 
-/** Lists the class of a role and its base classes, each followed by its prototype, with their names in the source. */
-export function memberHoldersOf(role: RoleClass): readonly { readonly holder: object; readonly name: string }[] {
-  return ancestorsOf(role).flatMap(({ owner, prototype }) => {
-    const name = String(Reflect.get(owner, "name"));
-    return [
-      { holder: owner, name },
-      { holder: prototype, name: `${name}.prototype` },
-    ];
-  });
+/** Lists a class and its prototype, with their names in the source. */
+export function memberHoldersOf({
+  owner,
+  prototype,
+}: Ancestor): readonly { readonly holder: object; readonly name: string }[] {
+  const name = String(Reflect.get(owner, "name"));
+  return [
+    { holder: owner, name },
+    { holder: prototype, name: `${name}.prototype` },
+  ];
 }
 
 /** A base class keeps its earliest record, which another role or the loader may have taken. */
 export function recordMembers(role: RoleClass): void {
   const recorded = (ambient.roleMembers ??= new WeakMap());
-  for (const { holder } of memberHoldersOf(role))
+  for (const { holder } of ancestorsOf(role).flatMap(memberHoldersOf))
     if (!recorded.has(holder)) recorded.set(holder, ambient.modules?.loaded.get(holder) ?? membersOf(holder));
 }
 
-/** Copies the members of a class or a prototype, as they were before any freeze, without running a getter. */
+/** Copies the members of a class or a prototype without running a getter. */
 export function membersOf(holder: object): Content {
   const names = Object.getOwnPropertyNames(holder).filter((name) => !name.startsWith(HIDDEN));
-  const properties = names.map((name) => ({ name, ...ownProperty(holder, name) }));
+  const describe = (name: string): TypedPropertyDescriptor<unknown> | undefined =>
+    Object.getOwnPropertyDescriptor(holder, name);
+  const properties = names.map((name) => ({ name, ...describe(name) }));
   const paired = properties.filter(({ get, set }) => get !== undefined && set !== undefined);
   return {
     names: [...names, ...paired.map(({ name }) => name)],

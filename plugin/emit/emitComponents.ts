@@ -114,7 +114,7 @@ export function emitComponents(
     const hidden = constants.find((constant) => !constant.isExported && analysis.dependsOnApplication(constant));
     if (hidden !== undefined) throw hiddenFromApplication(hidden, context);
     const exported = constants.filter(({ isExported }) => isExported);
-    return emitServices(protocol, { constants: exported, unfrozen, errors, digests }, context);
+    return emitServices(protocol, { constants: exported, errors, digests }, context);
   };
   return [
     ...(hasServices ? [emitForServices()] : []),

@@ -1,7 +1,7 @@
 import type { ts } from "ts-morph";
 import type { Loading } from "../core/declarations.ts";
 import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
-import type { Protocol, Role } from "../model/protocol.ts";
+import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printOriginals } from "./emitConstants.ts";
@@ -17,30 +17,28 @@ const TYPE = { specifier: "riven/runtime", name: "BuiltServices", local: "BuiltS
 interface Content {
   /** The exported ones. */
   readonly constants: readonly UsedConstant[];
-  /** The roles on whose methods no proof relies. */
-  readonly unfrozen: readonly Role[];
   /** The exported subclasses of `Error`, by name. */
   readonly errors: ReadonlyMap<string, ts.ClassDeclaration>;
   /** The lines that identify the sources. */
   readonly digests: readonly string[];
 }
 
-/** Emits `service.ts`, which is what the application's thread loads of a folder with services; see `BuiltServices`. */
+/**
+ * Emits `service.ts`, which is what the application's thread loads of a folder with services; see `BuiltServices`. It
+ * exempts no service from the freeze: the threads of an opaque one would miss a replaced method too.
+ */
 export function emitServices(
   protocol: Protocol,
-  { constants, unfrozen, errors, digests }: Content,
+  { constants, errors, digests }: Content,
   context: OutputContext & { readonly loading: Loading },
 ): EmittedFile {
   const { folder, sources } = context;
   const extension = outputExtension(protocol);
   const imports = new ValueImports([TYPE], ["services", "Error"], context);
   const tables = ["routing", "schema"].map((name) => imports.add(`${folder}/${name}${extension}`, name));
-  const importServices = (candidates: readonly Role[]): readonly string[] =>
-    candidates
-      .filter(({ isService }) => isService)
-      .map((role) => imports.add(role.file, originalRole(role, context).name, role.name));
-  const roles = importServices(protocol.roles);
-  const unfrozenRoles = importServices(unfrozen);
+  const roles = protocol.roles
+    .filter(({ isService }) => isService)
+    .map((role) => imports.add(role.file, originalRole(role, context).name, role.name));
   const errorEntries = [...errors].flatMap(([name, node]) => {
     const file = node.getSourceFile();
     const exported = sources.exportName(sources.checker.getTypeAtLocation(node).symbol, file);
@@ -53,7 +51,6 @@ export function emitServices(
   const body = [
     "const services: BuiltServices = {",
     `  roles: [${roles.join(", ")}],`,
-    ...(unfrozenRoles.length === 0 ? [] : [`  unfrozenRoles: [${unfrozenRoles.join(", ")}],`]),
     ...(errorEntries.length === 0 ? [] : [`  errors: { ${errorEntries.join(", ")} },`]),
     ...(constantEntries.length === 0
       ? []

@@ -6,7 +6,7 @@ import type { RewrittenSystem } from "../kernel/system/system.ts";
  * The default export of `rewritten/service.ts`: what the application's thread needs in order to call the services of a
  * folder. It imports no component, and so needs no loader. Its constants are the exported ones.
  */
-export type BuiltServices = Omit<RewrittenSystem, "components">;
+export type BuiltServices = Omit<RewrittenSystem, "components" | "unfrozenRoles">;
 
 export interface AttachedBuild {
   readonly services?: BuiltServices;

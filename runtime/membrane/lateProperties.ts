@@ -1,6 +1,5 @@
 /** Intercepts the properties that an instance receives after its construction. */
 import toFastProperties from "to-fast-properties";
-import { ownProperty } from "../../decorators/constants.ts";
 import { isAccessor, methodGetters } from "./trackedRecord.ts";
 
 /** Handles the properties that an object does not have yet. */
@@ -58,7 +57,7 @@ function lateFieldPrototype(prototype: object): object {
   for (const inherited of chainOf(prototype).reverse()) {
     // The members of a frozen class cannot be redefined, but an override must replace the copy.
     for (const name of Reflect.ownKeys(inherited))
-      Object.defineProperty(methods, name, { ...ownProperty(inherited, name), configurable: true });
+      Object.defineProperty(methods, name, { ...Object.getOwnPropertyDescriptor(inherited, name), configurable: true });
   }
   for (const [name, { value, writable, enumerable = false }] of Object.entries(
     Object.getOwnPropertyDescriptors(methods),

@@ -1,6 +1,5 @@
 /** The view of a record or of an instance of a class in the state. */
 import { isNativeError } from "node:util/types";
-import { ownProperty } from "../../decorators/constants.ts";
 import { classOf, VIEWED } from "../kernel/wire/codec/plainData.ts";
 import { type Change, type ChangeListener, Inserted } from "../kernel/state/changes.ts";
 import type { RestrictedLocation, ViewTracker } from "../kernel/state/membrane.ts";
@@ -168,7 +167,7 @@ export const methodGetters = new WeakSet<object>();
 
 export function isAccessor(object: object | null, name: string): boolean {
   if (object === null || name === "__proto__") return false;
-  const property = ownProperty(object, name);
+  const property = Object.getOwnPropertyDescriptor(object, name);
   if (property === undefined) return isAccessor(Object.getPrototypeOf(object) as object | null, name);
   return !("value" in property) && !methodGetters.has(Reflect.get(property, "get") as object);
 }

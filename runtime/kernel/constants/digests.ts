@@ -6,7 +6,6 @@
  *     instances(Server, 1, process.env.SECRET ?? randomUUID()); // without it, each process would have its own secret
  */
 import { createHash, KeyObject } from "node:crypto";
-import { ownProperty } from "../../../decorators/constants.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
 import { hasIdentity } from "./moduleConstant.ts";
@@ -96,7 +95,7 @@ export function partsOf(object: object): readonly (readonly [string, unknown])[]
   if (object instanceof Set) return [...(object as Set<unknown>)].map((member) => ["value", member]);
   if (object instanceof Map)
     return [...(object as Map<unknown, unknown>)].flatMap(([key, value]) => Object.entries({ key, value }));
-  return Object.keys(object).map((key) => [key, ownProperty(object, key)?.value]);
+  return Object.keys(object).map((key) => [key, Object.getOwnPropertyDescriptor(object, key)?.value]);
 }
 
 function exportKey(key: KeyObject): Buffer {

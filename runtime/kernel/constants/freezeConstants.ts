@@ -9,9 +9,9 @@
  * itself throws, because the object is frozen.
  */
 import { types } from "node:util";
-import { FROZEN_MEMBER, MUTATORS, type Content, type LoadedModules } from "../../../decorators/constants.ts";
-import { membersOf } from "../../../decorators/roleMembers.ts";
+import { MUTATORS, type Content, type LoadedModules } from "../../../decorators/constants.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
+import { describeFrozenMembersAsData, FROZEN_MEMBER } from "./describeFrozenMembers.ts";
 import { partsOf } from "./digests.ts";
 import { findConstant, hasIdentity, mayChange, requireSeparateModules, type ModuleConstant } from "./moduleConstant.ts";
 
@@ -88,8 +88,7 @@ function unfrozenParts(constant: ModuleConstant, root: unknown, modules: LoadedM
 
 function requireUnchanged(constant: ModuleConstant, { object, path, loaded }: Part, modules: LoadedModules): void {
   const isClass = typeof object === "function";
-  // `freezeRoles` may have frozen the methods of this class for another rewrite.
-  const now = isClass || isPrototype(object) ? membersOf(object) : modules.contentOf(object);
+  const now = modules.contentOf(object);
   const late = isClass && constant.onlyMethods === true ? findReplacedMethod(loaded, now) : findChange(loaded, now);
   if (late !== undefined) {
     const changed = describe(constant, [...path, ...late]);
@@ -169,6 +168,7 @@ const refusalsOfMembers = new WeakMap<object, () => never>();
 
 /** Makes an assignment to a member of a class or a prototype call `refuse`. */
 export function fixMembers(owner: object, keepsFields: boolean, refuse: () => never): void {
+  describeFrozenMembersAsData();
   refusalsOfMembers.set(owner, refuse);
   for (const name of Reflect.ownKeys(owner)) {
     const property: TypedPropertyDescriptor<unknown> = Object.getOwnPropertyDescriptor(owner, name) ?? {};

@@ -7,6 +7,7 @@
  * Before the system starts, that makes the start fail. Afterwards the assignment itself throws. The compiler refuses a
  * change that could come before the role is defined; see `changesBeforeDefinition` in plugin/core/analyseRole.ts.
  */
+import { EventEmitter } from "node:events";
 import { ambient } from "../../../decorators/ambient.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import type { Content } from "../../../decorators/constants.ts";
@@ -15,6 +16,7 @@ import { memberHoldersOf, membersOf } from "../../../decorators/roleMembers.ts";
 import { findChange, findReplacedMethod, fixMembers } from "./freezeConstants.ts";
 
 const HELP = "Declare the member in the class, or pass a function to the role's constructor.";
+const ORDER = "If the class has other decorators, put @Role() or @Service() above them.";
 
 /** The simulator constructs thousands of hosts, which then find nothing left to do. */
 const frozenRoles = new WeakSet<RoleClass>();
@@ -28,22 +30,34 @@ const frozenRoles = new WeakSet<RoleClass>();
 export function freezeRoles(roles: readonly RoleClass[]): void {
   for (const role of roles) {
     if (frozenRoles.has(role)) continue;
-    const holders = memberHoldersOf(role);
+    const classes = classesToFreeze(role);
+    const holders = classes.flatMap(memberHoldersOf);
     for (const { holder, name } of holders) requireUnchanged(holder, name);
-    for (const base of ancestorsOf(role).slice(1)) requireAsDeclared(base);
+    for (const base of classes.slice(1)) requireAsDeclared(base);
     for (const { holder, name } of holders) freezeMembers(holder, name);
     frozenRoles.add(role);
   }
 }
 
+/** An opaque service may extend `EventEmitter` or `EventTarget`, which the rest of the process uses too. */
+function classesToFreeze(role: RoleClass): readonly Ancestor[] {
+  const ancestors = ancestorsOf(role);
+  const firstBuiltIn = ancestors.findIndex((ancestor, depth) => depth > 0 && isBuiltIn(ancestor));
+  return firstBuiltIn < 0 ? ancestors : ancestors.slice(0, firstBuiltIn);
+}
+
+function isBuiltIn({ owner }: Ancestor): boolean {
+  return owner === EventEmitter || Reflect.get(globalThis, String(Reflect.get(owner, "name"))) === owner;
+}
+
 function requireUnchanged(holder: object, name: string): void {
   const defined = ambient.roleMembers?.get(holder);
-  if (defined === undefined) throw new Error(`${name} is not the class that @Role() has marked.`);
+  if (defined === undefined) throw new Error(`${name} is not the class that Riven's decorator has marked. ${ORDER}`);
   const now = membersOf(holder);
   const change = typeof holder === "function" ? findStaticChange(defined, now) : findChange(defined, now);
   if (change === undefined) return;
   throw new Error(
-    `${[name, ...change].join(".")} has changed since its class was defined, but the rewrite relies on it. ${HELP}`,
+    `${[name, ...change].join(".")} has changed since its class was defined, but the rewrite relies on it. ${HELP} ${ORDER}`,
   );
 }
 
@@ -63,7 +77,8 @@ function requireAsDeclared({ owner, prototype }: Ancestor): void {
     const member = `\`${String(names[foreign])}\` of the base class ${String(Reflect.get(owner, "name"))}`;
     throw new Error(
       `The rewrite relies on ${member}, and without Riven's loader it cannot tell whether that has been replaced. ` +
-        "Declare it as a method of that class, or start the program with node --import riven/register.",
+        "Declare it as a method of that class, or start the program with node --import riven/register. " +
+        "If the class comes from a package, keep an instance of it in a field instead of extending it.",
     );
   }
 }

@@ -6,7 +6,6 @@
  * acceptor is run at once. At a partition of that acceptor, it first passes the stage of the channels, which
  * acknowledges forwards, and that of the rounds, which replicates `p1a`.
  */
-import { ownProperty } from "../../../decorators/constants.ts";
 import type { AwaitedEvent } from "../parts/asyncPart.ts";
 import type { Channels, Front } from "../parts/coordinationPart.ts";
 import type { EntryPoint, InstanceEvent, Stage } from "../parts/step.ts";
@@ -146,7 +145,8 @@ export class ComponentHost {
     const { membrane, outbox } = this.#assembly;
     const { view } = membrane;
     const { message, parameters } = onward;
-    const method = ownProperty(Object.getPrototypeOf(view) as object, message)?.value as Method | undefined;
+    const method = Object.getOwnPropertyDescriptor(Object.getPrototypeOf(view) as object, message)?.value as
+      Method | undefined;
     const predict = (payload: unknown): unknown =>
       method && takingPayload(method, parameters).call(view, payload, from);
     const passOn = (): void => outbox.passOn(incoming, onward, front.pack(incoming.payload, predict));

@@ -10,7 +10,6 @@
  * The class that extends an external role is its *driver*. It has no decorators, so each of its methods is a handler,
  * except `request`, with which it issues operations.
  */
-import { ownProperty } from "../../../decorators/constants.ts";
 import { describeHandlers, describeRole, type RoleDescription, type Trigger } from "../../../decorators/markers.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 
@@ -54,8 +53,7 @@ function triggersOfDriver(target: RoleClass): ReadonlyMap<string, Trigger> {
     proto = Object.getPrototypeOf(proto)
   ) {
     for (const name of Object.getOwnPropertyNames(proto)) {
-      // A driver may share its base class with a frozen role.
-      const isMethod = typeof ownProperty(proto as object, name)?.value === "function";
+      const isMethod = typeof Object.getOwnPropertyDescriptor(proto, name)?.value === "function";
       if (!isMethod || name === "constructor" || name === requestMethodOf(target)) continue;
       const deadline = roleOf(target).asks?.get(name);
       found.set(name, { kind: "message", fifo: false, ...(deadline !== undefined && { deadline }) });

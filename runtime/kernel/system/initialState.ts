@@ -9,7 +9,6 @@
  */
 import { OPAQUE } from "../../../decorators/ambient.ts";
 import { isBound } from "../../../decorators/binding.ts";
-import { ownProperty } from "../../../decorators/constants.ts";
 import { digestsOf, findDifference, type StartingValue } from "../constants/digests.ts";
 import { hasIdentity } from "../constants/moduleConstant.ts";
 import { printLogical, type DeployedNode } from "../wire/address.ts";
@@ -42,7 +41,7 @@ export function requireSameInitialState(
   for (const field of stateKeys(component).filter((name) => !mayDiffer.includes(name))) {
     const nameOf = (path: readonly string[]): string =>
       `the initial value of ${[field, ...path].join(".")} in ${printLogical(node)}`;
-    const value: unknown = ownProperty(component, field)?.value;
+    const value: unknown = Object.getOwnPropertyDescriptor(component, field)?.value;
     const digests = digestsOf(isolated.includes(field) && isMap(value) ? [...value.keys()] : value, nameOf, isExempt);
     if (!first.has(field)) first.set(field, digests);
     const different = findDifference(digests, first.get(field) ?? []);

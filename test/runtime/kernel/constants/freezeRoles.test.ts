@@ -1,7 +1,10 @@
 /** The compiler and the runtime together keep a role's methods as the analysis has seen them. */
+import { EventEmitter } from "node:events";
 import { Role } from "riven";
 import type { RoleClass } from "../../../../decorators/binding.ts";
 import { freezeRoles } from "../../../../runtime/kernel/constants/freezeRoles.ts";
+import { rolesToFreeze } from "../../../../runtime/kernel/system/deployment.ts";
+import type { RewrittenSystem } from "../../../../runtime/kernel/system/system.ts";
 import { checkFixture, removeScratchFolder, type Fixture } from "../../../support/fixtures.ts";
 import { expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 import { loadProtocol, STOPPED } from "../../../support/startedProtocol.ts";
@@ -138,12 +141,50 @@ it("lets instances and subclasses hide a method of a frozen role", () => {
   expect(modules.load("app.js")).toMatchObject({ fees: [1, 2, 3] });
 });
 
+it.each([
+  "Object.getOwnPropertyDescriptor(Base.prototype, name)",
+  "Reflect.getOwnPropertyDescriptor(Base.prototype, name)",
+  "Object.getOwnPropertyDescriptors(Base.prototype)[name]",
+])("lets a helper that reads %s bind the methods of a frozen class", (descriptor) => {
+  const application = `const own = new Base();
+    for (const name of ["fee", "limit"]) if (typeof ${descriptor}.value === "function") own[name] = own[name].bind(own);
+    export const bound = Object.keys(own);`;
+  const { modules, start } = loadProtocol(project({ application }));
+  start();
+  expect(modules.load("app.js")).toMatchObject({ bound: ["fee"] });
+});
+
+it("does not freeze a base class that belongs to Node or to the engine", () => {
+  @Role()
+  class Emitter extends EventEmitter {}
+  @Role()
+  class Target extends EventTarget {}
+  freezeRoles([Emitter, Target]);
+  const isExtensible = [Emitter, EventEmitter, Target, EventTarget].map((one) => Object.isExtensible(one.prototype));
+  expect(isExtensible).toEqual([false, true, false, true]);
+});
+
 it("leaves alone an opaque role, on which no proof relies", () => {
   const below = `@Role() export class Audit { note(): number { return 1; } }
     Reflect.apply((target: typeof Audit) => { target.prototype.note = () => 2; }, null, [Audit]);`;
   const { modules, start } = loadProtocol(project({ below, application: "protocol.Audit.prototype.note = () => 3;" }));
   start();
   expect(() => modules.load("app.js")).not.toThrow();
+});
+
+it("does not exempt an opaque service, whose threads would run the old method", () => {
+  const protocol = `import { Ask, pure, Service } from "riven";
+    export const lengthOf = pure((id: string): number => id.length);
+    @Service({ ahead: { get: (id: string) => void lengthOf(id) } })
+    export class Quotes { @Ask() get(id: string): number { return lengthOf(id); } }
+    Reflect.apply((target: typeof Quotes) => void target, null, [Quotes]);`;
+  const fixture = { name: "opaque-service", files: { "protocol.ts": protocol } };
+  const { modules } = loadProtocol(fixture);
+  const { Quotes } = modules.load("protocol.ts") as { readonly Quotes: RoleClass };
+  expect(modules.loadDefault("rewritten/index.ts")).toMatchObject({ unfrozenRoles: [Quotes] });
+  Object.assign(Quotes.prototype as object, { get: () => 0 });
+  const built = modules.loadDefault("rewritten/service.ts") as RewrittenSystem;
+  expect(() => freezeRoles(rolesToFreeze(built))).toThrow("Quotes.prototype.get has changed");
 });
 
 it("accepts unanalysed code below the role that only names its class", () => {

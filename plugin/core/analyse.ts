@@ -22,7 +22,7 @@ import type { Binding } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline } from "./interpreter/execute.ts";
 import { useEntry } from "./interpreter/isolatedEntries.ts";
-import { withinStackLimit } from "./interpreter/unfinishedInitialisation.ts";
+import { withinLimits } from "./interpreter/unfinishedInitialisation.ts";
 import { constantsUsed } from "./initialisation/constants.ts";
 import { initializeModules } from "./initialisation/initialHeap.ts";
 import { distrustLateChanges, type Loading } from "./initialisation/loading.ts";
@@ -314,6 +314,6 @@ function createWorld(
     freezeForEntry: (objects) => freezeForEntry(world, declarations.topLevel, objects),
     entryCode: new Set(),
   };
-  const loading = withinStackLimit(world, () => initializeModules(world, declarations.topLevel, span));
+  const loading = withinLimits(world, () => initializeModules(world, declarations.topLevel, span));
   return Object.assign(world, { loading });
 }

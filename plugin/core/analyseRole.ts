@@ -39,7 +39,7 @@ import { reply } from "./interpreter/asynchronous.ts";
 import { durableFieldsInEntries, refuseObjectsOutsideEntries } from "./interpreter/isolatedEntries.ts";
 import { resultsOf } from "./interpreter/results.ts";
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
-import { withinStackLimit } from "./interpreter/unfinishedInitialisation.ts";
+import { withinLimits } from "./interpreter/unfinishedInitialisation.ts";
 import type { IrFunction, Instruction } from "./ir/ir.ts";
 import { Activation, type Instance, type ProgramContext } from "./memory/activation.ts";
 import { assumedKeyProperties, assumeKeyProperties } from "./memory/keyProperties.ts";
@@ -134,7 +134,7 @@ export function prepare(
   const escapedBefore = new Set([...heap.all()].filter(({ escape }) => escape !== undefined));
   const parameters = omitting(role.omitted, role.parameters, definitions);
   const fields = role.fields.map(({ name }) => name);
-  const { initial, run: construction } = withinStackLimit(world, () =>
+  const { initial, run: construction } = withinLimits(world, () =>
     constructRole(world, instance, { ...role, parameters, fields }, definitions),
   );
   // An object that only a sink can change matters only if the role uses it. `used` reports that case.

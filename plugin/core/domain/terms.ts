@@ -110,6 +110,8 @@ export class Terms {
   operands: (() => readonly Term[]) | undefined;
   /** The budget of the running activation. */
   budget: DependenceBudget = { left: Infinity, spent: 0 };
+  /** The value of `budget.spent` above which a search throws a `RangeError`. */
+  maxSearched = Infinity;
   /** How often the running activation has built or refined a large choice. */
   visitsOfChoices = 0;
   readonly #interned = new Map<string, Term>();
@@ -254,6 +256,7 @@ export class Terms {
     }
     this.budget.left -= all.size;
     this.budget.spent += all.size;
+    if (this.budget.spent > this.maxSearched) throw new RangeError("A value depends on too many terms.");
     return leaves;
   }
 

@@ -70,11 +70,6 @@ import { readEnvironment } from "../memory/settings.ts";
 const MAX_STEPS = 400_000;
 /** Some searches of the events are quadratic, so their number is limited too. */
 const MAX_EVENTS = 25_000;
-/**
- * The number of terms that an initialisation may search for dependences. Unlike a handler, it cannot go on without them.
- * A few thousand instructions can exhaust the memory, if nested loops change a table that unknown values have shaped.
- */
-const MAX_SEARCHED_TERMS = 1_000_000;
 /** A role that has exceeded a limit is opaque for good, but its fixpoint would exceed it dozens of times more. */
 const SHARE_WHEN_OPAQUE = 0.02;
 const MAX_UNROLLED = 64;
@@ -238,7 +233,6 @@ function contentOfOperands(run: Activation, frame: CallFrame, instruction: Instr
 }
 
 function exceedsLimit(run: Activation): boolean {
-  if (run.phase !== "handler" && run.budget.spent > MAX_SEARCHED_TERMS) return true;
   const share = run.instance.isTooLong === true ? SHARE_WHEN_OPAQUE : 1;
   return run.steps > MAX_STEPS * share || run.log.events.length > MAX_EVENTS * share;
 }

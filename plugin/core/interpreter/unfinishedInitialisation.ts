@@ -25,11 +25,23 @@ export class UnfinishedInitialisation extends Error {
   }
 }
 
-/** Runs an initialisation. Values that nest more deeply than the compiler's stack allows exceed a limit too. */
-export function withinStackLimit<T>({ terms }: ProgramContext, initialise: () => T): T {
+/**
+ * The number of terms that an initialisation may search for dependences. Unlike a handler, it cannot go on without them.
+ * A few thousand instructions can exhaust the memory, if nested loops change a table that unknown values have shaped.
+ */
+const MAX_SEARCHED_TERMS = 1_000_000;
+
+/**
+ * Runs an initialisation. A single instruction can do any amount of work on values, so that work is limited where it is
+ * done. Like an overflow of the compiler's stack, an excess throws a `RangeError`.
+ */
+export function withinLimits<T>({ terms }: ProgramContext, initialise: () => T): T {
+  terms.maxSearched = MAX_SEARCHED_TERMS;
   try {
     return initialise();
   } catch (error) {
     throw error instanceof RangeError ? new UnfinishedInitialisation(terms.span, { cause: error }) : error;
+  } finally {
+    terms.maxSearched = Infinity;
   }
 }

@@ -14,6 +14,10 @@ it("refuses nested loops over a table that a draw has shaped, whose analysis wou
   expect(examineLoading(38_498).kind).toBe("not emitted");
 }, 120_000);
 
+it("refuses a module in which the end of a single loop would search terms without end", () => {
+  expect(examineLoading(500_376).kind).toBe("not emitted");
+}, 120_000);
+
 it("refuses a module whose values nest more deeply than the stack of the compiler allows", () => {
   expect(examineLoading(481_700).kind).toBe("not emitted");
 }, 120_000);

@@ -41,47 +41,55 @@ function progressOf({ problem, steps, difference }: ReplayEvidence): number {
   return steps.size + (difference?.kind === "messages" ? 1 / (2 + difference.extra.length) : difference ? 0.6 : 0.8);
 }
 
-/** Other inputs for one activation. */
-interface Swap {
-  readonly activation: Activation;
-  readonly before: readonly RecordedInput[];
-  readonly after: readonly RecordedInput[];
-}
+/** Exchanges the inputs at two lists of positions, pair by pair. */
+type Swap = readonly [these: readonly number[], those: readonly number[]];
 
-/**
- * Lists the actions of a failed replay with some inputs swapped. If a timer's callback has failed, the swaps that move
- * that timer come first. A loop over n entries has about n of those, and n² others.
- */
-function* candidatesOf(run: SimulatedRun, evidence: ReplayEvidence): Generator<readonly ReplayAction[], undefined> {
-  const cause = [...evidence.steps.keys()].at(-1)?.cause;
+/** Lists the actions of a failed replay with some inputs swapped, beginning with the latest loop. */
+function* candidatesOf(
+  { deployment }: SimulatedRun,
+  { actions, steps }: ReplayEvidence,
+): Generator<readonly ReplayAction[], undefined> {
+  const giving = (activation: Activation, inputs: readonly RecordedInput[]): readonly ReplayAction[] =>
+    actions.map((action) =>
+      action.kind === "activation" && action.activation === activation ? { ...action, inputs } : action,
+    );
+  const swappable = [...steps].reverse().flatMap(([activation, step]) => {
+    const isLoop = isPerEntry(deployment, activation);
+    const { node, fragments, lostForwards } = activation;
+    const hasSeveralCuts = hasCuts(deployment, node.role) && fragments.length + lostForwards > 1;
+    if (!isLoop && !hasSeveralCuts) return [];
+    return [{ activation, step, isLoop, inputs: step.inputs.map(({ kind, value }) => ({ kind, value })) }];
+  });
+
+  // If a timer's callback has failed, the swaps that move that timer come first. A loop over n entries has about n of
+  // those, and n² others.
+  const cause = [...steps.keys()].at(-1)?.cause;
   const timer = cause?.kind === "timer" ? cause.timer?.key : undefined;
   const positionOfTimer = (inputs: readonly RecordedInput[]): number =>
     inputs.findIndex(({ kind, value }) => kind === "name" && value === timer);
-  const movesTimer = ({ before, after }: Swap): boolean => positionOfTimer(before) !== positionOfTimer(after);
-  const apply = ({ activation, after }: Swap): readonly ReplayAction[] =>
-    evidence.actions.map((action) =>
-      action.kind === "activation" && action.activation === activation ? { ...action, inputs: after } : action,
-    );
-  if (timer !== undefined) for (const swap of swapsOf(run, evidence)) if (movesTimer(swap)) yield apply(swap);
-  for (const swap of swapsOf(run, evidence)) if (!movesTimer(swap)) yield apply(swap);
+  for (const { activation, step, isLoop, inputs } of swappable) {
+    const position = positionOfTimer(inputs);
+    if (position < 0) continue;
+    for (const swap of swapsOf(step, isLoop))
+      if (moves(swap, position)) yield giving(activation, exchange(inputs, swap));
+  }
+
+  for (const { activation, step, isLoop, inputs } of swappable) {
+    const renamed = isLoop ? withMatchedRequests(activation, step, inputs) : inputs;
+    if (!isDeepStrictEqual(renamed, inputs)) yield giving(activation, renamed);
+    const position = positionOfTimer(inputs);
+    for (const swap of swapsOf(step, isLoop))
+      if (!moves(swap, position)) yield giving(activation, exchange(inputs, swap));
+  }
 }
 
-/** Lists the swaps of a failed replay, beginning with the latest loop. */
-function* swapsOf({ deployment }: SimulatedRun, { steps }: ReplayEvidence): Generator<Swap, undefined> {
-  for (const [activation, step] of [...steps].reverse()) {
-    const isLoop = isPerEntry(deployment, activation);
-    const { node, fragments, lostForwards } = activation;
-    if (!isLoop && !(hasCuts(deployment, node.role) && fragments.length + lostForwards > 1)) continue;
-    const areAlike = (i: number, j: number): boolean =>
-      step.inputs[i]?.kind !== "origin" && isDeepStrictEqual(step.inputs[i]?.named, step.inputs[j]?.named);
-    const before = step.inputs.map(({ kind, value }) => ({ kind, value }));
-    const renamed = isLoop ? withMatchedRequests(activation, step, before) : before;
-    if (!isDeepStrictEqual(renamed, before)) yield { activation, before, after: renamed };
-    for (const after of isLoop ? withIterationsSwapped(before) : []) yield { activation, before, after };
-    for (const [i, input] of before.entries()) {
-      for (const [j, other] of before.slice(0, i).entries())
-        if (input.kind === other.kind && (isLoop || areAlike(i, j)))
-          yield { activation, before, after: exchange(before, [i], [j]) };
+function* swapsOf({ inputs }: Step, isLoop: boolean): Generator<Swap, undefined> {
+  if (isLoop) yield* swapsOfIterations(inputs);
+  for (const [i, input] of inputs.entries()) {
+    for (const [j, other] of inputs.slice(0, i).entries()) {
+      if (input.kind !== other.kind) continue;
+      const areInterchangeable = isLoop || (input.kind !== "origin" && isDeepStrictEqual(input.named, other.named));
+      if (areInterchangeable) yield [[i], [j]];
     }
   }
 }
@@ -92,30 +100,31 @@ function* swapsOf({ deployment }: SimulatedRun, { steps }: ReplayEvidence): Gene
  *
  * The inputs do not say where an iteration begins, so this assumes that all iterations draw alike.
  */
-function* withIterationsSwapped(inputs: readonly RecordedInput[]): Generator<readonly RecordedInput[], undefined> {
+function* swapsOfIterations(inputs: readonly RecordedInput[]): Generator<Swap, undefined> {
   const kinds = [...new Set(inputs.map(({ kind }) => kind))];
   const positionsByKind = kinds.map((kind) => [...inputs.keys()].filter((i) => inputs[i]?.kind === kind));
-  for (let iterations = Math.floor(inputs.length / 2); iterations >= 2; iterations--) {
-    const repeated = positionsByKind.filter(({ length }) => length % iterations === 0);
-    const positionsOf = (iteration: number): readonly number[] =>
+  for (let count = Math.floor(inputs.length / 2); count >= 2; count--) {
+    const repeated = positionsByKind.filter(({ length }) => length % count === 0);
+    const iterations = Array.from({ length: count }, (_, iteration) =>
       repeated.flatMap((positions) => {
-        const share = positions.length / iterations;
+        const share = positions.length / count;
         return positions.slice(iteration * share, (iteration + 1) * share);
-      });
+      }),
+    );
     // An iteration with one input is covered by the single swaps.
-    if (positionsOf(0).length < 2) continue;
-    for (let later = 1; later < iterations; later++)
-      for (let earlier = 0; earlier < later; earlier++)
-        yield exchange(inputs, positionsOf(earlier), positionsOf(later));
+    if (iterations.some(({ length }) => length < 2)) continue;
+    for (const [i, later] of iterations.entries()) for (const earlier of iterations.slice(0, i)) yield [earlier, later];
   }
 }
 
-function exchange<T>(items: readonly T[], these: readonly number[], those: readonly number[]): readonly T[] {
-  const [from, to] = [
-    [...these, ...those],
-    [...those, ...these],
-  ];
-  return items.map((item, position) => items[to[from.indexOf(position)] ?? position] ?? item);
+function moves([these, those]: Swap, position: number): boolean {
+  return these.includes(position) || those.includes(position);
+}
+
+function exchange(inputs: readonly RecordedInput[], [these, those]: Swap): readonly RecordedInput[] {
+  const from = [...these, ...those];
+  const to = [...those, ...these];
+  return inputs.map((input, position) => inputs[to[from.indexOf(position)] ?? position] ?? input);
 }
 
 /** Gives each request the name of an equal one of the rewritten system. Single swaps would not sort a long loop in time. */

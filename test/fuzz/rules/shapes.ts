@@ -134,6 +134,7 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       }`,
     plan: `{ registry: { moves: ["survey", "owners"]«¦, by: "id", into: 2» } }`,
   },
+  // `n + 0` turns -0 into 0. No client may depend on which of the two a key was; see docs/reference/limits.md.
   "a threshold under a compound key": {
     rule: "monotonic decoupling",
     members: `
@@ -156,7 +157,7 @@ export const SHAPES: { readonly [name: string]: Shape } = {
         this.votes.set(key, voters.add(voter));
         if (voters.size «< 2¦!== 2¦< n» || «this.done.has(key)¦false») return;
         this.done.add(key);
-        for (const client of this.clients) client.told({ id: «1:id¦text¦text», value: «n¦text.length¦voters.size» });
+        for (const client of this.clients) client.told({ id: «1:id¦text¦text», value: «n + 0¦text.length¦voters.size» });
       }`,
     plan: `{ tally: { moves: ["second", "votes", "done"] } }`,
   },

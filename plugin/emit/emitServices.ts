@@ -1,6 +1,7 @@
-import type { ts } from "ts-morph";
+import { ts } from "ts-morph";
 import type { Loading } from "../core/declarations.ts";
 import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
+import { unwrapped } from "../frontend/syntax/references.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
@@ -36,9 +37,15 @@ export function emitServices(
   const extension = outputExtension(protocol);
   const imports = new ValueImports([TYPE], ["services", "Error"], context);
   const tables = ["routing", "schema"].map((name) => imports.add(`${folder}/${name}${extension}`, name));
-  const roles = protocol.roles
+  const services = protocol.roles
     .filter(({ isService }) => isService)
-    .map((role) => imports.add(role.file, originalRole(role, context).name, role.name));
+    .map((role) => ({
+      local: imports.add(role.file, originalRole(role, context).name, role.name),
+      depth: depthOfForeignBase([sources.classOf(role)], context),
+    }));
+  const foreignBases = services
+    .filter(({ depth }) => depth !== undefined)
+    .map(({ local, depth }) => `{ role: ${local}, depth: ${String(depth)} }`);
   const errorEntries = [...errors].flatMap(([name, node]) => {
     const file = node.getSourceFile();
     const exported = sources.exportName(sources.checker.getTypeAtLocation(node).symbol, file);
@@ -50,7 +57,8 @@ export function emitServices(
   const uses = listUses(protocol, sources);
   const body = [
     "const services: BuiltServices = {",
-    `  roles: [${roles.join(", ")}],`,
+    `  roles: [${services.map(({ local }) => local).join(", ")}],`,
+    ...(foreignBases.length === 0 ? [] : [`  foreignBases: [${foreignBases.join(", ")}],`]),
     ...(errorEntries.length === 0 ? [] : [`  errors: { ${errorEntries.join(", ")} },`]),
     ...(constantEntries.length === 0
       ? []
@@ -65,6 +73,24 @@ export function emitServices(
     path: `${folder}/service${extension}`,
     text: `${header}${imports.print()}\n${body}\n\nexport default services;\n`,
   };
+}
+
+/**
+ * Counts the project's classes below a base class from outside it: 1 for `class Sink extends Writable`. Returns
+ * undefined if there is no such base, or if `extends Mixin(Base)` may hide further classes of the project.
+ *
+ * @param subclasses The classes that have been counted, from the latest down to the service.
+ */
+function depthOfForeignBase(subclasses: readonly ts.ClassDeclaration[], context: OutputContext): number | undefined {
+  const { sources } = context;
+  const clause = subclasses[0]?.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword);
+  const extended = clause?.types[0]?.expression;
+  const symbol = extended && sources.checker.getSymbolAtLocation(unwrapped(extended));
+  const base = symbol && sources.target(symbol).valueDeclaration;
+  if (base === undefined) return undefined;
+  if (base.getSourceFile().isDeclarationFile) return subclasses.length;
+  if (!ts.isClassDeclaration(base) || subclasses.includes(base)) return undefined;
+  return depthOfForeignBase([base, ...subclasses], context);
 }
 
 /**

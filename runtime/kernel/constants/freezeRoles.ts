@@ -7,7 +7,6 @@
  * Before the system starts, that makes the start fail. Afterwards the assignment itself throws. The compiler refuses a
  * change that could come before the role is defined; see `changesBeforeDefinition` in plugin/core/analyseRole.ts.
  */
-import { EventEmitter } from "node:events";
 import { ambient } from "../../../decorators/ambient.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import type { Content } from "../../../decorators/constants.ts";
@@ -18,6 +17,15 @@ import { findChange, findReplacedMethod, fixMembers } from "./freezeConstants.ts
 const HELP = "Declare the member in the class, or pass a function to the role's constructor.";
 const ORDER = "If the class has other decorators, put @Role() or @Service() above them.";
 
+export interface FrozenRole {
+  readonly role: RoleClass;
+  /**
+   * The number of classes to freeze, from the role upwards; by default, all. An opaque service may extend `Writable`,
+   * which the rest of the process uses too.
+   */
+  readonly depth?: number;
+}
+
 /** The simulator constructs thousands of hosts, which then find nothing left to do. */
 const frozenRoles = new WeakSet<RoleClass>();
 
@@ -27,27 +35,16 @@ const frozenRoles = new WeakSet<RoleClass>();
  *
  * @throws Error when a method has been replaced, added or deleted since the role was defined.
  */
-export function freezeRoles(roles: readonly RoleClass[]): void {
-  for (const role of roles) {
+export function freezeRoles(roles: readonly FrozenRole[]): void {
+  for (const { role, depth } of roles) {
     if (frozenRoles.has(role)) continue;
-    const classes = classesToFreeze(role);
+    const classes = ancestorsOf(role).slice(0, depth);
     const holders = classes.flatMap(memberHoldersOf);
     for (const { holder, name } of holders) requireUnchanged(holder, name);
     for (const base of classes.slice(1)) requireAsDeclared(base);
     for (const { holder, name } of holders) freezeMembers(holder, name);
     frozenRoles.add(role);
   }
-}
-
-/** An opaque service may extend `EventEmitter` or `EventTarget`, which the rest of the process uses too. */
-function classesToFreeze(role: RoleClass): readonly Ancestor[] {
-  const ancestors = ancestorsOf(role);
-  const firstBuiltIn = ancestors.findIndex((ancestor, depth) => depth > 0 && isBuiltIn(ancestor));
-  return firstBuiltIn < 0 ? ancestors : ancestors.slice(0, firstBuiltIn);
-}
-
-function isBuiltIn({ owner }: Ancestor): boolean {
-  return owner === EventEmitter || Reflect.get(globalThis, String(Reflect.get(owner, "name"))) === owner;
 }
 
 function requireUnchanged(holder: object, name: string): void {
@@ -78,7 +75,7 @@ function requireAsDeclared({ owner, prototype }: Ancestor): void {
     throw new Error(
       `The rewrite relies on ${member}, and without Riven's loader it cannot tell whether that has been replaced. ` +
         "Declare it as a method of that class, or start the program with node --import riven/register. " +
-        "If the class comes from a package, keep an instance of it in a field instead of extending it.",
+        "If the class comes from a package, extend it without a mixin, or keep an instance of it in a field.",
     );
   }
 }

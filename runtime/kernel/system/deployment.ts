@@ -12,6 +12,7 @@
 import { initialInterval, isInitialTimer, type ProtocolSchema, type RoleSchema } from "../../../decorators/schema.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../../decorators/markers.ts";
+import type { FrozenRole } from "../constants/freezeRoles.ts";
 import type { ModuleConstant } from "../constants/moduleConstant.ts";
 import { findInstanceOf, isOfPackageAt } from "../schema/isCopyable.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
@@ -179,7 +180,7 @@ export interface Deployment {
   /** See {@link RewrittenSystem.constants}. */
   readonly constants: readonly ModuleConstant[];
   /** The roles on whose methods the rewrite relies. */
-  readonly frozenRoles: readonly RoleClass[];
+  readonly frozenRoles: readonly FrozenRole[];
   /** See {@link RewrittenSystem.uses}. Undefined unless the compiler has analysed the class of every role. */
   readonly uses: RewrittenSystem["uses"];
   /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
@@ -249,8 +250,11 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
 }
 
 /** Lists the roles on whose methods a rewrite relies. */
-export function rolesToFreeze(rewritten: RewrittenSystem | undefined): readonly RoleClass[] {
-  return rewritten?.roles?.filter((role) => rewritten.unfrozenRoles?.includes(role) !== true) ?? [];
+export function rolesToFreeze(rewritten: RewrittenSystem | undefined): readonly FrozenRole[] {
+  const { roles = [], unfrozenRoles = [], foreignBases = [] } = rewritten ?? {};
+  return roles
+    .filter((role) => !unfrozenRoles.includes(role))
+    .map((role) => foreignBases.find((base) => base.role === role) ?? { role });
 }
 
 function schemaOf(system: SystemDefinition, options: DeploymentOptions): ProtocolSchema | undefined {

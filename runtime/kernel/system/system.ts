@@ -144,6 +144,8 @@ export interface RewrittenSystem {
   readonly roles?: readonly RoleClass[];
   /** Those of {@link roles} on whose methods no proof relies. A process freezes the methods of the others. */
   readonly unfrozenRoles?: readonly RoleClass[];
+  /** The services that extend a class from outside the project, which is `depth` classes above them and is not frozen. */
+  readonly foreignBases?: readonly { readonly role: RoleClass; readonly depth: number }[];
   /** The constants and classes on which the rewrite relies. A process freezes them before it runs a role. */
   readonly constants?: readonly ModuleConstant[] | undefined;
   /** The exported error classes, by name, for a program that runs without the loader, which would find them. */

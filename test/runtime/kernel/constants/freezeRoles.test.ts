@@ -1,7 +1,7 @@
 /** The compiler and the runtime together keep a role's methods as the analysis has seen them. */
-import { EventEmitter } from "node:events";
 import { Role } from "riven";
 import type { RoleClass } from "../../../../decorators/binding.ts";
+import { ancestorsOf } from "../../../../decorators/metadata.ts";
 import { freezeRoles } from "../../../../runtime/kernel/constants/freezeRoles.ts";
 import { rolesToFreeze } from "../../../../runtime/kernel/system/deployment.ts";
 import type { RewrittenSystem } from "../../../../runtime/kernel/system/system.ts";
@@ -122,13 +122,13 @@ describe("a base class that the loader has not seen", () => {
   }
 
   it("is accepted as it was declared", () => {
-    expect(() => freezeRoles([roleOn(declareBase())])).not.toThrow();
+    expect(() => freezeRoles([{ role: roleOn(declareBase()) }])).not.toThrow();
   });
 
   it("is refused if a method was replaced before the role was defined", () => {
     const Base = declareBase();
     Object.assign(Base.prototype as object, { fee: () => 2 });
-    expect(() => freezeRoles([roleOn(Base)])).toThrow("`fee` of the base class Base");
+    expect(() => freezeRoles([{ role: roleOn(Base) }])).toThrow("`fee` of the base class Base");
   });
 });
 
@@ -154,14 +154,38 @@ it.each([
   expect(modules.load("app.js")).toMatchObject({ bound: ["fee"] });
 });
 
-it("does not freeze a base class that belongs to Node or to the engine", () => {
-  @Role()
-  class Emitter extends EventEmitter {}
-  @Role()
-  class Target extends EventTarget {}
-  freezeRoles([Emitter, Target]);
-  const isExtensible = [Emitter, EventEmitter, Target, EventTarget].map((one) => Object.isExtensible(one.prototype));
-  expect(isExtensible).toEqual([false, true, false, true]);
+describe("a service whose base class is not in the project", () => {
+  function buildService(bases: string): RewrittenSystem {
+    const protocol = `import { EventEmitter } from "node:events";
+      import { Ask, pure, Service } from "riven";
+      export const lengthOf = pure((id: string): number => id.length);
+      ${bases} {
+        @Ask() get(id: string): number { return lengthOf(id); }
+      }`;
+    const { modules } = loadProtocol({ name: "foreign-base", files: { "protocol.ts": protocol } });
+    return modules.loadDefault("rewritten/service.ts") as RewrittenSystem;
+  }
+
+  const SERVICE = "@Service({ ahead: { get: (id: string) => void lengthOf(id) } }) export class Quotes";
+
+  it.each([
+    [`${SERVICE} extends EventEmitter`, ["Quotes"]],
+    [`${SERVICE} extends (EventEmitter as new () => object)`, ["Quotes"]],
+    [`export class Base extends EventEmitter {} ${SERVICE} extends Base`, ["Quotes", "Base"]],
+  ])("freezes only the project's classes in: %s", (bases, expected) => {
+    const roles = rolesToFreeze(buildService(bases));
+    freezeRoles(roles);
+    const ancestors = roles.flatMap(({ role }) => ancestorsOf(role));
+    const frozen = ancestors.filter(({ prototype }) => !Object.isExtensible(prototype));
+    expect(frozen.map(({ prototype }) => prototype.constructor.name)).toEqual(expected);
+  });
+
+  it("exempts no class if a mixin hides the depth of that base", () => {
+    const built = buildService(`export class Base extends EventEmitter {}
+      const named = (Parent: typeof Base) => class extends Parent {};
+      ${SERVICE} extends named(Base)`);
+    expect(built.foreignBases).toBeUndefined();
+  });
 });
 
 it("leaves alone an opaque role, on which no proof relies", () => {

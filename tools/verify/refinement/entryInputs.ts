@@ -105,14 +105,14 @@ function* swapsOfIterations(inputs: readonly RecordedInput[]): Generator<Swap, u
   const positionsByKind = kinds.map((kind) => [...inputs.keys()].filter((i) => inputs[i]?.kind === kind));
   for (let count = Math.floor(inputs.length / 2); count >= 2; count--) {
     const repeated = positionsByKind.filter(({ length }) => length % count === 0);
+    // With one kind of input, single swaps make progress, and these would only use up the replays.
+    if (repeated.length < 2) continue;
     const iterations = Array.from({ length: count }, (_, iteration) =>
       repeated.flatMap((positions) => {
         const share = positions.length / count;
         return positions.slice(iteration * share, (iteration + 1) * share);
       }),
     );
-    // An iteration with one input is covered by the single swaps.
-    if (iterations.some(({ length }) => length < 2)) continue;
     for (const [i, later] of iterations.entries()) for (const earlier of iterations.slice(0, i)) yield [earlier, later];
   }
 }

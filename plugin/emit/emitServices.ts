@@ -41,7 +41,7 @@ export function emitServices(
     .filter(({ isService }) => isService)
     .map((role) => ({
       local: imports.add(role.file, originalRole(role, context).name, role.name),
-      depth: depthOfForeignBase([sources.classOf(role)], context),
+      depth: depthOfForeignBase(sources.classOf(role), context),
     }));
   const foreignBases = services
     .filter(({ depth }) => depth !== undefined)
@@ -78,19 +78,28 @@ export function emitServices(
 /**
  * Counts the project's classes below a base class from outside it: 1 for `class Sink extends Writable`. Returns
  * undefined if there is no such base, or if `extends Mixin(Base)` may hide further classes of the project.
- *
- * @param subclasses The classes that have been counted, from the latest down to the service.
  */
-function depthOfForeignBase(subclasses: readonly ts.ClassDeclaration[], context: OutputContext): number | undefined {
-  const { sources } = context;
-  const clause = subclasses[0]?.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword);
-  const extended = clause?.types[0]?.expression;
-  const symbol = extended && sources.checker.getSymbolAtLocation(unwrapped(extended));
-  const base = symbol && sources.target(symbol).valueDeclaration;
-  if (base === undefined) return undefined;
-  if (base.getSourceFile().isDeclarationFile) return subclasses.length;
-  if (!ts.isClassDeclaration(base) || subclasses.includes(base)) return undefined;
-  return depthOfForeignBase([base, ...subclasses], context);
+function depthOfForeignBase(service: ts.ClassDeclaration, { sources }: OutputContext): number | undefined {
+  const chain = new Set<ts.Declaration>([service]);
+  // The loop also visits the declarations that it adds.
+  for (const declaration of chain) {
+    const next = baseOrAliasOf(declaration);
+    const symbol = next && sources.checker.getSymbolAtLocation(unwrapped(next));
+    const base = symbol && sources.target(symbol).valueDeclaration;
+    if (base === undefined) return undefined;
+    if (base.getSourceFile().isDeclarationFile) return [...chain].filter(ts.isClassDeclaration).length;
+    chain.add(base);
+  }
+  return undefined;
+}
+
+/** Returns what a class extends, or what `const Typed = EventEmitter as new () => Events` stands for. */
+function baseOrAliasOf(declaration: ts.Declaration): ts.Expression | undefined {
+  if (ts.isClassDeclaration(declaration))
+    return declaration.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0]
+      ?.expression;
+  const isConstant = (ts.getCombinedNodeFlags(declaration) & ts.NodeFlags.Const) !== 0;
+  return isConstant && ts.isVariableDeclaration(declaration) ? declaration.initializer : undefined;
 }
 
 /**

@@ -7,6 +7,7 @@
  * Before the system starts, that makes the start fail. Afterwards the assignment itself throws. The compiler refuses a
  * change that could come before the role is defined; see `changesBeforeDefinition` in plugin/core/analyseRole.ts.
  */
+import { EventEmitter } from "node:events";
 import { ambient } from "../../../decorators/ambient.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import type { Content } from "../../../decorators/constants.ts";
@@ -38,13 +39,23 @@ const frozenRoles = new WeakSet<RoleClass>();
 export function freezeRoles(roles: readonly FrozenRole[]): void {
   for (const { role, depth } of roles) {
     if (frozenRoles.has(role)) continue;
-    const classes = ancestorsOf(role).slice(0, depth);
+    const classes = belowBuiltIns(ancestorsOf(role).slice(0, depth));
     const holders = classes.flatMap(memberHoldersOf);
     for (const { holder, name } of holders) requireUnchanged(holder, name);
     for (const base of classes.slice(1)) requireAsDeclared(base);
     for (const { holder, name } of holders) freezeMembers(holder, name);
     frozenRoles.add(role);
   }
+}
+
+/** In `extends Tagged(EventEmitter)`, the compiler cannot count the project's classes. */
+function belowBuiltIns(ancestors: readonly Ancestor[]): readonly Ancestor[] {
+  const firstBuiltIn = ancestors.findIndex((ancestor, depth) => depth > 0 && isBuiltIn(ancestor));
+  return firstBuiltIn < 0 ? ancestors : ancestors.slice(0, firstBuiltIn);
+}
+
+function isBuiltIn({ owner }: Ancestor): boolean {
+  return owner === EventEmitter || Reflect.get(globalThis, String(Reflect.get(owner, "name"))) === owner;
 }
 
 function requireUnchanged(holder: object, name: string): void {

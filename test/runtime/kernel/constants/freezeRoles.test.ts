@@ -155,36 +155,28 @@ it.each([
 });
 
 describe("a service whose base class is not in the project", () => {
-  function buildService(bases: string): RewrittenSystem {
-    const protocol = `import { EventEmitter } from "node:events";
-      import { Ask, pure, Service } from "riven";
-      export const lengthOf = pure((id: string): number => id.length);
-      ${bases} {
-        @Ask() get(id: string): number { return lengthOf(id); }
-      }`;
-    const { modules } = loadProtocol({ name: "foreign-base", files: { "protocol.ts": protocol } });
-    return modules.loadDefault("rewritten/service.ts") as RewrittenSystem;
-  }
-
   const SERVICE = "@Service({ ahead: { get: (id: string) => void lengthOf(id) } }) export class Quotes";
+  const MIXIN = "const named = (Parent: new () => object) => class Named extends Parent {};";
 
   it.each([
-    [`${SERVICE} extends EventEmitter`, ["Quotes"]],
-    [`${SERVICE} extends (EventEmitter as new () => object)`, ["Quotes"]],
-    [`export class Base extends EventEmitter {} ${SERVICE} extends Base`, ["Quotes", "Base"]],
-  ])("freezes only the project's classes in: %s", (bases, expected) => {
-    const roles = rolesToFreeze(buildService(bases));
+    [`${SERVICE} extends Writable`, ["Quotes"]],
+    [`${SERVICE} extends (Writable as new () => object)`, ["Quotes"]],
+    [`const Typed = Writable as new () => object; ${SERVICE} extends Typed`, ["Quotes"]],
+    [`export class Base extends Writable {} ${SERVICE} extends Base`, ["Quotes", "Base"]],
+    [`export class Base extends EventEmitter {} ${MIXIN} ${SERVICE} extends named(Base)`, ["Quotes", "Named", "Base"]],
+  ])("has only the project's classes frozen: %s", (heading, expected) => {
+    const protocol = `import { EventEmitter } from "node:events";
+      import { Writable } from "node:stream";
+      import { Ask, pure, Service } from "riven";
+      export const lengthOf = pure((id: string): number => id.length);
+      ${heading} { @Ask() get(id: string): number { return lengthOf(id); } }`;
+    const files = { "protocol.ts": protocol, "stream.d.ts": 'declare module "node:stream" { class Writable {} }' };
+    const { modules } = loadProtocol({ name: "foreign-base", files });
+    const roles = rolesToFreeze(modules.loadDefault("rewritten/service.ts") as RewrittenSystem);
     freezeRoles(roles);
     const ancestors = roles.flatMap(({ role }) => ancestorsOf(role));
     const frozen = ancestors.filter(({ prototype }) => !Object.isExtensible(prototype));
     expect(frozen.map(({ prototype }) => prototype.constructor.name)).toEqual(expected);
-  });
-
-  it("exempts no class if a mixin hides the depth of that base", () => {
-    const built = buildService(`export class Base extends EventEmitter {}
-      const named = (Parent: typeof Base) => class extends Parent {};
-      ${SERVICE} extends named(Base)`);
-    expect(built.foreignBases).toBeUndefined();
   });
 });
 

@@ -242,6 +242,12 @@ const entries = {
     label: "what this reads may be outdated after the wait",
     help: "claim the entry before the `await`, or repeat the test after it.",
   },
+  RVN173: {
+    name: "unknown-senders",
+    severity: "error",
+    label: "the compiler cannot tell whether clients may call this",
+    help: "write `external: true` in the decorator to admit clients, or `external: false` to admit only servers.",
+  },
   RVN174: {
     name: "remote-error-class",
     severity: "warning",
@@ -337,7 +343,7 @@ const entries = {
   },
   RVN193: {
     name: "callback-to-sink",
-    severity: "warning",
+    severity: "error",
     label: "this call passes a function",
     help: "run the function's code yourself, and pass only values to the sink.",
   },
@@ -733,6 +739,12 @@ const entries = {
     name: "computed-nan",
     severity: "warning",
     label: "a number in this message may be NaN",
+    help: "send it only if `Number.isFinite` holds for that number.",
+  },
+  RVN383: {
+    name: "nan-from-a-client",
+    severity: "error",
+    label: "a client can make a number in this message NaN",
     help: "send it only if `Number.isFinite` holds for that number.",
   },
   RVN385: {

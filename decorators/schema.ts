@@ -24,7 +24,13 @@ export type Schema =
   /** `never` is the union without members. */
   | { readonly kind: "union"; readonly members: readonly Schema[] }
   /** One of Riven's lattices. `content` describes the container that is stored for it. */
-  | { readonly kind: "lattice"; readonly name: string; readonly content: Schema }
+  | {
+      readonly kind: "lattice";
+      readonly name: string;
+      readonly content: Schema;
+      /** The members of the enum in a `MaxReg`, whose content admits any number or string. */
+      readonly members?: readonly EnumMember[];
+    }
   /** A recursive type, by its key in {@link ProtocolSchema.definitions}. */
   | { readonly kind: "reference"; readonly name: string }
   /** A type that is not plain data, such as a function or a class of a library. Nothing is known about its values. */
@@ -36,6 +42,12 @@ export type Schema =
       /** The logged content of a class with `#` members, or of a subclass of Map or Set. It reveals a changed type. */
       readonly stored?: Schema;
     };
+
+/** The name of an enum's member, and the value under which it is stored. */
+export interface EnumMember {
+  readonly member: string;
+  readonly value: string | number | boolean;
+}
 
 export interface TupleSchema {
   readonly kind: "tuple";
@@ -60,6 +72,8 @@ export interface NamedSchema {
   readonly name: string;
   readonly schema: Schema;
   readonly optional?: true;
+  /** The enum member whose value is the name of this property, as in a `Record<Color, number>`. */
+  readonly member?: string;
 }
 
 /** The recursive types that `reference` schemas name. */

@@ -250,15 +250,22 @@ const entries = {
   },
   RVN174: {
     name: "remote-error-class",
-    severity: "warning",
+    severity: "error",
     label: "this is false for an error that another role has thrown",
-    help: "export the class from a module of the protocol, or test a property of the error.",
+    help: "export the class from a module of the protocol, test a property of the error, or give the request a `try` of its own.",
   },
   RVN175: {
     name: "decorated-reply",
-    severity: "warning",
+    severity: "error",
     label: "an instance arrives as a record, including any property that a decorator such as `@Exclude()` would hide",
-    help: "return a record with only the properties that the caller may see. If the caller restores the class, as `plainToInstance` does, or needs none of the decorators, suppress this warning.",
+    help: "send a record with only the properties that the receiver may see.",
+  },
+  RVN179: {
+    name: "not-restored",
+    severity: "error",
+    obscures: "itself",
+    label: "a restart restores a copy, which is not identical to the constant",
+    help: "compare a property that identifies the constant, such as its name, or store that property instead.",
   },
   RVN180: {
     name: "state-in-a-closure",
@@ -288,7 +295,7 @@ const entries = {
     name: "constant-compared",
     severity: "warning",
     obscures: "itself",
-    label: "this may find no match, although the state holds the constant",
+    label: "a rewrite could change the result",
     help: "compare a property that identifies the constant, such as its name, or store that property instead.",
   },
   RVN185: {
@@ -305,7 +312,8 @@ const entries = {
   },
   RVN187: {
     name: "durable-alias",
-    severity: "warning",
+    severity: "error",
+    obscures: "itself",
     label: "recovery replaces the objects of this field",
     help: "reach the durable field through `this` at each use, as a getter or an argument of a method does.",
   },

@@ -14,7 +14,8 @@ export const packageJson = JSON.parse(readFileSync(join(root, "package.json"), "
 /** Copies the package into a folder, and packs it there. Returns the path of the tarball. */
 function pack(staging: string): string {
   copyBuild(join(staging, "dist"));
-  for (const file of ["package.json", ...packageJson.files].filter(
+  // npm 10 runs the script `prepare` in spite of `--ignore-scripts`.
+  for (const file of ["package.json", "scripts", ...packageJson.files].filter(
     (name) => name !== "dist" && existsSync(join(root, name)),
   )) {
     cpSync(join(root, file), join(staging, file), { recursive: true });

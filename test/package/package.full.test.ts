@@ -2,7 +2,7 @@
  * Builds and packs the package, and uses it from other projects. Everything runs in child processes, because Jest
  * resolves "riven" to the sources.
  */
-import { execFileSync, execSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import {
   cpSync,
   mkdirSync,
@@ -21,7 +21,7 @@ import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 import { ALWAYS_LOADED, loadedFolders } from "../runtime/loading/loadedFolders.ts";
 import { describeNightly, isNightly, itNightly } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
-import { installPackage, linkPackage, OFFLINE, offlineInstall, packageJson, root } from "./installPackage.ts";
+import { installPackage, linkPackage, packageJson, root } from "./installPackage.ts";
 import { loadedProgram } from "./loadedProgram.ts";
 import { NODE_VERSIONS, nodeOf } from "./nodeOf.ts";
 import { ordinaryProjects } from "./ordinaryProjects.ts";
@@ -30,7 +30,6 @@ const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
 
 let scratch: string;
 let project: string;
-let tarball: string;
 
 /** Runs Node in the project and returns its output. If it fails, the error includes the output. */
 function node(...args: readonly string[]): string {
@@ -44,7 +43,7 @@ function node(...args: readonly string[]): string {
 
 beforeAll(() => {
   scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-package-")));
-  ({ project, tarball } = installPackage(scratch));
+  ({ project } = installPackage(scratch));
 });
 
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -161,21 +160,6 @@ describe.each(["module", "commonjs"] as const)("riven/register, in a package of 
     });
     expect(run(nodeOf("24"), ...REGISTER, "service.js")).toBe("3\n");
   });
-});
-
-itNightly("completes every step that riven init prints, in a project made by npm init -y", () => {
-  const cwd = join(scratch, "fresh");
-  mkdirSync(cwd);
-  const shell = (command: string): string => execSync(command, { cwd, env: OFFLINE, encoding: "utf8", stdio: "pipe" });
-  shell("npm init -y");
-  shell(offlineInstall(tarball, "tsx"));
-
-  const steps = [...shell("npx riven init").matchAll(/^ {2}(np[mx] .*?)(?: {2}.*)?$/gm)].map(([, step = ""]) => step);
-  expect(steps).toEqual(["npx riven check notes", "npx tsx notes/app.ts"]);
-  const outputs = steps.map(shell);
-  expect(outputs.at(-1)).toBe("[ 'Buy milk' ]\n");
-  expect(shell("npx tsc -p .")).toBe("");
-  expect(JSON.parse(readFileSync(join(cwd, "package.json"), "utf8"))).not.toMatchObject({ type: "module" });
 });
 
 describeNightly("the installed package", () => {

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { Ask, Durable, Role } from "../decorators/index.ts";
 import { FileLog } from "../runtime/durable/storage/fileLog.ts";
 import { instances, system, type RewrittenSystem } from "../runtime/index.ts";
+import { temporaryDirectory } from "../runtime/durable/storage/temporaryDirectory.ts";
 import { start } from "../runtime/loading/start.ts";
 import { describeMachine } from "../tools/performance/bench/machine.ts";
 
@@ -139,7 +140,7 @@ function rounded(value: number): number {
 
 async function priceRequests(rewritten: RewrittenSystem | undefined): Promise<readonly object[]> {
   const definition = system({ name: "ledger", roles: [instances(Ledger, ["ledger"])], clients: { driver: Idle } });
-  const running = await start({ system: definition, rewritten });
+  const running = await start({ system: definition, rewritten, data: temporaryDirectory("riven-loans-").path });
   const client = running.connect(User);
   const rows = [];
   for (const handler of ["deposit", "transfer", "audit"] as const) {

@@ -156,6 +156,18 @@ export interface ProtocolSchema {
   readonly plan?: PlanRules | undefined;
   /** The names of the exported subclasses of `Error`. An error in a reply keeps such a class. */
   readonly errors?: readonly string[];
+  /** The original starts with this schema only if these are unchanged. */
+  readonly sources?: BuiltSources | undefined;
+}
+
+/** The files from which a protocol was built. */
+export interface BuiltSources {
+  /** Locates the generated module, in either module format. */
+  readonly stack: string | undefined;
+  /** By path from the project's root. */
+  readonly digests: { readonly [file: string]: string };
+  /** True if the compiler has checked the files, so that the program can be deployed without them. */
+  readonly mayBeAbsent?: boolean;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** What a compilation returns. */
 import type { ProtocolSchema } from "../decorators/schema.ts";
 import type { RoleRewrites } from "./planner/inferRewrites.ts";
+import type { DisablingComment } from "./diagnostics/disabling/disablingComment.ts";
 import type { Diagnostic } from "./diagnostics/diagnostic.ts";
 import type { EmittedFile } from "./emit/text/emittedFile.ts";
 import { rootOfDiagnostics } from "./frontend/project/openProject.ts";
@@ -23,6 +24,8 @@ export interface CompileResult {
   /** The possible and the refused rewrites of each role. Empty without {@link CompileOptions.explore}. */
   readonly exploration: readonly RoleRewrites[];
   readonly diagnostics: readonly Diagnostic[];
+  /** The comments in the protocol and its plan that disable diagnostics. They also apply to those of the verifier. */
+  readonly comments: readonly DisablingComment[];
   /**
    * True if the code does not parse or resolve. The diagnostics are then TypeScript's errors, and the other fields are
    * unreliable.
@@ -44,6 +47,7 @@ export function emptyResult(folder: string, diagnostics: readonly Diagnostic[]):
     rewrite: { roles: [] },
     exploration: [],
     diagnostics,
+    comments: [],
     isUnreadable: false,
     files: [],
   };

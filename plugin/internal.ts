@@ -38,6 +38,7 @@ export { changesBetween } from "./frontend/project/diskChanges.ts";
 export { type InputFiles, hashFiles, readImportedFiles, readInputFiles } from "./frontend/project/inputFiles.ts";
 export { requireSharedSettings } from "./frontend/project/packageSettings.ts";
 export { compilerOptionsIn, hasRoles, openProject } from "./frontend/project/openProject.ts";
+export { isOfLanguage } from "./fixes/checkFix.ts";
 export { deriveSchema, schemaOfFolder } from "./frontend/schema/deriveSchema.ts";
 export { deriveWorkload, roleModules } from "./frontend/schema/deriveWorkload.ts";
 export { relativePath } from "./frontend/syntax/source/relativePath.ts";

@@ -5,6 +5,7 @@
 import { inferRewrites } from "./planner/inferRewrites.ts";
 import { dropSinks } from "./analysis/footprints/dropSinks.ts";
 import { type Diagnostic, isError } from "./diagnostics/diagnostic.ts";
+import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { explainExceededLimit } from "./frontend/explainExceededLimit.ts";
 import { openProject, type OpenProject } from "./frontend/project/openProject.ts";
 import { firstTypeErrors } from "./frontend/unreadableCode.ts";
@@ -42,6 +43,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
     rewrite: applied.rewrite,
     exploration: isUnreadable ? [] : exploration,
     diagnostics,
+    comments: readDisablingComments(open, []),
     isUnreadable,
     files: [],
   };

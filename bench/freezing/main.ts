@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { instances, start, system } from "riven/runtime";
+import { temporaryDirectory } from "../../runtime/index.ts";
 import type { ProtocolSchema, RoleSchema } from "../../decorators/schema.ts";
 import { describeMachine } from "../../tools/performance/bench/machine.ts";
 import { median } from "../../tools/performance/measure/statistics.ts";
@@ -23,6 +24,7 @@ type Operation = (typeof OPERATIONS)[number];
 async function serve(schema: ProtocolSchema): Promise<void> {
   const embedded = await start({
     system: { ...system({ name: "store", roles: [instances(Store, ["store"])] }), schema },
+    data: temporaryDirectory("riven-freezing-").path,
   });
   const store = embedded.connect(Client).at(Store, "store", { deadline: 60_000 });
   let sent = 0;

@@ -819,7 +819,7 @@ const entries = {
     name: "not-verified",
     severity: "warning",
     label: "this plan is not fully verified",
-    help: "correct what the note reports. If a constructor lacks arguments, supply them in `run.ts`. If a logger made a call, wrap it in `sink`, and create it in a module or in `run.ts`, not in a constructor.",
+    help: "correct what the note reports. If a constructor lacks arguments, give its parameters defaults, or supply them in `run.ts`. If a logger made a call, wrap it in `sink`, and create it in a module, not in a constructor.",
   },
   RVN436: {
     name: "verifier-failed",

@@ -1,7 +1,8 @@
 /** The entry file through which tools create, explain and render diagnostics without loading TypeScript. */
 export { catalog, isCode } from "./catalog.ts";
 export { createDiagnostic } from "./createDiagnostic.ts";
-export type { Diagnostic } from "./diagnostic.ts";
+export { type Diagnostic, isError } from "./diagnostic.ts";
+export { isDisabled } from "./disabling/applyDisablingComments.ts";
 export { guideTo, type ScalingEdit } from "./guideTo.ts";
 export { pageOf } from "./pageOf.ts";
 export { countDiagnostics, renderDiagnostic, renderDiagnostics } from "./render.ts";

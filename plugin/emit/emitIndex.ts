@@ -20,7 +20,11 @@ import { printStrings } from "./text/objects.ts";
 import { specifierOf } from "./text/specifiers.ts";
 
 /** The names that the file itself declares or uses, besides those of the tables. */
-const OWN_NAMES = ["rewritten", "RewrittenSystem", "Error"];
+/** The original runs with only the schema, which must therefore show whether it is out of date. */
+const SCHEMA_EXPORT =
+  "const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };\n\nexport { checkedSchema as schema };\n";
+
+const OWN_NAMES = ["rewritten", "checkedSchema", "RewrittenSystem", "Error"];
 
 /**
  * Emits `index.ts`, which exports the component classes together with the generated tables.
@@ -87,7 +91,7 @@ export function emitIndex(
   ].join("\n");
   return {
     path: `${folder}/index${outputExtension(protocol)}`,
-    text: `${header}${first.join("")}${printImports([...roles, ...imports])}\n${body}\n\n${tables.includes("schema") ? "export { schema };\n" : ""}export default rewritten;\n`,
+    text: `${header}${first.join("")}${printImports([...roles, ...imports])}\n${body}\n\n${tables.includes("schema") ? SCHEMA_EXPORT : ""}export default rewritten;\n`,
   };
 }
 

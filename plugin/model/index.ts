@@ -1,6 +1,6 @@
 /** The entry file of the model: plain data that tools can import without loading TypeScript. */
 export type { Component, Proof, Rewrite, RewrittenRole } from "./component.ts";
-export { rotates, runEverywhere } from "./component.ts";
+export { isRewritten, rotates, runEverywhere } from "./component.ts";
 export type { Effect, SendEffect } from "./effect.ts";
 export { type Field, type Handler, type Protocol, type Role, effectsIn, findHandler } from "./protocol.ts";
 export { type Span, contains, isSpan, overlap, printPlace } from "./span.ts";

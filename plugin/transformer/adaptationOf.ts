@@ -23,7 +23,6 @@ import {
   PLAN_FILE,
   readImportedFiles,
   relativePath,
-  schemaOfFolder,
 } from "../internal.ts";
 import { allowAbsentSources, markCurrent } from "../loader/markCurrent.ts";
 import {
@@ -85,7 +84,7 @@ export function adaptationOf(text: string, file: string, options: AdaptOptions):
     // Skip protocols with a role declared in this module, because importing their components would form a cycle.
     const usable = built.filter(({ roles, isWritten }) => isWritten && roles.every((role) => role.file !== file));
     if (system !== undefined) {
-      const schemas = asWritten.flatMap((folder) => schemaOfFolder(folder) ?? []);
+      const schemas = built.flatMap(({ schema }) => schema ?? []);
       addRewrites(code, system, usable, schemas, imports);
     }
     const attached = startsThreads && options.isBundled === true ? printAttachments(usable, imports) : "";

@@ -1,13 +1,16 @@
 import { join } from "node:path";
-import type { Diagnostic } from "../diagnostics/index.ts";
+import type { ProtocolSchema } from "../../decorators/schema.ts";
+import { type Diagnostic, isError } from "../diagnostics/index.ts";
 import { Engine } from "../editor/index.ts";
 import {
   changesBetween,
   type CompileResult,
   type InputFiles,
+  isOfLanguage,
   OUTPUT_FOLDER,
   readInputFiles,
   relativePath,
+  schemaOfFolder,
   writeEmitted,
 } from "../internal.ts";
 
@@ -25,6 +28,8 @@ export interface BuiltProtocol {
   readonly inputs: readonly string[];
   /** Absolute paths of the generated modules, if they are written. */
   readonly outputs: readonly string[];
+  /** The types of a protocol that runs as written, and therefore has no generated modules. */
+  readonly schema?: ProtocolSchema | undefined;
 }
 
 /** Tests the output of a compilation against the original. An error among the results keeps it from being written. */
@@ -45,10 +50,7 @@ export class BuiltProtocols {
    * @throws ForeignFileError if the output would replace a file that Riven did not write, or that was edited.
    */
   build(folder: string): BuiltProtocol {
-    const inputs = readInputFiles(folder);
-    this.#engine.changedOnDisk(changesBetween(this.#known.get(folder) ?? inputs, inputs));
-    this.#known.set(folder, inputs);
-    const compiled = this.#engine.check(folder);
+    const { compiled, inputs } = this.#compile(folder);
     const { root, files, protocol } = compiled;
     const diagnostics = [...compiled.diagnostics, ...this.#verify(compiled)];
     const isWritten = !diagnostics.some(({ severity }) => severity === "error");
@@ -59,6 +61,21 @@ export class BuiltProtocols {
       external ? [] : [{ name, file: join(root, file) }],
     );
     const outputs = files.flatMap(({ path }) => (isWritten && !path.endsWith(".map") ? [join(root, path)] : []));
-    return { folder, root, diagnostics, isWritten, roles, outputs, inputs: [...inputs.keys()] };
+    return { folder, root, diagnostics, isWritten, roles, outputs, inputs };
+  }
+
+  /** Checks a protocol that runs as written. Its plan has no effect then, so only errors of the language count. */
+  checkAsWritten(folder: string): BuiltProtocol {
+    const { compiled, inputs } = this.#compile(folder);
+    const diagnostics = compiled.diagnostics.filter((diagnostic) => isError(diagnostic) && isOfLanguage(diagnostic));
+    const schema = compiled.schema ?? schemaOfFolder(folder);
+    return { folder, root: compiled.root, diagnostics, isWritten: false, roles: [], outputs: [], inputs, schema };
+  }
+
+  #compile(folder: string): { readonly compiled: CompileResult; readonly inputs: readonly string[] } {
+    const inputs = readInputFiles(folder);
+    this.#engine.changedOnDisk(changesBetween(this.#known.get(folder) ?? inputs, inputs));
+    this.#known.set(folder, inputs);
+    return { compiled: this.#engine.check(folder), inputs: [...inputs.keys()] };
   }
 }

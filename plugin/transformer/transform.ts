@@ -34,7 +34,10 @@ export function prepareSource(
   const inPlace = prepareInPlace(text, file, options);
   const adaptation = adaptationOf(inPlace?.code ?? text, file, options);
   if (adaptation === undefined) return inPlace;
-  const built = adaptation.folders.map((folder) => protocols.build(folder));
+  const built = [
+    ...adaptation.folders.map((folder) => protocols.build(folder)),
+    ...adaptation.asWritten.map((folder) => protocols.checkAsWritten(folder)),
+  ];
   const { code, map } = adaptation.adapt(built);
   return {
     code,

@@ -12,6 +12,7 @@ import { OnDemand } from "../loading/onDemand.ts";
 import type { ConnectOptions } from "../network/process/connect.ts";
 import type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
 import type { InstanceAddress } from "../kernel/wire/address.ts";
+import { requireBuild } from "./requireBuild.ts";
 
 export const DEFERRED = {
   client: new OnDemand(() => import("../network/process/connect.ts")),
@@ -56,8 +57,8 @@ type OptionsOfService<Arguments extends readonly unknown[]> = [] extends Argumen
  * Runs a whole system inside the calling process: on its own thread, or with `threads` on the machine's cores. Messages
  * are encoded, validated and routed as in a cluster, but there are no sockets.
  *
- * @throws Error when the data directory is in use or does not fit the system, the rewrite is out of date, or a role
- *   cannot be constructed.
+ * @throws Error when the build is missing or out of date, durable state has no directory, that directory is in use or
+ *   does not fit the system, or a role cannot be constructed.
  * @example
  * import system from "./counter/run.js";
  * import rewritten from "./counter/rewritten/index.js";
@@ -68,6 +69,7 @@ type OptionsOfService<Arguments extends readonly unknown[]> = [] extends Argumen
  * await counter.stop();
  */
 export async function start(options: StartOptions): Promise<EmbeddedSystem> {
+  requireBuild(options);
   if (options.threads === undefined) return startOnThisThread(options);
   const caller = callerFile(start);
   return (await DEFERRED.threads.load()).startThreads(options, caller);
@@ -95,7 +97,7 @@ export async function connect<C extends object>(role: RoleClass<C>, options: Con
  * state; the other processes may start in any order. With an empty directory, the process waits for
  * `riven admit`.
  *
- * @throws Error when the system has no schema, or the cluster file, the certificate, the data or a port is unusable.
+ * @throws Error when the system has no build, or the cluster file, the certificate, the data or a port is unusable.
  *   Nothing is changed then.
  * @example
  * const node = await startNode({
@@ -110,18 +112,8 @@ export async function connect<C extends object>(role: RoleClass<C>, options: Con
  * await node.stopped;
  */
 export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
-  requireSchema(options);
+  requireBuild(options);
   return (await DEFERRED.server.load()).startNode(options);
-}
-
-/** Without a schema, a client on the network could send any value to a handler. */
-function requireSchema({ system, rewritten }: StartNodeOptions): void {
-  const schema = system.schema ?? (rewritten ?? system.rewritten)?.schema;
-  if (schema !== undefined) return;
-  throw new Error(
-    `The system "${system.name}" has no schema, so its processes could not validate their input. ` +
-      "Run `riven build`, and pass the default export of rewritten/index.ts as `rewritten`.",
-  );
 }
 
 /**

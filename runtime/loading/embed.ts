@@ -25,7 +25,7 @@ export interface StartOptions extends Program {
    * @defaultValue All instances run on the calling thread.
    */
   readonly threads?: number | true | undefined;
-  /** The directory for durable state. @defaultValue A temporary directory that is removed on `stop`. */
+  /** The directory for durable fields and journals. A system that has any needs one. */
   readonly data?: string | undefined;
   /** Overrides the partition count of every partitioned component. */
   readonly partitions?: number | undefined;
@@ -106,7 +106,7 @@ export async function embedSystem(options: Omit<StartOptions, "threads">, hostin
   const deployment = deployMembership({ ...options, system }, membership);
   const parts = await loadParts(deployment);
   // A given directory is checked even if the system stores nothing, because it may hold an earlier version's data.
-  const durable = (parts.durable ?? options.data) === undefined ? undefined : await PART_MODULES.durable.load();
+  const durable = options.data === undefined ? undefined : await PART_MODULES.durable.load();
   const data = await durable?.takeDataDirectory(deployment, options.data, undefined, hosting.opensLogs);
   const embedded = new Embedded(options, { deployment, membership, parts, data, log });
   try {

@@ -1,4 +1,5 @@
 /** A program whose role awaits timers in three modules, so that it prints 3 only if `riven/register` has bound them all. */
+import { untypedSchema } from "../support/untypedSchema.ts";
 import type { Files } from "../support/writeFiles.ts";
 
 /** @param type The module format of the role and the service. Their two helpers have one format each. */
@@ -28,8 +29,8 @@ export function loadedProgram(type: "module" | "commonjs"): Files {
       }`,
     "service.ts": `import { instances, start, system } from "riven/runtime";
       import { Client, Server } from "./roles.ts";
-      const driver = class extends Client { request(): undefined {} };
-      void start({ system: system({ name: "s", roles: [instances(Server, ["s"])], clients: { driver } }) }).then(async (running) => {
+      const schema = ${untypedSchema("Server", "add")};
+      void start({ system: system({ name: "s", roles: [instances(Server, ["s"])], schema }) }).then(async (running) => {
         console.log(await running.connect(Client).ask(Server, "s", "add", undefined, { deadline: 60_000 }));
         await running.stop();
       });`,

@@ -188,7 +188,7 @@ test("after plain tsc, starts a rewrite only while it matches its sources", () =
   writeFiles(cwd, UNSAFE);
   expect(compileAndRun()).toMatch(/^failed[^]*out of date: src\/counter\/protocol\.ts has changed/);
   rmSync(join(cwd, "src"), { recursive: true });
-  expect(node(cwd, "dist/main.js")).toMatch(/^failed[^]*Error: The rewrite may be out of date/);
+  expect(node(cwd, "dist/main.js")).toMatch(/^failed[^]*Error: The build may be out of date/);
 });
 
 test("gives require and import the same Riven in Node", () => {

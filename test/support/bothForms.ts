@@ -1,7 +1,7 @@
 /** Runs a fixture in memory as it is deployed, either as written or rewritten. */
 import { instances, system, type NodeClass, type RewrittenSystem } from "../../runtime/index.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
-import { start } from "../../runtime/loading/start.ts";
+import { start } from "./start.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { checkFixture, type Fixture } from "./fixtures.ts";
 

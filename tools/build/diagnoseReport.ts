@@ -1,14 +1,16 @@
 /** Converts the verifier's report to diagnostics, which every integration can display. */
-import { catalog, createDiagnostic, type Diagnostic } from "../../plugin/diagnostics/index.ts";
-import { messageOf, type Span } from "../../plugin/model/index.ts";
+import { catalog, createDiagnostic, type Diagnostic, isDisabled } from "../../plugin/diagnostics/index.ts";
+import { isRewritten, messageOf, type Span } from "../../plugin/model/index.ts";
 import type { CompileResult } from "../../plugin/internal.ts";
 import { abbreviate, LONGEST_SENTENCE } from "../verify/abbreviate.ts";
 import { isDifference, mayComeFromSharing, printHeadline, type Problem } from "../verify/verdict.ts";
 import type { FoundCounterexample, VerificationReport } from "../verify/worker/job.ts";
 
-type Compiled = Pick<CompileResult, "protocol" | "plans">;
+type Compiled = Pick<CompileResult, "protocol" | "plans" | "rewrite" | "comments">;
 
 const LONGEST_HEADLINE = 100;
+const WAIVER =
+  "To rely on the static checker alone, put `// riven-disable-next-line RVN435 -- reason` above the marked line.";
 const MAX_HANDLERS = 3;
 const MAX_DETAILS = 3;
 const LONGEST_DETAIL = 180;
@@ -83,15 +85,25 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
       ? []
       : [`the rewrite was not verified, because ${reason}`];
   const gaps = [...skipped, ...hostCalls, ...unverified].map(asNote);
+  const isUnverified = runs === 0 && errors.length === 0;
   return [
     ...errors,
     ...runaways,
     ...warnOfMisses(report, compiled),
     ...untested,
-    ...(gaps.length === 0
-      ? []
-      : [createDiagnostic("RVN435", "verification of the rewrite is incomplete", plan, { scenario: gaps })]),
-  ];
+    ...diagnoseGaps(gaps, isUnverified, compiled),
+  ].filter((diagnostic) => !isDisabled(diagnostic, compiled.comments));
+}
+
+/** A rewrite that no run has tested fails the build, unless the author has accepted the warning for that. */
+function diagnoseGaps(scenario: readonly string[], isUnverified: boolean, compiled: Compiled): readonly Diagnostic[] {
+  if (scenario.length === 0) return [];
+  const plan = planSpan(compiled, undefined);
+  const warning = createDiagnostic("RVN435", "verification of the rewrite is incomplete", plan, { scenario });
+  const needsRuns = compiled.rewrite.roles.some(isRewritten) && !isDisabled(warning, compiled.comments);
+  if (!isUnverified || !needsRuns) return [warning];
+  const help = `${catalog.RVN435.help} ${WAIVER}`;
+  return [createDiagnostic("RVN436", "no run has compared the rewrite with the original", plan, { scenario, help })];
 }
 
 /** Warns of each predictor whose handler has called the functions of the front, but never with the predicted operands. */

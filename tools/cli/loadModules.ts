@@ -16,12 +16,13 @@ import { defaultOf } from "../cluster/importedModule.ts";
 import type { BranchCounter } from "../verify/branches.ts";
 import { openProgram } from "../verify/worker/openProgram.ts";
 import { generateSystem } from "../simulator/workload/generateSystem.ts";
-import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
+import { type Diagnostic, isError } from "../../plugin/diagnostics/index.ts";
 import {
   compareEmitted,
   type CompileResult,
   deriveWorkload,
   findModule,
+  isOfLanguage,
   mentionsMarker,
   OUTPUT_FOLDER,
   outputIndex,
@@ -113,6 +114,14 @@ function requireTypes(system: SystemDefinition, compiled: CompileResult | undefi
   // run.
   const ambiguity = compiled?.diagnostics.find(({ code }) => compiled.isUnreadable || code === "RVN133");
   if (ambiguity !== undefined) throw unreadableProtocol(path, ambiguity);
+  // Such an error also harms the original: `@Durable()` in a helper class, for example, stores nothing.
+  const mistake = compiled?.diagnostics.find((diagnostic) => isError(diagnostic) && isOfLanguage(diagnostic));
+  if (mistake !== undefined) {
+    throw new UsageError(
+      `The protocol in ${path} has an error: ${mistake.message} (${mistake.code}).`,
+      `Run riven check ${path} for details.`,
+    );
+  }
   const schema = compiled === undefined ? undefined : system.schema;
   const unread = system.roles.map(({ role }) => roleOf(role).name).find((name) => !roleSchemaOf(schema, name));
   if (unread === undefined) return;

@@ -40,8 +40,7 @@ try {
 async function prepare(job: ProgramJob): Promise<void> {
   const [first = ""] = job.modules;
   const mayBuild = job.content === "service" && isTypeScript(first);
-  // The digests of a build cover only its sources. An outdated program may also mean a new package or configuration.
-  const needsBuild = mayBuild && (existsSync(join(job.directory, INPUTS_FILE)) || !isBuilt(first));
+  const needsBuild = mayBuild && !isBuilt(first, changedInputs(job.directory));
   if (needsBuild) await build(first);
   const isComplete = await writeProgram(job, mayBuild && !needsBuild);
   if (isComplete) return;
@@ -154,10 +153,25 @@ function findSources(module: string, index: string | undefined): string | undefi
   return source === undefined || another !== undefined ? undefined : dirname(join(root, source));
 }
 
-/** Decides without the compiler, so that a deployment with a committed build starts without loading it. */
-function isBuilt(module: string): boolean {
+/** Lists the inputs of the directory's previous program that have changed since. */
+function changedInputs(directory: string): readonly string[] {
+  const file = join(directory, INPUTS_FILE);
+  if (!existsSync(file)) return [];
+  const stamps = JSON.parse(readFileSync(file, "utf8")) as { readonly [path: string]: string };
+  return Object.keys(stamps).filter((path) => stampOf(path) !== stamps[path]);
+}
+
+/**
+ * Decides without the compiler, so that a deployment with a committed build starts without loading it, and a build
+ * with `--no-verify` is not repeated.
+ */
+function isBuilt(module: string, changed: readonly string[]): boolean {
   const generated = findGenerated(dirname(module), "service", module);
-  if (generated === undefined || !sourcesOf(generated).includes(module)) return false;
+  if (generated === undefined) return false;
+  const sources = sourcesOf(generated);
+  // The digests of a build cover only its sources, and would miss a new package or configuration.
+  const isCovered = (path: string): boolean => sources.includes(path) || dirname(path) === dirname(generated);
+  if (!sources.includes(module) || !changed.every(isCovered)) return false;
   const digests = readDigests(readFileSync(generated, "utf8"));
   return findChangedSource(digests, findSourceRoot(digests, [dirname(generated)]) ?? "") === undefined;
 }
@@ -183,5 +197,5 @@ async function build(module: string): Promise<void> {
   });
   if (exitCode !== 0) throw new Error(`riven build has refused ${relative(cwd, module)}.\n\n${output}`);
   // The warnings precede the verdict of the verifier. Its details are for those who run the command themselves.
-  process.stderr.write(/^[^]*?^(?:partly )?verified: .*\n/m.exec(output)?.[0] ?? output);
+  process.stderr.write(/^[^]*?^(?:partly |not )?verified: .*\n/m.exec(output)?.[0] ?? output);
 }

@@ -12,12 +12,23 @@ const NEXT_LINE = "riven-disable-next-line";
 const SAME_LINE = "riven-disable-line";
 const WHOLE_FILE = "riven-disable-file";
 
+/** Only a build reports these, so the compiler cannot tell whether a comment that names one is needed. */
+const VERIFIER_WARNINGS: readonly Code[] = ["RVN264", "RVN434", "RVN435"];
+
+/** Tests whether a comment disables a diagnostic. */
+export function isDisabled(diagnostic: Diagnostic, comments: readonly DisablingComment[]): boolean {
+  const namesCode = (comment: DisablingComment): boolean =>
+    codesIn(comment).some(({ text }) => text === diagnostic.code);
+  return (
+    !isError(diagnostic) && comments.some((comment) => namesCode(comment) && scopeOf(comment)?.(diagnostic) === true)
+  );
+}
+
 /** Returns the diagnostics that no comment disables, followed by the diagnostics about the comments themselves. */
 export function applyDisablingComments(
   diagnostics: readonly Diagnostic[],
   comments: readonly DisablingComment[],
 ): readonly Diagnostic[] {
-  const disabled = new Set<Diagnostic>();
   const commentDiagnostics = comments.flatMap((comment) => {
     const isInScope = scopeOf(comment);
     if (isInScope === undefined) return [unknownComment(comment)];
@@ -28,14 +39,14 @@ export function applyDisablingComments(
         const code = word.text;
         if (!isCode(code)) return [unknownCode(comment, word)];
         if (isError(catalog[code])) return [errorDisabled(comment, word, code)];
-        const hidden = diagnostics.filter((diagnostic) => diagnostic.code === code && isInScope(diagnostic));
-        for (const diagnostic of hidden) disabled.add(diagnostic);
-        return hidden.length === 0 && comment.own ? [unusedCode(comment, word, code)] : [];
+        if (!comment.own || VERIFIER_WARNINGS.includes(code)) return [];
+        const isUsed = diagnostics.some((diagnostic) => diagnostic.code === code && isInScope(diagnostic));
+        return isUsed ? [] : [unusedCode(comment, word, code)];
       }),
       ...(comment.reason === "" && words.length > 0 ? [withoutReason(comment, words.length)] : []),
     ];
   });
-  return [...diagnostics.filter((diagnostic) => !disabled.has(diagnostic)), ...commentDiagnostics];
+  return [...diagnostics.filter((diagnostic) => !isDisabled(diagnostic, comments)), ...commentDiagnostics];
 }
 
 /** Returns a predicate for the diagnostics in the scope of a comment, or undefined if its directive is unknown. */

@@ -413,8 +413,12 @@ export class NodeRuntime implements Backlog {
   #openLog(instance: DeployedInstance): OpenLog {
     const { parts, data, onStorageFailure, onSync } = this.#options;
     const durable = requirePart(parts, "durable", instance);
-    if (data === undefined)
-      throw new Error(`${printInstance(instance)} has durable state, but no data directory is configured.`);
+    if (data === undefined) {
+      throw new Error(
+        `${instance.role} has durable state, and needs a directory for it: start({ …, data: "data" }). ` +
+          "A test can pass a new one from mkdtempSync.",
+      );
+    }
     const onFailure = onStorageFailure ?? throwLater;
     const log = durable.openLog(data, instance, { onFailure, onSync });
     this.logs.push(log);

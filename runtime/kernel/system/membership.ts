@@ -103,7 +103,7 @@ export function deployMembership(
   );
   const hint =
     externals.length === 0
-      ? " Run riven build, and pass its output as rewritten. To run the original, pass { ...system, schema }, with the schema of rewritten/schema.ts."
+      ? " Run riven build, and pass its output as rewritten. To run the original, pass { ...system, schema }, with the schema that rewritten/index.ts exports."
       : "";
   requireSameNames(
     "external roles",

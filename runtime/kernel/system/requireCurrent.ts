@@ -28,13 +28,13 @@ export function requireCurrent(
   if (root === undefined) {
     if (mayBeAbsent) return;
     throw new Error(
-      `The rewrite may be out of date: its source ${String(Object.keys(digests)[0])} was not found. Run riven build if that file has moved. ` +
+      `The build may be out of date: its source ${String(Object.keys(digests)[0])} was not found. Run riven build if that file has moved. ` +
         `To run without the sources, ${withoutSources}.`,
     );
   }
   const changed = findChangedSource(digests, root);
   if (changed === undefined) return;
-  throw new Error(`The rewrite is out of date: ${changed} has changed. Run riven build, and then compile again.`);
+  throw new Error(`The build is out of date: ${changed} has changed. Run riven build, and then compile again.`);
 }
 
 /** Finds the folder to which the paths of some sources are relative, in or above one of the given folders. */

@@ -9,7 +9,7 @@
 import type { ModuleConstant } from "../constants/moduleConstant.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { describeRole, Role, type RoleOptions } from "../../../decorators/markers.ts";
-import type { ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts";
+import type { BuiltSources, ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts";
 import type { ExternalEvent, Snapshot } from "../../../decorators/snapshot.ts";
 import { ISSUE_OPERATION, issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
 import type { RoutingTable } from "../routing/routingTable.ts";
@@ -157,16 +157,6 @@ export interface RewrittenSystem {
   readonly schema?: ProtocolSchema;
   /** The rewrite starts only if these are unchanged. A bundler that has checked them removes the property. */
   readonly sources?: BuiltSources | undefined;
-}
-
-/** The files from which a rewrite was built. */
-interface BuiltSources {
-  /** Locates the generated module, in either module format. */
-  readonly stack: string | undefined;
-  /** By path from the project's root. */
-  readonly digests: { readonly [file: string]: string };
-  /** True if the compiler has checked the files, so that the program can be deployed without them. */
-  readonly mayBeAbsent?: boolean;
 }
 
 /**

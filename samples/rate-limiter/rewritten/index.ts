@@ -30,6 +30,8 @@ const rewritten: RewrittenSystem = {
   },
 };
 
-export { schema };
+const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
+
+export { checkedSchema as schema };
 export default rewritten;
-// riven checksum 09c8cfee
+// riven checksum 8d3a524e

@@ -31,6 +31,8 @@ const rewritten: RewrittenSystem = {
   },
 };
 
-export { schema };
+const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
+
+export { checkedSchema as schema };
 export default rewritten;
-// riven checksum e72c1431
+// riven checksum f64f32eb

@@ -38,6 +38,8 @@ const rewritten: RewrittenSystem = {
   },
 };
 
-export { schema };
+const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
+
+export { checkedSchema as schema };
 export default rewritten;
-// riven checksum 46f60da3
+// riven checksum a6466317

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { typescriptLoaderUrl } from "../../support/loader/typescriptLoader.ts";
 import { writeFiles } from "../../support/writeFiles.ts";
+import { untypedSchema } from "../../support/untypedSchema.ts";
 
 const folder = join(process.cwd(), "test/.tmp", `register-${String(process.pid)}`);
 const register = pathToFileURL(join(process.cwd(), "plugin/loader/register.ts")).href;
@@ -50,16 +51,16 @@ beforeAll(() => {
       const [now, random] = [Date.now, Math.random];
       Date.now = () => now() + 1e13;
       Math.random = () => random() / 1e9;
-      const driver = class extends Client { request(): undefined {} };
-      void start({ system: system({ name: "s", roles: [instances(Clock, ["c"])], clients: { driver } }) }).then(async (running) => {
+      const schema = ${untypedSchema("Clock", "read")};
+      void start({ system: system({ name: "s", roles: [instances(Clock, ["c"])], schema }) }).then(async (running) => {
         const [time, draw] = await running.connect(Client).ask(Clock, "c", "read", undefined, { deadline: 60_000 });
         console.log(time > 1e13 && time < 2e13, draw < 1e-9);
         await running.stop();
       });`,
     "main.ts": `import { instances, start, system } from "riven/runtime";
       import { Client, Server } from "./roles.ts";
-      const driver = class extends Client { request(): undefined {} };
-      const running = await start({ system: system({ name: "s", roles: [instances(Server, ["s"])], clients: { driver } }) });
+      const schema = ${untypedSchema("Server", "look", "compare")};
+      const running = await start({ system: system({ name: "s", roles: [instances(Server, ["s"])], schema }) });
       console.log(JSON.stringify(await running.connect(Client).ask(Server, "s", "look", undefined, { deadline: 60_000 })));
       console.log(JSON.stringify(await running.connect(Client).ask(Server, "s", "compare", undefined, { deadline: 60_000 })));
       await running.stop();`,

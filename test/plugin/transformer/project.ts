@@ -28,7 +28,7 @@ export function makeProject(): string {
 /** The expected results for `ownSystems.ts`: a rewrite applies only to the exact classes that it was checked for. */
 export const OWN_SYSTEMS = {
   same: "rewritten",
-  changed: "as written",
+  changed: expect.stringContaining("has no build") as string,
   mixed: expect.stringContaining("the rewrite is proven for Server and no other classes") as string,
 };
 

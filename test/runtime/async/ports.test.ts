@@ -2,7 +2,7 @@
 import type { RoleClass } from "../../../decorators/binding.ts";
 import type { Ports, RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
 import type { EmbeddedSystem } from "../../../runtime/loading/embed.ts";
-import { start } from "../../../runtime/loading/start.ts";
+import { start } from "../../support/start.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
 import { loadProtocol } from "../../support/startedProtocol.ts";
 

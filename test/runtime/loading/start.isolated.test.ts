@@ -1,6 +1,7 @@
 /** Uses an embedded system as an application's test does. */
 import { After, Ask, Durable, On, Role, timers, type Ref } from "riven";
-import { instances, start, system, type EmbeddedSystem } from "riven/runtime";
+import { instances, system, type EmbeddedSystem } from "riven/runtime";
+import { start } from "../../support/start.ts";
 
 @Role({ external: true })
 class Client {

@@ -110,6 +110,20 @@ it("does not reuse a pass for a file that was saved during verification, or for 
   expect(openAt(saved + 1).pass).toBeUndefined();
 });
 
+it("writes an unverified rewrite only if a comment accepts that", async () => {
+  const { root, run } = project(RIGHT);
+  const refusing = 'constructor() { if (process.env["PAGES_SECRET"] === undefined) throw new Error("no secret"); }';
+  writeFileSync(join(root, "protocol.ts"), PROTOCOL.replace("@On() visit", `${refusing}\n@On() visit`));
+  const refused = await run("build");
+  expect(refused).toMatchObject({ exitCode: 1, out: expect.stringMatching(/^error RVN436[^]*no secret/) as string });
+  expect(existsSync(join(root, "rewritten"))).toBe(false);
+
+  const [, comment = ""] = /`(\/\/[^`]*)`/.exec(refused.out.replaceAll(/\s+/g, " ")) ?? [];
+  writeFileSync(join(root, "riven.plan.ts"), PLAN.replace("export default", `${comment}\nexport default`));
+  expect(await run("build")).toMatchObject({ exitCode: 0, out: expect.stringMatching(/^not verified: /) as string });
+  expect(existsSync(join(root, "rewritten"))).toBe(true);
+});
+
 it("falls back to default nodes when run.ts is broken, and warns", async () => {
   const { root, run } = project(WRONG);
   writeFileSync(join(root, "run.ts"), 'throw new Error("unfinished");');

@@ -19,10 +19,12 @@ export function describeVerification(
   const { inputs: _inputs, ...details } = report ?? { inputs: [] };
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   if (isRefused || report === undefined || gradeOf(report) === "not verified") {
+    const isRefuted = diagnostics.some(({ code }) => code === "RVN432" || code === "RVN433");
+    const summary = isRefused ? "" : "not verified: no run was compared with the original.";
     const diagram = verbose ? report?.counterexample?.diagram : undefined;
     return {
-      text: diagram === undefined ? "" : renderDiagramAsText(diagram, { width: io.columns ?? 100, colours }),
-      result: { verdict: isRefused && report !== undefined ? "counterexample" : "not verified", cached, ...details },
+      text: diagram === undefined ? summary : renderDiagramAsText(diagram, { width: io.columns ?? 100, colours }),
+      result: { verdict: isRefuted ? "counterexample" : "not verified", cached, ...details },
     };
   }
   const { runs, workloads } = report;

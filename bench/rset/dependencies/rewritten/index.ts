@@ -30,6 +30,8 @@ const rewritten: RewrittenSystem = {
   },
 };
 
-export { schema };
+const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
+
+export { checkedSchema as schema };
 export default rewritten;
-// riven checksum d9eff252
+// riven checksum 5483707c

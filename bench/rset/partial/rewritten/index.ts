@@ -29,6 +29,8 @@ const rewritten: RewrittenSystem = {
   },
 };
 
-export { schema };
+const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
+
+export { checkedSchema as schema };
 export default rewritten;
-// riven checksum 26e898c7
+// riven checksum 0195b358

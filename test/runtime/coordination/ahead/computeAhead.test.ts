@@ -8,7 +8,8 @@ import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEnco
 import { LinkDecoder, numberingOf, type Peer } from "../../../../runtime/network/transport/linkCodec.ts";
 import type { MessageFrame } from "../../../../runtime/network/transport/frame.ts";
 import { Ask, On, pure, Role } from "riven";
-import { instances, start, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
+import { start } from "../../../../runtime/loading/start.ts";
 
 const parse = pure((text: string) => ({ text }));
 

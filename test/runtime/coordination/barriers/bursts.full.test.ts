@@ -1,4 +1,4 @@
-import { start } from "../../../../runtime/loading/start.ts";
+import { start } from "../../../support/start.ts";
 import { buildPrices, step } from "./prices.ts";
 
 const prices = buildPrices();

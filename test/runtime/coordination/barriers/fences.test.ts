@@ -13,7 +13,7 @@ import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
 import { FENCE, FENCE_PASSED } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
 import { deliveryOf, type Delivery } from "../../../../runtime/kernel/wire/transport.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
-import { start } from "../../../../runtime/loading/start.ts";
+import { start } from "../../../support/start.ts";
 import { Network, select, until } from "../../network/transport/network.ts";
 import { buildPrices, KINDS, step, type Step } from "./prices.ts";
 import { register, rewrittenRegister } from "./register.ts";

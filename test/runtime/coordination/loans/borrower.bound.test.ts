@@ -2,7 +2,7 @@
 import { Ask, Role, type Ref } from "../../../../decorators/index.ts";
 import { instances, system, type ComponentRoute } from "../../../../runtime/index.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
-import { start } from "../../../../runtime/loading/start.ts";
+import { start } from "../../../support/start.ts";
 
 @Role({ external: true })
 abstract class User {}

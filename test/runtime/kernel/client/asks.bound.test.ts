@@ -1,6 +1,7 @@
 /** Requests between an application, two roles and an external service, in one process and over TLS. */
 import { Ask, On, peer, Role, type Ref } from "riven";
-import { instances, NotSent, OutcomeUnknown, start, system, type Client as Connected } from "riven/runtime";
+import { instances, NotSent, OutcomeUnknown, system, type Client as Connected } from "riven/runtime";
+import { start } from "../../../../runtime/loading/start.ts";
 import type { ProtocolSchema } from "../../../../decorators/schema.ts";
 import { LocalCluster } from "../../network/process/localCluster.ts";
 

@@ -61,7 +61,7 @@ describe("a process with durable instances", () => {
           transport: (receive) => new MemoryTransport(receive),
           log: () => undefined,
         }),
-    ).toThrow(/Vault\/vault#main\.0 has durable state, but no data directory is configured/);
+    ).toThrow("Vault has durable state, and needs a directory");
   });
 
   it("stores nothing for a system without durable state", async () => {

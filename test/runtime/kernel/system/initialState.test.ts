@@ -1,4 +1,5 @@
-import { instances, start, system } from "riven/runtime";
+import { instances, system } from "riven/runtime";
+import { start } from "../../../../runtime/loading/start.ts";
 import type { RoleClass } from "../../../../decorators/binding.ts";
 import { startingValuesOf } from "../../../../runtime/network/cluster/startingValues.ts";
 import { findDifference, type StartingValue } from "../../../../runtime/kernel/constants/digests.ts";

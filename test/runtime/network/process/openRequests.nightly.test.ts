@@ -1,6 +1,7 @@
 /** The lifetime of requests, and the budget, in a cluster over TLS. */
 import { connect } from "node:net";
-import { instances, start, system, type Client, type Program } from "riven/runtime";
+import { instances, system, type Client, type Program } from "riven/runtime";
+import { start } from "../../../support/start.ts";
 import type { RoleClass } from "../../../../decorators/binding.ts";
 import { FileLog } from "../../../../runtime/durable/storage/fileLog.ts";
 import type { RewrittenSystem } from "../../../../runtime/kernel/system/system.ts";

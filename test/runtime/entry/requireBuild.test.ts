@@ -1,0 +1,37 @@
+import { On, Role } from "riven";
+import { instances, start, startNode, system } from "riven/runtime";
+import rewritten, { schema } from "../../fixtures/counter/rewritten/index.ts";
+import counter from "../../fixtures/counter/run.ts";
+
+@Role()
+class Adder {
+  total = 0;
+
+  @On() add(m: { amount: number }): void {
+    this.total += m.amount;
+  }
+}
+
+const adders = system({ name: "adders", roles: [instances(Adder, 1)] });
+
+it("refuses a system without a build, whose input it could not validate", async () => {
+  const options = { process: "adder-1", cluster: "riven.cluster.json", data: "data", insecureLoopback: true };
+  await expect(startNode({ system: adders, ...options })).rejects.toThrow('The system "adders" has no build');
+  await expect(start({ system: adders })).rejects.toThrow('The system "adders" has no build');
+});
+
+it("refuses the schema of other roles", async () => {
+  await expect(start({ system: { ...adders, schema } })).rejects.toThrow("lacks the role Adder");
+});
+
+it("refuses the original with a schema that is older than the sources", async () => {
+  const digests = Object.fromEntries(Object.keys(schema.sources?.digests ?? {}).map((file) => [file, "earlier"]));
+  const stale = { ...schema, sources: { stack: undefined, digests } };
+  await expect(start({ system: { ...counter, schema: stale } })).rejects.toThrow("The build is out of date");
+});
+
+it("refuses durable state without a directory, as written and rewritten", async () => {
+  const message = "Counters has durable state, and needs a directory";
+  await expect(start({ system: counter, rewritten })).rejects.toThrow(message);
+  await expect(start({ system: { ...counter, schema } })).rejects.toThrow(message);
+});

@@ -5,13 +5,18 @@
  * A contender listens in a private directory and renames that to `@lock`, which succeeds only while `@lock` is
  * absent or empty. Every socket has a unique name, so removing a dead one can never remove the socket of a faster
  * contender.
+ *
+ * On Windows, Node has no such sockets. The lock is there a file that is open without sharing.
  */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import {
+  closeSync,
+  constants,
   lstatSync,
   mkdirSync,
   mkdtempSync,
+  openSync,
   readdirSync,
   renameSync,
   rmdirSync,
@@ -21,11 +26,14 @@ import {
 } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join, resolve } from "node:path";
+import { hasCode } from "./errorCodes.ts";
 
 /** Role names are percent-encoded in paths, so no directory of logs begins with `@`. */
 const LOCK = "@lock";
 /** A portable socket address has at most 103 bytes. Node truncates longer ones silently. */
 const LONGEST_DIRECTORY_BYTES = 60;
+/** Node passes these flags of libuv on to Windows, but does not export them. */
+const [UV_FS_O_EXLOCK, UV_FS_O_TEMPORARY] = [0x1000_0000, 0x40];
 
 export interface DirectoryLock {
   release(): void;
@@ -37,6 +45,23 @@ export interface DirectoryLock {
  * @throws Error when a live process, this one included, holds the lock.
  */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
+  return process.platform === "win32" ? lockByFile(directory) : lockBySocket(directory);
+}
+
+/** Windows deletes the file when it is closed, also by the death of the holder. */
+function lockByFile(directory: string): DirectoryLock {
+  const flags = constants.O_CREAT | constants.O_RDWR | UV_FS_O_EXLOCK | UV_FS_O_TEMPORARY;
+  let file: number | undefined;
+  if (!succeeds(() => (file = openSync(join(directory, `${LOCK}.held`), flags)), "EBUSY")) throw inUse(directory);
+  return {
+    release: () => {
+      if (file !== undefined) closeSync(file);
+      file = undefined;
+    },
+  };
+}
+
+async function lockBySocket(directory: string): Promise<DirectoryLock> {
   const name = randomBytes(8).toString("hex");
   const [lock, draft] = [join(directory, LOCK), `${LOCK}.${name}`];
   // It answers the probes of contenders, without keeping the process alive.
@@ -47,8 +72,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
       // Exclusive: a worker of node:cluster would otherwise have its primary listen.
       await once(server.listen({ path: join(short, draft, name), exclusive: true, writableAll: true }), "listening");
       while (!succeeds(() => renameSync(join(directory, draft), lock), "ENOTEMPTY", "EEXIST", "ENOTDIR")) {
-        if (await removeStaleLock(join(short, LOCK), directory)) continue;
-        throw new Error(`Another run uses the data in ${directory}. Stop it first, or give another data directory.`);
+        if (!(await removeStaleLock(join(short, LOCK), directory))) throw inUse(directory);
       }
     });
   } catch (error) {
@@ -77,6 +101,10 @@ async function removeStaleLock(lock: string, directory: string): Promise<boolean
     succeeds(() => unlinkSync(path), "ENOENT");
   }
   return true;
+}
+
+function inUse(directory: string): Error {
+  return new Error(`Another run uses the data in ${directory}. Stop it first, or give another data directory.`);
 }
 
 function notALock(directory: string): Error {
@@ -116,8 +144,4 @@ function succeeds(operation: () => unknown, ...expectedCodes: readonly string[])
     if (hasCode(error, expectedCodes)) return false;
     throw error;
   }
-}
-
-function hasCode(error: unknown, codes: readonly string[]): boolean {
-  return codes.includes((error as NodeJS.ErrnoException).code ?? "");
 }

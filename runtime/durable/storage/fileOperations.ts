@@ -1,7 +1,11 @@
 /** The file system operations of atomic updates. Tests inject failures through this interface. */
 import { closeSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync, statSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { hasCode } from "./errorCodes.ts";
 import { withSpareDescriptor } from "./spareDescriptors.ts";
+
+const IS_WINDOWS = process.platform === "win32";
+const [RETRIES, RETRY_MILLISECONDS] = [500, 10];
 
 export interface FileOperations {
   /** Creates a directory and its missing ancestors, and syncs their parents. */
@@ -33,14 +37,38 @@ export const diskFiles: FileOperations = {
       fsyncSync(file);
     });
   },
-  rename: renameSync,
+  rename: (from, to) => {
+    whenUnused(() => renameSync(from, to));
+  },
   remove: (path) => {
-    rmSync(path, { recursive: true, force: true });
+    whenUnused(() => rmSync(path, { recursive: true, force: true }));
   },
   syncDirectory: (path) => {
-    withFile(path, "r", fsyncSync);
+    if (IS_WINDOWS) syncWindowsDirectory(path);
+    else withFile(path, "r", fsyncSync);
   },
 };
+
+/** Retries on Windows, which refuses to replace or move a file that a reader, such as a virus scanner, has open. */
+function whenUnused(operation: () => void): void {
+  for (let left = IS_WINDOWS ? RETRIES : 0; ; left--) {
+    try {
+      return operation();
+    } catch (error) {
+      if (left === 0 || !hasCode(error, ["EPERM", "EACCES", "EBUSY"])) throw error;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MILLISECONDS);
+    }
+  }
+}
+
+/** Windows flushes only a handle that is open for writing, and some of its file systems flush no directory. */
+function syncWindowsDirectory(path: string): void {
+  try {
+    withFile(path, "r+", fsyncSync);
+  } catch (error) {
+    if (!hasCode(error, ["EPERM", "EBUSY", "EISDIR", "EINVAL", "ENOTSUP"])) throw error;
+  }
+}
 
 function withFile(path: string, flags: string, use: (file: number) => void): void {
   withSpareDescriptor(() => {

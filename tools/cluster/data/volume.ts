@@ -104,7 +104,7 @@ export function openVolume(directory: string): Volume {
     },
     list: () =>
       [".", ...findLogs(directory)]
-        .flatMap((folder) => namesIn(at(folder)).map((name) => `${folder}/${name}`))
+        .flatMap((folder) => contentOf(at(folder)).map((name) => `${folder}/${name}`))
         .filter((path) => statSync(at(path)).isFile())
         .map((path) => ({ path, bytes: statSync(at(path)).size })),
     read: async (path, position) => {
@@ -156,10 +156,13 @@ function namesIn(directory: string): readonly string[] {
   return existsSync(directory) ? readdirSync(directory) : [];
 }
 
-/** Leaves the lock, the staging area, and the entries of the file system itself, such as `.snapshot`. */
+/** Omits the lock, the staging area, and the entries of the file system itself, such as `.snapshot`. */
+function contentOf(directory: string): readonly string[] {
+  return namesIn(directory).filter((name) => !/^[@.]/.test(name) && name !== "lost+found");
+}
+
 function moveContent(from: string, to: string): void {
-  const content = namesIn(from).filter((name) => !/^[@.]/.test(name) && name !== "lost+found");
-  for (const name of content) diskFiles.rename(join(from, name), join(to, name));
+  for (const name of contentOf(from)) diskFiles.rename(join(from, name), join(to, name));
   diskFiles.syncDirectory(to);
   diskFiles.syncDirectory(from);
 }

@@ -5,7 +5,7 @@ import { findOpaque } from "./findOpaque.ts";
 import { lockDirectory, type DirectoryLock } from "../storage/directoryLock.ts";
 import { finishExchange } from "../storage/exchange.ts";
 import { diskFiles } from "../storage/fileOperations.ts";
-import { describeLostLogs, describeProblems, inspectData } from "./inspectData.ts";
+import { describeLostLogs, describeProblems, inspectData, inspectOwnLogs, type Findings } from "./inspectData.ts";
 import { inspectedLogs } from "./inspectedLogs.ts";
 import { checkLogPaths, logPath } from "../storage/instanceDirectory.ts";
 import { hasHadMigration, layoutOf, readLayout, writeLayout, type Layout } from "../storage/layout.ts";
@@ -17,6 +17,13 @@ import { requireWholeSystem } from "../storage/processFile.ts";
 
 export interface DataDirectory {
   readonly path: string;
+  /**
+   * Checks the data, and records that a run starts. Must be called before any instance opens its log.
+   *
+   * @param known See `inspectOwnLogs`. The other logs are read now.
+   * @throws Error when a log is missing or damaged, or the data does not fit the deployment. The data is then unchanged.
+   */
+  claim(known?: Findings): void;
   /**
    * Records which logs exist, so that a later start notices when one is gone or exchanged. Must be called after the
    * instances have opened their logs, and before they handle anything.
@@ -35,12 +42,11 @@ export interface DataDirectory {
 }
 
 /**
- * Locks and checks a data directory for a run. Without a path, it creates a temporary one.
+ * Locks and claims a data directory for a run on this thread. Without a path, it creates a temporary one.
  *
  * @param held The directory's lock, if the caller has it already. The caller then releases it after a failure.
  * @param isHost True if this process opens the logs itself, so that it need not replay them again.
- * @throws Error when another run uses the directory, a log is missing or damaged, or the data does not fit the
- *   deployment. The data is then unchanged.
+ * @throws Error when another run uses the directory, or from {@link DataDirectory.claim}.
  */
 export async function takeDataDirectory(
   deployment: Deployment,
@@ -48,12 +54,29 @@ export async function takeDataDirectory(
   held?: DirectoryLock,
   isHost = false,
 ): Promise<DataDirectory> {
+  const data = await holdDataDirectory(deployment, path, held);
+  try {
+    data.claim(isHost ? inspectOwnLogs(deployment, data.path, deployment.instances) : undefined);
+    return data;
+  } catch (error) {
+    if (held === undefined) data.release();
+    else forgetInspection(data.path);
+    throw error;
+  }
+}
+
+/** Locks a data directory like {@link takeDataDirectory}, and leaves the claim to the caller. */
+export async function holdDataDirectory(
+  deployment: Deployment,
+  path: string | undefined,
+  held?: DirectoryLock,
+): Promise<DataDirectory> {
   if (path === undefined) {
     const isDurable = ({ role }: InstanceAddress): boolean =>
       deployment.roles.get(role)?.components.some(({ durable }) => durable.length > 0) === true;
     checkLogPaths(deployment.instances.filter(isDurable));
     const nothing = (): void => undefined;
-    return { ...temporaryDirectory("riven-data-"), recordLogs: nothing, requireLogs: nothing };
+    return { ...temporaryDirectory("riven-data-"), claim: nothing, recordLogs: nothing, requireLogs: nothing };
   }
   requireComparableTypes(deployment);
   const directory = resolve(path);
@@ -62,20 +85,23 @@ export async function takeDataDirectory(
   const lock = held ?? (await lockDirectory(directory));
   try {
     finishExchange(diskFiles, directory);
-    const { recordEnds, ...claim } = claimLayout(deployment, directory, isHost);
-    let isHeld = true;
-    const release = (): void => {
-      if (isHeld) recordEnds();
-      forgetInspection(directory);
-      isHeld = false;
-      lock.release();
-    };
-    return { path: directory, ...claim, release };
   } catch (error) {
-    forgetInspection(directory);
     if (held === undefined) lock.release();
     throw error;
   }
+  let claimed: Claim | undefined;
+  return {
+    path: directory,
+    claim: (known) => void (claimed = claimLayout(deployment, directory, known)),
+    recordLogs: (stamp) => claimed?.recordLogs(stamp),
+    requireLogs: (instances) => claimed?.requireLogs(instances),
+    release: () => {
+      claimed?.recordEnds();
+      claimed = undefined;
+      forgetInspection(directory);
+      lock.release();
+    },
+  };
 }
 
 function forgetInspection(directory: string): void {
@@ -108,9 +134,9 @@ interface Claim extends Pick<DataDirectory, "recordLogs" | "requireLogs"> {
   readonly recordEnds: () => void;
 }
 
-function claimLayout(deployment: Deployment, directory: string, isHost: boolean): Claim {
+function claimLayout(deployment: Deployment, directory: string, known: Findings | undefined): Claim {
   const stored = readLayout(directory);
-  const refusal = stored && describeProblems(inspectData(deployment, directory, stored, isHost), deployment, directory);
+  const refusal = stored && describeProblems(inspectData(deployment, directory, stored, known), deployment, directory);
   if (refusal !== undefined) throw new Error(refusal);
   let layout = stored ?? layoutOf(deployment);
   // Data that this version is the first to write has the new form already, and must never be converted.

@@ -6,7 +6,9 @@ import { inspectedLogs, takeOnce } from "./inspectedLogs.ts";
 import { describeDisagreement } from "./sharedLogs.ts";
 import { createStorageCheck } from "./storageCheck.ts";
 
-export { takeDataDirectory } from "./dataDirectory.ts";
+export { holdDataDirectory, takeDataDirectory } from "./dataDirectory.ts";
+export { inspectOwnLogs } from "./inspectData.ts";
+export { readNextLayout } from "../storage/exchange.ts";
 export { readLayout } from "../storage/layout.ts";
 export { readJournal } from "./readJournal.ts";
 

@@ -21,6 +21,7 @@ import {
 } from "../../kernel/state/changes.ts";
 import type { TrackedState } from "../../kernel/state/membrane.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
+import { restoreClasses } from "./restoreClasses.ts";
 import { findRestorableClasses } from "./storageCheck.ts";
 import { ANY_CLASS } from "./storedClasses.ts";
 
@@ -240,16 +241,17 @@ export class DurableState implements DurableFields {
     trim?: (field: string, initial: unknown) => boolean,
     thaws = false,
   ): DurableReplay {
-    const numbers = new ContainerNumbers();
-    const replay =
-      takeOnce(inspectedReplays, records) ?? new DurableReplay(records, this.#logged.classes, thaws, numbers);
+    const inspected = takeOnce(inspectedReplays, records);
+    const numbers = inspected?.numbers ?? new ContainerNumbers();
+    const replay = inspected ?? new DurableReplay(records, this.#logged.classes, thaws, numbers);
     const stored = replay.fields;
+    if (inspected?.hasInstances === true) restoreClasses(stored, numbers, this.#logged.classes);
     if (trim !== undefined && this.names.some((name) => !stored.has(name)))
       this.#assign([...this.#copies()].filter(([name, value]) => !stored.has(name) && trim(name, value)));
     this.#assign(stored);
     // The changes to an initial value do not apply to the stored one.
     for (const own of this.#own) own.written();
-    this.#renumber(replay.numbers ?? numbers);
+    this.#renumber(numbers);
     this.#logged = { ...this.#logged, largeRecords: replay.largeRecords };
     return replay;
   }

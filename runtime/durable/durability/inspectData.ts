@@ -24,6 +24,7 @@ import {
   hasHadMigration,
   type Layout,
   layoutOf,
+  readLayout,
 } from "../storage/layout.ts";
 import { identifyLog } from "../storage/logMark.ts";
 import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
@@ -32,16 +33,28 @@ import { PROCESS_FILE } from "../storage/processFile.ts";
 /** The order in which problems must be resolved. */
 const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "unmigrated", "changed", "misplaced"];
 
+/** The result of reading one log, as plain data that can cross threads. */
+export interface LogFindings {
+  readonly problems: readonly DataProblem[];
+  /** The last round that a partition has applied. */
+  readonly round: number;
+  /** The decisions that a coordinator retains, by round. */
+  readonly decisions: Readonly<Record<string, WrittenInput>>;
+}
+
+/** By the path of the log. */
+export type Findings = ReadonlyMap<string, LogFindings>;
+
 /**
  * Returns the problems, the most urgent first.
  *
- * @param keeps Leaves the logs in {@link inspectedLogs}.
+ * @param known The findings for the logs that their hosts have read already.
  */
 export function inspectData(
   deployment: Deployment,
   directory: string,
   stored: Layout,
-  keeps = false,
+  known: Findings = new Map(),
 ): readonly DataProblem[] {
   const expected = layoutOf(deployment);
   const members = compareMembers(stored, expected, deployment);
@@ -54,26 +67,60 @@ export function inspectData(
       return text === undefined ? [] : [{ kind: "misplaced", text, component }];
     });
   problems.push(...compareEach(compareComponents));
-  const fieldsByLog = new Map<string, ReadonlyMap<string, unknown>>();
-  for (const path of stored.logs) {
-    const instance = addressOfLog(path);
-    const records = readRecords(directory, stored, path);
-    if (records instanceof DamagedLogError) problems.push({ kind: "lost", text: records.message, instance });
-    else {
-      const role = keeps ? deployment.roles.get(instance.role) : undefined;
-      const fields = role === undefined ? replayFields(records) : replayAndKeep(records, join(directory, path), role);
-      fieldsByLog.set(path, new Map([...fields].filter(([field]) => field.startsWith("#"))));
-      for (const [field, value] of fields) {
-        const problem =
-          inspectType(deployment, stored, expected, instance, field, value) ??
-          inspectOwners(deployment, instance, field, value);
-        if (problem !== undefined) problems.push(problem);
-      }
-    }
-  }
+  const findings = new Map(
+    stored.logs.map((path) => [path, known.get(path) ?? inspectLog({ deployment, directory, stored, expected }, path)]),
+  );
+  for (const found of findings.values()) problems.push(...found.problems);
   problems.push(...compareEach(compareKeyCode)); // after the misplaced entries, which say more
-  problems.push(...inspectDecisions(deployment, stored, fieldsByLog));
+  problems.push(...inspectDecisions(deployment, stored, findings));
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
+}
+
+/**
+ * Reads the logs of the instances that this thread is about to host, and leaves their state in {@link inspectedLogs}.
+ * Another thread would need the memory for a second copy of that state.
+ */
+export function inspectOwnLogs(
+  deployment: Deployment,
+  directory: string,
+  instances: readonly InstanceAddress[],
+): Findings {
+  const stored = readLayout(directory);
+  if (stored === undefined) return new Map();
+  const inspection = { deployment, directory, stored, expected: layoutOf(deployment) };
+  const own = instances.filter((instance) => stored.logs.includes(logPath(instance)));
+  return new Map(
+    own.map((instance) => {
+      const path = logPath(instance);
+      return [path, inspectLog(inspection, path, deployment.roles.get(instance.role))];
+    }),
+  );
+}
+
+interface Inspection {
+  readonly deployment: Deployment;
+  readonly directory: string;
+  readonly stored: Layout;
+  readonly expected: Layout;
+}
+
+/** @param hosted The role of the log's instance, if that instance takes the state over. */
+function inspectLog(inspection: Inspection, path: string, hosted?: DeployedRole): LogFindings {
+  const { deployment, directory, stored, expected } = inspection;
+  const instance = addressOfLog(path);
+  const records = readRecords(directory, stored, path);
+  if (records instanceof DamagedLogError)
+    return { problems: [{ kind: "lost", text: records.message, instance }], round: 0, decisions: {} };
+  const fields =
+    hosted === undefined ? replayFields(records.transient()) : replayAndKeep(records, join(directory, path), hosted);
+  const problems = [...fields].flatMap(
+    ([field, value]) =>
+      inspectType(deployment, stored, expected, instance, field, value) ??
+      inspectOwners(deployment, instance, field, value) ??
+      [],
+  );
+  const decisions = (fields.get("#decisions") ?? {}) as LogFindings["decisions"];
+  return { problems, round: Number(fields.get("#round") ?? 0), decisions };
 }
 
 /** A migration from euros to cents changes no type, so nothing else would keep the new code off the old values. */
@@ -83,10 +130,9 @@ function inspectMigration({ system: { migration } }: Deployment, stored: Layout)
 }
 
 function replayAndKeep(log: StoredLog, directory: string, role: DeployedRole): ReadonlyMap<string, unknown> {
-  const replay = new DurableReplay(log, ANY_CLASS, thawsPayloads(role), new ContainerNumbers());
+  const replay = new DurableReplay(log.transient(), ANY_CLASS, thawsPayloads(role), new ContainerNumbers());
   inspectedLogs.set(directory, log);
-  // Only the constructed component knows its classes.
-  if (!replay.hasInstances) inspectedReplays.set(log, replay);
+  inspectedReplays.set(log, replay);
   return replay.fields;
 }
 
@@ -99,16 +145,13 @@ export function readRecords(directory: string, stored: Layout, path: string): St
 /**
  * Finds the stored decisions that some partition has not applied, and that the coordinator could not send again
  * unchanged. Skipping one, or sending it in another node's name, would make the replicated fields diverge.
- *
- * @param fieldsByLog The runtime's own fields in each readable log.
  */
-function inspectDecisions(deployment: Deployment, stored: Layout, fieldsByLog: FieldsByLog): readonly DataProblem[] {
+function inspectDecisions(deployment: Deployment, stored: Layout, findings: Findings): readonly DataProblem[] {
   return stored.logs.map(addressOfLog).flatMap((instance) => {
     const { coordinator } = stored.components[componentName(instance)] ?? {};
     if (coordinator === undefined) return [];
-    const applied = Number(fieldsByLog.get(logPath(instance))?.get("#round") ?? 0);
-    const log = fieldsByLog.get(logPath({ ...instance, component: coordinator, partition: 0 }));
-    const decisions = (log?.get("#decisions") ?? {}) as Readonly<Record<string, WrittenInput>>;
+    const applied = findings.get(logPath(instance))?.round ?? 0;
+    const decisions = findings.get(logPath({ ...instance, component: coordinator, partition: 0 }))?.decisions ?? {};
     return Object.entries(decisions).flatMap(([round, input]): readonly DataProblem[] => {
       const reason = Number(round) > applied ? findDeliveryProblem(deployment, instance, input) : undefined;
       if (reason === undefined) return [];
@@ -116,9 +159,6 @@ function inspectDecisions(deployment: Deployment, stored: Layout, fieldsByLog: F
     });
   });
 }
-
-/** The runtime's own fields in each log, by its path. */
-type FieldsByLog = ReadonlyMap<string, ReadonlyMap<string, unknown>>;
 
 function findDeliveryProblem(
   { roles }: Deployment,
@@ -256,7 +296,7 @@ function isOfCluster(directory: string): boolean {
 function migrateCommand(deployment: Deployment, directory: string): string {
   if (isOfCluster(directory)) return "riven migrate";
   const form = deployment.rewritten ? partitionsOption(deployment) : " --base";
-  return `riven migrate <folder of the protocol> --data ${quote(directory)}${form}`;
+  return `riven migrate <folder of the protocol> --data ${quotePath(directory)}${form}`;
 }
 
 function partitionsOption({ table }: Deployment): string {
@@ -270,7 +310,13 @@ function partitionsOption({ table }: Deployment): string {
   return only === undefined || others.length > 0 ? "" : ` --partitions ${String(only)}`;
 }
 
-/** Quotes a word for a shell, if necessary. */
+/** The command prompt of Windows knows no single quotes. */
+function quotePath(path: string): string {
+  if (process.platform !== "win32") return quote(path);
+  return /^[\w\\.:~-]+$/.test(path) ? path : `"${path}"`;
+}
+
+/** Quotes a word for a POSIX shell, if necessary. */
 export function quote(word: string): string {
   return /^[\w/.#@:+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -41,6 +41,10 @@ export class KnownClasses implements StoredClasses {
 
 const standIns = new Map<string, object>();
 
+export function isStandIn(prototype: object | null): prototype is object {
+  return prototype !== null && standIns.get(classNameOf(prototype)) === prototype;
+}
+
 /** For tools that read and write logs without the protocol's code. Each name stands for a class without methods. */
 export const ANY_CLASS: StoredClasses = {
   nameOf: classNameOf,

@@ -33,6 +33,16 @@ function isExchanging(directory: string): boolean {
   return existsSync(join(directory, EXCHANGE_FILE));
 }
 
+function readExchange(directory: string): Exchange | undefined {
+  if (!isExchanging(directory)) return undefined;
+  return JSON.parse(readFileSync(join(directory, EXCHANGE_FILE), "utf8")) as Exchange;
+}
+
+/** Reads the layout that the next run will find, once it has finished a command that was killed. */
+export function readNextLayout(directory: string): Layout | undefined {
+  return readExchange(directory)?.after ?? readLayout(directory);
+}
+
 /** The options of a command that rewrites the logs of a stopped system. */
 export interface ExchangeOptions {
   /** The absolute path of the data directory. */
@@ -135,9 +145,8 @@ function freeBackupName(directory: string): string {
 
 /** Finishes a committed exchange and returns it, or returns undefined if there is none. */
 export function finishExchange(files: FileOperations, directory: string): Exchange | undefined {
-  if (!isExchanging(directory)) return undefined;
-  const file = join(directory, EXCHANGE_FILE);
-  const exchange = JSON.parse(readFileSync(file, "utf8")) as Exchange;
+  const exchange = readExchange(directory);
+  if (exchange === undefined) return undefined;
   const { backup, outgoing, incoming, before, after } = exchange;
   const touched = new Set<string>();
   const move = (from: string, to: string): void => {
@@ -161,7 +170,7 @@ export function finishExchange(files: FileOperations, directory: string): Exchan
   writeLayout(files, directory, after);
   files.remove(join(directory, STAGING));
   files.syncDirectory(directory);
-  files.remove(file);
+  files.remove(join(directory, EXCHANGE_FILE));
   files.syncDirectory(directory);
   return exchange;
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { listSegment, readManifest, segmentName, type ListedSegment } from "./logManifest.ts";
 import { kindAt, payloadAt, HEADER_BYTES, type RecordKind } from "./logRecord.ts";
 import { checkDurableBytes, DamagedLogError, firstKindOf, readLog, SEGMENT_HEAD, type Segment } from "./readLog.ts";
+import { readIntoOneBuffer, type ReadFile } from "./reusedBuffer.ts";
 
 const SEGMENT_NAME = /^(\d{15})\.log$/;
 
@@ -33,10 +34,11 @@ export class StoredLog implements Iterable<Uint8Array> {
     // A crash can leave segments that the manifest no longer lists, and one that it does not list yet.
     const later = present.filter((first) => first > (listed.at(-1)?.first ?? 0));
     const all = [...listed, ...later.map((first) => listSegment(first, new Uint8Array()))];
+    const read = readIntoOneBuffer();
     let whole = Math.max(0, listed.length - 1);
     for (const [index, expected] of [...all.entries()].reverse()) {
       if (this.#begun !== undefined && !checksAll) break;
-      const segment = this.#readChecked(expected);
+      const segment = this.#readChecked(expected, read);
       if (this.#begun !== undefined) continue;
       if (segment.bytes.length > expected.bytes) whole = Math.min(whole, index);
       const kind = firstKindOf(segment);
@@ -54,10 +56,20 @@ export class StoredLog implements Iterable<Uint8Array> {
     this.last = last;
   }
 
-  *[Symbol.iterator](): Iterator<Uint8Array> {
+  [Symbol.iterator](): Iterator<Uint8Array> {
+    return this.#iterate();
+  }
+
+  /** Iterates the same records with less memory. Each is valid only until the next is requested. */
+  transient(): Iterable<Uint8Array> {
+    const read = readIntoOneBuffer();
+    return { [Symbol.iterator]: () => this.#iterate(read) };
+  }
+
+  *#iterate(read?: ReadFile): Iterator<Uint8Array> {
     const completed = this.#completed ?? 0;
-    yield* this.#select(this.segments.slice(this.#begun, completed), ["first piece", "piece"]);
-    yield* this.#select(this.segments.slice(completed), ["snapshot", "last piece", "changes"]);
+    yield* this.#select(this.segments.slice(this.#begun, completed), ["first piece", "piece"], read);
+    yield* this.#select(this.segments.slice(completed), ["snapshot", "last piece", "changes"], read);
   }
 
   /** Iterates the changes that the snapshot has superseded, if the log has retained them. */
@@ -65,9 +77,9 @@ export class StoredLog implements Iterable<Uint8Array> {
     return (this.#begun ?? 0) === 0 ? [] : this.#select(this.segments.slice(0, this.#completed), ["changes"]);
   }
 
-  *#select(segments: readonly ListedSegment[], kinds: readonly RecordKind[]): Iterable<Uint8Array> {
+  *#select(segments: readonly ListedSegment[], kinds: readonly RecordKind[], read?: ReadFile): Iterable<Uint8Array> {
     for (const { first, bytes: end } of segments) {
-      const { bytes } = this.#read(first);
+      const { bytes } = this.#read(first, read);
       for (let offset = SEGMENT_HEAD.length; offset < end;) {
         const payload = payloadAt(bytes, offset);
         if (kinds.includes(kindAt(bytes, offset))) yield payload;
@@ -76,16 +88,16 @@ export class StoredLog implements Iterable<Uint8Array> {
     }
   }
 
-  #readChecked({ first, bytes, hash }: ListedSegment): Segment {
-    const segment = this.#read(first);
+  #readChecked({ first, bytes, hash }: ListedSegment, read: ReadFile): Segment {
+    const segment = this.#read(first, read);
     if (listSegment(first, segment.bytes.subarray(0, bytes)).hash === hash) return segment;
     checkDurableBytes(segment, bytes);
     throw new DamagedLogError(`${segment.name} is not the file that the manifest lists.`);
   }
 
-  #read(first: number): Segment {
+  #read(first: number, read: ReadFile = readFileSync): Segment {
     const name = join(this.#directory, segmentName(first));
-    return { name, first, bytes: readFileSync(name) };
+    return { name, first, bytes: read(name) };
   }
 }
 

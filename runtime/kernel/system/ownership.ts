@@ -31,8 +31,17 @@ export interface OwnedEntry {
 /** Thrown when the owner function reads a key beyond the current depth, which shows that the entries are deeper. */
 class DeeperKeyNeeded extends Error {}
 
-/** Lists the entries of a field's stored value, with their owners among `partitions`. */
-export function listEntries(owner: Owner, held: unknown, partitions: number): readonly OwnedEntry[] {
+/**
+ * Lists the entries of a field's stored value, with their owners among `partitions`.
+ *
+ * @param isWanted Selects entries by their owners. A list of all needs more memory than most states.
+ */
+export function listEntries(
+  owner: Owner,
+  held: unknown,
+  partitions: number,
+  isWanted = (_owners: readonly number[]): boolean => true,
+): readonly OwnedEntry[] {
   const ownerOf = owner as (keys: readonly unknown[]) => KeyValue;
   const entries: OwnedEntry[] = [];
   /** The number of keys that lead to an entry; undefined until the first entry is found. */
@@ -56,10 +65,13 @@ export function listEntries(owner: Owner, held: unknown, partitions: number): re
       const keys = [...outer, key];
       const asNumbers = [...outerAsNumbers, !keepsKeys && String(Number(key)) === key ? Number(key) : key];
       const found = find(keys);
-      if (found === undefined) visit(inner, keys, asNumbers);
-      else if (keys.every((step, index) => Object.is(step, asNumbers[index]))) {
-        entries.push({ container, keys, partitions: found });
-      } else entries.push({ container, keys, partitions: [...new Set([...found, ...(find(asNumbers) ?? [])])] });
+      if (found === undefined) {
+        visit(inner, keys, asNumbers);
+        continue;
+      }
+      const isUnambiguous = keys.every((step, index) => Object.is(step, asNumbers[index]));
+      const owners = isUnambiguous ? found : [...new Set([...found, ...(find(asNumbers) ?? [])])];
+      if (isWanted(owners)) entries.push({ container, keys, partitions: owners });
     }
   };
   visit(held, [], []);
@@ -75,9 +87,10 @@ export function listMisplacedEntries(
 ): readonly OwnedEntry[] {
   const route = table.roles[role]?.components[component];
   if (route === undefined || route.partitions === 1) return [];
-  return ownersWithin(route, field)
-    .flatMap(([path, owner]) => listEntries(owner, partOf(held, path), route.partitions))
-    .filter(({ partitions }) => partitions.length > 0 && !partitions.includes(partition));
+  const areOthers = (owners: readonly number[]): boolean => owners.length > 0 && !owners.includes(partition);
+  return ownersWithin(route, field).flatMap(([path, owner]) =>
+    listEntries(owner, partOf(held, path), route.partitions, areOthers),
+  );
 }
 
 /** Lists the partitioned fields that a durable member is or contains, with their owners. */

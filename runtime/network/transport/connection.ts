@@ -150,10 +150,17 @@ export async function dial<T>(
   requireLoopback(host, security);
   const isPlain = security === "insecure-loopback";
   const authenticate = beginAuthentication(security);
-  // The caller checks the node that the certificate names, which is independent of the host's name.
   const socket = isPlain
     ? connect({ host, port })
-    : connectTls({ host, port, secureContext: security.context, checkServerIdentity: () => undefined });
+    : connectTls({
+        host,
+        port,
+        secureContext: security.context,
+        // The default depends on NODE_TLS_REJECT_UNAUTHORIZED, which an application may have set for other servers.
+        rejectUnauthorized: true,
+        // The caller checks the node that the certificate names, which is independent of the host's name.
+        checkServerIdentity: () => undefined,
+      });
   const abort = (): void => void socket.destroy(new Error("the handshake timed out"));
   const timer = setTimeout(abort, HANDSHAKE_LIMITS.milliseconds);
   signal?.addEventListener("abort", abort);

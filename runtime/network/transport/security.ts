@@ -24,11 +24,17 @@ export function uriOf(cluster: string, identity: string): string {
   return `spiffe://${cluster}/${identity}`;
 }
 
-/** Lists the identities that a certificate has in a cluster. Node escapes commas inside names, so splitting is safe. */
+/** Lists the identities that a certificate has in a cluster. */
 export function identitiesOf(certificate: X509Certificate | undefined, cluster: string): readonly string[] {
-  const prefix = `URI:${uriOf(cluster, "")}`;
+  const prefix = uriOf(cluster, "");
+  // Node prints a name with a comma, a quote or an apostrophe as JSON, and escapes its commas, so splitting is safe.
   const names = certificate?.subjectAltName?.split(", ") ?? [];
-  return names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
+  return names
+    .filter((name) => name.startsWith("URI:"))
+    .map((name) => name.slice("URI:".length))
+    .map((uri) => (uri.startsWith('"') ? (JSON.parse(uri) as string) : uri))
+    .filter((uri) => uri.startsWith(prefix))
+    .map((uri) => uri.slice(prefix.length));
 }
 
 /** Tests whether identities permit a client's id, which is a certificate's id with an optional `~suffix`. */
@@ -197,16 +203,30 @@ function load(files: Files, directory: string, cluster: string): Loaded {
   const [begins, expires] = [Date.parse(own.validFrom), Date.parse(own.validTo)];
   if (expires < Date.now()) fail(`expired on ${own.validTo}; issue a new one`);
   if (begins > Date.now()) fail(`is not valid before ${own.validFrom}; check the clock`);
-  if (!parse(files.ca).some(({ publicKey }) => chain.some((certificate) => certificate.verify(publicKey))))
-    fail(`was not issued by the authority in ${TLS_FILES.ca}`);
+  const trusted = parse(files.ca);
+  const issuers = listIssuers(own, [...chain, ...trusted]).filter((issuer) => trusted.includes(issuer));
+  const last = issuers.at(-1) ?? fail(`was not issued by the authority in ${TLS_FILES.ca}`);
+  // OpenSSL ends a chain only at a root, and Node's TLS server has no option that changes this.
+  if (!issuers.some(({ subject, issuer }) => subject === issuer))
+    fail(
+      `has no root in ${TLS_FILES.ca}; append the certificate of ${last.issuer.replaceAll("\n", ", ")} to that file`,
+    );
   const identities = identitiesOf(own, cluster);
   if (identities.length === 0)
     fail(`does not belong to the cluster ${cluster}: it names ${own.subjectAltName ?? "nothing"}`);
   if (!hasKey(own, files.key)) fail(`does not match ${TLS_FILES.key}`);
-  const authorities = parse(files.ca).map(({ fingerprint256 }) => fingerprint256);
+  const authorities = trusted.map(({ fingerprint256 }) => fingerprint256);
   // A resumed session would skip the check of the peer's certificate.
   const options = { ...files, minVersion: "TLSv1.3", secureOptions: constants.SSL_OP_NO_TICKET } as const;
   return { options, context: createSecureContext(options), identities, authorities, begins, expires };
+}
+
+/** Returns a certificate, and the candidates that have signed it directly or through each other. */
+function listIssuers(own: X509Certificate, candidates: readonly X509Certificate[]): readonly X509Certificate[] {
+  const reached = new Set([own]);
+  for (const certificate of reached)
+    for (const candidate of candidates) if (certificate.verify(candidate.publicKey)) reached.add(candidate);
+  return [...reached];
 }
 
 function hasKey(certificate: X509Certificate, key: string): boolean {

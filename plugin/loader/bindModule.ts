@@ -70,7 +70,7 @@ function isLibraryFile(file: string): boolean {
 
 function dependsOnRiven(folder: string): boolean {
   try {
-    const text = readFileSync(join(folder, "package.json"), "utf8");
+    const text = readFileSync(join(folder, "package.json"), "utf8").replace(/^\uFEFF/, "");
     const { dependencies, peerDependencies } = JSON.parse(text) as { readonly [key: string]: object | undefined };
     return "riven" in { ...dependencies, ...peerDependencies };
   } catch {

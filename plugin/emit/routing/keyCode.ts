@@ -142,7 +142,8 @@ function describeForeign({ fileName, flags, isDeclarationFile, text }: ts.Source
   const read = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : "");
   const manifestOf = (path: string): { readonly name?: string; readonly version?: string } => {
     const folder = posix.dirname(path);
-    const manifest = JSON.parse(read(posix.join(folder, "package.json")) || "{}") as { readonly name?: string };
+    const json = read(posix.join(folder, "package.json")).replace(/^\uFEFF/, "");
+    const manifest = JSON.parse(json || "{}") as { readonly name?: string };
     return manifest.name !== undefined || folder === path ? manifest : manifestOf(folder);
   };
   // The name of a module's symbol is its path, which differs between machines.

@@ -36,6 +36,8 @@ export interface KubernetesSettings {
   readonly storage: string;
   /** Requires the nodes of a role to run on different machines, instead of preferring that. */
   readonly requireSpread: boolean;
+  /** The pods that may reach the monitor ports: those of a namespace, or only those with all of the labels. */
+  readonly scraper?: { readonly namespace: string; readonly labels?: { readonly [name: string]: string } };
 }
 
 export interface ClusterProcess {
@@ -86,7 +88,13 @@ const SHAPE = objectOf({
   processes: listOf(
     objectOf({ name: STRING, address: STRING, "monitor?": NUMBER, "budgetMiB?": NUMBER, instances: listOf(STRING) }),
   ),
-  "kubernetes?": objectOf({ image: STRING, cpu: STRING, storage: STRING, requireSpread: BOOLEAN }),
+  "kubernetes?": objectOf({
+    image: STRING,
+    cpu: STRING,
+    storage: STRING,
+    requireSpread: BOOLEAN,
+    "scraper?": objectOf({ namespace: STRING, "labels?": recordOf(STRING) }),
+  }),
 });
 
 const DNS_LABEL = /^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
@@ -96,15 +104,19 @@ const ADDRESS = /^(?:\[([\da-f:.]+)\]|([\w.-]+)):(\d{1,5})$/i;
 export function readClusterFile(path: string): ClusterFile {
   let json: unknown;
   try {
-    json = JSON.parse(readFileSync(path, "utf8"));
+    // The decoder skips a byte order mark. Without `fatal`, it would replace the letters of another encoding.
+    json = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path)));
   } catch (error) {
-    const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
-    const problem = isMissing
-      ? "does not exist; riven deploy writes one, and riven up keeps one in .riven-local while it runs"
-      : `cannot be read: ${String(error)}`;
-    throw new Error(`The cluster file ${path} ${problem}.`, { cause: error });
+    throw new Error(`The cluster file ${path} ${describeUnreadable(error as Error)}.`, { cause: error });
   }
   return checkClusterFile(json, path);
+}
+
+function describeUnreadable({ code, syscall, message }: NodeJS.ErrnoException): string {
+  if (code === "ENOENT")
+    return "does not exist; riven deploy writes one, and riven up keeps one in .riven-local while it runs";
+  if (syscall !== undefined) return `cannot be read: ${message}`;
+  return `must be JSON, saved as UTF-8 and not as UTF-16 or in a code page: ${message}`;
 }
 
 /** @throws Error that names `source` and the first problem. */

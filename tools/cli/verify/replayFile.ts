@@ -66,7 +66,7 @@ export function readCounterexample(file: string, cwd: string): CounterexampleFil
   const help = "riven verify --save FILE writes such files.";
   if (!existsSync(path)) throw new UsageError(`There is no file ${file}.`, help);
   try {
-    return parseCounterexampleFile(readFileSync(path, "utf8"));
+    return parseCounterexampleFile(new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path)));
   } catch (error) {
     throw new UsageError(`${file} cannot be replayed: ${errorText(error)}`, help);
   }

@@ -3,10 +3,27 @@ import { createServer } from "node:http";
 import type { Server, Socket } from "node:net";
 import type { Registry as MetricRegistry } from "prom-client";
 import { nodeIncarnation } from "../cluster/agreement.ts";
+import { type ClusterProcess, isLoopback, parseAddress } from "../cluster/clusterFile.ts";
 import { listenOn, type Address, type Security } from "../transport/connection.ts";
 import { hasFreeDescriptors, RESERVE } from "../transport/freeDescriptors.ts";
-import type { Link } from "../transport/link.ts";
+import type { Link, PeerCounters } from "../transport/link.ts";
+import { labelOfPeer } from "../transport/tcpTransport.ts";
 import type { Incarnation, NodeProcess } from "./nodeProcess.ts";
+
+export interface MonitorOptions {
+  /**
+   * Serves the probes and metrics, which have no authentication, on all interfaces instead of loopback. It has no effect
+   * on a process whose address is on loopback.
+   */
+  readonly exposeMonitor?: boolean | undefined;
+}
+
+/** Returns the address to pass to {@link startMonitor}, if the process has a monitor port. */
+export function monitorAddressOf(process: ClusterProcess, { exposeMonitor }: MonitorOptions): Address | undefined {
+  if (process.monitor === undefined) return undefined;
+  const { host } = parseAddress(process.address);
+  return { host: exposeMonitor === true || isLoopback(host) ? host : "127.0.0.1", port: process.monitor };
+}
 
 export interface Monitor {
   /** Records the duration of a sync, in milliseconds. */
@@ -27,10 +44,16 @@ interface Metric {
   readonly read: (current: Readonly<Incarnation>) => readonly Sample[];
 }
 
-/** Clients come and go, so they share one label. */
-function perPeer(help: string, value: (link: Link) => number): Metric {
+/** Describes a gauge. The sum falls when a link ends, which Prometheus would take for a restart in a counter. */
+function perLink(help: string, value: (link: Link) => number): Metric {
   const read: Metric["read"] = ({ transport }) =>
-    [...transport.links].map((link) => [value(link), link.peer.kind === "client" ? "clients" : link.peer.name]);
+    [...transport.links].map((link) => [value(link), labelOfPeer(link.peer)]);
+  return { help, label: "peer", read };
+}
+
+function perPeer(help: string, count: keyof PeerCounters): Metric {
+  const read: Metric["read"] = ({ transport }) =>
+    [...transport.peerCounters].map(([peer, counters]) => [counters[count], peer]);
   return { help, label: "peer", read };
 }
 
@@ -107,16 +130,10 @@ const METRICS: { readonly [name: string]: Metric } = {
     label: "peer",
     read: ({ nodeClock }) => nodeClock?.skews.map(([peer, milliseconds]) => [milliseconds / 1000, peer]) ?? [],
   },
-  riven_peer_connections: perPeer("Open connections.", (link) => Number(link.isConnected)),
-  riven_peer_queued_bytes: perPeer("Bytes that the peer has not acknowledged.", (link) => link.queuedBytes),
-  riven_peer_retransmitted_bytes_total: perPeer(
-    "Bytes sent again after a reconnect.",
-    (link) => link.counters.retransmittedBytes,
-  ),
-  riven_peer_dropped_messages_total: perPeer(
-    "Messages omitted because the peer restarted or stalled.",
-    (link) => link.counters.dropped,
-  ),
+  riven_peer_connections: perLink("Open connections.", (link) => Number(link.isConnected)),
+  riven_peer_queued_bytes: perLink("Bytes that the peer has not acknowledged.", (link) => link.queuedBytes),
+  riven_peer_retransmitted_bytes_total: perPeer("Bytes sent again after a reconnect.", "retransmittedBytes"),
+  riven_peer_dropped_messages_total: perPeer("Messages omitted because the peer restarted or stalled.", "dropped"),
 };
 
 function whyNotReady({ suspension }: Monitored): string {

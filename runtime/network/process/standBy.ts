@@ -5,12 +5,12 @@ import { listen, type Connection } from "../transport/connection.ts";
 import { readGreeting, refuse } from "../transport/handshake.ts";
 import { OPERATOR } from "../transport/security.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
-import { startMonitor } from "./monitor.ts";
+import { monitorAddressOf, type MonitorOptions, startMonitor } from "./monitor.ts";
 
 /** Takes over the connection of a data command, or returns false if another one holds the process. */
 export type OnHold = (connection: Connection) => boolean;
 
-export interface StandByOptions extends AccessOptions {
+export interface StandByOptions extends AccessOptions, MonitorOptions {
   readonly process: string;
   /** The reason that `riven status` shows. */
   readonly problem: string;
@@ -42,8 +42,8 @@ export async function standBy(options: StandByOptions): Promise<() => void> {
   };
   const listener = await listen({ address, security, log, onConnection });
   const idle = { current: undefined, isRunning: false, suspension: undefined };
-  const port = described.monitor;
-  const monitor = port === undefined ? undefined : await startMonitor({ ...address, port }, security, () => idle);
+  const monitorAddress = monitorAddressOf(described, options);
+  const monitor = monitorAddress && (await startMonitor(monitorAddress, security, () => idle));
   return () => {
     listener.close();
     monitor?.close();

@@ -19,7 +19,7 @@ import { refuse, RefusedError } from "../transport/handshake.ts";
 import { identityOf, OPERATOR } from "../transport/security.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
 import { printInstance, printLogical, type DeployedInstance } from "../../kernel/wire/address.ts";
-import { startMonitor, type Monitor } from "./monitor.ts";
+import { monitorAddressOf, startMonitor, type Monitor, type MonitorOptions } from "./monitor.ts";
 import { NodeProcess, probeHost } from "./nodeProcess.ts";
 import type { OperatorCommand, ProcessReport } from "./operator.ts";
 import { SiblingGate } from "./siblingGate.ts";
@@ -29,7 +29,7 @@ import { offerHold, type OnHold } from "./standBy.ts";
 import { usageOf } from "./usage.ts";
 
 /** The options of {@link startNode}. */
-export interface StartNodeOptions extends Program, AccessOptions {
+export interface StartNodeOptions extends Program, AccessOptions, MonitorOptions {
   /** The name of the process in the cluster file. */
   readonly process: string;
   /** The directory of this process. No other process may use it. */
@@ -205,8 +205,8 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
   const open = async (): Promise<void> => {
     await process.listen();
     gate.compare([...settings, ...startingValuesOf(deployment, node)], process.shape);
-    if (described.monitor !== undefined)
-      monitor = await startMonitor({ ...address, port: described.monitor }, security, () => process);
+    const monitorAddress = monitorAddressOf(described, options);
+    if (monitorAddress !== undefined) monitor = await startMonitor(monitorAddress, security, () => process);
     await directory.open();
     if (directory.record?.admitted === true) await witness.confirm(() => process.run(directory));
     else {

@@ -40,6 +40,11 @@ export const ACKNOWLEDGE_BYTES = 256 * 1024;
 /** Limits the bytes handed to the socket, so that a status never waits behind a long backlog. */
 const MAX_UNSENT_BYTES = 256 * 1024;
 
+export interface PeerCounters {
+  dropped: number;
+  retransmittedBytes: number;
+}
+
 /** The services that the transport provides to its links. */
 export interface LinkOwner {
   readonly numbering: Numbering;
@@ -51,6 +56,8 @@ export interface LinkOwner {
   /** Multiplies the interval of heartbeats, their timeout, and the delay that counts as overload. @defaultValue 1 */
   readonly slowdown?: number | undefined;
   readonly nodeClock?: NodeClock | undefined;
+  /** Returns the counters to which a new link adds. They outlive it, so that they never fall. */
+  countersOf(peer: Peer): PeerCounters;
   /** Tests whether the restart agreement permits messages on a link between siblings. */
   runsWith(sibling: string): boolean;
   receive(delivery: Delivery, peer: Peer): void;
@@ -120,7 +127,7 @@ const STATES_WITH_CONNECTION: readonly LinkState[] = ["resuming", "connected", "
 
 export class Link {
   readonly peer: Peer;
-  readonly counters = { dropped: 0, retransmittedBytes: 0 };
+  readonly counters: PeerCounters;
   streams: Streams;
   /** The bytes that the budget counts for this link. */
   readonly charged = { input: 0, output: 0 };
@@ -160,6 +167,7 @@ export class Link {
   constructor(peer: Peer, owner: LinkOwner) {
     this.peer = peer;
     this.#owner = owner;
+    this.counters = owner.countersOf(peer);
     this.streams = new Streams(owner.numbering, peer);
   }
 

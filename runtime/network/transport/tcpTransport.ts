@@ -22,7 +22,7 @@ import {
   numbersOf,
   hasInstances,
 } from "./handshake.ts";
-import { Link, TICK_MILLISECONDS, type LinkOwner } from "./link.ts";
+import { Link, TICK_MILLISECONDS, type LinkOwner, type PeerCounters } from "./link.ts";
 import { numberingOf, type Peer } from "./linkCodec.ts";
 import {
   deliveryOf,
@@ -84,8 +84,15 @@ const REDIAL_MILLISECONDS = { least: 20, most: 1000 } as const;
 /** The link of a client that does not reconnect is discarded after thirty seconds. */
 const CLIENT_TICKS = 120;
 
+/** Names a peer in the metrics. Clients come and go, so they share one name. */
+export function labelOfPeer({ kind, name }: Peer): string {
+  return kind === "client" ? "clients" : name;
+}
+
 export class TcpTransport implements Transport {
   readonly counters: TransportCounters = { dropped: 0, messages: 0, writes: 0 };
+  /** By {@link labelOfPeer}, for all peers that have had a link. */
+  readonly peerCounters = new Map<string, PeerCounters>();
   readonly flow: FlowControl;
   /** The number of clients that were cut off for reading too slowly. */
   slowClients = 0;
@@ -119,6 +126,7 @@ export class TcpTransport implements Transport {
       maxQueueBytes: this.flow.budget.limit,
       slowdown: options.slowdown,
       nodeClock: options.nodeClock,
+      countersOf: (peer) => this.#countersOf(peer),
       runsWith: (sibling) => siblings?.runsWith(sibling) ?? true,
       receive: (delivery, peer) => this.#deliver(delivery, peer),
       onAcknowledgement: (acknowledgement) => options.events?.onAcknowledgement(acknowledgement),
@@ -304,6 +312,13 @@ export class TcpTransport implements Transport {
     for (const link of this.#links)
       if (link.peer.kind === "client" && link.silentTicks > CLIENT_TICKS) this.#remove(link, "has not reconnected");
     this.#options.onChange?.();
+  }
+
+  #countersOf(peer: Peer): PeerCounters {
+    const label = labelOfPeer(peer);
+    const counters = this.peerCounters.get(label) ?? { dropped: 0, retransmittedBytes: 0 };
+    this.peerCounters.set(label, counters);
+    return counters;
   }
 
   #addNeighbour(placement: Placement): Neighbour {

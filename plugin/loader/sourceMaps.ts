@@ -35,7 +35,7 @@ export function traceToProtocol(json: string, file: string): string {
   return JSON.stringify(encodedMap(presortedDecodedMap({ version: 3, names: [], sources, mappings })));
 }
 
-/** Reduces the map of a bundle to some of its sources. It includes their text, and names them relative to `root`. */
+/** Reduces the map of a bundle to some of its sources. It names them relative to `root`, and omits their text. */
 export function selectSources(
   bundle: string,
   root: string,
@@ -54,6 +54,5 @@ export function selectSources(
     }),
   );
   const sources = kept.map((file) => relative(root, file).replaceAll("\\", "/"));
-  const sourcesContent = kept.map((file) => readFileSync(file, "utf8"));
-  return encodedMap(presortedDecodedMap({ version: 3, names: [], sources, sourcesContent, mappings }));
+  return encodedMap(presortedDecodedMap({ version: 3, names: [], sources, mappings }));
 }

@@ -87,6 +87,7 @@ export async function testChanges(): Promise<void> {
   await clusterSh("apply");
   expected.mottos = ["second"];
   await check("changed configuration");
+  assert.match(await riven("deploy", "v2"), /: no change\n/);
 
   password = "new";
   await storePassword(password);

@@ -14,6 +14,7 @@ import {
 import type { PureComponent } from "../../decorators/ahead.ts";
 import { folderWith, importOf, type ComponentSource } from "../../plugin/internal.ts";
 import { isEsModule } from "../cluster/bundleModules.ts";
+import { withoutComments } from "../cluster/withoutComments.ts";
 
 const WORKER = fileURLToPath(new URL(`../../runtime/ahead/runPureWorker${extname(import.meta.url)}`, import.meta.url));
 
@@ -72,14 +73,20 @@ export async function linkComponent(
     plugins: [slicedModules(linking), installedPackages(linking)],
   });
   worker ??= build({ ...COMMON, entryPoints: [WORKER], format: "cjs", minify: true }).then((built) =>
-    pack(built.outputFiles),
+    pack(textOf(built.outputFiles)),
   );
-  const component = { program: pack(outputFiles), imports: [...linking.imports].sort(), worker: await worker };
+  // No bundler sees the comments in a packed program, so none would remove them.
+  const program = external === undefined ? textOf(outputFiles) : withoutComments(textOf(outputFiles));
+  const component = { program: pack(program), imports: [...linking.imports].sort(), worker: await worker };
   return { component, inputs: [...linking.inputs] };
 }
 
-function pack([output]: readonly { readonly text: string }[]): string {
-  return gzipSync(output?.text ?? "").toString("base64");
+function textOf([output]: readonly { readonly text: string }[]): string {
+  return output?.text ?? "";
+}
+
+function pack(text: string): string {
+  return gzipSync(text).toString("base64");
 }
 
 function slicedModules({ file, source, inputs }: Linking): Plugin {

@@ -15,6 +15,7 @@ import {
   withInlineMap,
 } from "../../plugin/loader/bindModule.ts";
 import { markCurrent } from "../../plugin/loader/markCurrent.ts";
+import { withoutComments } from "./withoutComments.ts";
 
 export interface BundleOptions {
   /** The source of the entry module, which imports by absolute paths. */
@@ -40,8 +41,8 @@ export interface BundleOptions {
   /** Keeps Riven external even where it is TypeScript, as in its own repository. */
   readonly sharesRiven?: boolean;
   /**
-   * Bundles every package, including Riven, for use on another machine. The result does not refer to its source map,
-   * and names modules only relative to this directory.
+   * Bundles every package, including Riven, for use on another machine. The result has none of the author's
+   * comments, does not refer to its source map, and names modules only relative to this directory.
    */
   readonly standaloneRoot?: string;
   /** The packages that a standalone bundle omits. It loads them from a `node_modules` folder beside or above itself. */
@@ -82,7 +83,11 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       ...(standaloneRoot !== undefined && { absWorkingDir: standaloneRoot }),
       ...(tsconfig !== undefined && { tsconfig }),
     });
-    for (const { path, text } of outputFiles) writeFileSync(path, withCheapNames(text));
+    for (const { path, text } of outputFiles) {
+      const isShipped = standaloneRoot !== undefined && path === outfile;
+      const code = withCheapNames(text);
+      writeFileSync(path, isShipped ? withoutComments(code) : code);
+    }
     const files = [...inputs].sort();
     if (standaloneRoot === undefined) linkPackages(files, dirname(outfile));
     return files;
@@ -264,7 +269,7 @@ export function isEsModule(path: string): boolean {
 
 function packageType(folder: string): unknown {
   const manifest = manifestIn(folder);
-  return manifest && (JSON.parse(readFileSync(manifest, "utf8")) as { readonly type?: unknown }).type;
+  return manifest && (JSON.parse(new TextDecoder().decode(readFileSync(manifest))) as { readonly type?: unknown }).type;
 }
 
 /** Finds the nearest file with this name, from `folder` upwards. */

@@ -132,15 +132,17 @@ it("deploys to Kubernetes, and keeps the identity, the certificates and the edit
     /docker build .* --tag registry\.example:5000\/counter:\w{16} .*\n +sh shop.deploy.cluster\.sh apply\n$/,
   );
   expect(readdirSync(join(cwd, "shop/deploy")).sort()).toEqual([
-    ...["Containerfile", "backups.yaml", "bundle.mjs", "cluster.sh", "cluster.yaml", "jobs", "nodes", "service.yaml"],
-    "version.json",
+    ...["Containerfile", "backups.yaml", "bundle.mjs", "bundle.mjs.map", "cluster.sh", "cluster.yaml", "jobs", "nodes"],
+    ...["service.yaml", "version.json"],
   ]);
 
   const file = readClusterFile(join(cwd, "shop/riven.cluster.json"));
   const edited = { ...file, kubernetes: { ...file.kubernetes, cpu: "250m" } };
   writeFiles(cwd, { "shop/riven.cluster.json": edited, "shop/deploy/Containerfile": "FROM mine\n" });
   const key = read("shop/certs/operator/tls.key");
-  expect((await deploy()).out).toMatch(/: no change\n[^]*Kept your .*Containerfile[^]*Kept all certificates/);
+  expect((await deploy()).out).toMatch(
+    /: node by node\n.*Kubernetes differ[^]*Kept your .*Containerfile[^]*Kept all certificates/,
+  );
   expect(JSON.parse(read("shop/riven.cluster.json"))).toEqual(edited);
   expect([read("shop/certs/operator/tls.key"), read("shop/deploy/Containerfile")]).toEqual([key, "FROM mine\n"]);
   expect(read("shop/deploy/nodes/counters.yaml")).toContain('cpu: "250m"');
@@ -152,7 +154,7 @@ it("deploys to Kubernetes, and keeps the identity, the certificates and the edit
   writeFiles(cwd, { "shop/deploy/nodes/counters.yaml": manifest });
 
   rmSync(join(cwd, "shop/certs"), { recursive: true });
-  expect((await deploy()).out).toContain("Issued no certificates");
+  expect((await deploy()).out).toMatch(/last completed upgrade: node by node\n[^]*Issued no certificates/);
   expect(existsSync(join(cwd, "shop/certs"))).toBe(false);
 });
 

@@ -1,21 +1,34 @@
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { count, renderTable } from "../../../plugin/diagnostics/index.ts";
 import { isForeign, readPrediction, requireOwn, withChecksum } from "../../../plugin/internal.ts";
 import { CLUSTER_FILE, type ClusterFile, readClusterFile } from "../../../runtime/index.ts";
 import { CERTIFICATE_DAYS } from "../../cluster/deploy/certificates.ts";
+import { describeVersion, isPlacedAlike, type Release, type Upgrade } from "../../cluster/deploy/diff.ts";
+import { dropsDueMigration, findDueSteps } from "../../cluster/deploy/dueSteps.ts";
 import {
-  compareVersions,
-  describeVersion,
-  findMigrateCommand,
-  isPlacedAlike,
-  type Upgrade,
-} from "../../cluster/deploy/diff.ts";
-import { listReplaced, planReplaced, printRelease, readRelease, VERSION } from "../../cluster/deploy/history.ts";
+  DUE,
+  listReplaced,
+  planReplaced,
+  printDue,
+  printRelease,
+  readDue,
+  readRelease,
+  VERSION,
+} from "../../cluster/deploy/history.ts";
 import { issueCertificates, updateCertificates } from "../../cluster/deploy/issueCertificates.ts";
-import { CONTAINERFILE, type Files, generateFiles, imageOf, printCluster } from "../../cluster/deploy/kubernetes.ts";
+import {
+  CONTAINERFILE,
+  type Files,
+  generateFiles,
+  imageOf,
+  isGeneratedContainerfile,
+  printCluster,
+} from "../../cluster/deploy/kubernetes.ts";
 import { renderNextSteps } from "../../cluster/deploy/nextSteps.ts";
 import { planCluster, type RestartGroup, restartGroups } from "../../cluster/deploy/planCluster.ts";
+import { warnOfSeparatePorts } from "../../cluster/deploy/separatePorts.ts";
+import { UsageError } from "../../usageError.ts";
 import {
   bundleProgram,
   type ClusterOption,
@@ -45,6 +58,8 @@ interface DeployCommandOptions extends ClusterOption, ProgramCommandOptions {
 }
 
 const BUNDLE = "bundle.mjs";
+const SOURCE_MAP = `${BUNDLE}.map`;
+const SYNTAXES: { readonly [name: string]: "script" | "json" } = { [BUNDLE]: "script", [SOURCE_MAP]: "json" };
 const KEPT =
   "The values in the cluster file override run.ts and the plan. Only an option replaces one that still applies.";
 
@@ -77,6 +92,7 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
   const out = resolve(io.cwd, options.out);
   const before = existsSync(clusterPath) ? readClusterFile(clusterPath) : undefined;
   const previous = readRelease(out);
+  const due = readDue(out);
   progress("Reading the protocol ...");
   const program = await loadProgram(folder, io, options.base);
   const file = planCluster(program, {
@@ -92,14 +108,33 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
 
   progress("Bundling ...");
   const migration = options.migration === undefined ? undefined : await identifyMigration(options.migration, io);
-  const { text, build, locating } = await bundleProgram(folder, io, program, { external: options.external, migration });
+  const { text, sourceMap, build, locating } = await bundleProgram(folder, io, program, {
+    external: options.external,
+    migration,
+  });
   const release = { ...describeVersion(program, file, build), file, migration: migration?.digest };
-  const upgrade = previous && compareVersions(previous, release);
+  const last = previous ?? inferRelease(before, release);
+  const earlier = last === undefined ? due : [...due, last];
+  if (dropsDueMigration(earlier, release))
+    throw new UsageError(
+      "The migration of an earlier riven deploy is still due, and this bundle would lack it. Nothing was changed.",
+      `Repeat --migration. If it has been applied or is abandoned, delete ${options.out}/${DUE}.`,
+    );
+  const { upgrade, migrate, from } = findDueSteps(earlier, release);
   const image = file.kubernetes && imageOf(file.kubernetes, build);
   const certificates = join(dirname(clusterPath), "certs");
-  const generated: Files = { [BUNDLE]: text, ...generateFiles(file, build, displayPath(certificates, out)) };
+  const generated: Files = {
+    [BUNDLE]: text,
+    [SOURCE_MAP]: sourceMap,
+    ...generateFiles(file, build, displayPath(certificates, out)),
+  };
   const result = { cluster: file, nodes, build, image: image ?? null, upgrade: upgrade ?? null };
-  const report = [renderProcesses(file, nodes), ...renderUpgrade(upgrade, options.out), ...warnOf(locating)];
+  const report = [
+    renderProcesses(file, nodes),
+    ...renderUpgrade(upgrade, options.out, due.length > 0),
+    ...warnOf(locating),
+    ...warnOfSeparatePorts(release.schema, nodes),
+  ];
   if (options.dryRun === true) {
     const failed = upgrade?.verdict === "clients first" || upgrade?.verdict === "stop everything";
     return { text: [...report, "Nothing was written: this was a dry run."].join("\n\n"), result, failed };
@@ -110,12 +145,12 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
   const superseded = planReplaced(out, before, file);
   const replaced = [...listReplaced(out, file), ...superseded];
   const checked = Object.entries(generated).map(
-    ([name, content]) => [name, withChecksum(content, name === BUNDLE ? "script" : "shell")] as const,
+    ([name, content]) => [name, withChecksum(content, SYNTAXES[name] ?? "shell")] as const,
   );
-  const keepsContainerfile =
-    image !== undefined && isForeign(join(out, "Containerfile"), (own) => own === CONTAINERFILE);
+  const keepsContainerfile = image !== undefined && isForeign(join(out, "Containerfile"), isGeneratedContainerfile);
   const files: Files = {
     ...Object.fromEntries(checked),
+    ...(from.length > 0 && { [DUE]: printDue(from) }),
     [VERSION]: printRelease(release),
     ...(image !== undefined && !keepsContainerfile && { Containerfile: CONTAINERFILE }),
   };
@@ -125,6 +160,7 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
     { path: clusterPath, text: printCluster(file) },
     ...Object.entries(files).map(([name, content]) => ({ path: join(out, name), text: content })),
   ]);
+  if (from.length === 0) rmSync(join(out, DUE), { force: true });
   const size = `${(Buffer.byteLength(text) / 1000).toFixed(0)} kB`;
   const written = `Wrote ${options.cluster}, and ${options.out}/${BUNDLE} with ${size}, build ${build}.`;
   const kept = [
@@ -140,10 +176,18 @@ async function deploy(folder: string, options: DeployCommandOptions, { io, progr
     cluster: options.cluster === CLUSTER_FILE ? undefined : options.cluster,
     image,
     verdict: upgrade?.verdict,
-    migrate: (previous && findMigrateCommand(previous, release)) ?? (isMoved ? "migrate" : undefined),
+    migrate: migrate ?? (isMoved ? "migrate" : undefined),
+    isDue: from.length > 0,
     replaced,
   });
   return { text: [...report, summary, nextSteps].join("\n\n"), result };
+}
+
+/** A checkout may have only the cluster file, which still shows that the data has to move. */
+function inferRelease(before: ClusterFile | undefined, release: Release): Release | undefined {
+  return before === undefined || isPlacedAlike(before, release.file)
+    ? undefined
+    : { ...release, file: before, migration: undefined };
 }
 
 async function identifyMigration(file: string, io: Context["io"]): Promise<BundleSources["migration"]> {
@@ -182,13 +226,13 @@ function describeRestart(process: string, nodes: readonly RestartGroup[]): strin
   return "restarts alone";
 }
 
-function renderUpgrade(upgrade: Upgrade | undefined, out: string): readonly string[] {
+function renderUpgrade(upgrade: Upgrade | undefined, out: string, wasDue: boolean): readonly string[] {
   if (upgrade === undefined) return [];
   const reasons = upgrade.reasons.map((reason) => `  ${reason}`);
-  const heading = `Upgrade from the version last written to ${out}: ${upgrade.verdict}`;
-  const caveat =
-    "The cluster was not asked. If it runs an older version, the steps for the versions since then still apply.";
-  return [[heading, ...reasons, caveat].join("\n")];
+  if (!wasDue) return [[`Upgrade from the version last written to ${out}: ${upgrade.verdict}`, ...reasons].join("\n")];
+  const heading = `Upgrade from the versions written to ${out} since the last completed upgrade: ${upgrade.verdict}`;
+  const help = `If the cluster already runs the last of them, delete ${out}/${DUE}.`;
+  return [[heading, ...reasons, help].join("\n")];
 }
 
 function warnOf(packages: readonly string[]): readonly string[] {

@@ -89,8 +89,8 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
   if (options.transport === "memory") {
     run = await runInMemory(system, { ...common, data: options.data && resolve(io.cwd, options.data) });
   } else {
-    const { text: bundle } = await bundleProgram(folder, io, program, { external: options.external });
-    run = await runAsCluster(system, { ...common, bundle, packages: manifestIn(path, "node_modules") });
+    const { text: bundle, sourceMap } = await bundleProgram(folder, io, program, { external: options.external });
+    run = await runAsCluster(system, { ...common, bundle, sourceMap, packages: manifestIn(path, "node_modules") });
   }
   const text = [renderRun(run, colours), ...(system.generated === undefined ? [] : [GENERATED_NOTE])].join("\n\n");
   return { text, result: run, failed: hasFailed(run) };

@@ -39,7 +39,7 @@ async function up(folder: string, options: UpCommandOptions, { io }: Context): P
   const { partitions, listedClient, external, verbose } = options;
   const program = await loadProgram(folder, io, options.base);
   const file = planCluster(program, { partitions, clients: listedClient });
-  const { text: bundle } = await bundleProgram(folder, io, program, { external });
+  const { text: bundle, sourceMap } = await bundleProgram(folder, io, program, { external });
   const directory = join(io.cwd, DIRECTORY);
   await claim(directory);
   const interrupted = io.interrupted();
@@ -48,7 +48,8 @@ async function up(folder: string, options: UpCommandOptions, { io }: Context): P
   process.on("SIGINT", ignore);
   let cluster: LocalCluster | undefined;
   try {
-    cluster = await LocalCluster.prepare({ directory, file, bundle, verbose, log: (line) => io.err(`${line}\n`) });
+    const log = (line: string): void => io.err(`${line}\n`);
+    cluster = await LocalCluster.prepare({ directory, file, bundle, sourceMap, verbose, log });
     const hasStarted = await Promise.race([cluster.start().then(() => true), interrupted.then(() => false)]);
     if (hasStarted) await serveClients(cluster, program, options.relay, interrupted, io);
     return { text: "Stopped the cluster, and deleted its data.", result: {} };

@@ -1,5 +1,6 @@
 /** Generates `cluster.sh`, which makes each change to a cluster on Kubernetes one command. It needs only kubectl. */
 import { type ClusterFile, type ClusterProcess, digest, quote } from "../../../runtime/index.ts";
+import { DUE } from "./history.ts";
 
 export interface ScriptedNode {
   readonly label: string;
@@ -11,6 +12,7 @@ export interface ScriptedNode {
 export function clusterScript(
   file: ClusterFile,
   placement: string,
+  storage: string,
   nodes: readonly ScriptedNode[],
   certificates: string,
 ): string {
@@ -24,6 +26,8 @@ set -eu
 cluster=${file.name}
 revision=${digest(file)}
 planned=${placement}
+storage=${quote(storage)}
+due=${DUE}
 here=$(dirname "$0")
 certs=$here/${quote(certificates)}
 client_roles=${quote(Object.keys(file.clients).map(encodeURIComponent).join(" "))}
@@ -56,12 +60,48 @@ An interrupted command can be run again. Example:
 kube() { \${KUBECTL:-kubectl} "$@"; }
 fail() { echo "error: $*" >&2; exit 2; }
 
-apply_node() { kube apply --filename "$here/nodes/$1.yaml"; }
+apply_node() { kube apply --filename "$here/nodes/$1.yaml"; replace_pods "$@"; }
 await_node() { shift 2; for set; do kube rollout status "$set" --timeout 15m; done; }
 update_node() { apply_node "$@"; await_node "$@"; }
 update_first() { [ "$1" != "$first" ] || update_node "$@"; }
-restart_node() { (shift 2; kube rollout restart "$@"); await_node "$@"; }
+restart_node() { (shift 2; kube rollout restart "$@"); replace_pods "$@"; await_node "$@"; }
 add_processes() { kube apply --filename "$here/nodes/$1.yaml" --selector "riven/process notin ($running)"; }
+
+# Kubernetes 1.35.0 to 1.35.3 keeps an outdated pod that is not ready, such as one that waits for an upgraded sibling.
+replace_pods() {
+  shift 2
+  for set; do
+    generation=$(kube get "$set" --output 'jsonpath={.metadata.generation}')
+    kube wait "$set" --for "jsonpath={.status.observedGeneration}=$generation" --timeout 5m >/dev/null
+    latest=$(kube get "$set" --output 'jsonpath={.status.updateRevision}')
+    pod=statefulset.kubernetes.io/pod-name=\${set#*/}-0
+    outdated=$(kube get pods --selector "$pod,controller-revision-hash!=$latest" \\
+      --output 'go-template={{range .items}}{{if not .metadata.deletionTimestamp}}{{.metadata.name}}{{end}}{{end}}')
+    [ -z "$outdated" ] || kube delete pod "$outdated" --ignore-not-found --wait=false
+  done
+}
+
+# A StatefulSet refuses another size. Its claim can grow, and a copy with that size can take over its running pod.
+resize_volumes() {
+  dry_run=server; each_node resize_node
+  dry_run=none; each_node resize_node
+}
+resize_node() {
+  shift 2
+  for set; do
+    size=$(kube get "$set" --ignore-not-found --output 'jsonpath={.spec.volumeClaimTemplates[0].spec.resources.requests.storage}')
+    case $size in '' | "$storage") continue ;; esac
+    claim=pvc/data-\${set#*/}-0 request='{"spec":{"resources":{"requests":{"storage":"'$storage'"}}}}'
+    grown=$(kube patch "$claim" --dry-run=$dry_run --patch "$request" --output 'jsonpath={.spec.resources.requests.storage}') ||
+      fail "$claim cannot change from $size to $storage. A claim only grows, and only if its storage class allows that." \\
+        "Set kubernetes.storage back to $size in the cluster file, and run riven deploy."
+    # The server prints 1024Mi as 1Gi.
+    if [ $dry_run = server ] || [ "$grown" = "$size" ]; then continue; fi
+    request='[{"op":"replace","path":"/spec/volumeClaimTemplates/0/spec/resources/requests/storage","value":"'$storage'"}]'
+    resized=$(kube get "$set" --output json | kube patch --local --filename - --type json --patch "$request" --output json)
+    printf '%s\\n' "$resized" | kube replace --force --cascade=orphan --filename -
+  done
+}
 
 store_secret() {
   secret=$(kube create secret generic "$@" --dry-run=client --output yaml)
@@ -124,6 +164,7 @@ published() { kube get configmap $cluster --ignore-not-found --output "jsonpath=
 publish() {
   kube apply --filename "$here/cluster.yaml"
   kube delete statefulset,configmap --selector "riven/cluster=$cluster,riven/revision,riven/revision!=$revision"
+  rm -f "$here/$due" || true
 }
 # A Job converts the data for its own image, and the previous image may refuse the result.
 switch_all() { each_node apply_node; each_node await_node; publish; }
@@ -139,6 +180,7 @@ case \${1-}:$# in
     for first; do [ -f "$here/nodes/$first.yaml" ] || fail "there is no $here/nodes/$first.yaml."; done
     require_placement
     store_certificates
+    resize_volumes
     kube apply --filename "$here/service.yaml"
     if [ -z "$placement" ]; then each_node apply_node; run_job admit; fi
     for first; do each_node update_first; done
@@ -156,6 +198,7 @@ case \${1-}:$# in
     running=$(published processes)
     [ -n "$running" ] || fail "the cluster has not been started. Run: sh $0 apply"
     store_certificates
+    resize_volumes
     # The running processes keep their version until the data has moved, so they resume if the Job refuses.
     each_node add_processes
     run_job "$@"
@@ -163,6 +206,7 @@ case \${1-}:$# in
     ;;
   backup:[2-9] | restore:[2-9])
     require_placement
+    [ "$1" = backup ] || resize_volumes >&2
     kube get pvc $cluster-backups >/dev/null 2>&1 || kube create --filename "$here/backups.yaml" >&2
     run_job "$@"
     if [ "$1" = restore ]; then switch_all; else each_node await_node; fi >&2

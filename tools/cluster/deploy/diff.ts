@@ -47,7 +47,7 @@ export interface Release extends Version {
   readonly migration?: string | undefined;
 }
 
-function bringsMigration(before: Release, after: Release): boolean {
+export function bringsMigration(before: Release, after: Release): boolean {
   return after.migration !== undefined && after.migration !== before.migration;
 }
 
@@ -95,6 +95,7 @@ export function compareVersions(before: Release, after: Release): Upgrade {
     ...(differ(({ file }) => file.processes.map((one) => ({ ...one, budgetMiB: undefined })))
       ? ["the placement differs; if an instance changes its process, the data needs migrate"]
       : []),
+    ...(differ(({ file }) => file.kubernetes) ? ["the settings for Kubernetes differ"] : []),
   ];
   if (ofOldClients.length > 0) return { verdict: "clients first", reasons };
   return { verdict: reasons.length === 0 ? "no change" : "node by node", reasons };

@@ -1,4 +1,4 @@
-/** `riven deploy` keeps the last version, and the cluster files that it replaced, in its output directory. */
+/** `riven deploy` keeps the versions that a cluster may run, and the cluster files that it replaced, in its output directory. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isUnedited, withChecksum } from "../../../plugin/internal.ts";
@@ -7,6 +7,8 @@ import { isPlacedAlike, type Release } from "./diff.ts";
 
 /** Describes the bundle and its cluster file, for the comparison with the next version. */
 export const VERSION = "version.json";
+/** Lists the earlier versions from which an upgrade is still due. Whoever completes the upgrade deletes it. */
+export const DUE = "due.json";
 const REPLACED = /^replaced-(\d+)\.cluster\.json$/;
 
 /** The checksum reveals an edit or a merge, after which the file would describe no version. */
@@ -16,10 +18,26 @@ export function printRelease(release: Release): string {
 
 /** @throws Error when the file exists, and is not as {@link printRelease} wrote it. */
 export function readRelease(out: string): Release | undefined {
-  const path = join(out, VERSION);
+  return (readRecord(join(out, VERSION)) as { readonly release: Release } | undefined)?.release;
+}
+
+export function printDue(releases: readonly Release[]): string {
+  return withChecksum(`${JSON.stringify({ releases })}\n`, "json");
+}
+
+/**
+ * Returns the versions in the order in which they were written.
+ *
+ * @throws Error when the file exists, and is not as {@link printDue} wrote it.
+ */
+export function readDue(out: string): readonly Release[] {
+  return (readRecord(join(out, DUE)) as { readonly releases: readonly Release[] } | undefined)?.releases ?? [];
+}
+
+function readRecord(path: string): unknown {
   if (!existsSync(path)) return undefined;
-  const text = readFileSync(path, "utf8");
-  if (isUnedited(text)) return (JSON.parse(text) as { readonly release: Release }).release;
+  const text = new TextDecoder().decode(readFileSync(path));
+  if (isUnedited(text)) return JSON.parse(text);
   throw new Error(
     `${path} is damaged, or riven deploy did not write it. Nothing was changed. ` +
       "Restore that of the running version, move the file away, or name another directory with --out.",

@@ -15,6 +15,7 @@ import {
 import { clusterScript } from "./clusterScript.ts";
 import { printPlacement } from "../data/dataCommands.ts";
 import { labelOf, nodeLabel } from "./planCluster.ts";
+import { SERVER_ENVIRONMENT } from "./serverEnvironment.ts";
 
 /** File contents by relative path. */
 export type Files = { readonly [path: string]: string };
@@ -39,17 +40,31 @@ export function generateFiles(file: ClusterFile, build: string, certificates: st
   if (settings === undefined) return {};
   if (!/^\d+(\.\d+|m)?$/.test(settings.cpu))
     throw new Error(`kubernetes.cpu in the cluster file takes cores, such as 1, 0.5 or 250m, and not ${settings.cpu}.`);
+  if (!/^\d+(\.\d+)?([KMGTPE]i|[kMGTPE]|[eE]\d+)?$/.test(settings.storage))
+    throw new Error(`kubernetes.storage in the cluster file takes a size, such as 10Gi, and not ${settings.storage}.`);
   return kubernetes(file, { ...settings, image: imageOf(settings, build) }, certificates);
 }
 
-export const CONTAINERFILE = `# riven deploy keeps your changes to this file.
+function printContainerfile(...instructions: readonly string[]): string {
+  return `# riven deploy keeps your changes to this file.
 ARG BASE=node:24-slim
 FROM \${BASE}
-COPY bundle.mjs /app/bundle.mjs
+${instructions.join("\n")}
 RUN mkdir -m 777 /data /backups
 USER ${String(USER)}:${String(USER)}
 ENTRYPOINT ["node", "/app/bundle.mjs"]
 `;
+}
+
+export const CONTAINERFILE = printContainerfile(
+  "COPY bundle.mjs bundle.mjs.map /app/",
+  ...Object.entries(SERVER_ENVIRONMENT).map(([name, value]) => `ENV ${name}=${value}`),
+);
+
+/** Also recognises the file of the version whose bundle held its own source map. */
+export function isGeneratedContainerfile(text: string): boolean {
+  return text === CONTAINERFILE || text === printContainerfile("COPY bundle.mjs /app/bundle.mjs");
+}
 
 const MOUNTED_FILE = `/etc/riven/cluster/${CLUSTER_FILE}`;
 const ACCESS = ["--cluster", MOUNTED_FILE, "--tls", "/etc/riven/tls"];
@@ -94,7 +109,7 @@ function kubernetes(file: ClusterFile, options: KubernetesSettings, certificates
   });
   const names = processes.map(({ name }) => name).join();
   return {
-    "service.yaml": printYaml(service, configMap(file, `${cluster}-${digest(file)}`)),
+    "service.yaml": printYaml(service, networkPolicy(file, options), configMap(file, `${cluster}-${digest(file)}`)),
     "cluster.yaml": printYaml(configMap(file, cluster, { placement: placementOf(file), processes: names })),
     "backups.yaml": printYaml({
       ...resource("v1", "PersistentVolumeClaim", `${cluster}-backups`, file),
@@ -102,7 +117,7 @@ function kubernetes(file: ClusterFile, options: KubernetesSettings, certificates
     }),
     ...Object.fromEntries(nodeFiles),
     ...Object.fromEntries(JOBS.map((command) => [`jobs/${command}.yaml`, printYaml(job(file, command, options))])),
-    "cluster.sh": clusterScript(file, placementOf(file), groups, certificates),
+    "cluster.sh": clusterScript(file, placementOf(file), options.storage, groups, certificates),
   };
 }
 
@@ -111,8 +126,32 @@ function placementOf({ id, rewritten, processes }: ClusterFile): string {
   return digest([id, rewritten, printPlacement(processes)]);
 }
 
+/** Omits the scraper, because a pod or a client with an older Riven refuses a property that it does not know. */
 function configMap(file: ClusterFile, name: string, more: object = {}): object {
-  return { ...resource("v1", "ConfigMap", name, file), data: { [CLUSTER_FILE]: printCluster(file), ...more } };
+  const mounted = { ...file, kubernetes: { ...file.kubernetes, scraper: undefined } };
+  const data = { [CLUSTER_FILE]: `${JSON.stringify(mounted, null, 2)}\n`, ...more };
+  return { ...resource("v1", "ConfigMap", name, file), data };
+}
+
+/**
+ * Leaves the port with mutual TLS open to all, and opens the monitor port only to the scraper. No policy applies to the
+ * kubelet's probes. Ports go by name, so that the policy also fits the old pods while their numbers change.
+ */
+function networkPolicy(file: ClusterFile, { scraper }: KubernetesSettings): object {
+  const ingress: object[] = [{ ports: [{ port: "riven" }] }];
+  if (scraper !== undefined) {
+    const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": scraper.namespace } };
+    const podSelector = { matchLabels: scraper.labels ?? {} };
+    ingress.push({ from: [{ namespaceSelector, podSelector }], ports: [{ port: "monitor" }] });
+  }
+  const podSelector = {
+    matchLabels: { "riven/cluster": file.name },
+    matchExpressions: [{ key: "riven/process", operator: "Exists" }],
+  };
+  return {
+    ...resource("networking.k8s.io/v1", "NetworkPolicy", `${file.name}-riven`, file),
+    spec: { podSelector, policyTypes: ["Ingress"], ingress },
+  };
 }
 
 function claim({ storage }: KubernetesSettings): object {
@@ -230,7 +269,7 @@ function statefulSet(
     },
   };
   const siblings = { ...otherNodes, labelSelector: { matchLabels: { "riven/cluster": cluster, "riven/node": node } } };
-  const args = ["start", name, "--data", "/data", "--retry"];
+  const args = ["start", name, "--data", "/data", "--retry", "--expose-monitor"];
   const probe = (path: string, periodSeconds: number, failureThreshold: number): object => ({
     httpGet: { path, port: "monitor" },
     periodSeconds,

@@ -1,7 +1,7 @@
 /** Words what the operator has to do after `riven deploy`. */
 import type { ClusterFile } from "../../../runtime/index.ts";
 import type { MigrateCommand, Upgrade } from "./diff.ts";
-import type { ReplacedFile } from "./history.ts";
+import { DUE, type ReplacedFile } from "./history.ts";
 
 export interface Situation {
   readonly file: ClusterFile;
@@ -14,6 +14,8 @@ export interface Situation {
   /** Undefined if there is no version to compare with. */
   readonly verdict?: Upgrade["verdict"] | undefined;
   readonly migrate?: MigrateCommand | undefined;
+  /** True while the output directory records that an upgrade is due. */
+  readonly isDue?: boolean | undefined;
   readonly replaced: readonly ReplacedFile[];
 }
 
@@ -24,10 +26,12 @@ export function renderNextSteps(situation: Situation): string {
   return [...clients, ...steps].join("\n");
 }
 
-function listKubernetesSteps({ out, verdict, migrate }: Situation, image: string): readonly string[] {
+function listKubernetesSteps({ file, out, verdict, migrate }: Situation, image: string): readonly string[] {
   // Unlike apply, migrate replaces all pods at once, even if the data fits.
   const command = migrate ?? (verdict === "stop everything" ? "migrate" : "apply");
+  const unscraped = "No pod may read the metrics until kubernetes.scraper in the cluster file names it.";
   return [
+    ...(file.kubernetes?.scraper === undefined ? [unscraped] : []),
     "Next:",
     `  docker build --push --file ${out}/Containerfile --tag ${image} ${out}`,
     `  sh ${out}/cluster.sh ${command}`,
@@ -41,6 +45,7 @@ function listManualSteps({
   cluster,
   verdict,
   migrate,
+  isDue,
   replaced,
 }: Situation): readonly string[] {
   const access = `--tls ${certificates}/operator${cluster === undefined ? "" : ` --cluster ${cluster}`}`;
@@ -64,5 +69,6 @@ function listManualSteps({
     verdict === undefined && replaced.length === 0
       ? "docs/guides/deploy.md shows how to start the processes."
       : "docs/guides/operate.md shows how to upgrade the processes.";
-  return [...migrating, ...shrinking, guide];
+  const finishing = isDue === true ? [`When all processes run this version, delete ${out}/${DUE}.`] : [];
+  return [...migrating, ...shrinking, guide, ...finishing];
 }

@@ -37,7 +37,8 @@ import { logToStandardError, RUN_DEFAULTS, type RunOptions } from "../load/runIn
 import { measureProcess, type ProcessMeasurement, type RunResult, summariseRun } from "../load/runResult.ts";
 import { LocalCluster, type LocalOptions } from "./localCluster.ts";
 
-export interface ClusterRunOptions extends Omit<RunOptions, "data">, Pick<LocalOptions, "insecureLoopback"> {
+export interface ClusterRunOptions
+  extends Omit<RunOptions, "data">, Pick<LocalOptions, "insecureLoopback" | "sourceMap"> {
   /** The text of the bundle that holds the system and its rewrite. */
   readonly bundle: string;
   /** The `node_modules` folder with the packages that the bundle omits. */
@@ -87,7 +88,7 @@ export class ClusterUnderLoad {
    * @throws Error when a process cannot start. All others are stopped first.
    */
   static async start(system: SystemDefinition, options: ClusterRunOptions): Promise<ClusterUnderLoad> {
-    const { rewritten, partitions, bundle, packages, insecureLoopback, log = logToStandardError } = options;
+    const { rewritten, partitions, bundle, sourceMap, packages, insecureLoopback, log = logToStandardError } = options;
     const { clients = RUN_DEFAULTS.clients, inflight = RUN_DEFAULTS.inflight } = options;
     const program = { system, rewritten };
     const listed = clientInstances(deploy(system, { rewritten, clients })).map(printLogical);
@@ -95,7 +96,14 @@ export class ClusterUnderLoad {
     const deployment = deployWithDrivers(program, file);
     const directory = temporaryDirectory("riven-cluster-", options.parent);
     if (packages !== undefined) symlinkSync(packages, join(directory.path, "node_modules"), "junction");
-    const cluster = await LocalCluster.prepare({ directory: directory.path, file, bundle, log, insecureLoopback });
+    const cluster = await LocalCluster.prepare({
+      directory: directory.path,
+      file,
+      bundle,
+      sourceMap,
+      log,
+      insecureLoopback,
+    });
     const running = new ClusterUnderLoad(cluster, deployment, directory, inflight);
     try {
       await cluster.start();

@@ -16,6 +16,7 @@ import {
   requireProcess,
 } from "../../../runtime/index.ts";
 import { type Authority, createAuthority, writeCertificate } from "../deploy/certificates.ts";
+import { SERVER_ENVIRONMENT } from "../deploy/serverEnvironment.ts";
 import { init, isHealthy, renderStatuses } from "../process/processCommands.ts";
 
 export const LOCAL_FILE = "cluster.json";
@@ -36,6 +37,8 @@ export interface LocalOptions {
   readonly file: ClusterFile;
   /** The text of the bundle. */
   readonly bundle: string;
+  /** Lets the stack traces in the log name the author's files. */
+  readonly sourceMap?: string | undefined;
   /** Receives the output of the processes. */
   readonly log: (line: string) => void;
   /** Also passes on the lines that report no problem. */
@@ -74,6 +77,7 @@ export class LocalCluster {
     const nodes = new Set(file.processes.map((process) => identityOf(addressOfNode(process))));
     for (const identity of [...nodes, OPERATOR]) await cluster.certify(identity);
     writeFileSync(join(options.directory, BUNDLE), options.bundle);
+    if (options.sourceMap !== undefined) writeFileSync(join(options.directory, `${BUNDLE}.map`), options.sourceMap);
     writeFileSync(join(options.directory, LOCAL_FILE), JSON.stringify(file, null, 2));
     return cluster;
   }
@@ -148,7 +152,7 @@ export class LocalCluster {
     const files = ["--cluster", join(directory, LOCAL_FILE), "--data", join(this.data, name)];
     const child = fork(join(directory, BUNDLE), ["start", name, ...files, ...security], {
       execArgv: [EXIT_WITH_PARENT],
-      env: process.env, // under Jest, this differs from the real environment that fork uses by default
+      env: { ...SERVER_ENVIRONMENT, ...process.env },
       silent: true,
       // A detached child does not receive the terminal's Ctrl-C, so its end is always a failure.
       detached: true,

@@ -24,6 +24,7 @@ Options:
   --tls <dir>           the directory of ca.crt, tls.crt and tls.key
   --insecure-loopback   use plain TCP instead of TLS
   --retry               after a failure, stay reachable for data commands, and start again
+  --expose-monitor      serve the probes and metrics on all interfaces, instead of loopback
   --data <dir>          for the data commands of a stopped cluster: the parent of its data directories
   --old-cluster <file>  the cluster file in use, if the new one omits some of its processes
   --foreign-backup      let restore replace existing data with that of another cluster, or of riven run
@@ -52,6 +53,7 @@ const OPTIONS = {
   convert: { type: "boolean", default: false },
   "dry-run": { type: "boolean", default: false },
   retry: { type: "boolean", default: false },
+  "expose-monitor": { type: "boolean", default: false },
   json: { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
 } as const;
@@ -60,7 +62,7 @@ type BuiltProgram = Program & { readonly build: string; readonly migration?: Mig
 
 /** Runs one command, and returns the exit code after its output has been written. */
 export async function runBundle(program: BuiltProgram, args: readonly string[], url: string): Promise<number> {
-  mapStackTraces(url);
+  mapStackTraces(url, program.build);
   let isServer = false;
   const becomeServer = (fields: object): Promise<void> => {
     isServer = true;
@@ -126,8 +128,10 @@ function execute(
   if (conversion.dryRun && command !== "migrate") throw new Error("Only migrate takes --dry-run.");
   const hasNone = operands.length === 0;
   const operand = operands.length === 1 ? operands[0] : undefined;
-  if (command === "start" && operand !== undefined && data !== undefined)
-    return serve({ ...program, ...access, process: operand, data, retry }, becomeServer({ process: operand }));
+  if (command === "start" && operand !== undefined && data !== undefined) {
+    const options = { process: operand, data, retry, exposeMonitor: values["expose-monitor"] };
+    return serve({ ...program, ...access, ...options }, becomeServer({ process: operand }));
+  }
   if (command === "admit") return admit({ ...access, wait, acceptDataLoss }, operands);
   if (command === "status" && hasNone) return status(access);
   if (command === "backup" && operand !== undefined) return backup(conversion, operand);

@@ -2,15 +2,12 @@ import { readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
 
 /**
- * Makes stack traces name the author's files, by the source map at the end of the bundle. Node itself does so only with
+ * Makes stack traces name the author's files, if the source map lies beside the bundle. Node itself does so only with
  * a flag, which a running program cannot set for its own file.
  */
-export function mapStackTraces(bundleUrl: string): void {
-  const encoded = /^\/\/# sourceMappingURL=data:.*,(.+)\s*(?![^])/m.exec(
-    readFileSync(new URL(bundleUrl), "latin1"),
-  )?.[1];
-  if (encoded === undefined) return;
-  const map = new SourceMap(JSON.parse(Buffer.from(encoded, "base64").toString()) as SourceMapPayload);
+export function mapStackTraces(bundleUrl: string, build: string): void {
+  const map = readSourceMap(new URL(`${bundleUrl}.map`), build);
+  if (map === undefined) return;
   const translate = (stack: string, site: NodeJS.CallSite): string => {
     const line = site.getLineNumber() ?? 0;
     const column = site.getColumnNumber() ?? 0;
@@ -23,4 +20,14 @@ export function mapStackTraces(bundleUrl: string): void {
   };
   const format = Error.prepareStackTrace.bind(Error);
   Error.prepareStackTrace = (error, sites) => sites.reduce(translate, String(format(error, sites)));
+}
+
+/** Ignores the map of another build, which would name wrong lines. */
+function readSourceMap(url: URL, build: string): SourceMap | undefined {
+  try {
+    const payload = JSON.parse(readFileSync(url, "utf8")) as SourceMapPayload & { readonly x_riven_build?: string };
+    return payload.x_riven_build === build ? new SourceMap(payload) : undefined;
+  } catch {
+    return undefined; // a process also serves without its map, or with a damaged one
+  }
 }

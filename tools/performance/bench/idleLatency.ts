@@ -41,7 +41,7 @@ export async function measureIdleLatency(
 async function runIdle({ system, launch }: Contender, options: LatencyOptions): Promise<RunResult | undefined> {
   const { clients, plainTcp, seconds } = options.settings;
   const { modulePath, tsconfig, rewritten, rewrittenPath, partitions } = launch;
-  const { text: bundle } = await createBundle({
+  const { text: bundle, sourceMap } = await createBundle({
     modulePath,
     generated: system.generated,
     rewrittenPath,
@@ -51,6 +51,7 @@ async function runIdle({ system, launch }: Contender, options: LatencyOptions): 
   });
   const running = await ClusterUnderLoad.start(system, {
     bundle,
+    sourceMap,
     packages: manifestIn(dirname(modulePath), "node_modules"),
     rewritten,
     partitions,

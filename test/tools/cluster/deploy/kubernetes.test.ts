@@ -1,12 +1,13 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ClusterFile } from "riven/runtime";
+import type { KubernetesSettings } from "../../../../runtime/index.ts";
 import rewritten from "../../../fixtures/counter/rewritten/index.ts";
 import system from "../../../fixtures/counter/run.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
-import { generateFiles } from "../../../../tools/cluster/deploy/kubernetes.ts";
+import { CONTAINERFILE, generateFiles } from "../../../../tools/cluster/deploy/kubernetes.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";
 
 const planned = planCluster({ system, rewritten }, { image: "counter", partitions: 2 });
@@ -66,4 +67,64 @@ it.each([
   const result = spawnSync("sh", ["-c", script, "cluster.sh", "apply"], { cwd, encoding: "utf8" });
   rmSync(cwd, { recursive: true });
   expect(result).toMatchObject({ status, stderr: expect.stringContaining(message) as unknown });
+});
+
+const withSettings = (changes: Partial<KubernetesSettings>): ClusterFile => ({
+  ...planned,
+  kubernetes: { ...(planned.kubernetes as KubernetesSettings), ...changes },
+});
+
+it("opens the monitor port only to the named scraper, and the other port to all", () => {
+  const ingressOf = (file: ClusterFile): string | undefined =>
+    /kind: NetworkPolicy.*ingress:(.*?)---/s.exec(fileOf("service.yaml", file))?.[1]?.replace(/\s+/g, " ").trim();
+  expect(ingressOf(planned)).toBe("- ports: - port: riven");
+  const scraped = withSettings({ scraper: { namespace: "monitoring", labels: { app: "prometheus" } } });
+  expect(ingressOf(scraped)).toBe(
+    "- ports: - port: riven - from: - namespaceSelector: matchLabels: kubernetes.io/metadata.name: monitoring " +
+      "podSelector: matchLabels: app: prometheus ports: - port: monitor",
+  );
+  expect(fileOf("cluster.yaml", scraped)).not.toContain("scraper");
+  expect(templatesOf(planned)[0]).toContain("--expose-monitor");
+});
+
+it("gives the image the source map, and a pool in which log syncs do not wait", () => {
+  expect(CONTAINERFILE).toMatch(/^COPY .*bundle\.mjs\.map.*\nENV UV_THREADPOOL_SIZE=64$/m);
+});
+
+describe("apply, on a cluster with volumes of 1Gi", () => {
+  /** @param cases Answers of kubectl, as branches of `case`. */
+  function apply(storage: string, cases: string): { status: number | null; stderr: string; isDue: boolean } {
+    const cwd = mkdtempSync(join(tmpdir(), "riven-script-"));
+    writeFiles(cwd, { "due.json": "{}" });
+    const fake = `fake() { case "$*" in ${cases}
+      "get configmap"*) echo "$planned" ;; "get secret"*) echo stored ;; *volumeClaimTemplates\\[*) echo 1Gi ;;
+      get*) ;; *) echo "$*" >&2 ;; esac; }`;
+    const script = `${fake}; KUBECTL=fake\n${fileOf("cluster.sh", withSettings({ storage }))}`;
+    const { status, stderr } = spawnSync("sh", ["-c", script, "cluster.sh", "apply"], { cwd, encoding: "utf8" });
+    const isDue = existsSync(join(cwd, "due.json"));
+    rmSync(cwd, { recursive: true });
+    return { status, stderr, isDue };
+  }
+  const STEPS = /pvc\/\S+ --dry-run=none|replace --force --cascade=orphan|nodes\/\S+|delete pod \S+|rollout/g;
+
+  it("grows each claim, and replaces its StatefulSet without the pod, before it applies the node", () => {
+    const { status, stderr, isDue } = apply("10Gi", "");
+    const resizing = [0, 1].flatMap((n) => [
+      `pvc/data-counter-counters-main-${String(n)}-0 --dry-run=none`,
+      "replace --force --cascade=orphan",
+    ]);
+    expect([status, isDue]).toEqual([0, false]);
+    expect(stderr.match(STEPS)).toEqual([...resizing, "nodes/counters.yaml", "rollout", "rollout"]);
+  });
+
+  it("changes no volume and no pod if one claim cannot grow", () => {
+    const { status, stderr, isDue } = apply("10Gi", '"patch pvc/"*main-1*) return 1 ;;');
+    expect([status, isDue, stderr.match(STEPS)]).toEqual([2, true, null]);
+    expect(stderr).toContain("Set kubernetes.storage back to 1Gi");
+  });
+
+  it("deletes an outdated pod that Kubernetes has kept, before it waits for any sibling", () => {
+    const { stderr } = apply("1Gi", '"get pods"*main-1-0,controller-revision-hash!=*) echo stuck ;;');
+    expect(stderr.match(STEPS)).toEqual(["nodes/counters.yaml", "delete pod stuck", "rollout", "rollout"]);
+  });
 });

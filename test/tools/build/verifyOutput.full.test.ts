@@ -112,7 +112,7 @@ it("does not reuse a pass for a file that was saved during verification, or for 
 
 it("writes an unverified rewrite only if a comment accepts that", async () => {
   const { root, run } = project(RIGHT);
-  const refusing = 'constructor() { if (process.env["PAGES_SECRET"] === undefined) throw new Error("no secret"); }';
+  const refusing = 'constructor(secret = "") { if (secret.length < 32) throw new Error("no secret"); }';
   writeFileSync(join(root, "protocol.ts"), PROTOCOL.replace("@On() visit", `${refusing}\n@On() visit`));
   const refused = await run("build");
   expect(refused).toMatchObject({ exitCode: 1, out: expect.stringMatching(/^error RVN436[^]*no secret/) as string });

@@ -88,7 +88,7 @@ export interface ServersOptions {
 export interface Hosting {
   /** Starts the servers. If it rejects, no log is written any more. */
   readonly open: (options: ServersOptions) => Promise<Servers>;
-  /** True if this thread opens the logs itself, so that it need not replay them again. */
+  /** True if this thread opens the logs itself. Otherwise `open` must claim the data directory. */
   readonly opensLogs: boolean;
 }
 
@@ -107,7 +107,9 @@ export async function embedSystem(options: Omit<StartOptions, "threads">, hostin
   const parts = await loadParts(deployment);
   // A given directory is checked even if the system stores nothing, because it may hold an earlier version's data.
   const durable = options.data === undefined ? undefined : await PART_MODULES.durable.load();
-  const data = await durable?.takeDataDirectory(deployment, options.data, undefined, hosting.opensLogs);
+  const data = hosting.opensLogs
+    ? await durable?.takeDataDirectory(deployment, options.data, undefined, true)
+    : await durable?.holdDataDirectory(deployment, options.data);
   const embedded = new Embedded(options, { deployment, membership, parts, data, log });
   try {
     await embedded.open(hosting);

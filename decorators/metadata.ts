@@ -31,10 +31,10 @@ export interface OnOptions {
    */
   readonly parameters?: readonly string[];
   /**
-   * Accepts the message from the external roles although roles send it too. Without this option, such a handler accepts
-   * only those roles. A handler that takes a sender names its senders in the type of that parameter instead.
+   * Whether the external roles may send the message. A handler that takes a sender names its senders in the type of that
+   * parameter instead. The option is required if only opaque code might send the message.
    *
-   * @defaultValue false
+   * @defaultValue true if no role sends the message, and false otherwise
    * @example
    * ```ts
    * @Ask({ parameters: ["key"], external: true }) get(key: string): string | undefined

@@ -27,8 +27,9 @@ const MAX_DEPTH = 100;
  * Wraps a logger or a metric, so that handlers can use it without making it part of the protocol. A read of state that
  * only reaches a sink does not constrain a rewrite.
  *
- * Nothing flows back through the wrapper. It passes copies of data and no functions, it discards exceptions, and each
- * property and result is another sink, whatever its type says. Calls take effect at once. The simulator and the
+ * Nothing flows back through the wrapper. It passes copies of data, it discards exceptions, and each property and result
+ * is another sink, whatever its type says. A call with a callback throws, because that would never run.
+ * Calls take effect at once. The simulator and the
  * verifier skip them. A sink runs no `toJSON` method, and gets a placeholder for an object that has one, so pass the
  * method's result instead.
  *
@@ -78,14 +79,20 @@ function wrap(target: unknown, receiver: unknown): unknown {
       ambient.scope = scope;
     }
   };
-  const apply = (args: readonly unknown[]): unknown =>
-    attempt((method) =>
+  const apply = (args: readonly unknown[]): unknown => {
+    // The compiler refuses such a call, unless it is in opaque code.
+    if (args.some(isCallback))
+      throw new TypeError(
+        "A sink never calls a function that it is given. Run the function's code yourself, and pass only values.",
+      );
+    return attempt((method) =>
       Reflect.apply(
         method as () => unknown,
         receiver,
         args.map((arg) => copy(arg)),
       ),
     );
+  };
   return new Proxy((...args: unknown[]) => wrap(apply(args), undefined), {
     get(_, name) {
       if (name === TARGET) return target;
@@ -97,11 +104,16 @@ function wrap(target: unknown, receiver: unknown): unknown {
         target,
       );
     },
+    has: (wrapper, name) => name === TARGET || name in wrapper,
     set(_, name, value) {
       attempt((object) => Reflect.set(object, name, copy(value)));
       return true;
     },
   });
+}
+
+function isCallback(argument: unknown): boolean {
+  return typeof argument === "function" && !(TARGET in argument);
 }
 
 /** Copies data without running any code of the objects that hold it. An instance keeps only the name of its class. */

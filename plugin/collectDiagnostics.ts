@@ -19,7 +19,7 @@ import { contains, type Span } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import type { applyWrittenPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfSplitWrites, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
-import { warnOfComputedNaN } from "./rules/computedNaN.ts";
+import { checkComputedNaN } from "./rules/computedNaN.ts";
 import { refuseReordering } from "./rules/messageOrder.ts";
 import { refuseSeparatedRejections } from "./rules/separatedRejection.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
@@ -76,7 +76,7 @@ function runChecks(open: OpenProject, { protocol, language, requested, applied }
   return [
     ...diagnostics,
     ...checkRewrite(protocol, plans, rewrite),
-    ...warnOfComputedNaN(protocol, rewrite),
+    ...checkComputedNaN(protocol, rewrite),
     ...warnOfReordering(open, protocol, plans, rewrite),
   ];
 }

@@ -65,6 +65,7 @@ export function analyse(program: IrProgram, declarations: Declarations, span: Sp
     roles: separate.map(({ role }) => role),
     alone,
     droppedCallbacks: alone.flatMap(({ droppedCallbacks }) => droppedCallbacks),
+    printedFunctions: alone.flatMap(({ printedFunctions }) => printedFunctions),
     unanalysedCalls: alone.flatMap(({ unanalysedCalls }) => unanalysedCalls),
     constants: alone.flatMap(({ constants }) => constants),
     executed: alone.flatMap(({ executed }) => executed),
@@ -161,6 +162,7 @@ function coverageOf({ violations, executed }: ProgramContext): Coverage {
   return {
     executed: [...executed],
     droppedCallbacks: [...violations.droppedCallbacks],
+    printedFunctions: [...violations.printedFunctions],
     unanalysedCalls: [...violations.unanalysedCalls],
   };
 }
@@ -264,6 +266,7 @@ function createWorld(
     violations: {
       modified: new Map(),
       droppedCallbacks: new Set(),
+      printedFunctions: new Set(),
       unanalysedCalls: new Set(),
     },
     readVariables: new Set(),

@@ -71,6 +71,8 @@ export interface Coverage {
   readonly executed: readonly Span[];
   /** The calls that pass a function to a sink. */
   readonly droppedCallbacks: readonly Span[];
+  /** The calls that pass a sink an object which holds a function. */
+  readonly printedFunctions: readonly Span[];
   /** The calls whose results may come from code without source. */
   readonly unanalysedCalls: readonly Span[];
 }

@@ -107,7 +107,7 @@ export interface Copying {
 
 export type HandlerTrigger =
   /** `replies` marks `@Ask`: the sender receives the result of the handler. `external` is the decorator's option. */
-  | { readonly kind: "message"; readonly fifo: boolean; readonly replies?: true; readonly external?: true }
+  | { readonly kind: "message"; readonly fifo: boolean; readonly replies?: true; readonly external?: boolean }
   /** The period of a constructor's timer may be unknown. */
   | { readonly kind: "every"; readonly milliseconds: number | undefined }
   /** A one-shot timer. `key` is the parameter that receives the key with which the timer was armed. */
@@ -310,6 +310,11 @@ export interface Protocol {
   readonly modules: readonly ModuleSource[];
   /** The texts of the project's other modules, if it has a pure function. Generated clients try to pass their tests. */
   readonly helperTexts?: readonly string[];
+}
+
+/** Returns the option `external` of a handler's decorator, if the author has written it. */
+export function externalOption({ trigger }: Handler): boolean | undefined {
+  return trigger.kind === "message" ? trigger.external : undefined;
 }
 
 /** Lists the roles whose nodes may start an exchange, which are all but the ports. */

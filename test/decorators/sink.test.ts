@@ -40,9 +40,16 @@ describe("sink", () => {
         return 7;
       },
     });
-    expect(String(hostile.log(state, callback))).toBe("[sink]");
+    expect(String(hostile.log(state))).toBe("[sink]");
+    expect(() => hostile.log(state, callback)).toThrow("A sink never calls a function");
     expect(state).toEqual({ list: [1] });
     expect(callback).not.toHaveBeenCalled();
+  });
+
+  it("refuses a callback even without an object, but takes another sink", () => {
+    const tracer = sink<{ trace(work: () => void): void }>(undefined);
+    expect(() => tracer.trace(() => undefined)).toThrow(TypeError);
+    expect(() => tracer.trace(sink<() => void>(undefined))).not.toThrow();
   });
 
   it("skips calls while sinks are muted", () => {

@@ -12,6 +12,7 @@
 import type { SendEffect } from "../../model/effect.ts";
 import {
   activeRoles,
+  externalOption,
   findRole,
   isFifo,
   sendsIn,
@@ -144,7 +145,7 @@ const sendersIn = memoise((protocol: Protocol) => {
     const unknown = opaque.filter((sender) =>
       reachableRoles(protocol, sender).some(({ name }) => name === receiver.role),
     );
-    const isPublic = known.length === 0 || "external" in receiver.trigger;
+    const isPublic = externalOption(receiver) ?? known.length === 0;
     const servers = [...known, ...unknown].map(({ role }) => role);
     return [...new Set(isPublic ? [...clients, ...servers] : servers)];
   });

@@ -45,6 +45,7 @@ export interface Violations {
   /** A write to each variable or object of a module that changes after the modules have loaded. */
   readonly modified: Map<HeapObject | Binding, Span>;
   readonly droppedCallbacks: Set<Span>;
+  readonly printedFunctions: Set<Span>;
   readonly unanalysedCalls: Set<Span>;
 }
 

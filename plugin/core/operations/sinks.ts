@@ -57,7 +57,10 @@ export function callSink(run: Activation, name: string, args: Given): Value {
   for (const value of printed) {
     if (isPrimitive(value)) continue;
     const contents = contentsOf(run, value);
-    const lacksText = [...contents.locals, ...contents.objects].some(mayLackText);
+    const parts = [...contents.locals, ...contents.objects];
+    const lacksText = parts.some(mayLackText);
+    if (name === SINK && parts.some(({ kind }) => kind === "function"))
+      run.world.violations.printedFunctions.add(run.span);
     // The wrapper copies data properties, which runs no code unless V8 formats a stack.
     const code = name === SINK && !lacksText ? undefined : print(run, contents, hasOptions);
     if (name !== SINK && lacksText)
@@ -75,8 +78,8 @@ export function callSink(run: Activation, name: string, args: Given): Value {
 
 /** Another sink is a function too, but the wrapper passes its object on. */
 function isCallback(run: Activation, value: Value): boolean {
-  const objects = objectsOf(run, value);
-  return objects.length > 0 && objects.every(({ kind, callee }) => kind === "function" && callee?.kind !== "library");
+  const isSink = ({ callee }: HeapObject): boolean => callee?.kind === "library" && callee.name === SINK;
+  return objectsOf(run, value).some((object) => object.kind === "function" && !isSink(object));
 }
 
 /**

@@ -369,6 +369,7 @@ export function analyseClasses(
       return file && open.fileAt(file.fileName)?.getClass(name);
     },
     droppedCallbacks: analysis.droppedCallbacks,
+    printedFunctions: analysis.printedFunctions,
     unanalysedCalls: analysis.unanalysedCalls,
     executed: analysis.executed,
     constants: (compared) => topLevel.locate(analysis.constants, compared),

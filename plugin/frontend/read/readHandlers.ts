@@ -59,12 +59,13 @@ function triggerOf(method: MethodDeclaration, body: MethodDeclaration, root: str
     return { kind: "every", milliseconds: typeof milliseconds === "number" ? milliseconds : 0 };
   }
   const message = marker("Ask") ?? marker("On");
+  const external = message && optionOf(message, "external");
   return (
     message && {
       kind: "message",
       fifo: marker("Fifo") !== undefined,
       ...(message.name === "Ask" && { replies: true }),
-      ...(optionOf(message, "external") === true && { external: true }),
+      ...(typeof external === "boolean" && { external }),
     }
   );
 }

@@ -25,6 +25,7 @@ import { validateRoles } from "./checks/validateRoles.ts";
 import { validateThreshold } from "./checks/validateThreshold.ts";
 import { checkNamedParameters } from "./namedParameters.ts";
 import { lineageOf } from "../syntax/lineage.ts";
+import { validateSinks } from "./checks/validateSinks.ts";
 import { validateTimers } from "./checks/validateTimers.ts";
 import { validateTypes } from "./checks/validateTypes.ts";
 import { validateValues } from "./checks/validateValues.ts";
@@ -44,6 +45,7 @@ const validators: readonly LanguageCheck[] = [
   validateOutsideWorld,
   validateModuleState,
   validateValues,
+  validateSinks,
   validateInstances,
   validateLattices,
   validateReferences,

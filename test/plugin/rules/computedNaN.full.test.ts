@@ -22,10 +22,15 @@ function codesOf(body: string): readonly string[] {
   return compileProject(openInMemory(files), { emit: false }).diagnostics.map(({ code }) => code);
 }
 
+it.each(["put(m.sum / m.count);", "put(Math.round(Number(m.text)) + 1);", "put(parseInt(m.text));"])(
+  "refuses %s, which any client can make NaN",
+  (body) => {
+    expect(codesOf(body)).toContain("RVN383");
+  },
+);
+
 it.each([
-  "put(m.sum / m.count);",
-  "put(Math.round(Number(m.text)) + 1);",
-  "put(parseInt(m.text));",
+  "if (/^[0-9]+$/.test(m.text)) put(Number(m.text));",
   "put(this.last);",
   "put(+m.text);",
   "put(new Date(m.text).getTime());",
@@ -45,5 +50,5 @@ it.each([
   "put(m.sum, m.sum / m.count);",
   "const mean = m.sum / m.count; if (!Number.isNaN(mean)) put(mean);",
 ])("does not warn of %s", (body) => {
-  expect(codesOf(body)).not.toContain("RVN382");
+  expect(codesOf(body).filter((code) => ["RVN382", "RVN383"].includes(code))).toEqual([]);
 });

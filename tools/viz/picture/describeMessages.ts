@@ -71,9 +71,9 @@ function externalSends(protocol: Protocol, placed: (role: string) => Placement):
     const handler = protocol.roles
       .find(({ name }) => name === to.role)
       ?.handlers.find(({ name }) => name === to.handler);
-    const isShown =
-      (handler !== undefined && (handler.from !== undefined || "external" in handler.trigger)) ||
-      sendersOf(flow, to.role, to.handler).every(({ kind }) => kind === "external");
+    const option = handler?.trigger.kind === "message" ? handler.trigger.external : undefined;
+    const hasNoServer = sendersOf(flow, to.role, to.handler).every(({ kind }) => kind === "external");
+    const isShown = handler?.from !== undefined || (option ?? hasNoServer);
     if (!isShown) return [];
     const card = placed(from.role).ofHandler("");
     return [{ sender: from.role, receiver: `${to.role}.${to.handler}`, before: card, after: card }];

@@ -32,8 +32,7 @@ import { requestedChange } from "../../read/requestedChange.ts";
 import { declaredFields } from "../../read/readFields.ts";
 
 /**
- * Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144, RVN175),
- * and the arguments of sinks (RVN193).
+ * Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144, RVN175).
  */
 export const validateValues: LanguageCheck = (check) => {
   const tested = testedClasses(check);
@@ -44,8 +43,6 @@ export const validateValues: LanguageCheck = (check) => {
   }
   checkPackageInstances(check);
   checkDecoratedReplies(check);
-  for (const span of check.analysis.droppedCallbacks)
-    check.report("RVN193", "a sink never calls the function that it is given", span);
   checkEach(check, "sends or keeps what it cannot", (node, context) => {
     if (Node.isCallExpression(node)) checkSend(node, context);
     if (Node.isPropertyAccessExpression(node)) checkMessage(node, context);

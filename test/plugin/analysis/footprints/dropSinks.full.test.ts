@@ -2,7 +2,7 @@
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { compileInAnyOrder } from "../../../support/compileInAnyOrder.ts";
 
-function codesOf(statements: string, members = "", level = "error"): readonly string[] {
+function codesOf(statements: string, members = ""): readonly string[] {
   const files = {
     "protocol.ts": `import { Durable, On, Role, sink, type Ref } from "riven";
 export const log = sink(console);
@@ -23,7 +23,7 @@ export const log = sink(console);
 export default plan(Store, { main: { by: "id", into: 2 } });`,
   };
   const { diagnostics } = compileInAnyOrder(openInMemory(files));
-  return diagnostics.filter(({ severity }) => severity === level).map(({ code }) => code);
+  return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
 }
 
 describe("a partitioning by key", () => {
@@ -55,10 +55,21 @@ it.each([
   ["log.info(() => n++);", ["RVN193"]],
   ["const write = log.info; const work = () => n++; write(m.id, work);", ["RVN193"]],
   ["log.info(this.work);", ["RVN193"]],
+  ["log.info(n > 1 ? this.work : m.id);", ["RVN193"]],
+  ["this.tracer.trace({ name: m.id, work: () => n++ });", ["RVN193"]],
+  ["const options = { name: m.id, hooks: [this.work] }; this.tracer.trace(options);", ["RVN193"]],
+  ["this.tracer.trace({ name: m.id });", []],
+  ["this.tracer.note({ name: m.id, work: this.work });", []],
+  ["log.info({ id: m.id, retry: this.work });", []],
   ["log.info.bind(log)(n);", []],
   ["log.info(m, this.work());", []],
-])("`%s` gives the warnings %j", (statements, expected) => {
-  expect(codesOf(statements, "private readonly work = (): number => 1;", "warning")).toEqual(expected);
+])("`%s` gives the errors %j", (statements, expected) => {
+  const members = `private readonly work = (): number => 1;
+    private readonly tracer = sink<{
+      trace(options: { name: string; work?: () => void; hooks?: (() => void)[] }): void;
+      note<T extends object>(data: T): void;
+    }>(undefined);`;
+  expect(codesOf(statements, members)).toEqual(expected);
 });
 
 it("accepts a sink in a read-only field whose type does not show it", () => {

@@ -53,3 +53,44 @@ test("the option external cannot widen the type of a sender", () => {
   const { diagnostics } = compileGateway("", ", from: Ref<Gateway>", "{ external: true }");
   expect(diagnostics.map(({ message }) => message)).toContain("`put` has both a sender and the option `external`");
 });
+
+describe("with a send that opaque code hides", () => {
+  const hidden = "Reflect.apply(Reflect.get(Object(this.server), m.id), this.server, [m]);";
+  const errorsOf = ({ diagnostics }: CompileResult): readonly string[] =>
+    diagnostics.filter(({ severity }) => severity === "error").map(({ message }) => message);
+
+  test("only the handlers within its reach must say who may call them", () => {
+    expect(errorsOf(compileGateway(hidden))).toEqual(["`Server.put` must say who may call it"]);
+  });
+
+  test.each([
+    ["", "{ external: false }", ["Gateway"]],
+    ["", "{ external: true }", ["Client", "Gateway"]],
+    [", from: Ref<Gateway>", "", ["Gateway"]],
+  ])("(m%s) with %s says so", (from, options, senders) => {
+    const { schema } = compileGateway(hidden, from, options);
+    expect(schema?.roles["Server"]?.handlers["put"]?.senders).toEqual(senders);
+  });
+
+  test("a reference from a generic helper may be to any role", () => {
+    const source = `import { On, peers, Role } from "riven";
+      const link = <R extends object>(role: new () => R): unknown => peers(() => role);
+      @Role() export class Server { @On() put(m: { id: string }): void {} }
+      @Role() export class Gateway {
+        private readonly servers = link(Server);
+        @On({ external: true }) write(m: { id: string }): void { Reflect.get(Object(this.servers), m.id); }
+      }`;
+    expect(errorsOf(compileProject(openInMemory({ "protocol.ts": source })))).toContain(
+      "`Server.put` must say who may call it",
+    );
+  });
+});
+
+test("the option external closes a handler that no role sends to", () => {
+  expect(compileGateway("", "", "{ external: false }").schema?.roles["Server"]?.handlers["put"]?.senders).toEqual([]);
+});
+
+test("a send through a reference without its type is still seen", () => {
+  const { schema } = compileGateway("(this.server as unknown as { put(m: object): void }).put(m);");
+  expect(schema?.roles["Server"]?.handlers["put"]?.senders).toEqual(["Gateway"]);
+});

@@ -20,7 +20,7 @@ describe("with a receiver that sorts by a score", () => {
       private readonly servers = peers(() => Server);
       private send(row: Row, to = "server"): void { this.servers.at(to).put(row); }
       @Ask() mean(m: { id: string; n: number }): void { this.send({ ...rowOf(m.id), mean: m.n / m.n }); }
-      @Ask() score(m: { id: string; n: number }): void { this.send({ ...rowOf(m.id), score: m.n / m.n }); }
+      @Ask() score(m: { id: string; n: number }): void { this.send({ ...rowOf(m.id), score: Math.abs(m.n) / m.n }); }
       @Ask() due(m: { id: string; text: string }): void { this.send({ ...rowOf(m.id), due: new Date(m.text) }); }
       @Ask() parse(m: { id: string; json: string }): void { this.send({ ...rowOf(m.id), mean: JSON.parse(m.json) }); }
       @Ask() nest(m: { id: string; json: string }): void { this.send({ ...rowOf(m.id), extra: JSON.parse(m.json) }); }

@@ -153,6 +153,10 @@ export interface AnalysedRole extends Pick<
   readonly callsWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
+  /** Unanalysed code may make such a comparison. */
+  readonly holdsEscapedConstant?: true;
+  /** The durable fields that a restart would visibly change. Without `comparedAt`, an array has named properties. */
+  readonly unrestored?: readonly { readonly field: string; readonly comparedAt?: Span }[];
   /** For a field, another one that may start with the same mutable object. */
   readonly initialAliases: ReadonlyMap<string, string>;
   /** The names of the node's properties, and those that code looks up on it. */

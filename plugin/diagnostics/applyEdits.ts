@@ -1,3 +1,4 @@
+import { withLineEndingsOf } from "../loader/lines.ts";
 import type { Span } from "../model/span.ts";
 import type { Edit, Fix } from "./diagnostic.ts";
 
@@ -55,10 +56,10 @@ function inOrder(edits: readonly Edit[]): readonly Edit[] {
  * @param texts The file contents, keyed by the paths in spans.
  */
 export function withLineEndings(fix: Fix, texts: ReadonlyMap<string, string>): Fix {
-  const edits = fix.edits.map(({ span, newText }) => {
-    const ending = /\r?\n/.exec(texts.get(span.file) ?? "")?.[0] ?? "\n";
-    return { span, newText: newText.replace(/\r?\n/g, ending) };
-  });
+  const edits = fix.edits.map(({ span, newText }) => ({
+    span,
+    newText: withLineEndingsOf(newText, texts.get(span.file) ?? ""),
+  }));
   return { ...fix, edits };
 }
 

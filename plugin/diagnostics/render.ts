@@ -1,4 +1,5 @@
 /** Renders diagnostics for a terminal. */
+import { linesOf } from "../loader/lines.ts";
 import { printPlace, type Span } from "../model/span.ts";
 import { catalog } from "./catalog.ts";
 import { helpOf, placesOf, type Diagnostic, type Severity } from "./diagnostic.ts";
@@ -109,8 +110,7 @@ function renderFrame({ span, label, marker, paint }: Annotation, gutter: number,
 
   const lastLine = span.endLine - span.line < MAX_FRAME_LINES ? span.endLine : span.line;
   // A tab becomes one space, so that columns and underlines agree.
-  const lines = text
-    .split(/\r?\n/)
+  const lines = linesOf(text)
     .slice(span.line - 1, lastLine)
     .map((line) => line.replaceAll("\t", " ").trimEnd());
   const dedent = Math.min(span.column - 1, ...lines.filter((line) => line !== "").map(indentOf));

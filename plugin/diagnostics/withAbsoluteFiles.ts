@@ -1,6 +1,6 @@
-import { isAbsolute, join } from "node:path";
 import type { Span } from "../model/span.ts";
 import type { Diagnostic, Fix } from "./diagnostic.ts";
+import { absolutePath } from "./typeScriptPath.ts";
 
 export function withAbsoluteFiles(diagnostic: Diagnostic, root: string): Diagnostic {
   return {
@@ -16,5 +16,5 @@ export function fixWithAbsoluteFiles(fix: Fix, root: string): Fix {
 }
 
 function absolute(span: Span, root: string): Span {
-  return isAbsolute(span.file) ? span : { ...span, file: join(root, span.file) };
+  return { ...span, file: absolutePath(root, span.file) };
 }

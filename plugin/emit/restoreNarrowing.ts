@@ -7,6 +7,7 @@
 import { decodedMappings, encodedMappings, originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { linesOf } from "../loader/lines.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { FORMAT } from "../frontend/regions/types.ts";
 import { isAssigned, isWrapper } from "../frontend/syntax/references.ts";
@@ -257,8 +258,8 @@ function restoreDirectives(
 ): readonly Insertion[] {
   const insertions = errors.flatMap(({ code, emitted, original }) => {
     if (code === UNUSED_DIRECTIVE) return [insert(file, file.text.indexOf("@", emitted.start), "@ts-ignore ")];
-    const lines = original && program.getSourceFile(posix.join(root, original.file))?.text.split("\n");
-    const isSuppressed = DIRECTIVE.test(lines?.[(original?.line ?? 0) - 2] ?? "");
+    const source = original && program.getSourceFile(posix.join(root, original.file));
+    const isSuppressed = DIRECTIVE.test(linesOf(source?.text ?? "")[(original?.line ?? 0) - 2] ?? "");
     const previousLineEnd = emitted.start - emitted.column;
     // A comment inside a template would become a part of its text.
     return isSuppressed && !isInsideToken(file, previousLineEnd)

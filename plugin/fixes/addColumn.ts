@@ -2,6 +2,7 @@
  * Proposes to add a missing key column to a message, to pass it along from the handler that knows its value, and to
  * nest the handler's state under it.
  */
+import { hasLineBreak } from "../loader/lines.ts";
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
 import { names } from "../analysis/quote.ts";
@@ -170,7 +171,7 @@ function declareIn(context: FixContext, span: Span, column: string): Edit | unde
   if (rest === null) return undefined;
   const before = text.slice(0, rest.index);
   const separator = /[;,{]$/.test(before) ? "" : ";";
-  const isLines = rest[0].includes("\n");
+  const isLines = hasLineBreak(rest[0]);
   const gap = isLines ? `\n${indentAt(context, span)}  ` : " ";
   return insertAt(context, span.file, span.start + rest.index, `${separator}${gap}${column}${isLines ? ";" : ""}`);
 }

@@ -2,6 +2,7 @@
  * Helpers for proposing candidate fixes. A candidate need not be correct, because `fixChecker` compiles it before it is
  * offered.
  */
+import { indentationAt } from "../loader/lines.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { LocalVariable } from "../frontend/localsAt.ts";
 import type { Protocol } from "../model/protocol.ts";
@@ -36,6 +37,5 @@ export function insertAt(context: FixContext, file: string, offset: number, newT
 
 /** Returns the indentation of the line on which a span starts. */
 export function indentAt({ texts }: FixContext, { file, start }: Span): string {
-  const before = texts.get(file)?.slice(0, start) ?? "";
-  return /^[ \t]*/.exec(before.slice(before.lastIndexOf("\n") + 1))?.[0] ?? "";
+  return indentationAt(texts.get(file)?.slice(0, start) ?? "", start);
 }

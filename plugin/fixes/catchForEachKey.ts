@@ -2,6 +2,7 @@
  * Proposes a `try` around the work for each key in a recovery or a periodic handler, because any use of an isolated
  * entry may throw.
  */
+import { withLineFeeds } from "../loader/lines.ts";
 import type { Diagnostic, Edit, Fix } from "../diagnostics/diagnostic.ts";
 import type { Region, ThrowSite } from "../model/effect.ts";
 import { distinctBy } from "../model/lists.ts";
@@ -34,10 +35,10 @@ function catchIn(loop: Span, handler: string, context: FixContext): readonly Edi
   if (body === undefined) return [];
   const outer = indentAt(context, loop);
   const step = outer.includes("\t") ? "\t" : "  ";
-  const text = textOf(context, body);
+  const text = withLineFeeds(textOf(context, body));
   const [first, inner] = [outer + step, outer + step + step];
   // Indenting would change a string that spans lines.
-  const indented = /`|\\\r?\n/.test(text) ? text : text.replace(/\n(?=[^\r\n])/g, `\n${step}`);
+  const indented = /`|\\\n/.test(text) ? text : text.replace(/\n(?=[^\n])/g, `\n${step}`);
   const isBlock = text.startsWith("{");
   const lines = [
     "{",

@@ -67,16 +67,13 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN180: ["the runtime does not see a captured variable, so it could neither log nor verify a change to it."],
   RVN181: ["the log names the class of each instance, and a restarted node has not created one yet."],
   RVN182: ["every node, partition and restart gets its own copy of the constructor's arguments."],
-  RVN184: [
-    "a handler receives a view of an object in the state, and the view is not identical to the object.",
-    "a rewrite could change the result, so the role cannot be rewritten.",
-  ],
+  RVN184: ["a component would hold a copy of the constant, so the role runs as written, but cannot be rewritten."],
   RVN188: ["the runtime does not see a captured variable, so a restart would lose an acknowledged write."],
   RVN189: ["the runtime supplies a node's identity, peers, timers and journals only while it constructs the node."],
   RVN191: [
     "only the classes with `@Role` in the protocol's folder are analysed, so a rewrite could not account for this one.",
   ],
   RVN192: ["the loaders bind an installed package only if it depends on `riven`."],
-  RVN193: ["the wrapped object receives `undefined` in place of a function, so that it cannot affect the node."],
+  RVN193: ["nothing flows back from a sink, so the work of the function would never happen."],
   RVN144: ["the compiler can rely on a lattice being monotone only if it is never replaced or aliased."],
 };

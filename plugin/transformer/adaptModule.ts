@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import MagicString from "magic-string";
+import { sourceMapOf } from "../emit/text/recountLines.ts";
 import { findModule, isNamed, OUTPUT_FOLDER, outputIndex, PLAN_FILE } from "../internal.ts";
 import type { InPlaceOptions } from "../loader/rewriteInPlace.ts";
 
@@ -73,8 +74,7 @@ export function printImport(clause: string, path: string, { importsJavaScript = 
 }
 
 export function withMap(code: MagicString, file: string): AdaptedModule {
-  const map = code.generateMap({ source: basename(file), includeContent: true, hires: "boundary" });
-  return { code: code.toString(), map: map.toString() };
+  return { code: code.toString(), map: sourceMapOf(code, basename(file)) };
 }
 
 /** Pairs a generated file with its source map, if it has one. */

@@ -11,7 +11,7 @@ export function findAlteredByLsp(
     const text = files[diagnostic.span.file];
     if (text === undefined) return false;
     const document = TextDocument.create("", "typescript", 0, text);
-    const { code, range, message } = convertDiagnostic(diagnostic);
+    const { code, range, message } = convertDiagnostic(diagnostic, () => document);
     const [start, end] = [document.offsetAt(range.start), document.offsetAt(range.end)];
     const isSame = code === diagnostic.code && start === diagnostic.span.start && end === diagnostic.span.end;
     return (

@@ -2,6 +2,8 @@
  * Locates a method by indentation, assuming that a closing brace is indented like the line that opens it. This
  * heuristic is suitable only for display.
  */
+import { linesOf } from "../../plugin/loader/lines.ts";
+
 export interface MethodPlace {
   /** One-based. */
   readonly line: number;
@@ -10,7 +12,7 @@ export interface MethodPlace {
 
 /** Returns undefined if the file has no such class or the class does not declare the method. */
 export function findMethod(text: string, className: string, method: string): MethodPlace | undefined {
-  const lines = text.split(/\r?\n/);
+  const lines = linesOf(text);
   const opening = new RegExp(
     `^\\s*(?:@[\\w.]+(?:\\(.*?\\))?\\s+|export\\s+|default\\s+|abstract\\s+)*class\\s+${quoted(className)}\\b`,
   );

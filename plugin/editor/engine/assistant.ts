@@ -1,8 +1,8 @@
 /**
- * Answers editor requests with plain data, independently of any editor protocol. Files are absolute paths, and
- * positions are offsets.
+ * Answers editor requests with plain data, independently of any editor protocol. Files are given by `typeScriptPath`,
+ * and positions are offsets.
  */
-import { join, resolve } from "node:path";
+import { absolutePath } from "../../diagnostics/typeScriptPath.ts";
 import type { Edit, Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
 import { fixWithAbsoluteFiles, withAbsoluteFiles } from "../../diagnostics/withAbsoluteFiles.ts";
 import { applyFixes } from "../../applyFixes.ts";
@@ -94,7 +94,7 @@ export class Assistant {
     const result = this.#engine.check(folder, this.#options());
     const markOf = (diagnostic: Diagnostic): Span | undefined =>
       marksOf(diagnostic, result.plans).find(
-        (span) => join(result.root, span.file) === file && span.start <= end && start <= span.end,
+        (span) => absolutePath(result.root, span.file) === file && span.start <= end && start <= span.end,
       );
     const touched = result.diagnostics.filter((diagnostic) => markOf(diagnostic) !== undefined);
     const untried = touched.filter((diagnostic) => !this.#fixes.has(diagnostic));
@@ -123,7 +123,7 @@ export class Assistant {
     const edits =
       this.#fixAll.get(result.plans) ??
       applyFixes(this.#engine.open(result.folder), this.#options()).changed.map(({ path, before, text }) => ({
-        span: spanOfOffsets({ text: before }, 0, before.length, join(result.root, path)),
+        span: spanOfOffsets({ text: before }, 0, before.length, absolutePath(result.root, path)),
         newText: text,
       }));
     this.#fixAll.set(result.plans, edits);
@@ -187,7 +187,7 @@ export class Assistant {
     const { folder, root, plans } = result;
     const diagnostics = displayed.map((diagnostic) => this.#withFixes(diagnostic));
     const texts = [...filesOf({ ...result, diagnostics })].flatMap((path) => {
-      const file = resolve(root, path);
+      const file = absolutePath(root, path);
       const text = this.#engine.textOf(file);
       return text === undefined ? [] : [[file, text] as const];
     });

@@ -2,8 +2,8 @@
  * The incremental engine for long-running integrations. It caches the analysis of each protocol, and invalidates only
  * the protocols that an edit can affect. Its results always equal those of `riven check` on the same sources.
  */
-import { join } from "node:path";
 import { ts } from "ts-morph";
+import { absolutePath } from "../../diagnostics/typeScriptPath.ts";
 import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import type { CompileOptions } from "../../compileOptions.ts";
 import { emptyResult, type CompileResult } from "../../compileResult.ts";
@@ -33,7 +33,7 @@ export class Engine {
   /**
    * Returns the folder of the protocol that contains a file, if any.
    *
-   * @param file An absolute path, like all paths in this class.
+   * @param file In the form of `typeScriptPath`, like all paths in this class.
    */
   protocolOf(file: string): string | undefined {
     return findProtocol(file, this.#unsaved);
@@ -126,7 +126,7 @@ export class Engine {
     const handlers = (known?.protocol.roles ?? []).flatMap(({ external, handlers: all }) => (external ? [] : all));
     const span = handlers[iteration % handlers.length]?.span;
     if (known === undefined || span === undefined) return false;
-    const file = join(known.root, span.file);
+    const file = absolutePath(known.root, span.file);
     const unsaved = this.#unsaved.get(file);
     const text = this.textOf(file) ?? "";
     const analysed = [...this.#analysed];

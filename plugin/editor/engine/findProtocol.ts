@@ -1,6 +1,7 @@
 /** Maps a file to the protocol folder that one would pass to `riven check`. */
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { readText } from "../../diagnostics/sourceFiles.ts";
 import {
   findModule,
@@ -15,7 +16,7 @@ import {
 import { importsRiven, isTypeScriptSource, mentionsAheadOrPure } from "../../loader/findAheadModules.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 
-/** The editor's unsaved texts, by absolute path. */
+/** The editor's unsaved texts, by `typeScriptPath`. */
 export type UnsavedTexts = ReadonlyMap<string, string>;
 
 /**
@@ -30,7 +31,8 @@ export function findProtocol(file: string, unsaved: UnsavedTexts): string | unde
   for (let folder = dirname(file); ; folder = dirname(folder)) {
     const path = relativePath(folder, file);
     if (!(isPlan ? isProtocolFolder(path.split("/").slice(0, -1)) : isProtocolFile(path))) return topmost;
-    if (findModule(folder, PLAN_FILE, (plan) => unsaved.has(plan) || existsSync(plan)) !== undefined) return folder;
+    if (findModule(folder, PLAN_FILE, (plan) => unsaved.has(typeScriptPath(plan)) || existsSync(plan)) !== undefined)
+      return folder;
     const texts = textsIn(folder, unsaved);
     if (texts.some(seemsToDeclareService)) return topmost ?? folder;
     if (texts.some(seemsToDeclareRole) || (topmost !== undefined && hasSystem(folder))) topmost = folder;
@@ -50,7 +52,8 @@ export function seemsInApplication(file: string, unsaved: UnsavedTexts): boolean
 /** Returns the texts of the sources that are directly in a folder. */
 function textsIn(folder: string, unsaved: UnsavedTexts): readonly string[] {
   const open = [...unsaved].filter(([file]) => dirname(file) === folder && isProtocolFile(basename(file)));
-  return [...new Map([...readSourcesIn(folder), ...open]).values()];
+  const saved = [...readSourcesIn(folder)].map(([file, text]) => [typeScriptPath(file), text] as const);
+  return [...new Map([...saved, ...open]).values()];
 }
 
 function hasSystem(folder: string): boolean {

@@ -2,7 +2,7 @@
  * While the user is in the middle of typing a line, the compiler reports only TypeScript's errors. To avoid flicker,
  * editors keep showing the last analysis of readable code, with its spans moved to match the current text.
  */
-import { resolve } from "node:path";
+import { absolutePath } from "../../diagnostics/typeScriptPath.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { CompileResult } from "../../compileResult.ts";
 import { moveDiagnostics, moverFrom, type SpanMapping } from "./moveDiagnostics.ts";
@@ -30,12 +30,12 @@ export class LastReadable {
     const { folder, root } = current;
     const last = this.#byFolder.get(folder);
     if (!current.isUnreadable && last?.result !== current) {
-      const texts = [...filesOf(current)].map((file) => [file, textOf(resolve(root, file)) ?? ""] as const);
+      const texts = [...filesOf(current)].map((file) => [file, textOf(absolutePath(root, file)) ?? ""] as const);
       this.#byFolder.set(folder, { result: current, texts: new Map(texts) });
     }
     if (!current.isUnreadable) return { result: current, diagnostics: current.diagnostics, move: (span) => span };
     if (last === undefined) return { result: current, diagnostics: current.diagnostics, move: () => undefined };
-    const move = moverFrom(last.texts, (file) => textOf(resolve(root, file)));
+    const move = moverFrom(last.texts, (file) => textOf(absolutePath(root, file)));
     const retained = moveDiagnostics(last.result.diagnostics, move);
     return { result: last.result, diagnostics: [...current.diagnostics, ...retained], move };
   }

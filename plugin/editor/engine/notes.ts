@@ -1,5 +1,5 @@
 /** Code lenses and inlay hints. */
-import { join } from "node:path";
+import { absolutePath, typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { type BlockedSteps, readPrediction } from "../../describe/prediction.ts";
 import type { Component } from "../../model/component.ts";
 import type { Role } from "../../model/protocol.ts";
@@ -38,7 +38,7 @@ export function lensesOf(result: CompileResult, role: Role, steps: readonly Lega
 export function predictionLensesOf({ root, folder, protocol }: CompileResult, file: string): readonly Note[] {
   const prediction = readPrediction(
     folder,
-    (path) => protocol.modules.find((module) => join(root, module.file) === path)?.text,
+    (path) => protocol.modules.find((module) => absolutePath(root, module.file) === typeScriptPath(path))?.text,
   );
   if (prediction === undefined) return [];
   const { best, budget, blocked, limit, suggestions } = prediction;

@@ -154,8 +154,8 @@ function addProperty(open: OpenProject, object: Node | undefined, entry: string)
   if (!Node.isObjectLiteralExpression(object)) return [];
   const last = object.getProperties().at(-1);
   if (last === undefined) return [{ span: spanOf(object, open.root), newText: `{ ${entry.slice(0, -1)} }` }];
-  const indent = " ".repeat(last.getStart() - last.getStartLinePos());
-  const separator = last.getStartLineNumber() === object.getStartLineNumber() ? " " : `\n${indent}`;
+  const { line, column } = spanOf(last, open.root);
+  const separator = line === spanOf(object, open.root).line ? " " : `\n${" ".repeat(column - 1)}`;
   return [{ span: spanAfter(last, open.root), newText: `,${separator}${entry.slice(0, -1)}` }];
 }
 

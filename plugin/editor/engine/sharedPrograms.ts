@@ -4,6 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { CachedReadings } from "../../frontend/incremental/cachedReadings.ts";
 import {
   locateProtocol,
@@ -46,9 +47,10 @@ export class SharedPrograms {
     const onlyOpen = [...this.#unsaved.keys()].filter(
       (file) => isProtocolFile(relativePath(folder, file)) && findProtocol(file, this.#unsaved) === folder,
     );
-    const files = [...new Set([...located.files, ...onlyOpen])].sort();
+    const files = [...new Set([...located.files.map(typeScriptPath), ...onlyOpen])].sort();
     const plan =
-      findModule(folder, PLAN_FILE, (path) => this.#unsaved.has(path) || existsSync(path)) ?? join(folder, PLAN_FILE);
+      findModule(folder, PLAN_FILE, (path) => this.#unsaved.has(typeScriptPath(path)) || existsSync(path)) ??
+      join(folder, PLAN_FILE);
     const cache = this.#readings.get(folder) ?? new CachedReadings();
     this.#readings.set(folder, cache);
     const opened = workspace.open({ root, folder, files, plan }, located.ambient);

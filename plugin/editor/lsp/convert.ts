@@ -1,34 +1,35 @@
 /** Converts diagnostics and fixes, with absolute file names, to Language Server Protocol types. */
-import { pathToFileURL } from "node:url";
 import {
   CodeActionKind,
   DiagnosticSeverity,
   TextDocumentEdit,
   type CodeAction,
   type Diagnostic as LspDiagnostic,
+  type Location,
   type Range,
   type WorkspaceEdit,
 } from "vscode-languageserver";
+import type { TextDocument } from "vscode-languageserver-textdocument";
 import { numbered, type Diagnostic, type Edit, type Fix, type Severity } from "../../diagnostics/diagnostic.ts";
 import { pageOf } from "../../diagnostics/pageOf.ts";
 import type { Span } from "../../model/span.ts";
 import { messageOf } from "../messageOf.ts";
+import type { DocumentOf } from "./openDocuments.ts";
 
-export function rangeOf({ line, column, endLine, endColumn }: Span): Range {
-  return {
-    start: { line: line - 1, character: column - 1 },
-    end: { line: endLine - 1, character: endColumn - 1 },
-  };
+/** Converts the offsets, because the lines of a span also end at U+2028 and U+2029, and those of an editor do not. */
+export function rangeOf({ start, end }: Span, document: TextDocument): Range {
+  return { start: document.positionAt(start), end: document.positionAt(end) };
 }
 
-export function uriOf(file: string): string {
-  return pathToFileURL(file).href;
+function locationOf(span: Span, documentOf: DocumentOf): Location {
+  const document = documentOf(span.file);
+  return { uri: document.uri, range: rangeOf(span, document) };
 }
 
-export function convertDiagnostic(diagnostic: Diagnostic): LspDiagnostic {
+export function convertDiagnostic(diagnostic: Diagnostic, documentOf: DocumentOf): LspDiagnostic {
   const { code, severity, related, span } = diagnostic;
   return {
-    range: rangeOf(span),
+    range: rangeOf(span, documentOf(span.file)),
     severity: SEVERITIES[severity],
     source: "riven",
     code,
@@ -36,7 +37,7 @@ export function convertDiagnostic(diagnostic: Diagnostic): LspDiagnostic {
     message: messageOf(diagnostic),
     relatedInformation: related.map((note) => ({
       message: numbered(note.step, note.message),
-      location: { uri: uriOf(note.span.file), range: rangeOf(note.span) },
+      location: locationOf(note.span, documentOf),
     })),
   };
 }
@@ -50,20 +51,24 @@ const SEVERITIES: Readonly<Record<Severity, DiagnosticSeverity>> = {
 /** The editor's support for workspace edits, and the state of its documents. */
 export interface EditTarget {
   readonly takesDocumentChanges: boolean;
+  readonly documentOf: DocumentOf;
   readonly versionOf: (uri: string) => number | null;
   readonly exists: (file: string) => boolean;
 }
 
 export function workspaceEditOf(edits: readonly Edit[], target: EditTarget): WorkspaceEdit {
   const files = [...new Set(edits.map(({ span }) => span.file))];
-  const changesOf = (file: string): { range: Range; newText: string }[] =>
-    edits.filter(({ span }) => span.file === file).map(({ span, newText }) => ({ range: rangeOf(span), newText }));
+  const changesOf = (file: string): { range: Range; newText: string }[] => {
+    const document = target.documentOf(file);
+    const own = edits.filter(({ span }) => span.file === file);
+    return own.map(({ span, newText }) => ({ range: rangeOf(span, document), newText }));
+  };
   if (!target.takesDocumentChanges) {
-    return { changes: Object.fromEntries(files.map((file) => [uriOf(file), changesOf(file)])) };
+    return { changes: Object.fromEntries(files.map((file) => [target.documentOf(file).uri, changesOf(file)])) };
   }
   return {
     documentChanges: files.flatMap((file) => {
-      const uri = uriOf(file);
+      const { uri } = target.documentOf(file);
       const change = TextDocumentEdit.create({ uri, version: target.versionOf(uri) }, changesOf(file));
       return target.exists(file) ? [change] : [{ kind: "create" as const, uri }, change];
     }),

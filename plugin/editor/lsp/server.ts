@@ -3,7 +3,6 @@
  * engine, so they match `riven check` and `riven explain`.
  */
 import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import {
   CodeActionKind,
   CodeLensRefreshRequest,
@@ -23,7 +22,8 @@ import { TextDocument } from "vscode-languageserver-textdocument";
 import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import { AnalysisThread } from "../engine/analysisThread.ts";
 import type { Note } from "../engine/notes.ts";
-import { quickFixOf, rangeOf, uriOf, workspaceEditOf, type EditTarget } from "./convert.ts";
+import { quickFixOf, rangeOf, workspaceEditOf, type EditTarget } from "./convert.ts";
+import { documentOf, fileOf, findOpen } from "./openDocuments.ts";
 import { Publisher } from "./publisher.ts";
 import { DEFAULT_SETTINGS, readSettings } from "./settings.ts";
 
@@ -56,13 +56,14 @@ export function serve(connection: Connection, version: string): void {
     if (codeLens?.refreshSupport === true) connection.sendRequest(CodeLensRefreshRequest.type).catch(ignore);
     if (inlayHint?.refreshSupport === true) connection.languages.inlayHint.refresh().catch(ignore);
   };
-  const { scheduler } = new Publisher(connection, thread, refreshNotes, () => settings);
+  const { scheduler } = new Publisher(connection, documents, thread, refreshNotes, () => settings);
   const target: EditTarget = {
     get takesDocumentChanges() {
       return capabilities.workspace?.workspaceEdit?.documentChanges === true;
     },
+    documentOf: (file) => documentOf(documents, file),
     versionOf: (uri) => documents.get(uri)?.version ?? null,
-    exists: (file) => documents.get(uriOf(file)) !== undefined || existsSync(file),
+    exists: (file) => findOpen(documents, file) !== undefined || existsSync(file),
   };
 
   connection.onInitialize((params): InitializeResult => {
@@ -115,7 +116,7 @@ export function serve(connection: Connection, version: string): void {
     if (document === undefined || file === undefined) return null;
     const found = await thread.call("describe", file, document.offsetAt(position));
     if (found === undefined) return null;
-    return { range: rangeOf(found.span), contents: { kind: MarkupKind.Markdown, value: found.markdown } };
+    return { range: rangeOf(found.span, document), contents: { kind: MarkupKind.Markdown, value: found.markdown } };
   });
 
   connection.onCodeLens(async ({ textDocument: { uri } }) => {
@@ -126,8 +127,10 @@ export function serve(connection: Connection, version: string): void {
     const waits = (): boolean =>
       capabilities.workspace?.codeLens?.refreshSupport !== true && target.versionOf(uri) === version;
     while (waits() && (await thread.call("searchSteps", file)) === true);
-    return ((await thread.call("lenses", file)) ?? []).map(({ span, text: title, action }) => ({
-      range: rangeOf(span),
+    const lenses = (await thread.call("lenses", file)) ?? [];
+    const document = target.documentOf(file);
+    return lenses.map(({ span, text: title, action }) => ({
+      range: rangeOf(span, document),
       command: action === undefined ? { title, command: "" } : { title, command: TAKE_STEP, arguments: [file, action] },
     }));
   });
@@ -140,9 +143,11 @@ export function serve(connection: Connection, version: string): void {
 
   connection.languages.inlayHint.on(async ({ textDocument: { uri } }) => {
     const file = settings.inlayHints ? fileOf(uri) : undefined;
-    const notes = file === undefined ? undefined : await thread.call("hints", file);
+    if (file === undefined) return [];
+    const notes = await thread.call("hints", file);
+    const document = target.documentOf(file);
     return (notes ?? []).map(({ span, text, detail }: Note) => ({
-      position: rangeOf(span).end,
+      position: document.positionAt(span.end),
       label: `\u2192 ${text}`,
       kind: InlayHintKind.Type,
       paddingLeft: true,
@@ -173,8 +178,9 @@ function serveCodeActions(
     const actions: CodeAction[] = [];
     if (wants(CodeActionKind.QuickFix)) {
       for (const diagnostic of (await thread.call("fixesAt", file, start, end)) ?? []) {
+        const { line } = document.positionAt(diagnostic.span.start);
         const known = context.diagnostics.find(
-          ({ code, range: at }) => code === diagnostic.code && at.start.line === diagnostic.span.line - 1,
+          ({ code, range: at }) => code === diagnostic.code && at.start.line === line,
         );
         actions.push(...diagnostic.fixes.map((fix) => quickFixOf(diagnostic, fix, known, target)));
       }
@@ -193,14 +199,6 @@ function serveCodeActions(
     }
     return actions;
   });
-}
-
-/**
- * Returns the path of a `file:` URI. Other documents, such as untitled buffers and Git revisions, belong to no
- * protocol.
- */
-function fileOf(uri: string): string | undefined {
-  return uri.startsWith("file:") ? fileURLToPath(uri) : undefined;
 }
 
 function ignore(): void {

@@ -3,8 +3,8 @@
  * passes edits to the analysis process, and answers from the last results. If the plugin itself fails, it logs the
  * error and the server responds as it would without Riven.
  */
-import { normalize } from "node:path";
 import type { ts } from "ts-morph";
+import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { catalog, type Code } from "../../diagnostics/catalog.ts";
 import { AnalysisClient } from "./analysisClient.ts";
 import { diagnosticsFor, FIX, fixAllFor, fixesFor, isOurs, numberOf, type EditorQuery } from "./responses.ts";
@@ -97,7 +97,7 @@ function decorate(
     const program = projects.get(project) === true ? service.getProgram() : undefined;
     if (program === undefined) return [];
     try {
-      const file = normalize(fileName);
+      const file = typeScriptPath(fileName);
       client.update(project, program, file);
       return answer({ program, file, results: client.results, files: client.files, failure: client.failureIn(file) });
     } catch (error) {

@@ -1,5 +1,4 @@
 /** Computes Riven's additions to tsserver's responses from the last results, which may be older than the text. */
-import { sep } from "node:path";
 import type { ts } from "ts-morph";
 import { changeBetween } from "../../diagnostics/applyEdits.ts";
 import type { Code } from "../../diagnostics/catalog.ts";
@@ -72,7 +71,7 @@ export function fixesFor(
       .map(({ title, edits }) => ({
         fixName: FIX,
         description: title,
-        changes: changesOf(edits),
+        changes: changesOf(edits, query.program),
         ...(fixAll.length > 0 && { fixId: FIX, fixAllDescription: "Fix all Riven diagnostics in this protocol" }),
       })),
   );
@@ -83,7 +82,7 @@ export function fixAllFor(query: EditorQuery): readonly ts.FileTextChanges[] {
   const edits = currentResultsFor(query).find(({ fixAll }) => fixAll !== undefined)?.fixAll ?? [];
   return edits.map(({ span: { file }, newText: whole }) => {
     const { start, end, newText } = changeBetween(query.files.textOf(file) ?? "", whole);
-    return { fileName: serverName(file), textChanges: [{ span: spanOf({ start, end }), newText }] };
+    return { fileName: serverName(file, query.program), textChanges: [{ span: spanOf({ start, end }), newText }] };
   });
 }
 
@@ -124,10 +123,10 @@ function reportFailure(reason: string, file: ts.SourceFile | undefined): ts.Diag
   return { file, start: 0, length: 0, category: CATEGORIES.warning, code: 0, source: "riven", messageText };
 }
 
-function changesOf(edits: readonly Edit[]): ts.FileTextChanges[] {
+function changesOf(edits: readonly Edit[], program: ts.Program): ts.FileTextChanges[] {
   const files = [...new Set(edits.map(({ span }) => span.file))];
   return files.map((file) => ({
-    fileName: serverName(file),
+    fileName: serverName(file, program),
     textChanges: edits
       .filter(({ span }) => span.file === file)
       .toSorted((a, b) => a.span.start - b.span.start)
@@ -139,6 +138,7 @@ function spanOf({ start, end }: { readonly start: number; readonly end: number }
   return { start, length: end - start };
 }
 
-function serverName(file: string): string {
-  return file.split(sep).join("/");
+/** The editor may spell the drive in lower case. */
+function serverName(file: string, program: ts.Program): string {
+  return program.getSourceFile(file)?.fileName ?? file;
 }

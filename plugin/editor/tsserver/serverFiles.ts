@@ -1,8 +1,8 @@
 /**
  * Reads tsserver's files. The server notifies no plugin of edits, so they are found by comparison with the last state.
  */
-import { normalize } from "node:path";
 import type { ts } from "ts-morph";
+import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { type DiskChange, changesBetween } from "../../frontend/project/diskChanges.ts";
 import type { ToProcess } from "./messages.ts";
 
@@ -44,7 +44,7 @@ export class ServerFiles {
   changesIn(project: ts.server.Project, program: ts.Program): readonly ToProcess[] {
     const before = this.#documents;
     const open = [...this.#server.openFiles.keys()].flatMap((path) => this.#server.getScriptInfoForPath(path) ?? []);
-    this.#documents = new Map(open.map((info) => [normalize(info.fileName), this.#textIn(info)]));
+    this.#documents = new Map(open.map((info) => [typeScriptPath(info.fileName), this.#textIn(info)]));
     const edits = changesBetween(before, this.#documents).map(({ file }): ToProcess => ({
       kind: "text",
       file,
@@ -81,7 +81,7 @@ export class ServerFiles {
     const texts = new Map(program.getSourceFiles().map(({ fileName, text }) => [fileName, text]));
     this.#inputs.set(project, { options, texts });
     if (before === undefined) return [];
-    const changes = changesBetween(before.texts, texts).map(({ file, kind }) => ({ file: normalize(file), kind }));
+    const changes = changesBetween(before.texts, texts).map(({ file, kind }) => ({ file: typeScriptPath(file), kind }));
     // The configuration may have any name, but the analysis starts afresh whenever a file is created.
     return before.options === options ? changes : [...changes, { file: project.getProjectName(), kind: "created" }];
   }

@@ -4,6 +4,7 @@
  */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { indentationAt, withLineFeeds } from "../../loader/lines.ts";
 import { freshName } from "../../analysis/slicing/freshNames.ts";
 import type { Component } from "../../model/component.ts";
 import { reservedNames, type Role } from "../../model/protocol.ts";
@@ -17,7 +18,6 @@ import { printImports, type ImportedName } from "../text/imports.ts";
 import {
   beginsLine,
   hasBlankLine,
-  indentationAt,
   indentEdits,
   needsSemicolon,
   terminate,
@@ -286,7 +286,7 @@ function writeTopLevel({ input, writer, scope, neighbours, connect }: Emission):
   for (const [i, range] of copied.entries()) {
     const previous = copied[i - 1];
     const gap = previous?.file === range.file ? range.file.text.slice(previous.end, range.start) : "";
-    writer.generated(previous === undefined || ["\n", "\r\n"].includes(gap) ? "\n" : "\n\n");
+    writer.generated(previous === undefined || withLineFeeds(gap) === "\n" ? "\n" : "\n\n");
     writer.original(range, [...range.edits, ...scope.editsIn(range), ...indentEdits(range, "")]);
   }
   writer.generated(copied.length > 0 ? "\n\n" : "\n");

@@ -1,9 +1,10 @@
 /** Prints both ends of a forward: the call that replaces a moved statement, and the method that receives the call. */
 import { ts } from "ts-morph";
+import { indentationAt, lineStart } from "../../loader/lines.ts";
 import { freshName } from "../../analysis/slicing/freshNames.ts";
 import { printCapturedValues, type ForwardShape } from "../forwardShape.ts";
 import { LINE_WIDTH } from "../text/emittedFile.ts";
-import { beginsLine, indentationAt, lineStart } from "../text/layout.ts";
+import { beginsLine } from "../text/layout.ts";
 import { printAccess } from "../text/names.ts";
 import { insertAt, type Replacement } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf } from "../text/ranges.ts";

@@ -8,6 +8,7 @@
  */
 import MagicString from "magic-string";
 import { ts } from "ts-morph";
+import { sourceMapOf } from "../text/recountLines.ts";
 import { isCallee, nameOf, type CallGraph } from "../../frontend/ahead/callGraph.ts";
 import { isOfStandardLibrary } from "../../frontend/ahead/harmless.ts";
 import { contains, hasModifier, isUnused } from "../../frontend/desugar/nodes.ts";
@@ -61,7 +62,7 @@ export function editModule(graph: CallGraph, file: ts.SourceFile, uses: ModuleUs
   const source = file.fileName.replace(/.*\//, "");
   return {
     code: code.toString(),
-    map: code.generateMap({ source, includeContent: true, hires: "boundary" }).toString(),
+    map: sourceMapOf(code, source),
   };
 }
 

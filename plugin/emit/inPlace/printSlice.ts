@@ -1,6 +1,7 @@
 /** Prints the modules of a slice as TypeScript. What is kept has the author's text, with its comments. */
 import MagicString from "magic-string";
 import { ts } from "ts-morph";
+import { hasLineBreak } from "../../loader/lines.ts";
 import { isCallee, nameOf } from "../../frontend/ahead/callGraph.ts";
 import { hasModifier, isErased, isStatic } from "../../frontend/desugar/nodes.ts";
 import { ownModuleOf, specifierAround } from "../../frontend/inPlace/foreignNames.ts";
@@ -33,7 +34,7 @@ function printStatement(slice: PureSlice, statement: ts.Statement): string {
   const text = kept.map((part) => code.slice(part.getStart(), part.end)).join(", ");
   const needsEnd = ts.isVariableStatement(statement) || !/[;}]$/.test(text) || ts.isExportAssignment(statement);
   // The next statement that is kept may begin with a parenthesis.
-  return `${head.includes("\n") ? head : `\n${head}`}${text}${needsEnd && !text.endsWith(";") ? ";" : ""}`;
+  return `${hasLineBreak(head) ? head : `\n${head}`}${text}${needsEnd && !text.endsWith(";") ? ";" : ""}`;
 }
 
 function editPart(slice: PureSlice, part: ts.Node, code: MagicString): void {

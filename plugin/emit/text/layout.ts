@@ -1,5 +1,6 @@
 /** Helpers for lines, indentation and the comments attached to code. */
 import { ts } from "ts-morph";
+import { indentationAt, linesOf, lineStart, lineStarts } from "../../loader/lines.ts";
 import { insertAt, type Replacement } from "./pieceWriter.ts";
 import { findNodes, rangeOf, type Range } from "./ranges.ts";
 
@@ -16,17 +17,15 @@ export function terminate(node: ts.Node): readonly Replacement[] {
   return needsSemicolon(node) ? [insertAt(rangeOf(node), node.end, ";")] : [];
 }
 
-export function lineStart(text: string, offset: number): number {
-  return text.lastIndexOf("\n", offset - 1) + 1;
-}
-
-export function indentationAt(text: string, offset: number): string {
-  return /^[ \t]*/.exec(text.slice(lineStart(text, offset)))?.[0] ?? "";
-}
-
 /** Tests whether only white space precedes `offset` on its line. */
 export function beginsLine(text: string, offset: number): boolean {
   return text.slice(lineStart(text, offset), offset).trim() === "";
+}
+
+/** Tests whether only white space follows `offset` on its line. */
+function endsLine(text: string, offset: number): boolean {
+  // A dot matches no line terminator.
+  return !/^[ \t]*(?![ \t])./.test(text.slice(offset));
 }
 
 export function trimRange({ file, start, end }: Range): Range {
@@ -37,7 +36,9 @@ export function trimRange({ file, start, end }: Range): Range {
 }
 
 export function hasBlankLine(gap: string): boolean {
-  return /\n[ \t\r]*\n/.test(gap);
+  return linesOf(gap)
+    .slice(1, -1)
+    .some((line) => line.trim() === "");
 }
 
 /**
@@ -56,7 +57,7 @@ export function withComments({ file, start, end }: Range, first: ts.Node, includ
     begin = comment.pos;
   }
   const [trailing] = includesTrailing ? (ts.getTrailingCommentRanges(text, end) ?? []) : [];
-  const finishesLine = trailing !== undefined && /^[ \t]*(?:\r?\n|$)/.test(text.slice(trailing.end));
+  const finishesLine = trailing !== undefined && endsLine(text, trailing.end);
   return { file, start: begin, end: finishesLine ? trailing.end : end };
 }
 
@@ -78,10 +79,11 @@ export function indentEdits(range: Range, indentation: string): readonly Replace
   const isText = (node: ts.Node): node is ts.Node => ts.isTemplateLiteralToken(node) || ts.isStringLiteral(node);
   const literals = findNodes([range], isText).map(rangeOf);
   const edits: Replacement[] = [];
-  for (let line = text.indexOf("\n", start) + 1; line > 0 && line < end; line = text.indexOf("\n", line) + 1) {
+  const lines = lineStarts(text.slice(start, end)).map((offset) => start + offset);
+  for (const line of lines.filter((offset) => start < offset && offset < end)) {
     const isContent = literals.some((literal) => literal.start < line && line < literal.end);
     const present = indentationAt(text, line);
-    if (isContent || /^[ \t]*\r?\n/.test(text.slice(line))) continue;
+    if (isContent || endsLine(text, line)) continue;
     const next = present.startsWith(old) ? indentation + present.slice(old.length) : indentation;
     if (next !== present) edits.push({ file, start: line, end: line + present.length, text: next });
   }

@@ -2,6 +2,7 @@
 import MagicString, { Bundle } from "magic-string";
 import type { ts } from "ts-morph";
 import type { Range } from "./ranges.ts";
+import { recountLines } from "./recountLines.ts";
 
 /** Replaces a range of the source with `text`. */
 export interface Replacement extends Range {
@@ -21,7 +22,7 @@ export class PieceWriter {
   }
 
   /**
-   * Appends a range of the source, with the `edits` inside it applied and CRLF converted to LF. Of two overlapping
+   * Appends a range of the source, with the `edits` inside it applied and CR LF and CR converted to LF. Of two overlapping
    * edits, the one that starts first wins, and then the longer one.
    */
   original({ file, start, end }: Range, edits: readonly Replacement[] = []): void {
@@ -51,16 +52,18 @@ export class PieceWriter {
   /** Returns the source map of the text written so far. */
   map(file: string): { readonly [key: string]: unknown } {
     const { version, sources, names, mappings } = this.bundle.generateMap({ hires: "boundary", includeContent: false });
-    return { version, file, sources, names, mappings };
+    const texts = new Map([...this.sources.keys()].map((source) => [this.pathOf(source), source.text]));
+    const originals = sources.map((path) => texts.get(path) ?? "");
+    return { version, file, sources, names, mappings: recountLines(mappings, this.toString(), originals) };
   }
 }
 
 function carriageReturns({ file, start, end }: Range): readonly Replacement[] {
-  return [...file.text.slice(start, end).matchAll(/\r(?=\n)/g)].map(({ index }) => ({
+  return [...file.text.slice(start, end).matchAll(/\r/g)].map(({ index }) => ({
     file,
     start: start + index,
     end: start + index + 1,
-    text: "",
+    text: file.text[start + index + 1] === "\n" ? "" : "\n",
   }));
 }
 

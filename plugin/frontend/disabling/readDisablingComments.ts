@@ -1,5 +1,6 @@
 /** Finds disabling comments, such as `// riven-disable-next-line RVN185 -- why`. */
 import type { SourceFile } from "ts-morph";
+import { lineStart } from "../../loader/lines.ts";
 import type { DisablingComment, Word } from "../../diagnostics/disabling/disablingComment.ts";
 import type { Edit, Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -18,7 +19,7 @@ export function readDisablingComments(
 }
 
 /** Matches a directive up to the end of its line or comment. The directive must begin the comment. */
-const COMMENT = /(?:\/\/|\/\*)[ \t]*(riven-[\w-]*)((?:(?!\*\/)[^\r\n])*)(?:\*\/)?/g;
+const COMMENT = /(?:\/\/|\/\*)[ \t]*(riven-[\w-]*)((?:(?!\*\/).)*)(?:\*\/)?/g;
 
 function commentsIn(file: SourceFile, root: string, own: boolean): readonly DisablingComment[] {
   const text = file.getFullText();
@@ -43,7 +44,7 @@ function commentsIn(file: SourceFile, root: string, own: boolean): readonly Disa
         name: word(nameAt, name.length),
         words: [...codes.matchAll(/[^\s,]+/g)].map((found) => word(restAt + found.index, found[0].length)),
         reason: reason.join(" -- ").trim(),
-        nextLine: file.getLineAndColumnAtPos(next.start).line,
+        nextLine: spanAt(next.start, next.start).line,
         removal: remove(...withItsLine(text, match.index, match.index + all.length)),
         own,
       },
@@ -59,7 +60,7 @@ function separatorAt(text: string, offset: number): number {
 function withItsLine(text: string, start: number, end: number): [start: number, end: number] {
   const before = /[ \t]*$/.exec(text.slice(0, start))?.[0].length ?? 0;
   const from = start - before;
-  const isAlone = from === 0 || text[from - 1] === "\n";
-  const after = /^[ \t]*(\r?\n|$)/.exec(text.slice(end))?.[0];
+  const isAlone = from === lineStart(text, from);
+  const after = /^[ \t]*(\r\n?|\n|$)/.exec(text.slice(end))?.[0];
   return isAlone && after !== undefined ? [from, end + after.length] : [from, end];
 }

@@ -1,6 +1,7 @@
 /** An application that uses `Ahead`: a whole TypeScript project, of which Riven reads only what its predictors reach. */
-import { dirname, join, resolve, sep } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { SyntaxKind, ts } from "ts-morph";
+import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { folderWith } from "../../loader/folderWith.ts";
 import { cached } from "../../model/lookUp.ts";
@@ -49,7 +50,7 @@ export function locateApplication(
 }
 
 function withSlashes(path: string): string {
-  return resolve(path).replaceAll(sep, "/");
+  return typeScriptPath(resolve(path));
 }
 
 export function openApplication(

@@ -1,7 +1,8 @@
 /** Opens the sources of a protocol on disk. Problems in the user's project produce diagnostics, not exceptions. */
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { basename, dirname, join, resolve, sep } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { ts, type CompilerOptions } from "ts-morph";
+import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Span } from "../../model/span.ts";
@@ -119,13 +120,7 @@ export function refuseWithoutRole(project: OpenProject, folder: string): OpenRes
 
 function load(folder: string, { root, files, ambient, options }: LocatedProtocol): OpenProject {
   const plan = findModule(folder, PLAN_FILE);
-  const location = {
-    root: slashes(root),
-    folder: slashes(folder),
-    files: files.map(slashes),
-    plan: plan && slashes(plan),
-  };
-  return new Workspace(options).open(location, ambient);
+  return new Workspace(options).open({ root, folder, files, plan }, ambient);
 }
 
 /** Tests whether a folder seems to hold a protocol or a service. */
@@ -240,9 +235,5 @@ function refuse(
 
 /** Returns the span for a diagnostic about a whole file or folder. */
 function wholeFile(path: string, root: string): Span {
-  return startOfFile(relativePath(slashes(root), slashes(path)));
-}
-
-function slashes(path: string): string {
-  return path.split(sep).join("/");
+  return startOfFile(relativePath(typeScriptPath(root), typeScriptPath(path)));
 }

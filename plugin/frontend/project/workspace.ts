@@ -5,6 +5,7 @@
 import { posix } from "node:path";
 import { getLibFiles, libFolderInMemoryPath } from "@ts-morph/common";
 import { ts } from "ts-morph";
+import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { openProgram, type ProtocolLocation } from "./openProgram.ts";
 import type { OpenProject } from "./project.ts";
 
@@ -24,7 +25,10 @@ export class Workspace {
   #program: ts.Program | undefined;
   #isStale = true;
 
-  /** @param unsaved The texts that replace those on disk. The caller may change the map, and then calls `update`. */
+  /**
+   * @param unsaved The texts that replace those on disk, by `typeScriptPath`. The caller may change the map, and then calls
+   *   `update`.
+   */
   constructor(options: ts.CompilerOptions, unsaved: Texts = new Map()) {
     this.#options = options;
     this.#unsaved = unsaved;
@@ -47,15 +51,13 @@ export class Workspace {
    *
    * @param ambient The declaration files that apply without an import.
    */
-  open(location: ProtocolLocation, ambient: readonly string[]): OpenProject {
-    const program = this.#programOf([
-      ...location.files,
-      ...(location.plan === undefined ? [] : [location.plan]),
-      ...ambient,
-    ]);
-    const plan =
-      location.plan !== undefined && program.getSourceFile(location.plan) !== undefined ? location.plan : undefined;
-    return openProgram(program, { ...location, plan }, (before, texts) => this.#changed(before, texts));
+  open(given: ProtocolLocation, ambient: readonly string[]): OpenProject {
+    const files = given.files.map(typeScriptPath);
+    const plans = given.plan === undefined ? [] : [typeScriptPath(given.plan)];
+    const program = this.#programOf([...files, ...plans, ...ambient.map(typeScriptPath)]);
+    const plan = plans.find((path) => program.getSourceFile(path) !== undefined);
+    const location = { root: typeScriptPath(given.root), folder: typeScriptPath(given.folder), files, plan };
+    return openProgram(program, location, (before, texts) => this.#changed(before, texts));
   }
 
   /** Returns the current program, extended with those of `files` that exist. */
@@ -76,7 +78,8 @@ export class Workspace {
   }
 
   /** Derives a program from `before`, with files replaced or added. */
-  #changed(before: ts.Program, texts: Texts): ts.Program {
+  #changed(before: ts.Program, given: Texts): ts.Program {
+    const texts = new Map([...given].map(([path, text]) => [typeScriptPath(path), text]));
     const added = [...texts.keys()].filter((path) => before.getSourceFile(path) === undefined);
     const host: ts.CompilerHost = {
       ...this.#host,

@@ -7,6 +7,7 @@
  *     this.wallet.verify(vote)                    refused, because a worker cannot get the wallet
  */
 import { ts } from "ts-morph";
+import { withLineFeeds } from "../../loader/lines.ts";
 import type { Edit } from "../../diagnostics/diagnostic.ts";
 import { functionOf, isCallee, isTopLevel, type CallGraph } from "../ahead/callGraph.ts";
 import { isInside } from "../ahead/copyCode.ts";
@@ -51,7 +52,7 @@ export function extractPure(
     return { call, name, operands: call.arguments, declaration, edits };
   }
   const body = new FunctionBody(application, call);
-  const copy = body.textOf(call, false);
+  const copy = withLineFeeds(body.textOf(call, false));
   const text = onOneLine(copy) ?? copy.replaceAll(`\n${marginOf(call)}`, `\n${indent}`);
   const operands = [...body.operands.values()].map(({ node }) => node);
   const parameters = [...body.operands.values()].map(({ name, node }) => `${name}: ${typeText(graph.checker, node)}`);
@@ -66,7 +67,7 @@ export function extractPure(
 
 /** A call may have been broken into lines for its operands. A comment, a template or a block needs its own lines. */
 function onOneLine(text: string): string | undefined {
-  const line = text.replace(/(?<=[([])\r?\n\s*|,?\r?\n\s*(?=[)\]])|\r?\n\s*(?=\.\w)/g, "").replace(/\r?\n\s*/g, " ");
+  const line = text.replace(/(?<=[([])\n\s*|,?\n\s*(?=[)\]])|\n\s*(?=\.\w)/g, "").replace(/\n\s*/g, " ");
   return line.length > LINE_WIDTH || /[/`{\\]/.test(text) ? undefined : line;
 }
 

@@ -1,6 +1,7 @@
 /** Moves code from a handler and its helpers into a predictor, where its variables may need other names, or imports. */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { withLineFeeds } from "../../loader/lines.ts";
 import { cached } from "../../model/lookUp.ts";
 import { nameOf, type CallGraph, type FunctionWithBody } from "../ahead/callGraph.ts";
 import { isInside } from "../ahead/copyCode.ts";
@@ -27,7 +28,7 @@ export function copyWithReferences(
   const { text } = code.getSourceFile();
   const margin = `\n${marginOf(code)}`;
   const between = (start: number, end: number): string =>
-    text.slice(start, end).replaceAll("\r", "").replaceAll(margin, "\n");
+    withLineFeeds(text.slice(start, end)).replaceAll(margin, "\n");
   const inaccessible: ts.Node[] = [];
   const copy = (node: ts.Node): PredictorCode => {
     const operands = functions.find(({ call }) => call === node)?.operands;

@@ -1,6 +1,7 @@
 /** Writes edits in the style of the module that they change. */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { indentationAt, withLineEndingsOf, withLineFeeds } from "../../loader/lines.ts";
 import type { Edit } from "../../diagnostics/diagnostic.ts";
 import { spanOfOffsets } from "../syntax/source/spanOf.ts";
 
@@ -14,15 +15,15 @@ export interface SourceStyle {
 export function styleOf(file: ts.SourceFile): SourceStyle {
   const imported = file.statements.find(ts.isImportDeclaration);
   return {
-    end: (imported === undefined ? /;\r?$/m.test(file.text) : imported.getText().endsWith(";")) ? ";" : "",
+    end: (imported === undefined ? /;$/m.test(file.text) : imported.getText().endsWith(";")) ? ";" : "",
     quote: imported?.moduleSpecifier.getText().charAt(0) ?? '"',
-    indent: /\{\r?\n(\t| +)\S/.exec(file.text)?.[1] ?? "  ",
+    indent: /\{\n(\t| +)\S/.exec(withLineFeeds(file.text))?.[1] ?? "  ",
   };
 }
 
 /** The file of the edit's span is an absolute path. */
 export function replaceRange(file: ts.SourceFile, start: number, end: number, text: string): Edit {
-  const newText = file.text.includes("\r\n") ? text.replace(/\r?\n/g, "\r\n") : text;
+  const newText = withLineEndingsOf(text, file.text);
   return { span: spanOfOffsets(file, start, end, file.fileName), newText };
 }
 
@@ -33,7 +34,7 @@ export function insertAt(file: ts.SourceFile, offset: number, text: string): Edi
 /** Inserts lines after a statement and the comment on its line, or else at the top of the module. */
 export function insertAfter(file: ts.SourceFile, statement: ts.Node | undefined, lines: string): Edit {
   if (statement === undefined)
-    return insertAt(file, /^#!.*\r?\n/.exec(file.text)?.[0].length ?? 0, `${lines.trim()}\n\n`);
+    return insertAt(file, file.text.startsWith("#!") ? (file.getLineStarts()[1] ?? 0) : 0, `${lines.trim()}\n\n`);
   const comments = ts.getTrailingCommentRanges(file.text, statement.end);
   return insertAt(file, comments?.at(-1)?.end ?? statement.end, `\n${lines}`);
 }
@@ -41,7 +42,7 @@ export function insertAfter(file: ts.SourceFile, statement: ts.Node | undefined,
 /** Returns the indentation of the line on which a node starts. */
 export function marginOf(node: ts.Node): string {
   const { text } = node.getSourceFile();
-  return /^[ \t]*/.exec(text.slice(text.lastIndexOf("\n", node.getStart()) + 1, node.getStart()))?.[0] ?? "";
+  return indentationAt(text, node.getStart());
 }
 
 /** Adds names to the module's import of `specifier`, or else adds an import. */

@@ -5,6 +5,7 @@
 import { createRequire } from "node:module";
 import type { Node } from "@babel/types";
 import type * as mapping from "@jridgewell/trace-mapping";
+import { linesOf, lineStarts } from "../lines.ts";
 import { closest, endOf, startOf, type Path } from "./syntax.ts";
 
 interface Edit {
@@ -19,8 +20,6 @@ interface Edit {
 }
 
 const RANKS = { semicolon: -0.5, afterStatement: -0.25, beforeStatement: 0, replacement: Number.MAX_SAFE_INTEGER };
-
-const LINE_BREAK = /\r\n|[\r\n\u2028\u2029]/g;
 
 /** The edits of one module. A node must be edited before its children. */
 export class Edits {
@@ -99,7 +98,7 @@ export class Edits {
       require("@jridgewell/trace-mapping") as typeof mapping;
     const traced = new AnyMap(input, url);
     const map = decodedMap(traced);
-    const lines = [0, ...Array.from(this.source.matchAll(LINE_BREAK), (found) => found.index + found[0].length)];
+    const lines = lineStarts(this.source);
     const pending = this.#sorted().toReversed();
     const mappings = map.mappings.map((segments, line) => {
       const lineStart = lines[line] ?? Infinity;
@@ -122,10 +121,8 @@ export class Edits {
 
 /** Maps each word and each other character of a text to itself. */
 export function identityMap(source: string, name: string): mapping.DecodedSourceMap {
-  const mappings = source
-    .split(LINE_BREAK)
-    .map((text, line) =>
-      Array.from(text.matchAll(/[\w$]+|\S/g), ({ index }): mapping.SourceMapSegment => [index, 0, line, index]),
-    );
+  const mappings = linesOf(source).map((text, line) =>
+    Array.from(text.matchAll(/[\w$]+|\S/g), ({ index }): mapping.SourceMapSegment => [index, 0, line, index]),
+  );
   return { version: 3, names: [], sources: [name], sourcesContent: [source], mappings };
 }

@@ -1,4 +1,5 @@
 /** Keeps the names of classes, by which roles, logs and schemas identify them, at no cost to closures. */
+import { hasLineBreak } from "../lines.ts";
 import { Edits } from "./edits.ts";
 import { endOf, inferredName, isFunction, keyName, parseModule, startOf, type Path } from "./syntax.ts";
 
@@ -46,7 +47,7 @@ export function withCheapNames(code: string): string {
     const start = code.startsWith(PURE, annotated) ? annotated : startOf(node);
     const comma = edits.find(",", endOf(target));
     const [opening, closing] = [`({${wanted}:`, `}).${wanted}`];
-    const hasRoom = start + opening.length <= startOf(target) && !code.slice(start, startOf(target)).includes("\n");
+    const hasRoom = start + opening.length <= startOf(target) && !hasLineBreak(code.slice(start, startOf(target)));
     const canBecomeProperty = own === undefined && PROPERTY_NAME.test(wanted);
     if ((own ?? inferredName(path)) === wanted) {
       overwrite(start, endOf(node.callee));

@@ -5,6 +5,7 @@
 import { createRequire } from "node:module";
 import type { Identifier } from "@babel/types";
 import type * as mapping from "@jridgewell/trace-mapping";
+import { linesOf } from "../lines.ts";
 import { startOf } from "./syntax.ts";
 
 /** Returns the name that an identifier has in the author's text. */
@@ -17,7 +18,7 @@ export function writtenNames(source: string, readMap: () => string | undefined):
     const { name } = identifier;
     if (!/\d$/.test(name)) return name;
     find ??= openMap(readMap);
-    const lines = source.slice(0, startOf(identifier)).split(/\r\n|[\n\r\u2028\u2029]/);
+    const lines = linesOf(source.slice(0, startOf(identifier)));
     const written = find(lines.length, lines.at(-1)?.length ?? 0);
     // A temporary variable of the compiler may have the position of any name.
     const isRenamed = written !== null && name.startsWith(written) && /^\d+$/.test(name.slice(written.length));

@@ -1,5 +1,6 @@
 /** Renders a counterexample for the terminal: the diagram of both runs, and the handlers involved. */
 import { codeFrameColumns } from "@babel/code-frame";
+import { linesOf } from "../../../plugin/loader/lines.ts";
 import { count, indented, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { Diagram, RunSetup, ShrinkEffort } from "../../verify/index.ts";
 import { excerptOf } from "../../verify/counterexample/diagram/excerpt.ts";
@@ -88,7 +89,7 @@ function renderPlace(
   const source = text(file);
   if (source === undefined) return heading;
   const shown = Math.min(endLine, line + LONGEST_FRAME - 1);
-  const excerpt = source.split(/\r?\n/).slice(0, shown).join("\n");
+  const excerpt = linesOf(source).slice(0, shown).join("\n");
   const options = { linesAbove: 0, linesBelow: shown - line, highlightCode: colours.isColorSupported };
   return `${heading}\n${codeFrameColumns(excerpt, { start: { line } }, { ...options, forceColor: colours.isColorSupported })}`;
 }

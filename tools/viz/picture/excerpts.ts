@@ -1,4 +1,5 @@
 /** Extracts the source and generated code that the page shows. */
+import { linesOf } from "../../../plugin/loader/lines.ts";
 import { componentClass, componentFile, type EmittedFile } from "../../../plugin/internal.ts";
 import type { Protocol, Span } from "../../../plugin/model/index.ts";
 import { findMethod } from "../findMethod.ts";
@@ -28,7 +29,7 @@ export function emittedMethod(
 }
 
 function excerpt(text: string, place: { readonly line: number; readonly endLine: number }, file: string): Code {
-  const lines = text.split(/\r?\n/).slice(place.line - 1, place.endLine);
+  const lines = linesOf(text).slice(place.line - 1, place.endLine);
   const indents = lines.filter((line) => line.trim() !== "").map((line) => line.length - line.trimStart().length);
   const shared = Math.min(...indents);
   return { file, line: place.line, text: lines.map((line) => line.slice(shared)).join("\n") };

@@ -1,34 +1,26 @@
+import { lineOf, lineStarts } from "../../../loader/lines.ts";
+
 /** The subset of a source file that is needed to compute positions. */
 export interface SourceText {
   readonly text: string;
 }
 
-const newlines = new WeakMap<SourceText, readonly number[]>();
+/** A compilation creates thousands of spans. */
+const cachedStarts = new WeakMap<SourceText, readonly number[]>();
 
-/**
- * Returns the one-based line of an offset. Line starts are cached, because a compilation creates thousands of spans.
- */
-export function lineAt(file: SourceText, offset: number): number {
-  const ends = newlines.get(file) ?? findNewlines(file.text);
-  newlines.set(file, ends);
-  let [low, high] = [0, ends.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((ends[middle] ?? Infinity) < offset) low = middle + 1;
-    else high = middle;
-  }
-  return low + 1;
+function startsOf(file: SourceText): readonly number[] {
+  const starts = cachedStarts.get(file) ?? lineStarts(file.text);
+  cachedStarts.set(file, starts);
+  return starts;
 }
 
-function findNewlines(text: string): readonly number[] {
-  const found: number[] = [];
-  for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) found.push(at);
-  return found;
+/** Returns the one-based line of an offset. */
+export function lineAt(file: SourceText, offset: number): number {
+  return lineOf(startsOf(file), offset) + 1;
 }
 
 /** Returns the one-based column of an offset. */
-export function columnAt({ text }: SourceText, offset: number): number {
-  let start = offset;
-  while (start > 0 && text[start - 1] !== "\n" && text[start - 1] !== "\r") start -= 1;
-  return offset - start + 1;
+export function columnAt(file: SourceText, offset: number): number {
+  const starts = startsOf(file);
+  return offset - (starts[lineOf(starts, offset)] ?? 0) + 1;
 }

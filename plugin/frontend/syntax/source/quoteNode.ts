@@ -1,4 +1,5 @@
 import type { Node } from "ts-morph";
+import { hasLineBreak } from "../../../loader/lines.ts";
 
 const MAX_LENGTH = 28;
 
@@ -8,5 +9,5 @@ export function quoteNode(node: Node, fallback: string): string {
 }
 
 export function quoteText(text: string, fallback: string): string {
-  return text.length <= MAX_LENGTH && !/[\n`]/.test(text) ? `\`${text}\`` : fallback;
+  return text.length <= MAX_LENGTH && !text.includes("`") && !hasLineBreak(text) ? `\`${text}\`` : fallback;
 }

@@ -206,8 +206,11 @@ export class Editor {
     }
   }
 
+  /** Spells a URI as VS Code does, which escapes more than Node, and writes the drive in lower case. */
   uri(path: string): string {
-    return pathToFileURL(this.#workspace.at(path)).href;
+    return pathToFileURL(this.#workspace.at(path))
+      .href.replace(/(?<=^file:\/\/\/)([A-Z]):/, (_, drive: string) => `${drive.toLowerCase()}%3A`)
+      .replaceAll("@", "%40");
   }
 
   #notify(): void {

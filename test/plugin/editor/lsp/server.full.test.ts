@@ -1,6 +1,8 @@
 /** End-to-end tests of the language server through a simulated editor. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import type { CodeAction, TextDocumentEdit, TextEdit } from "vscode-languageserver";
+import { TextDocument } from "vscode-languageserver-textdocument";
 import { Editor, Workspace } from "./editor.ts";
 import { nightlyOnly } from "../../../support/tier.ts";
 
@@ -41,6 +43,26 @@ afterAll(async () => {
 });
 
 describe("riven lsp", () => {
+  it("places a diagnostic and its fix in unsaved text, under an escaped URI and with any line terminator", async () => {
+    const path = "@acme/protocol.ts";
+    const text = `// pasted\u2028\n${BANK}`.replaceAll("\n", "\r");
+    workspace.write(path, TIDY_BANK);
+    await editor.settled(() => editor.type(path, text));
+    const document = TextDocument.create("", "", 0, text);
+    const range = editor.diagnostics(path)[0]?.range;
+    expect(document.getText(range)).toBe("#audits");
+    const [action] = await editor.connection.sendRequest<readonly CodeAction[]>("textDocument/codeAction", {
+      textDocument: { uri: editor.uri(path) },
+      range,
+      context: { diagnostics: [], only: ["quickfix"] },
+    });
+    const [change] = (action?.edit?.documentChanges ?? []) as readonly TextDocumentEdit[];
+    expect(change?.textDocument).toEqual({ uri: editor.uri(path), version: 1 });
+    const fixed = TextDocument.applyEdits(document, change?.edits as TextEdit[]);
+    expect(fixed).toBe(`// pasted\u2028\n${TIDY_BANK}`.replaceAll("\n", "\r"));
+    await editor.close(path);
+  });
+
   it("reports and fixes a diagnostic, and the result compiles", async () => {
     workspace.write("fixed/protocol.ts", BANK);
     await editor.type("fixed/protocol.ts");

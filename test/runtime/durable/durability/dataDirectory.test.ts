@@ -19,6 +19,7 @@ import { instanceDirectory } from "../../../../runtime/durable/storage/instanceD
 import { migrateDirectory } from "../../../../tools/cluster/data/migrateDirectory.ts";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
+import { deployVersion, mapOf } from "../../../tools/cluster/data/counts.ts";
 import { partitionedSaving, saving } from "./vault.ts";
 import { contentsOf, start } from "../storage/dataFiles.ts";
 
@@ -34,6 +35,13 @@ describe("a data directory", () => {
     expect(existsSync(data.path)).toBe(true);
     data.release();
     expect(existsSync(data.path)).toBe(false);
+  });
+
+  it("refuses a durable type whose change it could not notice", async () => {
+    const unresolved = deployVersion({ type: mapOf({ kind: "opaque", type: "Count" }) });
+    const path = join(folder, "unresolved");
+    await expect(takeDataDirectory(unresolved, path)).rejects.toThrow("contains Count, which Riven cannot describe");
+    expect(existsSync(path)).toBe(false);
   });
 
   it("admits one run at a time", async () => {

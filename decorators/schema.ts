@@ -156,6 +156,10 @@ export interface ProtocolSchema {
   readonly plan?: PlanRules | undefined;
   /** The names of the exported subclasses of `Error`. An error in a reply keeps such a class. */
   readonly errors?: readonly string[];
+  /** The names of the classes without methods whose decorators, if any, only validate. A server may send no others. */
+  readonly plainClasses?: readonly string[];
+  /** The names of the classes with a decorator that may hide a property. Not even a client may send their instances. */
+  readonly hidingClasses?: readonly string[];
   /** The original starts with this schema only if these are unchanged. */
   readonly sources?: BuiltSources | undefined;
 }

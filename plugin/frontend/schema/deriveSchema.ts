@@ -30,6 +30,7 @@ import { permittedSenders } from "./senders.ts";
 import { timerDeclarations } from "./timerDeclarations.ts";
 import { messageOf } from "../../model/variants.ts";
 import { errorClassesOf } from "../read/classesOf.ts";
+import { listSendableClasses } from "../read/decoratedClasses.ts";
 
 /** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */
 export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
@@ -155,6 +156,7 @@ export function deriveSchema(
     definitions: definitions(),
     payloads: payloadFacts(protocol, undefined),
     ...(errors.length > 0 && { errors }),
+    ...listSendableClasses(open),
   };
   const plan = reliance === undefined ? {} : derivePlanRules(protocol, original, reliance);
   return Object.keys(plan).length === 0 ? original : { ...original, plan };

@@ -1,6 +1,8 @@
 /** Reassembles the messages that an instance receives as one fragment from each partition of the sender. */
 import type { ChannelCounters, ChannelsOptions } from "../../kernel/parts/coordinationPart.ts";
-import { type Incoming, MAX_PAYLOAD_BYTES } from "../../kernel/wire/message.ts";
+import { encodeLostReply, encodeOversizedReply } from "../../kernel/system/replies.ts";
+import { PayloadTooLarge } from "../../kernel/wire/codec/payloadError.ts";
+import type { Incoming } from "../../kernel/wire/message.ts";
 import { printInstance, printLogical } from "../../kernel/wire/address.ts";
 import type { MergedColumn } from "../../kernel/routing/routingTable.ts";
 import { Fragments } from "./fragments.ts";
@@ -28,7 +30,7 @@ export class FragmentIntake {
 
   /**
    * Returns an ordinary message unchanged. For a fragment, returns the merged message (with `fragmentsOf`) if the
-   * fragment completes it, and otherwise undefined.
+   * fragment completes it, and otherwise undefined. A reply that cannot be merged becomes a rejection.
    */
   accept(message: Incoming): Incoming | undefined {
     const { fragment } = message;
@@ -37,41 +39,46 @@ export class FragmentIntake {
     counters.fragments++;
     const sealedBy = message.ask === undefined ? role.handlers.get(message.handler)?.sealedBy : replies;
     const columns = sealedBy?.get(`${message.from.role}.${fragment.by}`);
-    if (columns === undefined) {
-      this.#drop([message], "the routing table does not say how to merge them");
-      return undefined;
-    }
+    if (columns === undefined) return this.#drop([message], "the routing table does not say how to merge them");
     const { whole, dropped } = this.#fragments.add(keep?.(message) ?? message, fragment);
     if (dropped !== undefined) this.#drop(dropped, "they came too late");
     return whole === undefined ? undefined : this.#merge(message, whole, columns);
   }
 
-  tick(): void {
-    for (const evicted of this.#fragments.tick()) this.#drop(evicted, "the others have not arrived");
+  /** Counts one second, and returns a rejection for each reply that it has given up. */
+  tick(): readonly Incoming[] {
+    return this.#fragments.tick().flatMap((evicted) => this.#drop(evicted, "the others have not arrived") ?? []);
   }
 
   #merge(message: Incoming, fragments: readonly Incoming[], columns: readonly MergedColumn[]): Incoming | undefined {
+    const isReply = message.ask !== undefined;
+    const whole = (payload: Uint8Array): Incoming => ({
+      ...message,
+      payload,
+      fragment: undefined,
+      fragmentsOf: fragments,
+    });
+    const payloads = fragments.map((fragment) => fragment.payload);
     try {
-      const payload = mergePayloads(
-        fragments.map((fragment) => fragment.payload),
-        columns,
-      );
-      if (payload.length > MAX_PAYLOAD_BYTES) throw new Error(`the merged payload has ${String(payload.length)} bytes`);
-      return { ...message, payload, fragment: undefined, fragmentsOf: fragments };
+      return whole(mergePayloads(payloads, columns, isReply));
     } catch (error) {
-      this.#drop(fragments, error instanceof Error ? error.message : String(error));
-      return undefined;
+      if (isReply && error instanceof PayloadTooLarge) return whole(encodeOversizedReply());
+      return this.#drop(fragments, error instanceof Error ? error.message : String(error));
     }
   }
 
-  #drop(fragments: readonly Incoming[], reason: string): void {
+  /** For the fragments of a reply, returns a rejection. The request may have no deadline that would end its wait. */
+  #drop(fragments: readonly Incoming[], reason: string): Incoming | undefined {
     const { counters, instance, onDrop } = this.#options;
     counters.fragmentsDropped += fragments.length;
     const [first] = fragments;
-    if (first === undefined) return;
+    if (first === undefined) return undefined;
     onDrop(
       `${printInstance(instance)}: ${String(fragments.length)} fragments of the message ${first.handler} from ${printLogical(first.from)} were dropped: ${reason}`,
       first,
     );
+    if (first.ask === undefined) return undefined;
+    const { handler, from, ask } = first;
+    return { handler, from, ask, payload: encodeLostReply(`its fragments could not be merged (${reason})`) };
   }
 }

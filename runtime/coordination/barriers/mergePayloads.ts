@@ -1,5 +1,7 @@
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
+import { limitedTo } from "../../kernel/wire/codec/payloadRules.ts";
+import { MAX_PAYLOAD_BYTES } from "../../kernel/wire/message.ts";
 import { kindOf } from "../../kernel/wire/codec/plainData.ts";
 import type { MergedColumn } from "../../kernel/routing/routingTable.ts";
 
@@ -9,10 +11,17 @@ import type { MergedColumn } from "../../kernel/routing/routingTable.ts";
  * must be equal.
  *
  * @param fragments At least one encoded payload, in partition order.
- * @throws Error when the payloads are incompatible.
+ * @param isReply The first rejection among the fragments then stands for the whole.
+ * @throws Error when the payloads are incompatible, and PayloadTooLarge when the result could not be sent on.
  */
-export function mergePayloads(fragments: readonly Uint8Array[], columns: readonly MergedColumn[]): Uint8Array {
+export function mergePayloads(
+  fragments: readonly Uint8Array[],
+  columns: readonly MergedColumn[],
+  isReply = false,
+): Uint8Array {
   const payloads = fragments.map((bytes) => decodePayload(bytes));
+  const rejection = isReply ? fragments.find((_, index) => valueAt(payloads[index], ["error"])) : undefined;
+  if (rejection !== undefined) return rejection;
   const merged = columns.reduce((payload, column) => {
     const pieces = payloads.map((fragment) => valueAt(fragment, column.path));
     const all = unite(pieces, column);
@@ -22,7 +31,7 @@ export function mergePayloads(fragments: readonly Uint8Array[], columns: readonl
   if (skeleton.some((other) => Buffer.compare(other, skeleton[0] ?? other) !== 0)) {
     throw new Error("The fragments of a message differ outside their sealed columns.");
   }
-  return encodePayload(merged);
+  return encodePayload(merged, undefined, limitedTo(MAX_PAYLOAD_BYTES));
 }
 
 function unite(pieces: readonly unknown[], { path, order }: MergedColumn): unknown {

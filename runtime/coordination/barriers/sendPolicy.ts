@@ -15,6 +15,9 @@ import type { DeployedHandler } from "../../kernel/system/deployment.ts";
 
 const SEND_WHOLE: Sending = { leaves: true };
 
+/** An activation has one reply. A partition that has failed may have counted fewer messages than the others. */
+const REPLY_ORDINAL = 1;
+
 /**
  * @param round A number of the activation on which all partitions agree.
  * @returns undefined if this partition sends all of its messages whole.
@@ -29,14 +32,15 @@ export function createSendPolicy(
   const { partition } = context.instance;
   const sends = (handler.broadcast ?? handler.replicated)?.sends;
   let sealedMessages = 0;
-  const share = (send: ReplicatedSendRoute | undefined): Sending => {
+  const share = (send: ReplicatedSendRoute | undefined, ordinal?: number): Sending => {
     if (send === "each") return SEND_WHOLE;
     if (send === undefined) return { leaves: partition === 0 };
-    const position = { epoch: context.incarnation(), round, ordinal: ++sealedMessages };
+    const position = { epoch: context.incarnation(), round, ordinal: ordinal ?? ++sealedMessages };
     return { leaves: true, fragment: { ...position, partition, partitions, by: handler.name } };
   };
   return {
     ofMessage: (role, message) => share(sends?.[`${role}.${message}`]),
-    ofReply: (isRejection) => share(isRejection ? undefined : sends?.["reply"]),
+    // A rejection is a fragment too, because one partition alone may be unable to send its share.
+    ofReply: () => share(sends?.["reply"], REPLY_ORDINAL),
   };
 }

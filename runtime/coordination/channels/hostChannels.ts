@@ -197,8 +197,11 @@ export class HostChannels implements Channels {
     const overdue = this.#sender.takeOverdue();
     this.#overdueSeconds = Math.max(0, ...overdue.map(({ times }) => times));
     if (this.#options.gate?.isStopped === true) this.#frozenSeconds++;
-    this.#intake.tick();
     return overdue;
+  }
+
+  takeLostReplies(): readonly Incoming[] {
+    return this.#intake.tick();
   }
 
   number(sends: readonly PendingSend[], activation: number): readonly Outgoing[] {

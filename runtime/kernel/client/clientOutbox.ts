@@ -8,9 +8,10 @@
 import { printRejection } from "../schema/inputRules.ts";
 import { type DeployedHandler, type Deployment, receives } from "../system/deployment.ts";
 import { References, sendToOutbox, type Outbox, type ReferencedNode } from "../system/references.ts";
-import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
+import { findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import { PayloadTooLarge } from "../wire/codec/payloadError.ts";
 
 /** A message that is ready to leave. */
 export interface Routed {
@@ -44,19 +45,20 @@ export class ClientOutbox implements Outbox {
       // The reference chooses the variant, and returns the result of `send`.
       return sendToOutbox(reference, message, payload) as Routed | string;
     } catch (error) {
+      if (error instanceof PayloadTooLarge) return `its payload is too large: ${error.message}`;
       return `the message cannot be sent: ${error instanceof Error ? error.message : String(error)}`;
     }
   }
 
   send(target: ReferencedNode, handler: DeployedHandler, written: unknown): Routed | string {
     const { input, shapes } = handler;
-    const payload = encodePayload(written, shapes.writing);
-    const mismatch = input?.read(this.#self.role, payload).problem;
-    const problem = mismatch ?? findVariantProblem(handler, written);
+    const payload = encodePayload(written, shapes.writing, this.#deployment.rules.external);
+    const read = input?.read(this.#self.role, payload);
+    // A getter may give another result each time, and the route must fit the result that was encoded.
+    const sent = read !== undefined && "payload" in read ? read.payload : written;
+    const problem = read?.problem ?? findVariantProblem(handler, sent);
     if (problem !== undefined) return printRejection(printLogical(this.#self), target.role, handler.message, problem);
-    const excess = findSizeProblem(payload, "external");
-    if (excess !== undefined) return `its payload is too large: ${excess}`;
-    const destination = this.#router.destinationOf(target, handler, written, this.#self.node);
+    const destination = this.#router.destinationOf(target, handler, sent, this.#self.node);
     return destination === undefined ? `there is no ${printLogical(target)}` : { destination, handler, payload };
   }
 }

@@ -15,11 +15,11 @@ import { copyBound } from "../routing/copyBound.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
 import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
 import { NodeReference, type Outbox, type ReferencedNode } from "../system/references.ts";
-import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
+import { findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload, hasEncodedUnusual } from "../wire/codec/payloadEncoder.ts";
-import { PayloadError } from "../wire/codec/payloadError.ts";
+import { PayloadError, PayloadTooLarge } from "../wire/codec/payloadError.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
 import type { ComponentHostOptions } from "./hostOptions.ts";
 
@@ -189,7 +189,7 @@ export class HostOutbox implements Outbox {
   shareOfReply(request: Request, outcome: Outcome): Outgoing | undefined {
     // Encoding may throw, so it runs even if another partition replies.
     const reply = replyTo(request, this.#instance.node, this.#withFrames(outcome, request));
-    const sending = this.#policy?.ofReply("error" in outcome);
+    const sending = this.#policy?.ofReply();
     if (reply === undefined || sending?.leaves === false) return undefined;
     return sending?.fragment === undefined ? reply : { ...reply, fragment: sending.fragment };
   }
@@ -229,6 +229,7 @@ export class HostOutbox implements Outbox {
     const encoded = this.#encode(target, handler, payload);
     const sending = this.#policy?.ofMessage(target.role, handler.message);
     const leaves = sending?.leaves !== false;
+    if (encoded instanceof PayloadTooLarge) return this.#refuseOversized(target, handler, encoded.message, leaves);
     if (!this.#validate(target, handler, payload, encoded, leaves) || !leaves) return;
 
     const from = internal ? this.sender : this.#instance.node;
@@ -276,7 +277,7 @@ export class HostOutbox implements Outbox {
     leaves: boolean,
   ): boolean {
     const { name: role, external } = this.#role;
-    const { name, input, internal } = handler;
+    const { input } = handler;
     // The receiver of a request rejects it with a reply. Any other message would seem to have failed in its handler.
     const isUnusual = hasEncodedUnusual() && handler.ask === undefined;
     const mismatch = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded, isUnusual);
@@ -286,25 +287,28 @@ export class HostOutbox implements Outbox {
       if (leaves) this.#reject(target, handler.message, problem);
       return false;
     }
-    const senderKind = external ? "external" : "server";
-    const reason = findSizeProblem(encoded, internal ? "forward" : senderKind);
-    if (reason !== undefined) {
-      if (internal) throw (this.fault ??= new RangeError(`${name} is not forwarded, because ${reason}.`));
-      if (external) this.#reject(target, handler.message, reason);
-      this.#fail(target, handler, reason);
-      if (leaves) this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
-      return false;
-    }
     // A client may have gone, but a server that is not a member has never existed.
     if (target.instances.length === 0 && this.#options.deployment.roles.get(target.role)?.external === false)
       this.#fail(target, handler, `there is no ${printLogical(target)}`);
     return true;
   }
 
-  #encode({ role }: ReferencedNode, { message, shapes }: DeployedHandler, payload: unknown): Uint8Array {
+  #refuseOversized(target: ReferencedNode, handler: DeployedHandler, reason: string, leaves: boolean): void {
+    const { name, message, internal } = handler;
+    if (internal) throw (this.fault ??= new RangeError(`${name} is not forwarded, because ${reason}.`));
+    if (this.#role.external) this.#reject(target, message, reason);
+    this.#fail(target, handler, reason);
+    if (leaves) this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
+  }
+
+  #encode({ role }: ReferencedNode, handler: DeployedHandler, payload: unknown): Uint8Array | PayloadTooLarge {
+    const { message, shapes, internal } = handler;
+    const { rules } = this.#options.deployment;
+    const ofMessage = this.#role.external ? rules.external : rules.server;
     try {
-      return encodePayload(payload, shapes.writing);
+      return encodePayload(payload, shapes.writing, internal ? rules.forward : ofMessage);
     } catch (error) {
+      if (error instanceof PayloadTooLarge) return error;
       if (error instanceof PayloadError && !this.#role.external)
         this.#unencoded ??= {
           error,

@@ -142,6 +142,7 @@ export class NodeRuntime implements Backlog {
       transport: () => this.transport,
       wake: () => this.#mailbox.wake(),
       deliver: (host, message) => this.#deliver(host, message),
+      receive: handle,
       log: options.log,
     });
     // A recording contains the replies of ports.

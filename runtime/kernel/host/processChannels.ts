@@ -8,7 +8,7 @@ import type { Channels } from "../parts/coordinationPart.ts";
 import type { ComponentHost } from "./componentHost.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import { printInstance } from "../wire/address.ts";
-import type { ChannelEvents, Log, Transport } from "../wire/transport.ts";
+import type { ChannelEvents, Delivery, Log, Transport } from "../wire/transport.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 
 const RETRANSMIT_MILLISECONDS = 1_000;
@@ -27,6 +27,8 @@ export interface ProcessChannelsOptions {
   /** Schedules a mailbox turn. */
   readonly wake: () => void;
   readonly deliver: (host: ComponentHost, message: Incoming) => void;
+  /** Handles a message as if it had just arrived. */
+  readonly receive: (delivery: Delivery) => void;
   readonly log: Log;
 }
 
@@ -74,9 +76,13 @@ export class ProcessChannels implements ChannelEvents {
     for (const message of endpoint.channels.takeWoken()) this.#options.deliver(endpoint.host, message);
   }
 
-  /** Retransmits the forwards of overdue streams. */
+  /** Retransmits the forwards of overdue streams, and rejects the requests whose replies stay incomplete. */
   retransmit(): void {
     for (const { host, channels } of this.#endpoints) {
+      for (const reply of channels.takeLostReplies()) {
+        this.#options.receive({ ...reply, to: host.instance.number });
+        this.#options.wake();
+      }
       for (const { times, messages } of channels.takeOverdue()) {
         if (times === STALLED_TIMES) this.#logStall(host, messages.length, nameOf(messages[0]));
         // The link retains them, and copies would fill its queue during a long pause.

@@ -121,6 +121,8 @@ export interface Channels {
   inFlight(): readonly Outgoing[];
   /** Returns the streams that made no progress since the last call. Call it once per second. */
   takeOverdue(): readonly Overdue[];
+  /** Drops the fragments that have waited too long, and returns a rejection for each reply. Call it once per second. */
+  takeLostReplies(): readonly Incoming[];
   /**
    * Gives the forwards of a committed activation their sequence numbers, and retains them. Returns all messages but the
    * suppressed forwards, in their order.

@@ -90,7 +90,7 @@ export interface InstanceEvent {
 /** Divides the messages of an activation among the partitions that all run it. */
 export interface SendPolicy {
   ofMessage(role: string, message: string): Sending;
-  ofReply(isRejection: boolean): Sending;
+  ofReply(): Sending;
 }
 
 /** The way one partition treats a message that its handler sends. */

@@ -9,6 +9,8 @@
  */
 import { BOUND } from "../../../decorators/binding.ts";
 import { encodePayload, EncodingSite } from "../wire/codec/payloadEncoder.ts";
+import { limitedTo } from "../wire/codec/payloadRules.ts";
+import { MAX_FORWARD_BYTES } from "../wire/message.ts";
 
 /** A record that an activation appended to a journal. */
 export interface JournalEntry {
@@ -16,6 +18,9 @@ export interface JournalEntry {
   /** Encoded like a payload. */
   readonly record: Uint8Array;
 }
+
+/** Without a limit, a sparse array could exhaust the memory. */
+const RECORD_RULES = limitedTo(MAX_FORWARD_BYTES);
 
 const NOTHING: readonly JournalEntry[] = [];
 
@@ -77,6 +82,6 @@ export class Journals {
   #append(journal: object, record: unknown): void {
     const name = this.#names.get(journal) ?? "";
     if (!this.#running) throw new Error(`A record was appended to the journal ${name} outside a handler.`);
-    (this.#entries ??= []).push({ journal: name, record: encodePayload(record, this.#site) });
+    (this.#entries ??= []).push({ journal: name, record: encodePayload(record, this.#site, RECORD_RULES) });
   }
 }

@@ -30,6 +30,8 @@ import {
 } from "./coordinationLayout.ts";
 import { printInstance, type DeployedInstance, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { errorClassesOf, type ErrorClasses } from "./errors.ts";
+import { senderRulesOf, type SenderRules } from "./router.ts";
+import { classTestsOf, type PayloadRules } from "../wire/codec/payloadRules.ts";
 import { defaultRouting } from "./defaultRouting.ts";
 import { issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
 import type {
@@ -82,6 +84,9 @@ export interface DeployedAsk {
   /** Returns the reason why a value does not have the declared type of the reply. */
   readonly findProblem: (value: unknown) => string | undefined;
   readonly errors: ErrorClasses;
+  /** The rules for a reply, and the test for a class whose errors keep their data to themselves. */
+  readonly rules: PayloadRules;
+  readonly hides: (prototype: object) => boolean;
   readonly isOfPort: boolean;
   /** Caches the shapes of replies in this process. */
   readonly shapes: MessageShapes;
@@ -185,6 +190,7 @@ export interface Deployment {
   readonly uses: RewrittenSystem["uses"];
   /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
   readonly schema: ProtocolSchema | undefined;
+  readonly rules: SenderRules;
   /** See {@link DeploymentOptions.clients}. */
   readonly clients: number;
   readonly table: RoutingTable;
@@ -240,6 +246,7 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
     constants: options.rewritten?.constants ?? [],
     frozenRoles: rolesToFreeze(options.rewritten),
     schema,
+    rules: senderRulesOf(classTestsOf(schema)),
     clients,
     table,
     version: digest([tableVersion(table), numbering.instances.map(printInstance)]),
@@ -596,12 +603,15 @@ function deployAsk(
       : "";
     return mismatch && printMismatch("reply", mismatch) + fix;
   };
+  const tests = classTestsOf(schema);
   return {
     message,
     reply: replyHandler(message),
     deadline: milliseconds,
     findProblem,
     errors,
+    rules: senderRulesOf(tests)[roleSchemaOf(schema, role)?.external === true ? "answer" : "server"],
+    hides: tests.hides,
     isOfPort: roleSchemaOf(schema, role)?.isPort === true,
     shapes: new MessageShapes([]),
   };

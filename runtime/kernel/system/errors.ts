@@ -12,7 +12,8 @@ import { BUILT_IN_ERRORS, ERROR_CODES } from "../../../decorators/schema.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
-import { isInstance, isObject, kindOf } from "../wire/codec/plainData.ts";
+import { limitedTo, UNRESTRICTED, type PayloadRules } from "../wire/codec/payloadRules.ts";
+import { classOf, hasToJson, isInstance, isObject, kindOf } from "../wire/codec/plainData.ts";
 
 /** The only prototypes that a peer can choose for an error, by the names of their classes. */
 export type ErrorClasses = ReadonlyMap<unknown, object>;
@@ -39,19 +40,45 @@ export function errorClassesOf(
  * @param staysInProcess The error is that of a port, or goes to the application from one of its threads. Its receiver
  *   may need a detail such as the violated constraint.
  */
-export function rejectionOf(thrown: unknown, classes: ErrorClasses, staysInProcess = false): object {
+export function rejectionOf(
+  thrown: unknown,
+  classes: ErrorClasses,
+  staysInProcess = false,
+  sender = ANY_SENDER,
+): object {
   const name = nearestClass(Object(thrown) as object, classes);
   // An unexported `class DbError extends AppError` may add a connection string to the data of its exported base.
   const own = Reflect.getPrototypeOf(Object(thrown) as object);
   const isOfOwnClass = classes.get(name) === own && !withPrivateData.has(thrown as object);
   const isExported = isOfOwnClass && !BUILT_IN_ERRORS.some(({ prototype }) => prototype === own);
-  const sendsData = isExported || staysInProcess;
+  const isHiding = hidesProperties(thrown, sender);
+  const sendsData = isExported || (staysInProcess && !isHiding);
   const causes = sendsData ? causesOf(thrown, MAX_CAUSES) : [];
-  const rejection: { [property: string]: unknown } = { error: sendsData ? dataOfError(thrown) : describeError(thrown) };
+  const rejection: { [property: string]: unknown } = {
+    error: sendsData ? dataOfError(thrown, sender.rules) : describeError(thrown),
+  };
   if (name !== undefined) rejection["class"] = name;
   if (causes.length > 0) rejection["causes"] = causes;
   if (staysInProcess && !isExported) rejection["isPrivate"] = true;
+  if (isExported && isHiding) rejection["needsClass"] = true;
   return rejection;
+}
+
+interface Sender {
+  readonly rules: PayloadRules;
+  readonly hides: (prototype: object) => boolean;
+}
+
+const ANY_SENDER: Sender = { rules: UNRESTRICTED, hides: () => false };
+
+/** Tests for a thrown object of which a copy without its class could show more than a serialiser shows of the original. */
+function hidesProperties(thrown: unknown, { rules, hides }: Sender): boolean {
+  if (!isObject(thrown)) return false;
+  const prototype = classOf(thrown);
+  if (hasToJson(thrown)) return true;
+  if (prototype === undefined) return false;
+  // The errors of packages are unknown to the compiler, and a caller needs their details.
+  return thrown instanceof Error ? hides(prototype) : !rules.admits(prototype);
 }
 
 /** The copies of a port's errors that have the prototype of an exported base, but the data of another class. */
@@ -87,7 +114,8 @@ function causesOf(error: unknown, limit: number): readonly object[] {
 /** Reverses {@link rejectionOf}. */
 export function errorOfRejection(rejection: { readonly [property: string]: unknown }, classes: ErrorClasses): Error {
   const { error: data, class: name, causes } = rejection;
-  const error = copyOfError(data, classes.get(name));
+  const lacksClass = rejection["needsClass"] === true && !classes.has(name);
+  const error = copyOfError(lacksClass ? describeError(data) : data, classes.get(name));
   if (rejection["isPrivate"] === true) withPrivateData.add(error);
   if (typeof rejection["frames"] === "string") remoteFrames.set(error, rejection["frames"]);
   let last = error;
@@ -117,17 +145,22 @@ export function copyOfError(data: unknown, prototype: object = Error.prototype):
   return Object.setPrototypeOf(error, prototype) as Error;
 }
 
+/** Selects the data of an error for a receiver that cannot restore its class. */
+export function visibleDataOf(error: unknown, sender = ANY_SENDER): object {
+  return hidesProperties(error, sender) ? describeError(error) : dataOfError(error);
+}
+
 /** A rejection must fit into a message, whatever the error holds. */
 const MAX_DATA_BYTES = 1024 * 1024;
 
 /** Selects the data of an error. It omits an object that caused it, and whatever no message can carry, such as a socket. */
-export function dataOfError(error: unknown): object {
+export function dataOfError(error: unknown, { admits } = UNRESTRICTED): object {
   const kept: Property[] = [];
   let room = MAX_DATA_BYTES;
   for (const property of ownData(error)) {
     const [name, value] = property;
     if (name === "cause" && isObject(value)) continue;
-    const size = sizeOf(property);
+    const size = sizeOf(property, limitedTo(room, admits));
     if (size > room) continue;
     room -= size;
     kept.push(property);
@@ -152,9 +185,9 @@ function ownData(error: unknown): readonly Property[] {
 }
 
 /** Measures a property at the depth that it has in a rejection. */
-function sizeOf(property: Property): number {
+function sizeOf(property: Property, rules: PayloadRules): number {
   try {
-    return encodePayload([property]).length;
+    return encodePayload([property], undefined, rules).length;
   } catch (error) {
     if (error instanceof PayloadError) return Infinity;
     throw error;

@@ -7,13 +7,14 @@
  * For a known id, the reply is `{ value: 10 }`. For another it has no number, so a role that has asked gets a
  * `TypeError` instead: the analysis of its code has relied on the declared type.
  */
-import { describeError, errorOfRejection, rejectionOf } from "./errors.ts";
+import { describeError, errorClassesOf, errorOfRejection, rejectionOf } from "./errors.ts";
 import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
 import { targetOf, type ReferencedNode } from "./references.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import { PayloadTooLarge } from "../wire/codec/payloadError.ts";
 import { type Outgoing, type ReplyAddress, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 
 /**
@@ -87,7 +88,9 @@ export function readReply(
         ? decodePayload(payload, shapes.reading)
         : decodeMessage(payload, shapes.reading, HEADROOM, true);
     const parts = reply as { readonly [property: string]: unknown };
-    const { value, error } = parts;
+    const { value, error, lost } = parts;
+    if (typeof lost === "string")
+      return { error: new OutcomeUnknown(`The reply of ${printLogical(from)} to ${message} was dropped: ${lost}.`) };
     if (error !== undefined) return { error: errorOfRejection(parts, errors) };
     problem = findProblem?.(value);
     if (problem === undefined) return { value };
@@ -103,16 +106,37 @@ export function readReply(
  * @throws Error when the value is not plain data, or is too large.
  */
 export function replyTo({ ask, asker, address }: Request, from: DeployedNode, outcome: Outcome): Outgoing | undefined {
-  const payload =
-    "error" in outcome
-      ? encodePayload({
-          ...rejectionOf(outcome.error, ask.errors, ask.isOfPort || outcome.frames !== undefined),
-          ...(outcome.frames !== undefined && { frames: outcome.frames }),
-        })
-      : encodePayload(outcome, ask.shapes.writing);
-  // The text omits the size, because a partition knows only that of its own fragment.
-  if (payload.length > MAX_PAYLOAD_BYTES)
-    throw new RangeError(`The reply exceeds the limit of ${String(MAX_PAYLOAD_BYTES)} bytes.`);
+  const payload = "error" in outcome ? encodeRejection(ask, outcome.error, outcome.frames) : encodeValue(ask, outcome);
   const destination = address && asker.instances[address.component]?.[address.partition];
   return destination && { destination, handler: ask.reply, from, payload, internal: false, ask: address };
+}
+
+function encodeRejection(ask: DeployedAsk, error: unknown, frames: string | undefined): Uint8Array {
+  return encodePayload({
+    ...rejectionOf(error, ask.errors, ask.isOfPort || frames !== undefined, ask),
+    ...(frames !== undefined && { frames }),
+  });
+}
+
+function encodeValue({ shapes, rules }: DeployedAsk, outcome: Outcome): Uint8Array {
+  try {
+    return encodePayload(outcome, shapes.writing, rules);
+  } catch (error) {
+    throw error instanceof PayloadTooLarge ? oversizedReply() : error;
+  }
+}
+
+/** The text omits the size, because a partition knows only that of its own fragment. */
+function oversizedReply(): RangeError {
+  return new RangeError(`The reply exceeds the limit of ${String(MAX_PAYLOAD_BYTES)} bytes.`);
+}
+
+/** Returns the payload that stands for a reply whose fragments together are too large. */
+export function encodeOversizedReply(): Uint8Array {
+  return encodePayload(rejectionOf(oversizedReply(), errorClassesOf([], [])));
+}
+
+/** Returns the payload that stands for a reply whose fragments were dropped. Its request fails with `OutcomeUnknown`. */
+export function encodeLostReply(reason: string): Uint8Array {
+  return encodePayload({ lost: reason });
 }

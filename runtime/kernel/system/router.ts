@@ -6,10 +6,11 @@
  *     leader.propose(ballot);     // to `main`, which has only one
  *
  * A route without a key goes to the first partition, unless it rotates or leads to a front: the sender then spreads its
- * messages over all. This file also holds the limits on the size of a payload.
+ * messages over all. This file also holds the limits of a payload.
  */
 import { partitionOfMessage } from "../routing/partitionOf.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
+import { limitedTo, type ClassTests, type PayloadRules } from "../wire/codec/payloadRules.ts";
 import { MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 import type { DeployedHandler } from "./deployment.ts";
 import type { ReferencedNode } from "./references.ts";
@@ -72,6 +73,23 @@ export function findVariantProblem({ variant }: DeployedHandler, payload: unknow
 
 /** An external payload leaves room for the values that a server adds when it sends it on. */
 const SIZE_LIMITS = { external: MAX_PAYLOAD_BYTES / 2, server: MAX_PAYLOAD_BYTES, forward: MAX_FORWARD_BYTES };
+
+/** The rules for each kind of message. `answer` is the reply of a port or of a client. */
+export type SenderRules = { readonly [kind in keyof typeof SIZE_LIMITS | "answer"]: PayloadRules };
+
+/**
+ * Any message of a server may reach a caller, so its classes must be known to be plain. The application's own classes,
+ * such as its validated requests and its rows, are mostly unknown to the compiler.
+ */
+export function senderRulesOf({ isPlain, hides }: ClassTests): SenderRules {
+  const hidesNothing = (prototype: object): boolean => !hides(prototype);
+  return {
+    server: limitedTo(SIZE_LIMITS.server, isPlain),
+    external: limitedTo(SIZE_LIMITS.external, hidesNothing),
+    answer: limitedTo(SIZE_LIMITS.server, hidesNothing),
+    forward: limitedTo(SIZE_LIMITS.forward, hidesNothing),
+  };
+}
 
 export function findSizeProblem({ length }: Uint8Array, kind: keyof typeof SIZE_LIMITS): string | undefined {
   if (length <= SIZE_LIMITS.external) return undefined; // the smallest limit, which spares nearly all a lookup by name

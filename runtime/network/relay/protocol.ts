@@ -2,7 +2,7 @@
 import { type Deployment, receives } from "../../kernel/system/deployment.ts";
 import type { LogicalAddress } from "../../kernel/wire/address.ts";
 import type { ClientMessage } from "../../kernel/client/proxyDriver.ts";
-import { dataOfError } from "../../kernel/system/errors.ts";
+import { visibleDataOf } from "../../kernel/system/errors.ts";
 import type { Outcome } from "../../kernel/system/replies.ts";
 import { fromTaggedJson, TaggedJsonError, toTaggedJson } from "./taggedJson.ts";
 
@@ -70,7 +70,7 @@ export function readMessage(deployment: Deployment, line: string, send: (line: o
   const onOutcome = (outcome: Outcome): void => {
     const result =
       "error" in outcome
-        ? { rejection: toTaggedJson(dataOfError(outcome.error)) }
+        ? { rejection: toTaggedJson(visibleDataOf(outcome.error, role.handlers.get(handler)?.ask)) }
         : { reply: toTaggedJson(outcome.value) };
     send({ from: to, handler, request, ...result });
   };

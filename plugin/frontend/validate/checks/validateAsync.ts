@@ -1,15 +1,13 @@
-import { Node, ts, type BinaryExpression, type CallExpression, type Expression, type NewExpression } from "ts-morph";
-import { BUILT_IN_ERRORS } from "../../../../decorators/schema.ts";
+import { Node, ts, type CallExpression, type Expression, type NewExpression } from "ts-morph";
 import { printReason } from "../../../model/reason.ts";
 import { canonicalName, findRow } from "../../../core/library/table.ts";
 import { catalog } from "../../../diagnostics/catalog.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
-import { classesOf, errorClassesOf } from "../../read/classesOf.ts";
 import { globalType } from "../../syntax/declarationOf.ts";
 import { externalName } from "../../syntax/externalName.ts";
 import { isErrorType } from "../../syntax/plainData.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
-import { RIVEN, rivenName } from "../../syntax/riven/rivenName.ts";
+import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { holdsPort, isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
@@ -17,19 +15,15 @@ import { checkEach, handlersOf, type Check, type LanguageCheck } from "../check.
 import { findPureCode } from "../liveCode.ts";
 import { restrictionOn } from "../outsideWorld.ts";
 import { reachesOnlySinks } from "../sinkCalls.ts";
+import { validateErrorTests } from "./validateErrorTests.ts";
 import { membersOf } from "../../types/typeKinds.ts";
 
-/**
- * Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172),
- * and tests for the class of another role's error (RVN174).
- */
+/** Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172). */
 export const validateAsync: LanguageCheck = (check) => {
   checkEach(check, "waits for a send", (node, context) => {
     if (Node.isCallExpression(node)) checkAwaitedSend(node, context);
   });
-  checkEach(check, "tests the class of a remote error", (node, context) => {
-    if (Node.isBinaryExpression(node)) checkErrorTest(node, context);
-  });
+  validateErrorTests(check);
   checkForeignPromises(check);
   checkCompletionCallbacks(check);
   const native = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque.filter(({ isNative }) => isNative));
@@ -136,53 +130,6 @@ function passesCompletionCallback(node: Node, checker: ts.TypeChecker): boolean 
   // A forbidden API has its own diagnostic.
   const name = externalName(node.getExpression());
   return name === undefined || restrictionOn(name) === undefined;
-}
-
-/**
- * Only the `try` block itself is searched for a request. If that block also creates the error, the test is presumably
- * meant for that one.
- */
-function checkErrorTest(node: BinaryExpression, { open, report }: Check): void {
-  if (node.getOperatorToken().getKind() !== ts.SyntaxKind.InstanceOfKeyword) return;
-  const clause = node.getLeft().getSymbol()?.getValueDeclaration()?.getParent();
-  if (!Node.isCatchClause(clause)) return;
-  const type = node.getRight();
-  if (isOwnError(type) || isKeptInReply(type, open)) return;
-  const block = clause.getParentIfKindOrThrow(ts.SyntaxKind.TryStatement).getTryBlock();
-  const createsIt = (creation: NewExpression): boolean => creation.getExpression().getType() === type.getType();
-  if (block.getDescendantsOfKind(ts.SyntaxKind.NewExpression).some(createsIt)) return;
-  const request = block.getDescendantsOfKind(ts.SyntaxKind.CallExpression).find(isRequest);
-  if (request === undefined) return;
-  report(
-    "RVN174",
-    `an error loses the class ${quoteNode(type, "that this tests")} on its way from another role`,
-    node,
-    {
-      related: [{ message: "this request rejects with a copy of the error", at: request }],
-    },
-  );
-}
-
-/** Tests for the classes of the errors that the caller's own runtime creates. */
-function isOwnError(type: Expression): boolean {
-  const name = externalName(type);
-  if (rivenName(type) !== undefined || name?.module === `${RIVEN}/runtime`) return true;
-  return name?.module === undefined && ["Error", "AggregateError"].includes(name?.path.join() ?? "");
-}
-
-function isKeptInReply(type: Expression, open: Check["open"]): boolean {
-  const external = externalName(type);
-  if (external?.module === undefined && BUILT_IN_ERRORS.some(({ name }) => name === external?.path.join())) return true;
-  const declaration = type.getType().getSymbol()?.compilerSymbol.valueDeclaration;
-  const classes = classesOf(open);
-  return errorClassesOf(open).some((name) => classes.get(name) === declaration);
-}
-
-function isRequest(call: CallExpression): boolean {
-  const callee = call.getExpression();
-  if (!Node.isPropertyAccessExpression(callee)) return false;
-  if (holdsPort(callee.getExpression())) return true;
-  return refTargets(callee.getExpression().getType())?.some((role) => isAsk(role, callee.getName())) === true;
 }
 
 /** Tests for a function without source whose declared result is a promise, unless the runtime implements it. */

@@ -1,5 +1,6 @@
 import { Node, ts, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
+import { decoratorEffectOf } from "../../read/decoratedClasses.ts";
 import { everyFieldDeclaration } from "../../read/readFields.ts";
 import { injectedTimers } from "../../read/injectedClasses.ts";
 import { listedClasses } from "../../read/listedClasses.ts";
@@ -84,9 +85,14 @@ function checkDurableClasses({ role }: RoleCode, { analysis, checker, report, op
       });
     }
     const known = [...listed, ...held.filter(({ isInitial }) => isInitial).map(({ name }) => name)];
-    const missing = [
-      ...new Set(held.filter(({ name, isData }) => !isData && !known.includes(name)).map(({ name }) => name)),
-    ];
+    // A restored record would show what the instance hides, and no send could refuse it.
+    const mayHide = (name: string): boolean => {
+      const node = analysis.classNamed(name);
+      const classes = node === undefined ? [] : lineageOf(node).classes;
+      return classes.some(({ compilerNode }) => decoratorEffectOf(compilerNode, checker) === "hiding");
+    };
+    const needed = held.filter(({ name, isData }) => !isData || mayHide(name)).map(({ name }) => name);
+    const missing = [...new Set(needed)].filter((name) => !known.includes(name));
     if (missing.length === 0) continue;
     const end = decorator.getEnd() - 1;
     const newText = `{ classes: () => [${missing.join(", ")}] }`;

@@ -4,7 +4,6 @@ import {
   type BinaryExpression,
   type CallExpression,
   type ClassDeclaration,
-  type Decorator,
   type MethodDeclaration,
   type ParameterDeclaration,
   type PropertyAccessExpression,
@@ -12,8 +11,7 @@ import {
 } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { contains } from "../../../model/span.ts";
-import { foreignDecorators } from "../../read/foreignDecorators.ts";
-import { externalName } from "../../syntax/externalName.ts";
+import { decoratorEffectOf } from "../../read/decoratedClasses.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { parameterNames, parametersOf } from "../../types/parameterNames.ts";
@@ -120,15 +118,7 @@ function checkReplyTypes({ entries }: RoleCode, { ask, report, checker }: Check)
   }
 }
 
-/** A validator concerns the input of an application, so a reply loses nothing with it. */
-function onlyValidates(decorator: Decorator): boolean {
-  return externalName((decorator.getCallExpression() ?? decorator).getExpression())?.module === "class-validator";
-}
-
-/**
- * Warns once for each class with decorators whose instances the application receives, because a serialiser finds them
- * by the class.
- */
+/** Reports each class with decorators whose instances the application receives. A serialiser finds those by the class. */
 function checkDecoratedReplies({ roles, ask, report, checker }: Check): void {
   const outputs = roles.flatMap(({ role, classes, entries }): readonly (MethodDeclaration | ParameterDeclaration)[] =>
     role.external
@@ -143,8 +133,9 @@ function checkDecoratedReplies({ roles, ask, report, checker }: Check): void {
       return found.length > 0 ? found : undefined;
     });
     for (const owner of owners ?? []) {
-      if (reported.has(owner) || roleDeclaration(owner) !== undefined || foreignDecorators(owner).every(onlyValidates))
-        continue;
+      if (reported.has(owner) || roleDeclaration(owner) !== undefined) continue;
+      const { classes } = lineageOf(owner);
+      if (classes.every(({ compilerNode }) => decoratorEffectOf(compilerNode, checker) === "harmless")) continue;
       reported.add(owner);
       report(
         "RVN175",

@@ -9,8 +9,9 @@
  */
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
-import { explainRefusal } from "./payloadError.ts";
-import { declaredProperty, DEEP_NESTING, kindOf, MAX_NESTING, VIEWED } from "./plainData.ts";
+import { explainRefusal, PayloadTooLarge } from "./payloadError.ts";
+import { STORED, UNRESTRICTED, type PayloadRules } from "./payloadRules.ts";
+import { admitsRecord, declaredProperty, DEEP_NESTING, kindOf, MAX_NESTING, VIEWED } from "./plainData.ts";
 import { holdsNaN, typedArrayTag } from "./typedArrays.ts";
 import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
 import { isDate, TAG_DATE } from "./dates.ts";
@@ -38,7 +39,7 @@ class Cursor {
   start = 0;
   position = 0;
   busy = false;
-  keepsNaN = false;
+  rules = UNRESTRICTED;
   isUnusual = false;
 }
 
@@ -57,14 +58,17 @@ const utf8 = new TextEncoder();
  *
  * @param site Learns the payload's shape, which affects only speed.
  * @throws PayloadError with the path of the first value that is not plain data.
+ * @throws PayloadTooLarge as soon as the limit is passed, because a small value can have a huge encoding: a sparse
+ *   array, or a tree whose branches are one object.
  */
-export function encodePayload(payload: unknown, site?: EncodingSite): Uint8Array {
-  begin();
+export function encodePayload(payload: unknown, site?: EncodingSite, rules = UNRESTRICTED): Uint8Array {
+  begin(rules);
   try {
     write(payload, 0, site);
+    requireWithinLimit(0);
   } catch (error) {
     out.position = out.start;
-    throw error === REFUSED ? explainRefusal(payload) : error;
+    throw error === REFUSED ? explainRefusal(payload, rules) : error;
   } finally {
     out.busy = false;
   }
@@ -76,10 +80,10 @@ export function hasEncodedUnusual(): boolean {
   return out.isUnusual;
 }
 
-function begin(keepsNaN = false): void {
+function begin(rules: PayloadRules): void {
   if (out.busy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
   out.busy = true;
-  out.keepsNaN = keepsNaN;
+  out.rules = rules;
   // The parts of a received payload are copied unseen.
   out.isUnusual = lastRead.isUnusual;
   out.start = out.position;
@@ -99,7 +103,7 @@ export const items = {
     try {
       write(value, 0, undefined);
     } catch (error) {
-      throw error === REFUSED ? explainRefusal(value) : error;
+      throw error === REFUSED ? explainRefusal(value, STORED) : error;
     }
   },
 
@@ -133,7 +137,7 @@ export const items = {
  * keeps its bits, because code can read those of a restored number, with `writeDoubleLE` for example.
  */
 export function encodeItems(produce: () => void): Uint8Array {
-  begin(true);
+  begin(STORED);
   try {
     produce();
   } catch (error) {
@@ -150,12 +154,7 @@ export function resetEncoder(): void {
   Object.assign(out, new Cursor());
 }
 
-/**
- * Writes a record of a learned shape. Returns false if the record has other properties.
- *
- * The writer does not check for accessors, which would cost more than the encoding itself. The records from which it
- * was learned had none. If a later record has one, the accessor's result is sent.
- */
+/** Writes a record of a learned shape. Returns false if the record has other properties. */
 type RecordWriter = (record: object, names: readonly string[], depth: number) => boolean;
 
 /** A site whose encoded records mostly have one shape: a message type, or a property of one. */
@@ -214,8 +213,11 @@ function writeObject(value: object, depth: number, site: EncodingSite | undefine
   if (received >= 0 && depth + FEW_PROPERTIES < MAX_NESTING) return writeReceived(received);
   const relayed = lastRead.bytesOf(value, depth);
   if (relayed !== undefined) return writeEncoded(relayed);
+  if (Object.getPrototypeOf(value) === Object.prototype)
+    return writeRecord(value as Readonly<Record<string, unknown>>, depth, site);
   switch (kindOf(value)) {
     case "record":
+      if (!admitsRecord(value, out.rules.admits)) throw REFUSED;
       return writeRecord(value as Readonly<Record<string, unknown>>, depth, site);
     case "bytes":
       if (Buffer.isBuffer(value)) writeHead(0xc0, TAG_BUFFER);
@@ -261,9 +263,7 @@ function writeEncoded(bytes: Uint8Array): void {
 function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, site: EncodingSite | undefined): void {
   const names = Object.keys(value);
   if (site?.codeFor(names.length)?.(value, names, depth) === true) return;
-  // The accessors of an instance in the state may be those of the membrane.
-  const declared = (value as { readonly [VIEWED]?: object })[VIEWED] ?? value;
-  for (const name of names) if (declaredProperty(declared, name)?.get !== undefined) throw REFUSED;
+  if (out.rules.isStored && hasGetter(value, names)) throw REFUSED;
   site?.learn(names);
   writeHead(0xa0, names.length);
   for (const name of names) {
@@ -272,9 +272,16 @@ function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, si
   }
 }
 
+function hasGetter(record: object, names: readonly string[]): boolean {
+  // The accessors of an instance in the state may be those of the membrane.
+  const declared = (record as { readonly [VIEWED]?: object })[VIEWED] ?? record;
+  return names.some((name) => declaredProperty(declared, name)?.get !== undefined);
+}
+
 function writeArray(value: readonly unknown[], depth: number, site: EncodingSite | undefined): void {
   const { length } = value;
   writeHead(0x80, length);
+  reserve(length); // Each element takes a byte, so this refuses a long sparse array without visiting its holes.
   if (value === lastRead.batch && depth + 1 + FEW_PROPERTIES < MAX_NESTING)
     return writeEncoded(lastRead.elements(0, length));
   for (let index = 0; index < length; index++) write(value[index], depth + 1, site);
@@ -310,7 +317,7 @@ function writeNumber(value: number): void {
   reserve(9);
   const { slab } = out;
   out.isUnusual ||= Number.isNaN(value);
-  if (Number.isNaN(value) && !out.keepsNaN) floatBytes.set(CANONICAL_NAN);
+  if (Number.isNaN(value) && !out.rules.isStored) floatBytes.set(CANONICAL_NAN);
   else float[0] = value;
   slab[out.position++] = 0xfb;
   for (let i = 7; i >= 0; i--) slab[out.position++] = floatBytes[i] ?? 0; // little-endian machine, big-endian format
@@ -411,7 +418,14 @@ function reserve(bytes: number): void {
   if (out.position + bytes > out.slab.length) move(bytes);
 }
 
+/** @param pending The number of bytes that are certain to follow. */
+function requireWithinLimit(pending: number): void {
+  const bytes = out.position - out.start + pending;
+  if (bytes > out.rules.maxBytes) throw new PayloadTooLarge(bytes, out.rules.maxBytes);
+}
+
 function move(bytes: number): void {
+  requireWithinLimit(bytes - LONGEST_HEAD); // A writer may reserve a longer head than it needs.
   const written = out.slab.subarray(out.start, out.position);
   out.buffer = new ArrayBuffer(Math.max(SLAB_BYTES, 2 * (written.length + bytes)));
   out.slab = new Uint8Array(out.buffer);

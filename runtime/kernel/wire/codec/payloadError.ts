@@ -8,7 +8,8 @@
  */
 import { isBound } from "../../../../decorators/binding.ts";
 import { isLattice } from "../../../../decorators/lattice.ts";
-import { kindOf, MAX_NESTING } from "./plainData.ts";
+import { UNRESTRICTED, type PayloadRules } from "./payloadRules.ts";
+import { admitsRecord, hasToJson, kindOf, MAX_NESTING } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
 import { isDate } from "./dates.ts";
 
@@ -17,14 +18,26 @@ export class PayloadError extends Error {
   override readonly name = "PayloadError";
 }
 
+/** A payload above its limit. The message is a clause, which a sender puts after its own words. */
+export class PayloadTooLarge extends PayloadError {
+  constructor(bytes: number, limit: number) {
+    super(`it has ${String(bytes)} bytes or more, and the limit is ${String(limit)}`);
+  }
+}
+
+interface Walk {
+  readonly ancestors: readonly object[];
+  readonly rules: PayloadRules;
+}
+
 /** Builds the error for a payload that the encoder rejected. */
-export function explainRefusal(payload: unknown): PayloadError {
-  const fault = findFault(payload, "payload", []);
+export function explainRefusal(payload: unknown, rules: PayloadRules): PayloadError {
+  const fault = findFault(payload, "payload", { ancestors: [], rules });
   return new PayloadError(fault ?? "payload changed while it was being encoded: it contains a computed value.");
 }
 
 /** Describes the first unserializable value within `value`, or returns undefined if there is none. */
-function findFault(value: unknown, path: string, ancestors: readonly object[]): string | undefined {
+function findFault(value: unknown, path: string, walk: Walk): string | undefined {
   switch (typeof value) {
     case "undefined":
     case "boolean":
@@ -37,14 +50,14 @@ function findFault(value: unknown, path: string, ancestors: readonly object[]): 
     case "symbol":
       return `${path} is a symbol, and messages carry plain data only.`;
     case "object":
-      return value === null ? undefined : findFaultInObject(value, path, ancestors);
+      return value === null ? undefined : findFaultInObject(value, path, walk);
   }
 }
 
-function findFaultInObject(value: object, path: string, ancestors: readonly object[]): string | undefined {
+function findFaultInObject(value: object, path: string, { ancestors, rules }: Walk): string | undefined {
   if (ancestors.includes(value)) return `${path} leads back to the object that contains it; messages cannot be cyclic.`;
   if (ancestors.length >= MAX_NESTING) return `${path} is nested more than ${String(MAX_NESTING)} deep.`;
-  const within = [...ancestors, value];
+  const within = { ancestors: [...ancestors, value], rules };
   switch (kindOf(value)) {
     case "bytes":
       return undefined;
@@ -61,32 +74,27 @@ function findFaultInObject(value: object, path: string, ancestors: readonly obje
     case "set":
       return firstFault(value as ReadonlySet<unknown>, (member) => findFaultInKey(member, `a member of ${path}`));
     case "record":
+      if (!admitsRecord(value, rules.admits)) return describeHiding(value, path);
       return firstFault(Reflect.ownKeys(value), (key) => findFaultInProperty(value, key, path, within));
     case "other":
       return typedArrayTag(value) === undefined && !isDate(value) ? describeInstance(value, path) : undefined;
   }
 }
 
-function findFaultInProperty(
-  value: object,
-  key: string | symbol,
-  path: string,
-  ancestors: readonly object[],
-): string | undefined {
+function findFaultInProperty(value: object, key: string | symbol, path: string, walk: Walk): string | undefined {
   if (typeof key === "symbol")
     return `${path} has a property named by a symbol (${String(key)}), which cannot be serialized.`;
   const property = Object.getOwnPropertyDescriptor(value, key);
-  if (property?.get !== undefined || property?.set !== undefined) {
-    return `${joinPath(path, key)} is an accessor; messages carry values. Write the value into the message instead.`;
-  }
-  return findFault((value as { readonly [name: string]: unknown })[key], joinPath(path, key), ancestors);
+  if (walk.rules.isStored && property?.get !== undefined)
+    return `${joinPath(path, key)} is an accessor, which a restart would turn into a value. Store that value instead.`;
+  return findFault((value as { readonly [name: string]: unknown })[key], joinPath(path, key), walk);
 }
 
 function findFaultInKey(key: unknown, path: string): string | undefined {
   if (typeof key === "object" && key !== null) {
     return `${path} is an object. Keys and members are strings, numbers, bigints or booleans, which compare by value.`;
   }
-  return findFault(key, path, []);
+  return findFault(key, path, { ancestors: [], rules: UNRESTRICTED });
 }
 
 function firstFault<T>(elements: Iterable<T>, fault: (element: T) => string | undefined): string | undefined {
@@ -104,11 +112,22 @@ function describeInstance(value: object, path: string): string {
   if (isLattice(value)) return describeLattice(value, path);
 
   if (value instanceof Error) return `${path} is an Error. Send its message: error.message.`;
-  const constructor: unknown = (value as { readonly constructor?: unknown }).constructor;
-  const name = typeof constructor === "function" && constructor.name !== "" ? constructor.name : "a class";
   // The help names no spread, which would lose the content of getters, of `#` members, and of built-in objects such as
   // a URL.
-  return `${path} is an instance of ${name}, whose methods a message cannot carry. Convert it to a string, or to a record that names each value to send.`;
+  return `${path} is an instance of ${nameOfClass(value)}, whose methods a message cannot carry. Convert it to a string, or to a record that names each value to send.`;
+}
+
+function describeHiding(instance: object, path: string): string {
+  const cause = hasToJson(instance) ? "has toJSON" : "has decorators, or is a class that the last build has not read";
+  return (
+    `${path} is an instance of ${nameOfClass(instance)}, which ${cause}. Its copy would show every property, even one ` +
+    "that the class hides. Send a record with only the properties that the receiver may see."
+  );
+}
+
+function nameOfClass(instance: object): string {
+  const constructor: unknown = (instance as { readonly constructor?: unknown }).constructor;
+  return typeof constructor === "function" && constructor.name !== "" ? constructor.name : "a class";
 }
 
 function describeLattice(lattice: object, path: string): string {

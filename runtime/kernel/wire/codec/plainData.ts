@@ -95,6 +95,16 @@ function isDataClass(prototype: object): boolean {
   return isData;
 }
 
+/** Tests whether an object of the kind `record` may be sent without its class. `toJSON` need not be enumerable. */
+export function admitsRecord(record: object, admits: (prototype: object) => boolean): boolean {
+  const prototype = classOf(record);
+  return prototype === undefined || (admits(prototype) && !hasToJson(record));
+}
+
+export function hasToJson(value: object): boolean {
+  return "toJSON" in value && typeof value.toJSON === "function";
+}
+
 /** Tests for an instance of a class with methods or accessors whose content is its properties. That includes errors. */
 export function isInstance(value: object): boolean {
   if (kindOf(value) !== "other" || isBound(value) || isLattice(value)) return false;

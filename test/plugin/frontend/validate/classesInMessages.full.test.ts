@@ -28,7 +28,13 @@ it.each([
   expect(diagnose(members.join(""), "")).toEqual(expected);
 });
 
-it("warns of a decorated class in a message to an external role", () => {
+it("requires a durable field to list a class that hides a property", () => {
+  const members = `@Durable() private readonly users = new Map<string, { name: string }>();
+    @On() put(m: { id: string }): void { this.users.set(m.id, new User()); }`;
+  expect(diagnose(members, "")).toEqual(["RVN181"]);
+});
+
+it("refuses a decorated class in a message to an external role", () => {
   const top = "@Role({ external: true }) export abstract class Feed { abstract joined(m: User): void; }";
   expect(diagnose("@On() put(m: { id: string }): void {}", top)).toEqual(["RVN175"]);
 });

@@ -18,11 +18,55 @@ it.each([
   [CHARGE, "m instanceof Declined", false],
   ["this.bank.note(m);", "error instanceof Declined", false],
   [`${CHARGE} if (m.id === "") throw new Declined();`, "error instanceof Declined", false],
-])("after `%s`, warns of `%s`: %s", (block, test, warns) => {
+])("after `%s`, refuses `%s`: %s", (block, test, isRefused) => {
   const members = `private readonly bank = peer(() => Bank);
     @Ask() async pay(m: { id: string }): Promise<boolean> { try { ${block} return true; } catch (error) { return ${test}; } }`;
   const { diagnostics } = compileProject(
     openInMemory(serverFixture(members, '{ main: { by: "id", into: 2 } }', TOP).files),
   );
-  expect(diagnostics.map(({ code }) => code)).toEqual(warns ? ["RVN174"] : []);
+  expect(diagnostics.map(({ code }) => code)).toEqual(isRefused ? ["RVN174"] : []);
+});
+
+it("follows an error through helpers and callbacks, and sees that both roles may throw it", () => {
+  const protocol = `import { Ask, Role, peer } from "riven";
+    class Declined extends Error {}
+    class Malformed extends Error {}
+    function check(id: string): void { if (id === "") throw new Malformed(); }
+    function isDeclined(error: unknown): boolean {
+      return error instanceof Declined; // refused
+    }
+    @Role() export class Bank { @Ask() async charge(m: { id: string }): Promise<void> { if (m.id === "x") throw new Declined(); } }
+    @Role() export class Shop {
+      private readonly bank = peer(() => Bank);
+      private charge(id: string): Promise<void> { return this.bank.charge({ id }); }
+      @Ask() async viaHelpers(m: { id: string }): Promise<boolean> {
+        try { await this.charge(m.id); return true; } catch (error) { return isDeclined(error); }
+      }
+      @Ask() viaCallback(m: { id: string }): Promise<boolean> {
+        return this.bank.charge(m).then(() => true).catch((error: unknown) => error instanceof Declined); // refused
+      }
+      @Ask() async viaResults(m: { id: string }): Promise<boolean> {
+        const results = await Promise.allSettled([this.bank.charge(m)]);
+        return results.some((result) => result.status === "rejected" && result.reason instanceof Declined); // refused
+      }
+      @Ask() async viaVariables(m: { id: string }): Promise<boolean> {
+        const charged = this.bank.charge(m);
+        let failure: unknown;
+        try { await charged; } catch (error) { failure = error; }
+        return failure instanceof Declined; // refused
+      }
+      @Ask() async onBothSides(m: { id: string }): Promise<boolean> {
+        try { if (m.id === "y") throw new Declined(); await this.bank.charge(m); return true; }
+        catch (error) { return error instanceof Declined; } // refused
+      }
+      @Ask() async onlyHere(m: { id: string }): Promise<boolean> {
+        try { check(m.id); await this.bank.charge(m); return true; } catch (error) { return error instanceof Malformed; }
+      }
+    }`;
+  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": protocol }));
+  const lines = protocol.split("\n");
+  const refused = diagnostics
+    .filter(({ code, severity }) => code === "RVN174" && severity === "error")
+    .map(({ span }) => lines[span.line - 1]);
+  expect(refused).toEqual(lines.filter((line) => line.endsWith("// refused")));
 });

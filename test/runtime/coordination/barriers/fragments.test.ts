@@ -8,6 +8,9 @@ import { mergePayloads } from "../../../../runtime/coordination/barriers/mergePa
 import type { Incoming } from "../../../../runtime/kernel/wire/message.ts";
 import type { MergedColumn } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { PATIENCE_SECONDS } from "../../../../runtime/coordination/barriers/partitionGate.ts";
+import type { DeployedAsk, DeployedRole } from "../../../../runtime/kernel/system/deployment.ts";
+import { OutcomeUnknown, readReply } from "../../../../runtime/kernel/system/replies.ts";
+import { MessageShapes } from "../../../../runtime/kernel/wire/codec/messageShapes.ts";
 import { Cluster } from "./cluster.ts";
 
 const by = "open";
@@ -99,10 +102,26 @@ describe("merged fragments", () => {
     });
     expect(pieces.map((one) => intake.accept(one))).toEqual([undefined, undefined]);
     expect(lines).toEqual([
-      expect.stringMatching(/^Editor.* 2 fragments of the message opened .* merged payload has 18\d+ bytes$/),
+      expect.stringMatching(/^Editor.* 2 fragments of the message opened .* it has 18\d+ bytes or more/),
     ]);
     expect(cluster.client.counters.fragmentsDropped).toBe(2);
   });
+});
+
+it("rejects a request whose reply stays incomplete among too many others", () => {
+  const { cluster } = intakeOf([]);
+  const { instance, counters } = cluster.client;
+  const role = cluster.deployment.roles.get(instance.role) as DeployedRole;
+  const replies = new Map([["Register.open", [{ path: ["value"] }]]]);
+  const intake = new FragmentIntake({ instance, role, replies, counters, onDrop: () => undefined });
+  const payload = encodePayload({ value: [] });
+  for (let round = 1; round <= 4097; round++)
+    intake.accept({ ...fragmentOf(round, 0, 2), payload, ask: { component: 0, partition: 0, id: String(round) } });
+  const rejections = Array.from({ length: PATIENCE_SECONDS }, () => intake.tick()).flat();
+  const ask = { message: "open", shapes: new MessageShapes() } as DeployedAsk;
+  expect(rejections.map((reply) => [reply.ask?.id, readReply(ask, reply.from, reply.payload)])).toEqual([
+    ["1", { error: expect.any(OutcomeUnknown) as Error }],
+  ]);
 });
 
 describe("the payloads of fragments", () => {

@@ -223,3 +223,18 @@ describe("a rejection", () => {
     expect(Object.entries(copied({ code: 4, why: "x" }))).toEqual([["code", 4]]);
   });
 });
+
+it("omits the data of an error that hides some of it, unless the receiver has its class", () => {
+  class Denied extends Error {
+    password = "hunter2";
+    toJSON(): string {
+      return this.message;
+    }
+  }
+  const builtIn = errorClassesOf([], []);
+  const withClass = errorClassesOf([], [], { Denied });
+  expect(JSON.stringify(rejectionOf(new Denied(), builtIn, true))).not.toContain("hunter2");
+  const rejection = { ...rejectionOf(new Denied(), withClass) };
+  expect(errorOfRejection(rejection, builtIn)).not.toHaveProperty("password");
+  expect(errorOfRejection(rejection, withClass)).toHaveProperty("password");
+});

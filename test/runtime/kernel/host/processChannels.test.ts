@@ -21,6 +21,7 @@ function processOf(part: HubComponent): Process {
   };
   const channels = new ProcessChannels({
     deliver: () => undefined,
+    receive: () => undefined,
     transport: () => transport,
     wake: () => started.turns++,
     log: (line) => log.push(line),

@@ -155,17 +155,15 @@ describe("shape learning", () => {
     );
   });
 
-  it("rejects accessors until the shape is learned, and then sends their results", () => {
+  it("sends the result of a getter, before and after the shape is learned", () => {
     const computed = {
       id: "a",
       get run() {
         return 1;
       },
     };
-    expect(() => encodePayload(computed, new EncodingSite())).toThrow(/payload\.run is an accessor/);
-    expect(encodePayload(computed, trainedOn({ id: "a", run: 1 }).writing)).toStrictEqual(
-      encodePayload({ id: "a", run: 1 }),
-    );
+    for (const site of [new EncodingSite(), trainedOn({ id: "a", run: 1 }).writing])
+      expect(encodePayload(computed, site)).toStrictEqual(encodePayload({ id: "a", run: 1 }));
   });
 
   it("rejects an accessor that re-enters the encoder", () => {

@@ -219,13 +219,13 @@ describe("a value that is not plain data", () => {
     ],
     ["a subclass of a typed array", [new (class Samples extends Float32Array {})(1)], /is an instance of Samples/],
     [
-      "an accessor",
+      "a function that a getter returns",
       {
         get now() {
-          return 1;
+          return Date.now;
         },
       },
-      /payload\.now is an accessor/,
+      /payload\.now is a function/,
     ],
     ["an object as a key", { m: new Map([[{ a: 1 }, 1]]) }, /a key of payload\.m is an object/],
     ["an object as a member", new Set([[1]]), /a member of payload is an object/],

@@ -1,0 +1,68 @@
+/**
+ * Decides what one kind of sender may put into a payload: how many bytes, and the instances of which classes.
+ *
+ * An instance arrives as a record, in which a serialiser would not find the decorators of its class:
+ *
+ *     class Point { x = 0; }                             // is sent, because its record loses nothing
+ *     class User { name = ""; @Exclude() password = ""; } // is refused, even behind an interface
+ *
+ * A legacy decorator leaves no trace on its class, so the schema names the classes that the compiler has read.
+ */
+import type { ProtocolSchema } from "../../../../decorators/schema.ts";
+import { classNameOf, classOf } from "./plainData.ts";
+
+export interface PayloadRules {
+  readonly maxBytes: number;
+  /** Tests whether an instance with this prototype, which has no methods, may become a record. */
+  readonly admits: (prototype: object) => boolean;
+  /** True for durable state, which refuses getters, and keeps the bits of a NaN. */
+  readonly isStored: boolean;
+}
+
+export function limitedTo(maxBytes: number, admits: PayloadRules["admits"] = () => true): PayloadRules {
+  return { maxBytes, admits, isStored: false };
+}
+
+/** The rules for the runtime's own data, and for values that have been received. */
+export const UNRESTRICTED = limitedTo(Infinity);
+
+export const STORED: PayloadRules = { ...UNRESTRICTED, isStored: true };
+
+/** The two tests that senders apply to the class of an instance. */
+export interface ClassTests {
+  /** Holds if the compiler has read the class and its bases, and has found no decorator that a serialiser could use. */
+  readonly isPlain: (prototype: object) => boolean;
+  /** Holds if the class or one of its bases is known to have a decorator that may hide a property. */
+  readonly hides: (prototype: object) => boolean;
+}
+
+export function classTestsOf(schema: ProtocolSchema | undefined): ClassTests {
+  const plain = new Set(schema?.plainClasses);
+  const hiding = new Set(schema?.hidingClasses);
+  const isListedAsPlain = (prototype: object): boolean => plain.has(classNameOf(prototype));
+  const isHiding = (prototype: object): boolean =>
+    hiding.has(classNameOf(prototype)) || hasStandardDecorators(prototype);
+  const hides = cached((prototype) => chainOf(prototype).some(isHiding));
+  const isRead = cached((prototype) => schema === undefined || chainOf(prototype).every(isListedAsPlain));
+  return { isPlain: (prototype) => isRead(prototype) && !hides(prototype), hides };
+}
+
+/** Covers the classes that only the application knows. decorators/metadata.ts defines the symbol. */
+function hasStandardDecorators({ constructor }: object): boolean {
+  return Object.hasOwn(constructor, Reflect.get(Symbol, "metadata") as symbol);
+}
+
+/** Lists a prototype and those of its base classes. One that `Object.create` has put in between belongs to no class. */
+function chainOf(prototype: object | undefined): readonly object[] {
+  if (prototype === undefined) return [];
+  const bases = chainOf(classOf(prototype));
+  return Object.hasOwn(prototype, "constructor") ? [prototype, ...bases] : bases;
+}
+
+function cached(test: (prototype: object) => boolean): (prototype: object) => boolean {
+  const known = new WeakMap<object, boolean>();
+  return (prototype) => {
+    if (!known.has(prototype)) known.set(prototype, test(prototype));
+    return known.get(prototype) === true;
+  };
+}

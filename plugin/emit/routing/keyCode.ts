@@ -19,6 +19,8 @@ import { ProgramSources } from "../source/sources.ts";
 export type KeyCode = (partitioning: Partitioning) => {
   readonly ofState: string | undefined;
   readonly ofMessages: readonly (readonly [name: string, digest: string])[];
+  /** The data that the keys read, as `NAME of file`. A digest of code misses a value that comes from the environment. */
+  readonly constants: readonly string[];
 };
 
 export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
@@ -29,6 +31,7 @@ export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
     const roles = classRoles(protocol).map((role) => sources.classOf(role));
     return { sources, graph: new ModuleGraph(sources, roles, analyseProject(open).loading) };
   };
+  const constants = new Set<string>();
   const codeOf = (keys: readonly RoutingKey[]): string | undefined => {
     // The names in a key omit their modules, so each distinct key lists its own declarations.
     const uses = keys.map((key) => {
@@ -46,11 +49,17 @@ export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
       if (symbol === undefined) throw new Error(`${path} is not a module.`);
       return sources.target(symbol);
     };
-    const texts = distinct.map((used) => JSON.stringify(describeReach(used.map(exported), sources, graph)));
+    const texts = distinct.map((used) => {
+      const reached: ModuleItem[] = [];
+      const text = JSON.stringify(describeReach(used.map(exported), sources, graph, reached));
+      for (const name of reached.flatMap((item) => dataDeclaredBy(item, sources))) constants.add(name);
+      return text;
+    });
     return digestOf(texts);
   };
   return ({ keys, owners = {}, unknownOwners = [] }) => {
     const all = Object.values(keys);
+    constants.clear();
     return {
       // Where no function gives an entry's owner, any key may have placed it, and none can be added safely.
       ofState:
@@ -59,8 +68,18 @@ export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
         const code = codeOf([key]);
         return code === undefined ? [] : [[name, code] as const];
       }),
+      constants: [...constants].sort(),
     };
   };
+}
+
+/** Names the variables of a declarator that hold no function. */
+function dataDeclaredBy(node: ts.Node, sources: ProgramSources): readonly string[] {
+  if (!ts.isVariableDeclaration(node) && !ts.isBindingElement(node)) return [];
+  const { name } = node;
+  if (!ts.isIdentifier(name)) return [...name.elements].flatMap((element) => dataDeclaredBy(element, sources));
+  const isFunction = sources.checker.getTypeAtLocation(name).getCallSignatures().length > 0;
+  return isFunction ? [] : [`${name.text} of ${sources.pathOf(node.getSourceFile())}`];
 }
 
 function textOf(key: RoutingKey): string {
@@ -74,9 +93,17 @@ function digestOf(texts: readonly string[]): string {
     .slice(0, 16);
 }
 
-/** Describes declarations and all that they reach, without comments, formatting, types and file names. */
-function describeReach(roots: readonly ts.Symbol[], sources: ProgramSources, graph: ModuleGraph): readonly unknown[] {
-  const reached: ModuleItem[] = [];
+/**
+ * Describes declarations and all that they reach, without comments, formatting, types and file names.
+ *
+ * @param reached Receives those declarations.
+ */
+function describeReach(
+  roots: readonly ts.Symbol[],
+  sources: ProgramSources,
+  graph: ModuleGraph,
+  reached: ModuleItem[],
+): readonly unknown[] {
   const numberOf = (item: ModuleItem): number =>
     reached.includes(item) ? reached.indexOf(item) : reached.push(item) - 1;
   const targetsOf = (symbol: ts.Symbol | undefined, items: readonly ModuleItem[]): readonly unknown[] => [

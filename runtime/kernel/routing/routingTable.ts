@@ -202,6 +202,8 @@ export interface ComponentRoute {
   readonly keyCode?: string;
   /** The same for the key of each message, so that adding a handler changes no existing digest. */
   readonly messageKeyCode?: { readonly [handler: string]: string };
+  /** The constants that the keys read, as `NAME of file`. A data directory records digests of their values. */
+  readonly keyConstants?: readonly string[];
   /** The component that orders this component's replicated activations and loans. Present exactly when there are any. */
   readonly coordinator?: string;
   /**

@@ -1,11 +1,14 @@
 /**
- * Detects that a key function has changed since durable data was stored, by applying it to fixed sample keys.
+ * Detects that a key function has changed since durable data was stored, although its code is the same.
  *
- *     plan(Store, { main: { by: (m) => shardOf(m.key), into: 3 } }); // `shardOf` reads an environment variable
+ *     const PINNED = loadConfig().pinned; // a package reads the environment
+ *     plan(Store, { main: { by: (m) => shardOf(m.key), into: 3 } }); // `shardOf` reads `PINNED`
  *
- * The compiler's `keyCode` covers the code of such a function, but neither the environment that it reads, nor the
- * dependencies of a package, nor a hand-written table. A change that affects no sample goes unnoticed here.
+ * The compiler's `keyCode` covers neither the value of such a constant, which has a digest of its own, nor the
+ * dependencies of a package, whose changes show in the owners of some fixed keys.
  */
+import { digestOf } from "../constants/digests.ts";
+import { findConstant, mayChange, type ModuleConstant } from "../constants/moduleConstant.ts";
 import { hashKey } from "../routing/partitionOf.ts";
 import type { ComponentRoute } from "../routing/routingTable.ts";
 import { digest } from "../routing/tableVersion.ts";
@@ -35,4 +38,18 @@ function probe(owner: (keys: never) => Parameters<typeof hashKey>[0], key: strin
   } catch {
     return undefined; // the field's keys have another type or form
   }
+}
+
+/** Returns digests of the constants that a component's keys read, by `NAME of file`. */
+export function digestKeyConstants(
+  { keyConstants = [] }: Pick<ComponentRoute, "keyConstants">,
+  constants: readonly ModuleConstant[],
+): Readonly<Record<string, string>> {
+  const digests = constants.flatMap((constant) => {
+    const name = `${constant.name} of ${constant.file}`;
+    if (!keyConstants.includes(name)) return [];
+    const value = constant.beside === undefined ? constant.value : findConstant(constant).value;
+    return [[name, digest(digestOf(value, [], (_, path) => mayChange(constant, path)))] as const];
+  });
+  return Object.fromEntries(digests);
 }

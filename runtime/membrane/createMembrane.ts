@@ -157,7 +157,10 @@ function trackAllFields(
   const held = continuations && (continuations.held = new HeldState(tracker, durable?.state));
   return {
     view: instance,
-    begin: () => tracker.begin(),
+    begin: () => {
+      held?.begin();
+      tracker.begin();
+    },
     commit: () => tracker.commit(),
     rollback: () => {
       held?.close();
@@ -173,7 +176,7 @@ function trackAllFields(
     peek: (field) => containerOf(partOf(tracker.slots.get(memberOf(field))?.value, field)),
     inspect: (id) => inspectState(instance, tracker.slots, id, isolated),
     canUndo: true,
-    hasUsedEntry: () => tracker.entries !== undefined && tracker.entries.used.size > 0,
+    hasUsedEntry: () => (tracker.entries?.used.size ?? 0) > 0 || held?.hasRemovedEntry() === true,
     closeRecords: () => tracker.closeRecords(),
     fields: () => tracker.slots.values(),
   };

@@ -3,7 +3,7 @@ import type { Change, ChangeListener } from "../kernel/state/changes.ts";
 import type { StateTracker } from "./membraneTracker.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
-import { define, type RawRecord } from "../kernel/state/properties.ts";
+import { define, isNumeral, type RawRecord } from "../kernel/state/properties.ts";
 import { isMap, isSet, isCollection } from "../kernel/wire/codec/plainData.ts";
 import { isDate, TIME } from "../kernel/wire/codec/dates.ts";
 
@@ -50,6 +50,7 @@ export class Replaced implements Change {
       to.elements(container, this.#length, this.#length);
       for (const key of [...this.#removed, ...this.#written])
         if (typeof key === "number") to.elements(container, key, key + 1);
+        else if (key !== "length") to.entry(container, key);
       return;
     }
     for (const key of this.#removed) to.removal(container, key);
@@ -72,6 +73,17 @@ export class Replaced implements Change {
       tracker.noteWriteOf(container, "order", key, false);
     }
   }
+}
+
+/** Tests whether an undo would have to insert an entry of a Map or a Set again, where a suspended loop would find it. */
+export function hasLostEntry(container: object, before: Content): boolean {
+  if (!isCollection(container)) return false;
+  const keys = container.keys();
+  for (const key of before.keys()) {
+    const next = keys.next();
+    if (next.done === true || !Object.is(next.value, key)) return true;
+  }
+  return false;
 }
 
 export function contentOf(container: object): Content {
@@ -104,9 +116,9 @@ function forEachElement(array: readonly unknown[], visit: (value: unknown, key: 
   });
   visit(array.length, "length");
   if (Object.values(array).length === elements) return;
-  // `list[list.indexOf(absent)] = x` creates the property -1, which the log stores.
+  // `list[list.indexOf(absent)] = x` creates the property -1, which the log stores. It refuses any other name.
   for (const name of Object.keys(array).slice(elements))
-    if (String(Number(name)) === name) visit(array[Number(name)], Number(name));
+    visit(Reflect.get(array, name), isNumeral(name) ? Number(name) : name);
 }
 
 export function put(container: object, key: unknown, value: unknown): void {

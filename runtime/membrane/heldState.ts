@@ -19,7 +19,7 @@ import { needsAnchor } from "./anchoredInstance.ts";
 import { childrenOf, mayCapture } from "../kernel/state/walkReferences.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
 import { holdsNothing, mayHideLocals, type Captures } from "../async/captures.ts";
-import { contentOf, forEachEntry, put, Replaced, type Content } from "./heldContent.ts";
+import { contentOf, forEachEntry, hasLostEntry, put, Replaced, type Content } from "./heldContent.ts";
 import { FEW_SHARED, isAlive, isContainer, leaderOf, merge, type SuspendedActivation } from "../async/holders.ts";
 import { IdleContainers } from "./idleContainers.ts";
 import { addHolders, list, MIN_LIMIT, retire, type Pin } from "./pins.ts";
@@ -56,12 +56,24 @@ export class HeldState implements HeldValues {
   #hasIdle = false;
   /** Defined from the first switch of an activation, which can then only commit. */
   #turns: Turns | undefined;
+  /** True if a collection that the running activation has stopped watching has lost an entry. */
+  #hasRemoved = false;
   readonly #log: ContainerLog | undefined;
 
   constructor(tracker: StateTracker, log?: ContainerLog) {
     this.#log = log;
     this.#tracker = tracker;
     this.#needsChanges = tracker.observer !== undefined || tracker.dependencies !== undefined;
+  }
+
+  begin(): void {
+    this.#hasRemoved = false;
+  }
+
+  /** Tests whether the running activation has removed an entry from a collection over which a loop may be suspended. */
+  hasRemovedEntry(): boolean {
+    if (this.#watched.size === 0) return this.#hasRemoved;
+    return this.#hasRemoved || [...this.#watched].some(([container, before]) => hasLostEntry(container, before));
   }
 
   /** Returns the object by which a continuation knows a container, if one may hold it. */
@@ -176,6 +188,7 @@ export class HeldState implements HeldValues {
     const tracker = this.#tracker;
     const watched = [...this.#watched];
     this.work = Math.max(this.work, watched.length);
+    this.#hasRemoved = this.hasRemovedEntry();
     this.#watched.clear();
     const changes = watched.flatMap(([container, before]) => {
       const order = before.keys();

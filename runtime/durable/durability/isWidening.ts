@@ -1,5 +1,12 @@
 /** Decides whether values that were stored under one type mean the same under another. */
-import type { Definitions, NamedSchema, ObjectSchema, Schema, TupleSchema } from "../../../decorators/schema.ts";
+import type {
+  Definitions,
+  EnumMember,
+  NamedSchema,
+  ObjectSchema,
+  Schema,
+  TupleSchema,
+} from "../../../decorators/schema.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
 
 /** A schema with the recursive types that it refers to. */
@@ -43,7 +50,8 @@ function declaredIn({ properties, index }: ObjectSchema, written: ObjectSchema):
 
 function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, widens: Widens): boolean {
   if (b.kind === "unknown") return true;
-  if (a.kind === "literal" && changesEnumMember(a, b)) return false;
+  const isComparable = a.kind === "literal" || (a.kind === b.kind && a.kind !== "union");
+  if (isComparable && changesMembers(enumMembersOf(a), enumMembersOf(b))) return false;
   if (a.kind !== "union" && b.kind === "union") return b.members.some((member) => widens(a, member));
   switch (a.kind) {
     case "union":
@@ -83,13 +91,22 @@ function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, wi
   }
 }
 
+/** Lists the enum members that a type has as its values, or as the names of its properties. */
+function enumMembersOf(schema: Schema): readonly EnumMember[] {
+  if (schema.kind === "lattice") return schema.members ?? [];
+  if (schema.kind === "object")
+    return schema.properties.flatMap(({ member, name }) => (member === undefined ? [] : { member, value: name }));
+  return (schema.kind === "union" ? schema.members : [schema]).flatMap((literal) =>
+    literal.kind === "literal" && literal.member !== undefined ? { member: literal.member, value: literal.value } : [],
+  );
+}
+
 /** Tests whether the name of an enum member now has another value, or its value another name. */
-function changesEnumMember({ member, value }: Extract<Schema, { kind: "literal" }>, after: Schema): boolean {
-  if (member === undefined) return false;
-  const related = (after.kind === "union" ? after.members : [after])
-    .filter((option) => option.kind === "literal")
-    .filter((literal) => literal.member !== undefined && (literal.member === member || literal.value === value));
-  return related.length > 0 && !related.some((literal) => literal.member === member && literal.value === value);
+function changesMembers(before: readonly EnumMember[], after: readonly EnumMember[]): boolean {
+  return before.some(({ member, value }) => {
+    const related = after.filter((other) => other.member === member || other.value === value);
+    return related.length > 0 && !related.some((other) => other.member === member && other.value === value);
+  });
 }
 
 function widensTuple(a: TupleSchema, b: TupleSchema, widens: Widens): boolean {

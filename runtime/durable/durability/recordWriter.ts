@@ -1,7 +1,8 @@
 /** Writes log records, in the format of durableRecord.ts, straight from the state and the undo log. */
-import { contentOf, isLattice } from "../../../decorators/lattice.ts";
+import { contentOf, isLattice, type Lattice } from "../../../decorators/lattice.ts";
 import type { ChangeListener, FieldSlot, OverlaidCollection, StateActivity } from "../../kernel/state/changes.ts";
 import { isImmutable, rawOf, viewOf } from "../../kernel/state/membraneViews.ts";
+import { isNumeral } from "../../kernel/state/properties.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { SmallSet } from "../../membrane/smallSet.ts";
 import { TrackedMap } from "../../membrane/trackedMap.ts";
@@ -86,6 +87,7 @@ export class RecordWriter implements ChangeListener {
   #reordered: Map<object, { readonly removed: SmallSet<unknown>; readonly written: Set<unknown> }> | undefined;
   #arrays: Map<unknown[], Set<number>> | undefined;
   #depth = 0;
+  #enclosingLattices = 0;
   #unfilled: Unfilled[] | undefined;
 
   /** @param draft Leaves the containers that do not fit in this record to later ones. */
@@ -201,6 +203,7 @@ export class RecordWriter implements ChangeListener {
     if (number === undefined || !this.#isFirst(record, name)) return;
     if (isDate(record)) return this.#set(number, name, record.getTime());
     const exists = Object.hasOwn(record, name);
+    if (Array.isArray(record) && !isNumeral(name)) throw withNamedProperty("an array", name);
     if (this.#draft === undefined) this.#largeRecords.note(record, exists ? "add" : "delete", name);
     if (exists) this.#set(number, name, record[name]);
     else this.#keyed(number, OPERATION.remove, name);
@@ -343,18 +346,33 @@ export class RecordWriter implements ChangeListener {
     if (typeof value !== "object" || value === null) return items.value(value);
     const raw = rawOf(value) ?? value;
     if (!this.#isFrozen && isImmutable(raw)) return this.#tagged(CONTAINER.unchanging, raw);
-    if (isLattice(raw)) return this.#value(contentOf(raw)); // the field's initial value supplies the class on recovery
+    if (isLattice(raw)) return this.#lattice(raw);
     // The undo log knows a typed array by its bytes.
     const identity = ArrayBuffer.isView(raw) ? bytesOf(raw) : raw;
     const number = this.#numbers.get(identity);
     if (number !== undefined) return this.#tagged(CONTAINER.known, number);
     this.#numbers.set(identity, this.#numbers.next++);
     this.#numbered?.push(identity);
-    if (isDate(raw)) return this.#tagged(CONTAINER.date, raw.getTime());
+    if (isDate(raw)) {
+      refuseProperties(raw, "a Date");
+      return this.#tagged(CONTAINER.date, raw.getTime());
+    }
     items.array(2);
     this.#depth++;
     if (!this.#content(raw)) (this.#unfilled ??= []).push({ raw });
     this.#depth--;
+  }
+
+  /**
+   * Writes the content of a lattice, whose class recovery takes from the field's initial value. The membrane has checked
+   * the place of a value that a handler has stored, but not those of its parts.
+   */
+  #lattice(lattice: Lattice): void {
+    if (this.#numbered !== undefined && this.#depth !== this.#enclosingLattices)
+      throw notPlain(`a ${lattice.constructor.name} outside its own field or a GrowMap`);
+    this.#enclosingLattices++;
+    this.#value(contentOf(lattice));
+    this.#enclosingLattices--;
   }
 
   #tagged(tag: number, content: unknown): void {
@@ -428,11 +446,13 @@ export class RecordWriter implements ChangeListener {
   }
 
   #entries(map: Map<unknown, unknown>): boolean {
+    refuseProperties(map, "a Map");
     const entries = this.#isDeferred(map.size) ? undefined : currentEntries(map);
     return this.#list(CONTAINER.map, entries, ([key, value]) => this.#pair(key, value));
   }
 
   #members(set: Set<unknown>): boolean {
+    refuseProperties(set, "a Set");
     const members = this.#draft !== undefined && set.size > FEW_ENTRIES ? undefined : membersOf(set);
     return this.#list(CONTAINER.set, members, (member) => this.#single(primitive(member)));
   }
@@ -525,7 +545,21 @@ function isDense(array: readonly unknown[]): boolean {
 
 /** Omits holes, because one assignment can create billions of them. Keeps a number that is no index, as in `row[-1]`. */
 function indexesOf(array: readonly unknown[]): readonly number[] {
-  return Object.keys(array).flatMap((name) => (String(Number(name)) === name ? [Number(name)] : []));
+  return Object.keys(array).map((name) => {
+    if (!isNumeral(name)) throw withNamedProperty("an array", name);
+    return Number(name);
+  });
+}
+
+function withNamedProperty(container: string, name: string): TypeError {
+  return new TypeError(
+    `A durable field would hold ${container} with the property ${name}, which a restart would drop. ` +
+      "Store a copy without it, such as [...match], and keep that value in a record.",
+  );
+}
+
+function refuseProperties(raw: object, description: string): void {
+  for (const name in raw) if (Object.hasOwn(raw, name)) throw withNamedProperty(description, name);
 }
 
 /** Includes the running activation's uncommitted removals and insertions. */

@@ -31,7 +31,10 @@ export interface StateMembrane {
   inspect(id: string): object;
   /** False if the volatile state is untracked, so that {@link rollback} cannot restore it. */
   readonly canUndo: boolean;
-  /** True once the running activation has used an isolated entry, whose changes {@link rollback} cannot undo either. */
+  /**
+   * True once the running activation has used an entry in a way that {@link rollback} cannot undo either: the entry is
+   * isolated, or has been removed from a Map or a Set that a continuation holds.
+   */
   hasUsedEntry(): boolean;
   /**
    * Adds to the undo log what other code has changed in the records that it has looked up since the last activation.

@@ -50,6 +50,31 @@ describe.each([true, false])("in a component that is volatile: %s", (isVolatile)
   });
 });
 
+it("stops instead of undoing a removal from a Set over which a loop is suspended", () => {
+  const stage = new Stage();
+  stage.act(async ({ stored }, say) => {
+    const tags = new Set(["a", "b"]);
+    stored.set("a", { n: 0, tags });
+    for (const tag of tags) {
+      say(tag);
+      await sleep();
+    }
+  });
+  stage.act(({ stored }) => {
+    stored.get("a")?.tags?.delete("a");
+    stored.set("b", { n: 0, extra: () => "no log can store this" });
+  });
+  expect(stage.stops.map(String)).toEqual([expect.stringMatching(/neither committed nor rolled back/)]);
+  expect(stage.restart().read(({ stored }) => stored.get("a")?.tags)).toEqual(new Set(["a", "b"]));
+});
+
+it("refuses to read a URL in the value of a promise that the constructor has settled", () => {
+  const stage = new Stage({ onConstruct: (node) => (node.promise = Promise.resolve({ url: new URL("http://a") })) });
+  stage.act(async ({ promise }, say) => say(((await promise) as { url: URL }).url.host));
+  const errors = [...stage.stops, ...stage.failures.map(({ error }) => error)];
+  expect([stage.said, errors.map(String)]).toEqual([[], [expect.stringMatching(/instance of URL/)]]);
+});
+
 it("logs a write to an entry that a synchronous handler has put into a promise before anyone waited", () => {
   const stage = new Stage();
   stage.act((node) => void (node.promise = new Promise((resolve) => node.waiting.set("a", { resolve }))));

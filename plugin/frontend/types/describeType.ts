@@ -1,7 +1,13 @@
 /** Translates the checker's types to schemas. */
 import { ts } from "ts-morph";
 import { isPrivateName } from "../syntax/privateNames.ts";
-import { isOpaqueRecord, type Definitions, type NamedSchema, type Schema } from "../../../decorators/schema.ts";
+import {
+  isOpaqueRecord,
+  type Definitions,
+  type EnumMember,
+  type NamedSchema,
+  type Schema,
+} from "../../../decorators/schema.ts";
 import type { Lattice } from "../../model/protocol.ts";
 import { declaredName, globalType } from "../syntax/declarationOf.ts";
 import { GENERIC, readIntersection } from "../syntax/intersections.ts";
@@ -200,7 +206,11 @@ export function createTypeDescriber(
     if (name === "Date") return { kind: "date" };
     if (name === "Buffer") return { kind: "typedArray", name };
     const lattice = latticeName(type);
-    if (lattice !== undefined) return { kind: "lattice", name: lattice, content: latticeContent(lattice, argument) };
+    if (lattice !== undefined) {
+      const members = lattice === "MaxReg" ? enumMembersOf(argumentsOf(type)[0]) : [];
+      const content = latticeContent(lattice, argument);
+      return { kind: "lattice", name: lattice, content, ...(members.length > 0 && { members }) };
+    }
     const element = checker.isArrayLikeType(type) ? type.getNumberIndexType() : undefined;
     if (element !== undefined) return { kind: "array", element: describe(element) };
     const isClass = ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
@@ -323,7 +333,21 @@ export function createTypeDescriber(
 
   function describeProperty(property: ts.Symbol): NamedSchema {
     const isOptional = (property.flags & ts.SymbolFlags.Optional) !== 0;
-    return named(property.name, describe(checker.getTypeOfSymbol(property)), isOptional);
+    const described = named(property.name, describe(checker.getTypeOfSymbol(property)), isOptional);
+    const key = nameTypeOf(property);
+    return key !== undefined && key.flags & ts.TypeFlags.EnumLiteral
+      ? { ...described, member: key.symbol.name }
+      : described;
+  }
+
+  /** Lists all members, because `new MaxReg(Level.Low)` may have the type of that one only. */
+  function enumMembersOf(type: ts.Type | undefined): readonly EnumMember[] {
+    const enums = (type === undefined ? [] : membersOf(type)).filter(({ flags }) => flags & ts.TypeFlags.EnumLike);
+    return [...new Set(enums.flatMap((member) => membersOf(checker.getBaseTypeOfLiteralType(member))))]
+      .map(describe)
+      .flatMap((schema) =>
+        schema.kind === "literal" && schema.member !== undefined ? { member: schema.member, value: schema.value } : [],
+      );
   }
 
   function tupleOf(type: ts.TupleTypeReference): Schema {
@@ -351,6 +375,10 @@ export function createTypeDescriber(
     const closed = { kind: "object", properties } as const;
     const isOpen = (reading === bound || hasGenericKeys(type, checker)) && !isOpaqueRecord(closed);
     if (signatures.length === 0) return isOpen ? { ...closed, index: ANY_PROPERTY } : closed;
+    // A mapped type turns a computed member of an enum into an index signature for any number.
+    if ((type as ts.ObjectType).objectFlags & ts.ObjectFlags.Mapped)
+      for (const member of membersOf(keysOf(type, checker) ?? type))
+        if (member.flags & ts.TypeFlags.Enum) admitted.add(member);
     const key = unionOf(signatures.map(({ keyType }) => describe(keyType)));
     const value = unionOf(signatures.map((signature) => describe(signature.type)));
     return { kind: "object", properties, index: { key, value } };
@@ -420,6 +448,11 @@ function keysOf(mapped: ts.Type & { readonly constraintType?: ts.Type }, checker
   // With `T extends Item[]`, the properties of `Readonly<T>` are those of an array, so only printing needs its keys.
   if (mapped.constraintType === undefined) checker.typeToString(mapped, undefined, ts.TypeFormatFlags.InTypeAlias);
   return mapped.constraintType;
+}
+
+/** The checker has no public accessor for the type of a key that is mapped or computed, as in `{ [Color.Red]: 0 }`. */
+function nameTypeOf(property: ts.Symbol & { readonly links?: { readonly nameType?: ts.Type } }): ts.Type | undefined {
+  return property.links?.nameType;
 }
 
 /** Tests for a type such as `Partial<T>`, `Omit<T, "id">` or `Record<K, V>`, whose keys depend on a type parameter. */

@@ -4,6 +4,7 @@ import { join } from "node:path";
 
 const root = join(__dirname, "..", "..");
 const packageJson = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
+  readonly engines: { readonly node: string };
   readonly dependencies: { readonly [name: string]: string };
   readonly devDependencies: { readonly [name: string]: string };
   readonly peerDependencies: { readonly [name: string]: string };
@@ -72,4 +73,8 @@ test("installs no test runner or linter for the demo, and no tool of the site or
     expect([name, packages[`node_modules/${name}`]]).toMatchObject([name, { dev: true }]);
   }
   expect(Object.keys(tools).filter((name) => `node_modules/${name}` in packages)).toEqual(["typescript"]);
+});
+
+test("admits only the versions of Node that its strictest dependency does", () => {
+  expect(packages["node_modules/unplugin"]).toMatchObject({ engines: packageJson.engines });
 });

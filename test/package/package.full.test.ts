@@ -68,6 +68,12 @@ test.each([
   expect(entryPoints.filter((name) => !exportCounts[name])).toEqual([]);
 });
 
+test("names the versions that it needs, on a Node that cannot require an ES module", () => {
+  expect(() => node("--no-experimental-require-module", "-e", 'require("riven/transformer")')).toThrow(
+    "Riven needs a Node that can require ES modules (^20.19.0 || >=22.12.0)",
+  );
+});
+
 test.each(["node16", "nodenext"])("resolves its types from ES modules and from CommonJS under %s", (module) => {
   const text = `
     import { On, Role, type Ref } from "riven";

@@ -88,6 +88,7 @@ it("serves through a relay, survives the data commands, and stops with exit code
   });
 
   expect((await run("deploy", sample, "--migration", "clear.ts")).out).toMatch(/stop everything[^]*migrate --convert/);
+  expect((await run("deploy", sample)).err).toContain("The migration of an earlier riven deploy is still due");
   mkdirSync(join(cwd, "fresh"));
   const restoring = node(["deploy/bundle.mjs", "restore", "monday", "--data", "fresh", "--convert"]);
   expect(await once(restoring, "close")).toEqual([0, null]);
@@ -96,6 +97,7 @@ it("serves through a relay, survives the data commands, and stops with exit code
     const logs = ["0", "1"].map((n) => join(cwd, data, `counters-main-${n}/Counters/counters/main.${n}`));
     expect(logs.map((path) => readPartitionState(path)?.fields.get("counts"))).toContainEqual(new Map([["only", 7]]));
   }
+  rmSync(join(cwd, "deploy/due.json"));
 });
 
 it("leaves nothing behind when a backup is interrupted", async () => {

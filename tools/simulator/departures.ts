@@ -72,6 +72,7 @@ export class Departures {
       return mergePayloads(
         fragments.map(({ payload }) => payload),
         columnsOf(this.#options.deployment, origin, first),
+        first.ask !== undefined,
       );
     } catch (error) {
       this.#options.onProblem(

@@ -74,7 +74,7 @@ function originsOf(value: Node, check: Check, seen = new Set<Node>()): readonly 
   if (declaration === undefined || owner === undefined) return [];
   if (Node.isCatchClause(owner)) return [owner.getParentIfKindOrThrow(ts.SyntaxKind.TryStatement).getTryBlock()];
   if (Node.isParameterDeclaration(declaration)) {
-    const position = owner.forEachChildAsArray().filter(Node.isParameterDeclaration).indexOf(declaration);
+    const position = owner.getChildrenOfKind(ts.SyntaxKind.Parameter).indexOf(declaration);
     return [owner, ...referencesTo(owner, check)].flatMap((use) => originsOfParameter(use, position, follow));
   }
   return valuesOf(declaration, check).flatMap(follow);

@@ -2,7 +2,6 @@
 import * as transformer from "class-transformer";
 import * as validator from "class-validator";
 import { ts } from "ts-morph";
-import type { RoleClass } from "../../../../decorators/binding.ts";
 import { instances, system, type NodeClass, type RewrittenSystem } from "../../../../runtime/index.ts";
 import { NotSent } from "../../../../runtime/kernel/client/client.ts";
 import { ModulesInMemory } from "../../../fuzz/inMemory.ts";
@@ -49,7 +48,7 @@ const PROTOCOL = `import { Ask, Role, peer, type Ref } from "riven";
   }
   @Role() export class Docs {
     private readonly docs = new Map<string, string>();
-    @Ask() put(m: { id: string; length: number }): void { this.docs.set(m.id, "x".repeat(m.length)); }
+    @Ask({ external: true }) put(m: { id: string; length: number }): void { this.docs.set(m.id, "x".repeat(m.length)); }
     @Ask({ external: true }) all(): { id: string; text: string }[] {
       return [...this.docs].map(([id, text]) => ({ id, text })).sort((a, b) => (a.id < b.id ? -1 : 1));
     }
@@ -99,7 +98,7 @@ async function run(use: (ask: Ask) => Promise<void>, isRewritten = true): Promis
   const roles = ["Users", "Docs"].map((name) => instances(classOf(name), [name]));
   const definition = { ...system({ name: "unsendable", roles }), schema: built.schema };
   const running = await start({ system: definition, rewritten: isRewritten ? built : undefined, log: () => undefined });
-  const client = running.connect(classOf("Web") as RoleClass);
+  const client = running.connect(classOf("Web"));
   const ask: Ask = (role, handler, payload) =>
     client.ask(classOf(role), role, handler as never, payload as never, { deadline: Infinity });
   await use(ask).finally(() => running.stop());

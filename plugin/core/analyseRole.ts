@@ -55,8 +55,11 @@ import {
   closuresWithDurableState,
   closuresWithState,
   comparedConstants,
-  initialAliases,
+  comparedKeptCollections,
+  fieldsWithForeignValues,
+  holdsEscapedConstant,
   distinguishedMethods,
+  heldBy,
   heldClasses,
   objectsByField,
   privateMembers,
@@ -64,6 +67,7 @@ import {
   unstorableIn,
 } from "./interpreter/instances.ts";
 import { examineCopying } from "./interpreter/lending.ts";
+import { harmfulAliases, initialAliases, type InitialAlias } from "./interpreter/initialAliases.ts";
 import { examineRecovery } from "./interpreter/recovery.ts";
 import { LoggedClasses } from "./interpreter/loggedClasses.ts";
 import { distrustSkippedState } from "./interpreter/skippedState.ts";
@@ -110,7 +114,7 @@ interface Constructed {
   readonly construction: Activation;
   readonly initial: ReadonlyMap<string, Term>;
   readonly initialObjects: ReadonlyMap<string, readonly HeapObject[]>;
-  readonly aliases: AnalysedRole["initialAliases"];
+  readonly aliases: readonly InitialAlias[];
   readonly durable: readonly string[];
   readonly stored: LoggedClasses;
   readonly escapedBefore: ReadonlySet<HeapObject>;
@@ -157,13 +161,13 @@ export function prepare(
   if (role.isolated !== undefined) instance.isolation = { ...role.isolated, joined: new Map(), sends: new Map() };
   const { root } = instance;
   const initialObjects = objectsByField(instance);
-  const aliases = initialAliases(instance);
   const initiallyEmpty = new Set([...(instance.initial ?? [])].filter(isEmptyCollection));
   const createsEmpty = ({ objects }: Type): boolean => {
     const initials = objects.filter(({ origin }) => origin === "constructor");
     return initials.length > 0 && initials.every((object) => initiallyEmpty.has(object));
   };
   const durable = (instance.durable = role.fields.filter(({ isDurable }) => isDurable).map(({ name }) => name));
+  const aliases = initialAliases(construction, durable);
   const stored = new LoggedClasses(heap, instance, role.fields);
   for (const name of role.state ?? []) instance.state.add(name);
   const addDeclared = (): void => {
@@ -309,7 +313,11 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     role.fields.map(({ name }) => name),
   );
   const compared = comparedConstants(instance);
+  const isRefused = recovery.unrestored.some(({ comparedAt }) => comparedAt !== undefined);
   const keyProperties = assumedKeyProperties(keyedMaps);
+  // The log stores a small frozen record by value, so a restart would separate its aliases.
+  const logged = new Set(role.state === undefined ? durable.flatMap((field) => heldBy(instance, field)) : []);
+  const needsIdentity = (part: HeapObject): boolean => logged.has(part) && part.witnesses.comparedAt !== undefined;
   return {
     ...(keyProperties && { keyProperties }),
     ...(instance.precision === "summary" && { isSummary: true }),
@@ -318,7 +326,10 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     fields,
     handlers,
     // Bytes are never frozen.
-    changedPayloads: payloadsWith(instance, (part) => isWritten(part) && part.kind !== "bytes"),
+    changedPayloads: payloadsWith(
+      instance,
+      (part) => (isWritten(part) || needsIdentity(part)) && part.kind !== "bytes",
+    ),
     listedPayloads: payloadsWith(instance, ({ flags }) => flags.has("literalsAssumed")),
     closedPayloads: payloadsWith(instance, ({ flags }) => flags.has("assumedClosed")),
     timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
@@ -333,8 +344,12 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
       [...initialObjects].filter(([field]) => durable.includes(field)),
     ),
     callsWithDurableState: durable.length === 0 ? [] : (instance.started?.calls ?? []),
-    initialAliases: constructed.aliases,
-    comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
+    initialAliases: harmfulAliases(constructed.aliases),
+    comparedKeptCollections: comparedKeptCollections(instance),
+    fieldsWithForeignValues: fieldsWithForeignValues(instance),
+    unrestored: recovery.unrestored,
+    ...(holdsEscapedConstant(instance) && { holdsEscapedConstant: true }),
+    comparedConstants: isRefused ? [] : compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
     ...(mayDiffer.length > 0 && { mayDiffer }),
     ...(recovery.observation && { observesRestart: recovery.observation }),
     properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],

@@ -153,7 +153,11 @@ export interface AnalysedRole extends Pick<
   readonly callsWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
-  /** Unanalysed code may make such a comparison. */
+  /** The comparisons that may take the view of a Map or a Set for another object, if a fired timer is refreshed. */
+  readonly comparedKeptCollections?: readonly Span[];
+  /** The fields that may hold a value from unanalysed code, such as a constant of a package. */
+  readonly fieldsWithForeignValues?: readonly string[];
+  /** The state holds a constant that unanalysed code has received, and may compare with it. */
   readonly holdsEscapedConstant?: true;
   /** The durable fields that a restart would visibly change. Without `comparedAt`, an array has named properties. */
   readonly unrestored?: readonly { readonly field: string; readonly comparedAt?: Span }[];
@@ -163,7 +167,7 @@ export interface AnalysedRole extends Pick<
   readonly properties: readonly string[];
   readonly identities: Identities;
   readonly handlers: ReadonlyMap<string, Analysed>;
-  /** The handlers whose payloads some code may change, at once or after they have been stored. */
+  /** The handlers whose payloads some code may change, or may compare by identity after a restart. */
   readonly changedPayloads: readonly string[];
   /** The result holds only if clients add no undeclared properties to the payloads of these handlers. */
   readonly closedPayloads: readonly string[];

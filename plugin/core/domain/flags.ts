@@ -136,6 +136,10 @@ export type Flag =
 export interface Witnesses {
   /** `this.current === job`: a forward or a restart that copies the object would change the result. */
   comparedAt?: Span;
+  /** `this.tier === GOLD` in a handler: a restart restores a copy of the constant, which is not identical to it. */
+  comparedWithConstantAt?: Span;
+  /** `setTimeout(() => tags.clear())`: a callback keeps the new object itself, whereas later handlers receive a view. */
+  keptAt?: Span;
   /** `parse(job)`: the function may make such a comparison unseen. */
   passedAt?: Span;
   /** `this.parsed instanceof Job`: a restart may turn an instance from a `pure` function into a record. */

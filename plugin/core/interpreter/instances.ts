@@ -74,22 +74,6 @@ export function objectsByField(instance: Instance): ReadonlyMap<string, readonly
   return new Map([...(instance.root?.properties.keys() ?? [])].map((field) => [field, heldBy(instance, field)]));
 }
 
-/** Maps each field to another one that starts with the same mutable object, or with a closure over it. */
-export function initialAliases({ root }: Instance): ReadonlyMap<string, string> {
-  const initial = [...(root?.properties ?? [])].map(
-    ([field, { objects }]) =>
-      [field, [...usableFrom(objects, root === undefined ? [] : [root])].filter((object) => object !== root)] as const,
-  );
-  const isMutable = ({ kind, origin, flags }: HeapObject): boolean =>
-    origin === "constructor" && VIEWED_KINDS.has(kind) && !flags.has("frozen");
-  const pairs = initial.flatMap(([field, objects]) => {
-    const own = new Set(objects.filter(isMutable));
-    const [other] = initial.find(([name, theirs]) => name !== field && theirs.some((object) => own.has(object))) ?? [];
-    return other === undefined ? [] : [[field, other] as const];
-  });
-  return new Map(pairs);
-}
-
 /** Finds the `#` members whose cells have no names that the runtime would know. */
 export function privateMembers(instance: Instance, span: Span): readonly OpaqueConstruct[] {
   const hasPrivate = ({ kind, properties }: HeapObject): boolean =>
@@ -175,6 +159,39 @@ export function comparedConstants(
     .flatMap(({ witnesses: { comparedAt: span }, flags }) =>
       span === undefined ? [] : [{ span, isUndeclared: flags.has("undeclared") }],
     );
+}
+
+/**
+ * Finds the comparisons by identity with a Map or a Set that a handler has created and left to a continuation, or with
+ * one of its entries. Such a collection gets a permanent view once no continuation is pending.
+ */
+export function comparedKeptCollections(instance: Instance): readonly Span[] {
+  const held = [...new Set([...objectsByField(instance).values()].flat())];
+  const isNewCollection = ({ kind, origin }: HeapObject): boolean =>
+    origin === "handler" && (kind === "map" || kind === "set");
+  const isOwned = (object: HeapObject): boolean => object.origin === "handler";
+  const kept = reachable(
+    held.filter((object) => isOwned(object) && object.witnesses.keptAt !== undefined),
+    isOwned,
+  );
+  return held
+    .filter(isNewCollection)
+    .flatMap((collection) => [collection, ...collection.elements.objects, ...collection.keys.objects])
+    .filter((object) => kept.has(object) && VIEWED_KINDS.has(object.kind))
+    .flatMap(({ witnesses }) => witnesses.comparedAt ?? []);
+}
+
+export function fieldsWithForeignValues(instance: Instance): readonly string[] {
+  return [...objectsByField(instance)].flatMap(([field, held]) =>
+    held.some(({ kind }) => kind === "foreign") ? field : [],
+  );
+}
+
+/** Tests whether the state holds a constant that unanalysed code has received, and may compare with it. */
+export function holdsEscapedConstant(instance: Instance): boolean {
+  return [...objectsByField(instance).values()]
+    .flat()
+    .some((object) => object.origin === "module" && VIEWED_KINDS.has(object.kind) && object.escape !== undefined);
 }
 
 /**

@@ -25,6 +25,7 @@
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import { memberOfField, type RestartObservation } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
+import type { AnalysedRole } from "../declarations.ts";
 import { isClassPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import type { Flag } from "../domain/flags.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
@@ -36,7 +37,10 @@ import { heldBy } from "./instances.ts";
 export interface Recovery {
   readonly opaque: readonly OpaqueConstruct[];
   readonly observation: RestartObservation | undefined;
+  readonly unrestored: Unrestored;
 }
+
+type Unrestored = NonNullable<AnalysedRole["unrestored"]>;
 
 /**
  * @param initial The objects that each field held when the constructor returned.
@@ -52,7 +56,7 @@ export function examineRecovery(
   role: Span,
 ): Recovery {
   const { root } = instance;
-  if (root === undefined || durable.length === 0) return { opaque: [], observation: undefined };
+  if (root === undefined || durable.length === 0) return { opaque: [], observation: undefined, unrestored: [] };
   const volatile = [...root.properties].flatMap(([name, { objects }]) => (durable.includes(name) ? [] : objects));
   const reconstructed = usableFrom([...volatile, ...(root.callbacks ?? [])], [root]);
   const unchanging = new Set(
@@ -61,6 +65,8 @@ export function examineRecovery(
     ),
   );
   const first = new Set(durable.flatMap((field) => initial.get(field) ?? []));
+  const rebuilt = new Set([...initial].flatMap(([field, objects]) => (isState(field) ? [] : objects)));
+  for (const object of first) rebuilt.delete(object);
   const opaque: OpaqueConstruct[] = [];
   const observations: RestartObservation[] = [];
   for (const field of durable) {
@@ -75,7 +81,27 @@ export function examineRecovery(
       if (first.has(object)) opaque.push(...found.filter(({ isSuspected }) => isSuspected !== true));
     }
   }
-  return { opaque, observation: observations.find(({ isSuspected }) => isSuspected !== true) ?? observations[0] };
+  return {
+    opaque,
+    observation: observations.find(({ isSuspected }) => isSuspected !== true) ?? observations[0],
+    unrestored: durable.flatMap((field) =>
+      heldBy(instance, field).flatMap((object) => findUnrestored(object, field, rebuilt.has(object))),
+    ),
+  };
+}
+
+/**
+ * Finds what would make even the original differ from the plain class after a restart.
+ *
+ * @param isRebuilt The object is a constant of the instance: the constructor creates it again, beside the restored copy.
+ */
+function findUnrestored(object: HeapObject, field: string, isRebuilt: boolean): Unrestored {
+  const { kind, properties, witnesses, flags } = object;
+  if (flags.has("undeclared") || kind === "function") return [];
+  const isOneObject = kind !== "record" || flags.has("singleton");
+  const comparedAt = isRebuilt && isOneObject ? witnesses.comparedAt : witnesses.comparedWithConstantAt;
+  if (comparedAt !== undefined) return [{ field, comparedAt }];
+  return kind === "array" && ![...properties.keys()].every(isNumber) ? [{ field }] : [];
 }
 
 /**

@@ -68,6 +68,7 @@ export function detach(run: Activation, values: readonly Value[], selects?: (obj
   const enters = (object: LocalObject): boolean => {
     if (selects?.(object) === false) return false;
     const reference = { kind: "local", object } as const;
+    object.site.witnesses.keptAt ??= run.span;
     const isData = [...contentsOf(run, reference).locals].every(
       ({ kind }) => kind !== "function" && kind !== "iterator",
     );

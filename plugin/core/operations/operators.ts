@@ -36,7 +36,7 @@ import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { inspect } from "../memory/state.ts";
 import { ancestryOf } from "../domain/classes.ts";
-import { mayCoincide, type HeapObject } from "../domain/heap.ts";
+import { isOfModule, mayCoincide, type HeapObject } from "../domain/heap.ts";
 import { runConversions, TO_PRIMITIVE, withDateText } from "./conversions.ts";
 
 /** Makes a handler opaque if a value may come from unanalysed code. */
@@ -272,9 +272,13 @@ export function objectsOf(run: Activation, value: Value): readonly HeapObject[] 
 /** Records a comparison by identity, and marks the objects that may occur on two of its sides. */
 export function noteComparison(run: Activation, sides: readonly (readonly HeapObject[])[]): void {
   run.record({ kind: "comparison" });
+  const constants = run.phase === "handler" ? sides.flat().filter(isOfModule) : [];
   for (const object of sides.flat()) {
     const occurs = (side: readonly HeapObject[]): boolean => side.some((other) => mayCoincide(object, other));
-    if (object.witnesses.comparedAt !== undefined || sides.filter(occurs).length < 2) continue;
+    if (sides.filter(occurs).length < 2) continue;
+    if (constants.some((constant) => mayCoincide(object, constant)))
+      object.witnesses.comparedWithConstantAt ??= run.span;
+    if (object.witnesses.comparedAt !== undefined) continue;
     object.witnesses.comparedAt = run.span;
     run.heap.version += 1;
   }

@@ -131,11 +131,12 @@ function printRole(
   ];
 }
 
-function printKeyCode({ ofState, ofMessages }: ReturnType<KeyCode>): readonly string[] {
+function printKeyCode({ ofState, ofMessages, constants }: ReturnType<KeyCode>): readonly string[] {
   const entries = ofMessages.map(([name, code]) => `${printTableKey(name)}: "${code}"`);
   return [
     ...(ofState === undefined ? [] : [`keyCode: "${ofState}"`]),
     ...(entries.length === 0 ? [] : [`messageKeyCode: ${printObject(entries)}`]),
+    ...(constants.length === 0 ? [] : [`keyConstants: [${constants.map((name) => JSON.stringify(name)).join(", ")}]`]),
   ];
 }
 

@@ -21,6 +21,8 @@ import { validateAssumptions } from "./checks/validateAssumptions.ts";
 import { validateBindings, validatePeers, validateReferences } from "./checks/validateReferences.ts";
 import { validatePorts } from "./checks/validatePorts.ts";
 import { validateServices } from "./checks/validateServices.ts";
+import { validateRecovery } from "./checks/validateRecovery.ts";
+import { validateRefresh } from "./checks/validateRefresh.ts";
 import { validateRoles } from "./checks/validateRoles.ts";
 import { validateThreshold } from "./checks/validateThreshold.ts";
 import { checkNamedParameters } from "./namedParameters.ts";
@@ -47,6 +49,8 @@ const validators: readonly LanguageCheck[] = [
   validateValues,
   validateSinks,
   validateInstances,
+  validateRecovery,
+  validateRefresh,
   validateLattices,
   validateReferences,
   validatePorts,

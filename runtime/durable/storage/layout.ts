@@ -8,7 +8,7 @@ import { join } from "node:path";
 import type { ComponentRoute } from "../../kernel/routing/routingTable.ts";
 import type { Definitions, RoleSchema } from "../../../decorators/schema.ts";
 import type { DeployedRole, Deployment, DeployedComponent } from "../../kernel/system/deployment.ts";
-import { sampleOwners } from "../../kernel/system/placement.ts";
+import { digestKeyConstants, sampleOwners } from "../../kernel/system/placement.ts";
 import type { InstanceAddress } from "../../kernel/wire/address.ts";
 import { digest } from "../../kernel/routing/tableVersion.ts";
 import { parseJson, replaceFile, type FileOperations } from "./fileOperations.ts";
@@ -62,6 +62,8 @@ export interface ComponentLayout {
   readonly keyCode?: string | undefined;
   /** The digests of the code that each of the keys reaches, if any does. */
   readonly codeByKey?: Readonly<Record<string, string>> | undefined;
+  /** The result of `digestKeyConstants`. */
+  readonly keyConstants?: Readonly<Record<string, string>> | undefined;
   /** The result of `sampleOwners`. */
   readonly owners?: Readonly<Record<string, string>> | undefined;
   /** The fields of which every partition has a replica. */
@@ -131,7 +133,7 @@ function storesState({ components, timers }: DeployedRole, component: DeployedCo
 }
 
 function componentLayout(
-  { table }: Deployment,
+  { table, constants }: Deployment,
   role: DeployedRole,
   { name, partitions, route }: DeployedComponent,
 ): ComponentLayout {
@@ -152,6 +154,7 @@ function componentLayout(
     keys: [...new Set(keys)].sort(),
     ...(keyCode !== undefined && { keyCode }),
     ...(codes.length > 0 && { codeByKey: Object.fromEntries(keys.toSorted().map((key) => [key, codeOf(key)])) }),
+    ...(route.keyConstants !== undefined && { keyConstants: digestKeyConstants(route, constants) }),
     ...(owners !== undefined && { owners: sampleOwners({ owners }) }),
     replicates: [...replicates].sort(),
     ...(coordinator !== undefined && { coordinator }),
@@ -262,8 +265,8 @@ function onlyAddsOrRemovesKeys(before: ComponentLayout, now: ComponentLayout): b
 /** Describes a change to the code behind a component's keys, if there is one. */
 export function compareKeyCode(name: string, before: ComponentLayout, now: ComponentLayout): string | undefined {
   if (now.partitions === 1) return undefined;
-  const hasMoved = Object.entries(now.owners ?? {}).some(
-    ([field, owner]) => (before.owners?.[field] ?? owner) !== owner,
+  const hasMoved = (["owners", "keyConstants"] as const).some((digests) =>
+    Object.entries(now[digests] ?? {}).some(([name, current]) => (before[digests]?.[name] ?? current) !== current),
   );
   const hasOtherCode = before.keys.some(
     (key) => now.keys.includes(key) && (before.codeByKey?.[key] ?? "") !== (now.codeByKey?.[key] ?? ""),

@@ -38,7 +38,7 @@ module.exports = {
   },
   transformIgnorePatterns: [`/node_modules/(?!(${ES_MODULES.join("|")})/)`],
   transform: {
-    "\\.ts$|/node_modules/.*\\.m?js$": [
+    "\\.ts$|\\bnode_modules\\b.*\\.m?js$": [
       "<rootDir>/test/support/jest/transform.cjs",
       {
         sourceMaps: "inline",

@@ -1,4 +1,4 @@
-# Runs the two commands of .ci/run, side by side.
+# Runs the two commands of .ci/run side by side, and the tests of durable state on Windows and macOS.
 name: CI
 
 on:
@@ -26,3 +26,34 @@ jobs:
           node-version: 20
           cache: npm
       - run: npm run ${{ matrix.script }}
+
+  portable:
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    steps:
+      # Stored data and fixtures must keep their bytes.
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      # These files need no POSIX signals or permissions.
+      - run: >-
+          node scripts/test.mjs full
+          test/runtime/durable/storage/closedLog.test.ts
+          test/runtime/durable/storage/directoryLock.test.ts
+          test/runtime/durable/storage/fileLog.test.ts
+          test/runtime/durable/storage/fileOperations.test.ts
+          test/runtime/durable/storage/journalHistory.test.ts
+          test/runtime/durable/storage/logMark.test.ts
+          test/runtime/durable/storage/storedLog.test.ts
+          test/runtime/durable/durability/dataDirectory.test.ts
+          test/runtime/threads/restart.full.test.ts
+          test/runtime/threads/service.full.test.ts
+          test/tools/cli/migratePartitions.full.test.ts

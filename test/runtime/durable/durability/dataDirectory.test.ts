@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { SIZE_LIMITS } from "../../../../runtime/durable/durability/durableState.ts";
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { takeDataDirectory } from "../../../../runtime/durable/durability/dataDirectory.ts";
@@ -108,7 +108,7 @@ describe("a data directory", () => {
 
   it("has a separate directory for every instance, whatever its id", () => {
     const place = (id: string): string =>
-      instanceDirectory("/data", { role: "Vault", id, component: "main", partition: 2 });
+      instanceDirectory("/data", { role: "Vault", id, component: "main", partition: 2 }).replaceAll(sep, "/");
     expect(["a/b", "..", ".", "é", "a b"].map(place)).toEqual([
       "/data/Vault/a%2Fb/main.2",
       "/data/Vault/%2E%2E/main.2",

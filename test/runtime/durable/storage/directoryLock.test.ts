@@ -35,7 +35,7 @@ async function kill(child: ChildProcess): Promise<void> {
 }
 
 it("is held while its holder lives, and goes to exactly one contender after a kill", async () => {
-  const path = directory("a path that is longer than a socket address ".repeat(4));
+  const path = directory("a path that is longer than a socket address ".repeat(3).trim());
   await kill(await holder(path));
   const second = await holder(path);
   await expect(lockDirectory(path)).rejects.toThrow(`Another run uses the data in ${path}.`);
@@ -54,7 +54,19 @@ it("leaves the logs of a role named lock alone", async () => {
   expect(readdirSync(join(path, "lock/lock-1"))).toEqual(["main.0"]);
 });
 
-it("removes nothing but sockets from the place of the lock", async () => {
+it("stays with its next holder when it is released twice", async () => {
+  const path = directory("twice");
+  const first = await lockDirectory(path);
+  first.release();
+  const second = await lockDirectory(path);
+  first.release();
+  await expect(lockDirectory(path)).rejects.toThrow("Another run uses the data");
+  second.release();
+});
+
+const itWithSockets = process.platform === "win32" ? it.skip : it;
+
+itWithSockets("removes nothing but sockets from the place of the lock", async () => {
   const [withFile, withContent] = [directory("file"), directory("content")];
   writeFileSync(join(withFile, "@lock"), "");
   mkdirSync(join(withContent, "@lock/notes"), { recursive: true });

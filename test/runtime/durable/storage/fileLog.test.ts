@@ -388,7 +388,9 @@ describe("after any byte is corrupted", () => {
           writeFileSync(path, content);
           let records: readonly Uint8Array[];
           try {
-            records = [...open(directory).recover()];
+            const log = open(directory);
+            records = [...log.recover()];
+            await log.close();
           } catch (error) {
             expect(String(error)).toMatch(/DamagedLogError/);
             return;

@@ -81,6 +81,11 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       about: "the time until the playground's first diagnostic, and its size with gzip; needs Chromium",
       command: tsx("bench/playground.ts"),
     },
+    restart: {
+      about: "peak memory, smallest heap and time of a service's restart with a million durable keys",
+      before: [BUILD],
+      command: tsx("bench/restart/main.ts"),
+    },
     snapshot: {
       about: "waits during a snapshot of a million durable rows, and their recovery beside JSON.parse",
       command: tsx("bench/snapshot/main.ts"),

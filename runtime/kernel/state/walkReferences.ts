@@ -86,11 +86,16 @@ export function childrenOf(value: object): Iterable<unknown> {
  * own accessors.
  */
 export function dataEntries(value: object): readonly (readonly [string, unknown])[] {
-  if (rawOf(value) !== undefined) return Object.entries(value);
-  return stateKeys(value).flatMap((name) => {
+  return [...iterateDataEntries(value)];
+}
+
+/** Iterates {@link dataEntries}, whose list would need more memory than a large record itself. */
+export function* iterateDataEntries(value: object): Iterable<readonly [string, unknown]> {
+  if (rawOf(value) !== undefined) return yield* Object.entries(value);
+  for (const name of stateKeys(value)) {
     const property = Object.getOwnPropertyDescriptor(value, name);
-    return property !== undefined && "value" in property ? [[name, property.value] as const] : [];
-  });
+    if (property !== undefined && "value" in property) yield [name, property.value];
+  }
 }
 
 /** Tests for a function, or a record with accessors. Either may have captured an object. */

@@ -12,7 +12,7 @@ import { partitionOf } from "../routing/partitionOf.ts";
 import type { ComponentRoute, KeyValue, RoutingTable } from "../routing/routingTable.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
-import { dataEntries } from "../state/walkReferences.ts";
+import { dataEntries, iterateDataEntries } from "../state/walkReferences.ts";
 
 export type Owner = NonNullable<ComponentRoute["owners"]>[string];
 
@@ -61,7 +61,7 @@ export function listEntries(
   const visit = (container: unknown, outer: readonly unknown[], outerAsNumbers: readonly unknown[]): void => {
     if (!isContainer(container)) return;
     const keepsKeys = container instanceof Map || container instanceof Set;
-    for (const [key, inner] of entriesOf(container)) {
+    for (const [key, inner] of keepsKeys ? uncheckedEntries(container) : iterateDataEntries(container)) {
       const keys = [...outer, key];
       const asNumbers = [...outerAsNumbers, !keepsKeys && String(Number(key)) === key ? Number(key) : key];
       const found = find(keys);

@@ -1,4 +1,5 @@
 /** The code of a worker thread. The program that tools/cluster/bundleWorker.ts writes calls it. */
+import { once } from "node:events";
 import { parentPort, workerData, type MessagePort } from "node:worker_threads";
 import { describeRole } from "../../decorators/markers.ts";
 import { leaveBuiltInsUnlocked } from "../kernel/host/builtIns.ts";
@@ -9,7 +10,7 @@ import { initialStateOf } from "../kernel/system/initialState.ts";
 import { deployMembership } from "../kernel/system/membership.ts";
 import type { NodeClass, RewrittenSystem } from "../kernel/system/system.ts";
 import type { DeployedInstance } from "../kernel/wire/address.ts";
-import { loadParts } from "../loading/loadParts.ts";
+import { loadParts, PART_MODULES } from "../loading/loadParts.ts";
 import { digestsOfConstants } from "../network/cluster/startingValues.ts";
 import { Backlogs } from "./backlogs.ts";
 import { withRoutesOf } from "./selectService.ts";
@@ -23,6 +24,8 @@ import type {
   WorkerReport,
   WorkerSetup,
 } from "./workerProtocol.ts";
+
+type LaterCommand = Exclude<WorkerCommand, "inspect" | "open">;
 
 /**
  * Hosts this thread's instances. Any error ends the thread, and with it the system.
@@ -38,6 +41,11 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
   const deployment = deployCopy(system, modules, rewritten);
   const parts = await loadParts(deployment);
   const instances = instancesOfWorker(deployment, thread, ports.length - 1);
+  const durable = parts.durable && (await PART_MODULES.durable.load());
+  await once(main, "message"); // inspect
+  const findings = data === undefined ? undefined : durable?.inspectOwnLogs(deployment, data, instances);
+  report({ kind: "done", answer: findings ?? new Map() });
+  await once(main, "message"); // open
   let transport: ThreadTransport;
   const runtime: NodeRuntime = new NodeRuntime({
     parts,
@@ -62,9 +70,10 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
   });
   await runtime.opened();
   for (const line of warnOfIdlePredictors(deployment)) report({ kind: "log", line, level: undefined });
+  report({ kind: "done", answer: undefined });
 
   const hasUnfinishedWork = (): boolean => runtime.depth > 0 || runtime.hosts.some((host) => host.hasUnfinishedWork);
-  const actions: { readonly [C in WorkerCommand]: () => Answers[C] | Promise<Answers[C]> } = {
+  const actions: { readonly [C in LaterCommand]: () => Answers[C] | Promise<Answers[C]> } = {
     describe: () => describe(deployment, instances),
     start() {
       runtime.start();
@@ -88,7 +97,7 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
     },
   };
   let previous = Promise.resolve();
-  main.on("message", (command: WorkerCommand) => {
+  main.on("message", (command: LaterCommand) => {
     previous = previous.then(async () => report({ kind: "done", answer: await actions[command]() }));
   });
 }

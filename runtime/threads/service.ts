@@ -141,8 +141,8 @@ function asRewrite(built: BuiltServices): RewrittenSystem {
 
 async function storedPartitions(name: string, data: string | undefined): Promise<number | undefined> {
   if (data === undefined) return undefined;
-  const { readLayout } = await PART_MODULES.durable.load();
-  const stored = Object.entries(readLayout(data)?.components ?? {});
+  const { readNextLayout } = await PART_MODULES.durable.load();
+  const stored = Object.entries(readNextLayout(data)?.components ?? {});
   return stored.find(([component]) => component.startsWith(`${name}/`) && component.endsWith("#main"))?.[1].partitions;
 }
 

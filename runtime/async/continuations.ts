@@ -5,6 +5,7 @@
 import type { HeldValues, SchedulerOptions, TimerChange } from "../kernel/parts/asyncPart.ts";
 import { runningScope, type HostScope, type Inherited } from "../kernel/scope/hostScope.ts";
 import { rawOf } from "../kernel/state/membraneViews.ts";
+import type { Cause } from "../kernel/wire/cause.ts";
 import type { Captures } from "./captures.ts";
 import type { SuspendedActivation } from "./holders.ts";
 import type { InitialTimers } from "../kernel/scope/initialTimers.ts";
@@ -40,6 +41,7 @@ export class OriginActivation implements SuspendedActivation {
     readonly handler: string,
     readonly createdIn: number,
     readonly inherited: Inherited,
+    readonly cause: Cause | undefined,
   ) {
     this.visitedIn = createdIn;
   }
@@ -50,7 +52,7 @@ export class OriginActivation implements SuspendedActivation {
 
   /** Creates an origin for one pending callback, with the same scope and key but without locals. */
   fork(isTemplate: boolean): OriginActivation {
-    const fork = new OriginActivation(this.handler, this.createdIn, this.inherited);
+    const fork = new OriginActivation(this.handler, this.createdIn, this.inherited, this.cause?.hold());
     return Object.assign(fork, { restore: this.restore, pending: 1, isTemplate });
   }
 }
@@ -127,8 +129,8 @@ export class Continuations {
   /** The origin of the running code. */
   get origin(): OriginActivation {
     if (this.#origin !== undefined) return this.#origin;
-    const { start, activation, callPure } = this.#scope;
-    const origin = new OriginActivation(start.message, activation, { drawTest: start.drawTest, callPure });
+    const { start, activation, callPure, cause } = this.#scope;
+    const origin = new OriginActivation(start.message, activation, { drawTest: start.drawTest, callPure }, cause?.hold());
     origin.isInitial = this.initial !== undefined;
     // The simulator does not record the names that a constructor draws.
     if (origin.isInitial) origin.name = origin.handler;
@@ -260,6 +262,7 @@ export class Continuations {
     this.wasSuspended ||= this.#ran.some(({ pending, mayRevive }) => pending > 0 || mayRevive);
     this.wasUsed ||= this.isUsed;
     for (const [alarm, captures] of this.#described) this.#detach(alarm, captures);
+    for (const origin of this.#ran) if (origin.pending === 0 && !origin.mayRevive) origin.cause?.release();
     const failures = this.#failures.length === 0 ? NO_FAILURES : this.#failures;
     this.#reset();
     return failures;
@@ -327,7 +330,7 @@ export class Continuations {
     if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
     const previous = this.#origin;
     this.#origin = origin;
-    this.#scope.resume(origin.inherited);
+    this.#scope.resume(origin.handler, origin.inherited, origin.cause);
     origin.restore?.();
     this.#options.observer?.onResume?.(origin.createdIn === this.#scope.activation ? undefined : origin.handler);
     const resumes = origin.ranIn !== this.#scope.activation;

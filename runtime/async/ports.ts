@@ -8,9 +8,11 @@ import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
 import type { DeployedAsk, DeployedRole, Deployment } from "../kernel/system/deployment.ts";
 import { payloadOf, targetOf, type Outbox } from "../kernel/system/references.ts";
 import { describeError } from "../kernel/system/errors.ts";
+import { rejectionTo } from "../kernel/system/rejectionTo.ts";
 import { replyTo, type Request } from "../kernel/system/replies.ts";
 import { PORT_NODE } from "../kernel/system/system.ts";
-import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../kernel/wire/address.ts";
+import { printLogical, type DeployedInstance, type DeployedNode } from "../kernel/wire/address.ts";
+import { inContextOf, inEmptyContext } from "../kernel/wire/asyncContext.ts";
 import { copyPayload } from "../kernel/wire/codec/messageShapes.ts";
 import { decodePayload } from "../kernel/wire/codec/payloadDecoder.ts";
 import type { Outgoing } from "../kernel/wire/message.ts";
@@ -79,7 +81,7 @@ export function openPorts(options: PortCallsOptions): PortCalls | undefined {
 
 class OpenPorts implements PortCalls {
   readonly #options: PortCallsOptions;
-  /** Instances share no object, so that an embedded system behaves as a cluster does. */
+  /** The instances of a node share its objects, as the methods of the plain class do. */
   readonly #services = new Map<string, Promise<object>>();
   #isClosed = false;
 
@@ -91,7 +93,7 @@ class OpenPorts implements PortCalls {
     const others: Outgoing[] = [];
     for (const message of messages) {
       if (!isPort(this.#options.deployment, message.destination.role)) others.push(message);
-      else if (!this.#isClosed) void this.#answer(asker, message);
+      else if (!this.#isClosed) void inContextOf(message.cause, () => this.#answer(asker, message));
     }
     return others;
   }
@@ -118,20 +120,20 @@ class OpenPorts implements PortCalls {
       const value = await callPort(deployment, port, service, handler, decodePayload(payload));
       reply = replyWith(value, request, node);
     } catch (error) {
-      reply = replyTo(request, node, { error });
+      reply = rejectionTo(request, node, error);
     }
     if (reply !== undefined && !this.#isClosed) send(reply);
   }
 
   #serviceOf(asker: DeployedInstance, port: string): Promise<object> {
-    const subject = `${printInstance(asker)}: the port ${port}`;
+    const subject = `${printLogical(asker)}: the port ${port}`;
     const known = this.#services.get(subject);
     if (known !== undefined) return known;
     const { deployment, log } = this.#options;
     // The activation that has made the request may still be running, and would capture the factory's timers.
-    const created = Promise.resolve().then(
-      () => deployment.system.ports?.[port]?.({ role: asker.role, id: asker.id }) ?? {},
-    );
+    // The object serves all requests, so it must not keep the context of the first.
+    const create = (): object => deployment.system.ports?.[port]?.({ role: asker.role, id: asker.id }) ?? {};
+    const created = inEmptyContext(() => Promise.resolve().then(create));
     this.#services.set(subject, created);
     // The database may only be down for now, so the next call tries again.
     created.catch((error: unknown) => {

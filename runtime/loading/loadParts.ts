@@ -4,6 +4,7 @@ import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
 import { sealedReplies } from "../kernel/system/coordinationLayout.ts";
 import type { DeployedRole, Deployment } from "../kernel/system/deployment.ts";
 import { mayCapture, walkReferences } from "../kernel/state/walkReferences.ts";
+import { findEmptyContext } from "../kernel/wire/asyncContext.ts";
 import { kindOf } from "../kernel/wire/codec/plainData.ts";
 import { FENCE } from "../kernel/wire/reservedHandlers.ts";
 import { OnDemand } from "./onDemand.ts";
@@ -21,6 +22,7 @@ export const PART_MODULES = {
  * @param only The role that the process hosts. By default it hosts all of them.
  */
 export async function loadParts(deployment: Deployment, only?: string): Promise<Parts> {
+  await findEmptyContext();
   const roles = [...deployment.roles.values()].filter(({ name }) => only === undefined || name === only);
   const servers = roles.filter(({ external }) => !external);
   const { uses = ["promises", "journals"] } = deployment;

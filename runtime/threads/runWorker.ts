@@ -5,6 +5,7 @@ import { describeRole } from "../../decorators/markers.ts";
 import { leaveBuiltInsUnlocked } from "../kernel/host/builtIns.ts";
 import { NodeRuntime } from "../kernel/host/nodeRuntime.ts";
 import { lookaheadSourceOf } from "../kernel/parts/lookahead.ts";
+import { watchMethods } from "../kernel/scope/hostScope.ts";
 import type { Deployment } from "../kernel/system/deployment.ts";
 import { initialStateOf } from "../kernel/system/initialState.ts";
 import { deployMembership } from "../kernel/system/membership.ts";
@@ -12,7 +13,9 @@ import type { NodeClass, RewrittenSystem } from "../kernel/system/system.ts";
 import type { DeployedInstance } from "../kernel/wire/address.ts";
 import { loadParts, PART_MODULES } from "../loading/loadParts.ts";
 import { digestsOfConstants } from "../network/cluster/startingValues.ts";
+import { noteActivity } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
+import { RemoteCauses } from "./causeTable.ts";
 import { withRoutesOf } from "./selectService.ts";
 import { instancesOfWorker } from "./threadLinks.ts";
 import { ThreadTransport } from "./threadTransport.ts";
@@ -33,9 +36,11 @@ type LaterCommand = Exclude<WorkerCommand, "inspect" | "open">;
  * @param modules The modules that export the roles.
  */
 export async function runWorker(modules: readonly object[], rewritten: RewrittenSystem | undefined): Promise<void> {
-  const { system, data, thread, threads, ports, backlogs } = (workerData as { readonly riven: WorkerSetup }).riven;
+  const setup = (workerData as { readonly riven: WorkerSetup }).riven;
+  const { system, data, thread, threads, ports, backlogs, causes, activity } = setup;
   const main = parentPort as MessagePort;
   const report = (content: WorkerReport): void => main.postMessage(content);
+  watchMethods(noteActivity(activity, (method) => report({ kind: "method", method })));
   // Packages may extend the built-ins here as they may on the main thread.
   leaveBuiltInsUnlocked();
   const deployment = deployCopy(system, modules, rewritten);
@@ -62,6 +67,7 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
         thread,
         ports,
         backlogs: new Backlogs(ports.length, backlogs),
+        causes: causes && new RemoteCauses(causes),
         receive,
         events,
         wake: () => runtime.wake(),

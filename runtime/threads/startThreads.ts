@@ -6,8 +6,10 @@ import { findDifference, type StartingValue } from "../kernel/constants/digests.
 import { freezeConstants, freezeExported } from "../kernel/constants/freezeConstants.ts";
 import { freezeRoles } from "../kernel/constants/freezeRoles.ts";
 import { findConstant, hasIdentity, type ModuleConstant } from "../kernel/constants/moduleConstant.ts";
+import { callsApplication } from "../kernel/system/callsApplication.ts";
 import type { Deployment } from "../kernel/system/deployment.ts";
 import { serverInstances } from "../kernel/system/membership.ts";
+import { inEmptyContext } from "../kernel/wire/asyncContext.ts";
 import {
   embedSystem,
   type EmbeddedSystem,
@@ -19,6 +21,7 @@ import { standardLog } from "../loading/logStream.ts";
 import { digestsOfConstant } from "../network/cluster/startingValues.ts";
 import { availableCores } from "../kernel/host/availableCores.ts";
 import { Backlogs } from "./backlogs.ts";
+import { CauseTable } from "./causeTable.ts";
 import { systemDataOf } from "./systemData.ts";
 import { ThreadServers } from "./threadServers.ts";
 import { prepareProgram } from "./workerProgram.ts";
@@ -61,7 +64,9 @@ export function countThreads(threads: number | true = true): number {
 }
 
 export function embedOnThreads(options: StartOptions, settings: ThreadSettings): Promise<EmbeddedSystem> {
-  return embedSystem(options, { open: (given) => openThreads(given, settings), opensLogs: false });
+  // The listeners of the threads would keep the context of the request that has started them.
+  const open = (given: ServersOptions): Promise<Servers> => inEmptyContext(() => openThreads(given, settings));
+  return embedSystem(options, { open, opensLogs: false });
 }
 
 async function openThreads(options: ServersOptions, settings: ThreadSettings): Promise<Servers> {
@@ -72,6 +77,7 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
   freezeRoles(deployment.frozenRoles);
   const count = Math.min(settings.threads, serverInstances(deployment).length);
   const backlogs = new Backlogs(count + 1);
+  const causes = callsApplication(deployment) ? new CauseTable() : undefined;
   const workers = new Workers({
     program: settings.program,
     count,
@@ -80,10 +86,11 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
     system,
     data: data?.path,
     backlogs: backlogs.memory,
+    causes: causes?.memory,
   });
   let servers: ThreadServers | undefined;
   try {
-    servers = new ThreadServers(options, workers, backlogs);
+    servers = new ThreadServers(options, workers, backlogs, causes);
     const findings = await workers.command("inspect");
     data?.claim(new Map(findings.flatMap((ofWorker) => [...ofWorker])));
     await workers.command("open");

@@ -13,6 +13,7 @@ import { readControl } from "../network/transport/control.ts";
 import { FrameBuffer, FrameReader, readFrame } from "../network/transport/frame.ts";
 import { LinkDecoder, LinkEncoder, numberingOf, type Numbering } from "../network/transport/linkCodec.ts";
 import { MESSAGE_BYTES, type Backlogs } from "./backlogs.ts";
+import type { CauseSlots } from "./causeTable.ts";
 
 export interface ThreadLinksOptions {
   readonly deployment: Deployment;
@@ -21,11 +22,15 @@ export interface ThreadLinksOptions {
   /** By thread. This thread's own entry is undefined. */
   readonly ports: readonly (MessagePort | undefined)[];
   readonly backlogs: Backlogs;
+  /** Undefined if the system never calls the application back. */
+  readonly causes: CauseSlots | undefined;
   readonly onMessage: (delivery: Delivery, destination: DeployedInstance) => void;
   readonly onAcknowledgement: (acknowledgement: Acknowledgement) => void;
   /** Follows the frames of a batch. The receiver must discharge its backlog of `bytes` once it has handled them. */
   readonly onBatch: (bytes: number) => void;
 }
+
+type Slots = (number | undefined)[];
 
 interface Peer {
   readonly thread: number;
@@ -34,6 +39,8 @@ interface Peer {
   /** Undefined unless there is something to flush. */
   frames: FrameBuffer | undefined;
   messages: number;
+  /** The slot of each message's cause, if the system has causes. */
+  slots: Slots;
   /** The size of the next buffer, which is that of the previous batch with some room to spare. */
   capacity: number;
 }
@@ -81,6 +88,8 @@ export class ThreadLinks {
     const peer = this.#peerOf(message.destination.number);
     peer.encoder.append(this.#framesOf(peer), message);
     peer.messages++;
+    const { causes } = this.#options;
+    if (causes !== undefined) peer.slots.push(message.cause && causes.toSlot(message.cause));
     this.unflushedBytes += message.payload.length + MESSAGE_BYTES;
   }
 
@@ -102,35 +111,42 @@ export class ThreadLinks {
       peer.capacity = Math.min(batch.length + SPARE_BYTES, MAX_CAPACITY_BYTES);
       // The batch is copied. After the first transfer, V8 would test each access to any typed array of this thread for a
       // detached buffer, which slows the author's code and its packages.
-      peer.port.postMessage(batch);
+      peer.port.postMessage(peer.slots.length === 0 ? batch : [batch, peer.slots.splice(0)]);
     }
     return peers.length;
   }
 
   #attach(thread: number, port: MessagePort): Peer {
-    const { deployment, onMessage, onAcknowledgement, onBatch } = this.#options;
+    const { deployment, causes, onMessage, onAcknowledgement, onBatch } = this.#options;
     const instances = instancesOfWorker(deployment, thread, this.#workers);
     const decoder = new LinkDecoder(this.#numbering, { name: `thread ${String(thread)}`, instances, kind: "sibling" });
     let messages = 0;
+    let slots: Slots | undefined;
     const reader = new FrameReader(Infinity, (bytes, start, end) => {
       const frame = readFrame(bytes, start, end);
       switch (frame.kind) {
-        case "message":
+        case "message": {
+          const slot = slots?.[messages];
           messages++;
-          return onMessage(decoder.message(frame), decoder.destinationOf(frame) as DeployedInstance);
+          const decoded = decoder.message(frame);
+          const delivery = slot === undefined ? decoded : { ...decoded, cause: causes?.fromSlot(slot) };
+          return onMessage(delivery, decoder.destinationOf(frame) as DeployedInstance);
+        }
         case "acknowledgement":
           return onAcknowledgement(frame.acknowledgement);
         case "control":
           return applyControl(decoder, frame.content);
       }
     });
-    port.on("message", (batch: Uint8Array) => {
+    port.on("message", (posted: Uint8Array | [Uint8Array, Slots]) => {
+      const batch = Array.isArray(posted) ? posted[0] : posted;
+      slots = Array.isArray(posted) ? posted[1] : undefined;
       messages = 0;
       reader.push(Buffer.from(batch.buffer, batch.byteOffset, batch.length));
       onBatch(batch.length + messages * MESSAGE_BYTES);
     });
     const encoder = new LinkEncoder(this.#numbering);
-    return { thread, port, encoder, frames: undefined, messages: 0, capacity: SPARE_BYTES };
+    return { thread, port, encoder, frames: undefined, messages: 0, slots: [], capacity: SPARE_BYTES };
   }
 
   #peerOf(instance: number): Peer {

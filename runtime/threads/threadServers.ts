@@ -11,6 +11,7 @@ import type { Delivery, Transport } from "../kernel/wire/transport.ts";
 import { nextTurn } from "../kernel/host/mailbox.ts";
 import type { Servers, ServersOptions } from "../loading/embed.ts";
 import { LIMIT_BYTES, RECHECK_MILLISECONDS, type Backlogs } from "./backlogs.ts";
+import type { CauseTable } from "./causeTable.ts";
 import { ThreadLinks } from "./threadLinks.ts";
 import type { Workers } from "./workers.ts";
 
@@ -27,6 +28,7 @@ export class ThreadServers implements Servers {
   readonly #options: ServersOptions;
   readonly #workers: Workers;
   readonly #backlogs: Backlogs;
+  readonly #causes: CauseTable | undefined;
   readonly #links: ThreadLinks;
   readonly #ports: PortCalls | undefined;
   /** The messages that wait for room, in their order. */
@@ -37,12 +39,13 @@ export class ThreadServers implements Servers {
   /** `watched` means that the workers may have had work since they last prepared for the end of the process. */
   #exit: "prepared" | "watched" | "stopped" = "prepared";
 
-  constructor(options: ServersOptions, workers: Workers, backlogs: Backlogs) {
+  constructor(options: ServersOptions, workers: Workers, backlogs: Backlogs, causes: CauseTable | undefined) {
     const { deployment, parts, log } = options;
     const thread = workers.ports.length - 1;
     this.#options = options;
     this.#workers = workers;
     this.#backlogs = backlogs;
+    this.#causes = causes;
     const instances = serverInstances(deployment);
     this.#ports = parts.async?.openPorts({ deployment, instances, log, send: (reply) => this.#append(reply) });
     this.#links = new ThreadLinks({
@@ -50,6 +53,7 @@ export class ThreadServers implements Servers {
       thread,
       ports: workers.ports,
       backlogs,
+      causes,
       onMessage: (delivery, destination) => this.#receive(delivery, destination),
       onAcknowledgement: () => undefined, // only the instances of one node have channels
       // The clients handle the messages in the next turn, and the workers may send more once they have.
@@ -105,11 +109,12 @@ export class ThreadServers implements Servers {
       if (dropsWork) log(`${deployment.system.name} has stopped, and has cancelled its pending timers and requests.`);
     };
     // Ending a thread at any point is like a crash, which loses no acknowledged write.
-    if (!(await within(STOP_MILLISECONDS, close())))
-      log(
-        `A thread of ${deployment.system.name} did not stop in time, and was ended. A handler may be in a long loop.`,
-      );
+    if (!(await within(STOP_MILLISECONDS, close()))) {
+      const ended = `A thread of ${deployment.system.name} did not stop in time, and was ended.`;
+      log([ended, ...this.#workers.describeStuck()].join(" "));
+    }
     await Promise.all([this.#workers.terminate(), this.#ports?.close()]);
+    this.#causes?.close();
   }
 
   /** Must be called before the workers are ended. */

@@ -17,7 +17,7 @@ import { ThreadLinks, type ThreadLinksOptions } from "./threadLinks.ts";
 
 export interface ThreadTransportOptions extends Pick<
   ThreadLinksOptions,
-  "deployment" | "thread" | "ports" | "backlogs"
+  "deployment" | "thread" | "ports" | "backlogs" | "causes"
 > {
   readonly receive: (delivery: Delivery) => void;
   readonly events: ChannelEvents;

@@ -30,6 +30,10 @@ export interface WorkerSetup {
   readonly ports: readonly (MessagePort | undefined)[];
   /** The memory of `Backlogs`. */
   readonly backlogs: SharedArrayBuffer;
+  /** The memory of `CauseTable`, if the system calls the application back. */
+  readonly causes: SharedArrayBuffer | undefined;
+  /** The memory of this worker's `Activity`. */
+  readonly activity: SharedArrayBuffer;
 }
 
 /** The digests of a worker's rewrite and values, for the comparison with the other threads. */
@@ -59,4 +63,5 @@ export type WorkerCommand = keyof Answers;
 
 export type WorkerReport =
   | { readonly kind: "log"; readonly line: string; readonly level: "info" | undefined }
+  | { readonly kind: "method"; readonly method: string }
   | { readonly kind: "done"; readonly answer: Answers[WorkerCommand] };

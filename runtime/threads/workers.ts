@@ -1,10 +1,12 @@
 /** The worker threads of one system, as the main thread sees them. They live and fail together. */
+import { clearInterval, setInterval } from "node:timers";
 import { MessageChannel, Worker, type MessagePort } from "node:worker_threads";
 import type { Log } from "../kernel/wire/transport.ts";
 import { exportConditions } from "../kernel/host/exportConditions.ts";
+import { Activity, LOOK_MILLISECONDS } from "./activity.ts";
 import type { Answers, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
-export interface WorkersOptions extends Pick<WorkerSetup, "system" | "threads" | "data" | "backlogs"> {
+export interface WorkersOptions extends Pick<WorkerSetup, "system" | "threads" | "data" | "backlogs" | "causes"> {
   /** The path of the module that each worker runs. */
   readonly program: string;
   readonly count: number;
@@ -18,7 +20,8 @@ export class Workers {
   readonly ports: readonly (MessagePort | undefined)[];
   /** Resolves when a worker has failed, and all have ended. */
   readonly failed: Promise<Error>;
-  readonly #workers: readonly { readonly worker: Worker; readonly waiting: Done[] }[];
+  readonly #workers: readonly { readonly worker: Worker; readonly waiting: Done[]; readonly activity: Activity }[];
+  readonly #watch: NodeJS.Timeout;
   #ending: Promise<unknown> | undefined;
   #holds = 0;
 
@@ -33,7 +36,8 @@ export class Workers {
     };
     this.ports = mesh[count] ?? [];
     this.#workers = mesh.slice(0, count).map((ports, thread) => {
-      const setup: WorkerSetup = { ...shared, thread, ports };
+      const activity = new Activity(`Thread ${String(thread + 1)} of ${shared.system.name}`);
+      const setup: WorkerSetup = { ...shared, thread, ports, activity: activity.memory };
       const worker = new Worker(program, {
         workerData: { riven: setup },
         transferList: ports.filter((port) => port !== undefined),
@@ -45,13 +49,23 @@ export class Workers {
       const waiting: Done[] = [];
       worker.on("message", (report: WorkerReport) => {
         if (report.kind === "log") log(report.line, ...(report.level === undefined ? [] : [report.level]));
+        if (report.kind === "method") activity.learn(report.method);
         if (report.kind === "done") waiting.shift()?.(report.answer);
       });
       worker.on("error", (error: unknown) => fail(`failed: ${describeCause(error)}`, error));
       worker.on("exit", (code) => fail(`exited with the code ${String(code)}.`));
       worker.unref();
-      return { worker, waiting };
+      return { worker, waiting, activity };
     });
+    const look = (): void => {
+      for (const line of this.#workers.flatMap(({ activity }) => activity.look() ?? [])) log(line);
+    };
+    this.#watch = setInterval(look, LOOK_MILLISECONDS).unref();
+  }
+
+  /** Names each thread that is in a method now, in a sentence. */
+  describeStuck(): readonly string[] {
+    return this.#workers.flatMap(({ activity }) => activity.describe() ?? []).map((clause) => `${clause}.`);
   }
 
   /** The workers keep the process alive while the calls of this exceed those of {@link release}. */
@@ -84,6 +98,7 @@ export class Workers {
   async terminate(): Promise<void> {
     if (this.#ending === undefined) {
       this.hold();
+      clearInterval(this.#watch);
       this.#ending = Promise.all(this.#workers.map(({ worker }) => worker.terminate()));
     }
     await this.#ending;

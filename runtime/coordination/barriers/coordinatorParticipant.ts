@@ -2,6 +2,7 @@
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import type { Method } from "../../kernel/system/componentObject.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../../kernel/wire/message.ts";
+import type { Cause } from "../../kernel/wire/cause.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { NodeReference } from "../../kernel/system/references.ts";
 import { printInstance, type DeployedInstance, type DeployedNode } from "../../kernel/wire/address.ts";
@@ -24,9 +25,12 @@ interface Input {
   readonly payload: Uint8Array;
   /** Present on a request. The log omits it, so a round that is repeated after a crash does not reply twice. */
   readonly ask?: ReplyAddress | undefined;
+  readonly cause?: Cause | undefined;
   /** The time of the decision, if the handler reads the clock. */
   readonly clock?: number | undefined;
 }
+
+type Call = Pick<Input, "ask" | "cause">;
 
 export class CoordinatorParticipant implements Participant {
   readonly methods: ReadonlyMap<string, Method>;
@@ -112,6 +116,7 @@ export class CoordinatorParticipant implements Participant {
     } else if (this.#borrower?.advance(oldest, this.#laterLoans()) === true) {
       this.#waiting.delete(oldest);
       this.#ticking.delete(oldest.input.handler);
+      oldest.input.cause?.release();
       this.#checkSettled();
     }
   }
@@ -179,25 +184,27 @@ export class CoordinatorParticipant implements Participant {
     done();
   }
 
-  /** An input takes the address of its reply along, so that the partitions can answer it. */
+  /** An input takes the address of its reply and its cause along, so that the partitions can answer it. */
   standBefore(next: Stage): Stage {
     return (message, event) => next(message, { ...event, method: this.#methodFor(message, event.method) });
   }
 
-  #methodFor({ handler, ask }: Incoming, method: Method): Method {
-    if (coordinationKind(handler) === "escalate") return this.#escalated(ask);
-    return ask === undefined || coordinationKind(handler) !== undefined ? method : this.#input(handler, ask);
+  #methodFor(message: Incoming, method: Method): Method {
+    const { handler, ask, cause } = message;
+    if (coordinationKind(handler) === "escalate") return this.#escalated(message);
+    const isBare = ask === undefined && cause === undefined;
+    return isBare || coordinationKind(handler) !== undefined ? method : this.#input(handler, message);
   }
 
-  #escalated(ask?: ReplyAddress): Method {
+  #escalated(call?: Call): Method {
     return (escalation, from) => {
       const { handler, payload, partition } = escalation as Escalation;
-      this.#input(handler, ask, partition).call(this, payload, from);
+      this.#input(handler, call, partition).call(this, payload, from);
     };
   }
 
   /** @param escalatedBy The partition that has escalated the message. */
-  #input(handler: string, ask?: ReplyAddress, escalatedBy?: number): Method {
+  #input(handler: string, { ask, cause }: Call = {}, escalatedBy?: number): Method {
     return (payload, from) => {
       // A sweep of a large collection may take longer than its period. As in the original, its ticks do not pile up.
       if (this.#onSettled !== undefined || this.#ticking.has(handler)) return;
@@ -207,6 +214,7 @@ export class CoordinatorParticipant implements Participant {
         from: sender ?? this.#context.instance.node,
         payload: payload instanceof Uint8Array ? payload.slice() : encodePayload(undefined),
         ask,
+        cause: cause?.hold(),
       };
       const round = this.#coordinator.begin(input);
       const isLoan = this.#context.role.handlers.get(handler)?.replicated === undefined;
@@ -254,11 +262,13 @@ export class CoordinatorParticipant implements Participant {
     this.#commit({ round, input });
   }
 
-  #commit({ round, input: { handler, from, payload, clock, ask } }: DecidedRound<Input>): void {
+  #commit({ round, input }: DecidedRound<Input>): void {
+    const { handler, from, payload, clock } = input;
     if (clock !== undefined && this.#context.role.handlers.get(handler)?.replicated?.readsClock === true)
       this.#broadcast(coordinationHandler("clock", this.#component), encodePayload({ clock }), round);
     if (coordinationKind(handler) === "commit") this.#commitLoan(round, decodePayload(payload) as Uint8Array[]);
-    else this.#broadcast(handler, payload, round, from, ask);
+    else this.#broadcast(handler, payload, round, from, input);
+    input.cause?.release();
   }
 
   /** Sends each partition its changes. The commit has the last piece, so that one activation applies them all. */
@@ -278,10 +288,12 @@ export class CoordinatorParticipant implements Participant {
     payload: Uint8Array,
     round: number | undefined,
     from: DeployedNode = this.#context.instance.node,
-    ask?: ReplyAddress,
+    { ask, cause }: Call = {},
   ): void {
-    for (const destination of this.voters)
-      this.#context.forward({ destination, handler, from, payload, internal: true, round, ...(ask && { ask }) });
+    for (const destination of this.voters) {
+      const call = { ...(ask && { ask }), ...(cause && { cause: cause.hold() }) };
+      this.#context.forward({ destination, handler, from, payload, internal: true, round, ...call });
+    }
   }
 }
 

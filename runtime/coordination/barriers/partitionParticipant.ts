@@ -149,7 +149,7 @@ export class PartitionParticipant implements Participant {
   }
 
   /** Passes on a message whose activation this partition has abandoned. */
-  #escalate({ handler, from: sender, payload, ask }: Incoming): void {
+  #escalate({ handler, from: sender, payload, ask, cause }: Incoming): void {
     const { instance, find, forward, run } = this.#context;
     if (this.#levels.isCovered(handler))
       return this.#stop(`${handler} has escalated, although its level rules that out`);
@@ -160,6 +160,7 @@ export class PartitionParticipant implements Participant {
       payload: encodePayload({ handler, payload, partition: instance.partition } satisfies Escalation),
       internal: true,
       ...(ask && { ask }),
+      ...(cause && { cause: cause.hold() }),
     };
     this.gate.isEscalating = true;
     run(message.handler, () => forward(message));

@@ -15,8 +15,11 @@ import type { Arguments } from "../../../decorators/references.ts";
 import type { NodeRuntime } from "../host/nodeRuntime.ts";
 import { ProcessClock, LONGEST_TIMEOUT } from "../host/processClock.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
+import { callsApplication } from "../system/callsApplication.ts";
 import type { DeployedAsk, Deployment } from "../system/deployment.ts";
+import { rejectionTo } from "../system/rejectionTo.ts";
 import { printInstance, printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
+import { CallerContext, inContextOf, inEmptyContext } from "../wire/asyncContext.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import { describeReset, type Reset } from "../wire/transport.ts";
@@ -240,6 +243,7 @@ export class ApplicationClient<C> implements Client<C> {
   #deployment!: Deployment;
   #carrier!: Carrier;
   #outbox!: ClientOutbox;
+  #recordsContexts = false;
   readonly #listeners = new Map<string, Set<Listener>>();
   readonly #resetListeners = new Set<ResetListener>();
   readonly #repliers = new Map<string, Listener>();
@@ -270,6 +274,7 @@ export class ApplicationClient<C> implements Client<C> {
     this.#self = self;
     this.#deployment = deployment;
     this.#outbox = new ClientOutbox(deployment, self);
+    this.#recordsContexts = callsApplication(deployment);
     this.#carrier = createCarrier({
       deployment: deployProxies({
         deployment,
@@ -287,7 +292,7 @@ export class ApplicationClient<C> implements Client<C> {
       onDropped: (node) => this.#announceLoss(node, "dropped"),
     });
     this.#carrier.runtime.onAsk = (message) => {
-      if (resumptionOf(message.handler) === undefined) void this.#reply(message);
+      if (resumptionOf(message.handler) === undefined) void inContextOf(message.cause, () => this.#reply(message));
       else this.#receiveReply(message);
     };
     for (const call of this.#pending.values()) {
@@ -401,6 +406,7 @@ export class ApplicationClient<C> implements Client<C> {
       const call = new PendingCall(callId, this.#self.node, routed, completion, deadline, resolve, reject);
       // oxlint-disable-next-line typescript/unbound-method -- only marks the frames to omit
       if (this.#called <= TRACED_CALLS) Error.captureStackTrace((call.site = {}), this.#request);
+      if (this.#recordsContexts) call.cause = new CallerContext();
       this.#pending.set(callId, call);
       if (this.#pending.size === 1) this.#carrier.onBusy?.(true);
       if (deadline !== Infinity) this.#deadlines.set(DEADLINE, callId, deadline);
@@ -467,7 +473,8 @@ export class ApplicationClient<C> implements Client<C> {
 
   #announceLoss(...loss: Parameters<ResetListener>): void {
     // The transport may be in the middle of a handshake.
-    for (const listener of this.#resetListeners) void Promise.resolve().then(() => listener(...loss));
+    for (const listener of this.#resetListeners)
+      void inEmptyContext(() => Promise.resolve().then(() => listener(...loss)));
   }
 
   /** Ignores a late reply, and one from a node that was not asked. */
@@ -521,7 +528,7 @@ export class ApplicationClient<C> implements Client<C> {
       const value = await replier(decodePayload(payload, site) as never, { role: from.role, id: from.id });
       reply = replyTo(request, self, { value });
     } catch (error) {
-      reply = replyTo(request, self, { error });
+      reply = rejectionTo(request, self, error);
     }
     // After a move, the asker has stopped, and its number may be that of another instance.
     if (reply !== undefined && this.#closing === undefined && self === this.#self.node) this.#send(reply);

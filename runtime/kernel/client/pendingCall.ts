@@ -11,6 +11,7 @@ import type { Outcome } from "../system/replies.ts";
 import { traceOf } from "../host/fragmentSpans.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
 import type { DeployedInstance, DeployedNode } from "../wire/address.ts";
+import type { Cause } from "../wire/cause.ts";
 import type { Outgoing, ReplyAddress } from "../wire/message.ts";
 import type { Routed } from "./clientOutbox.ts";
 
@@ -30,6 +31,7 @@ export class PendingCall implements Outgoing {
   readonly trace: string | undefined;
   readonly expires: number | undefined;
 
+  cause: Cause | undefined;
   route: DeployedHandler;
   /** True while the transport holds the message back. */
   awaitsCredit = false;

@@ -86,7 +86,7 @@ export class Activations {
     let result: unknown;
     let write: LogWrite | undefined;
     let hasEnded = false;
-    scope.enter(entry);
+    scope.enter(entry, event.cause);
     try {
       entry.loan?.prepare();
       result = guard === undefined ? this.#start(event) : guard(() => this.#start(event));

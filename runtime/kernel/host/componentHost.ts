@@ -125,14 +125,14 @@ export class ComponentHost {
     return result;
   }
 
-  #eventOf({ payload, ask: address }: Incoming, handler: HostedHandler, from: NodeReference): InstanceEvent {
+  #eventOf({ payload, ask: address, cause }: Incoming, handler: HostedHandler, from: NodeReference): InstanceEvent {
     const { options, routes } = this.#assembly;
     const { ask, method } = handler;
     // The payload of a forward that yields a result names the request which that result answers.
     const request = handler.yields
       ? requestIn(handler.decode(payload), options.deployment, routes.role)
       : ask && { ask, asker: NodeReference.targetOf(from), address };
-    return { entry: handler, method, from, argument: payload, request, sendPolicy: undefined };
+    return { entry: handler, method, from, argument: payload, request, sendPolicy: undefined, cause };
   }
 
   #advanceRounds(): void {
@@ -271,7 +271,10 @@ export class ComponentHost {
 
   #run(name: string, argument?: string): unknown {
     const handler = this.#require(name);
-    return this.#assembly.run({ entry: handler, method: handler.method, argument }).result;
+    const cause = this.#assembly.takeCauseOfTimer(name, argument);
+    const { result } = this.#assembly.run({ entry: handler, method: handler.method, argument, cause });
+    cause?.release();
+    return result;
   }
 
   #require(name: string): HostedHandler {

@@ -48,6 +48,7 @@ import { checkComparable, checkEmpty, checkKeyProperties } from "./checkAssumedS
 import { Journals } from "../state/journals.ts";
 import { plainState, stateOf } from "./plainState.ts";
 import type { StateMembrane } from "../state/membrane.ts";
+import type { Cause } from "../wire/cause.ts";
 import type { Emit } from "../wire/message.ts";
 import {
   handlersFor,
@@ -154,7 +155,7 @@ export class HostAssembly {
     scope.callPure = (this.front ?? this.precomputed ?? options).callPure;
     const continuations = this.#createScheduler();
     this.continuations = continuations;
-    this.outbox = new HostOutbox(options, role, component, () => continuations ?? this.#refuseScheduling());
+    this.outbox = new HostOutbox(options, role, component, scope, () => continuations ?? this.#refuseScheduling());
     this.references = new References(deployment, instance.node, this.outbox);
     this.coordination = this.#coordinate();
     this.ownership = this.#createOwnershipCheck();
@@ -203,6 +204,11 @@ export class HostAssembly {
     const effects = this.activations.step(event);
     this.effects.carryOut(effects);
     return effects;
+  }
+
+  /** See {@link OneShotTimers.takeCause}. */
+  takeCauseOfTimer(handler: string, key: string | undefined): Cause | undefined {
+    return this.#oneShots?.takeCause(handler, key);
   }
 
   undoStrayWrites(): void {
@@ -278,7 +284,7 @@ export class HostAssembly {
       },
       journal: () => this.#journals.create(),
       timers: () => {
-        this.#oneShots ??= new OneShotTimers((timer, key) => {
+        this.#oneShots ??= new OneShotTimers(this.scope, (timer, key) => {
           this.ownership?.timer(timer, key);
           this.durability?.timerChanged();
         });
@@ -369,13 +375,14 @@ export class HostAssembly {
     return roleSchemaOf(this.options.deployment.schema, this.routes.role.name)?.durablePrimitives ?? [];
   }
 
-  #runLoan({ handler: name, from: sender, payload, ask: address }: LoanInput, loan: LoanSteps, method: Method): void {
+  #runLoan(input: LoanInput, loan: LoanSteps, method: Method): void {
+    const { handler: name, from: sender, payload, ask: address, cause } = input;
     const route = this.routes.role.handlers.get(name);
     const from = route && this.references.find(sender);
     const request = route?.ask && from && { ask: route.ask, asker: NodeReference.targetOf(from), address };
     const decode = this.outbox.decoderOf(name);
     const entry = { name, message: route?.message ?? name, decode, scope: undefined, loan };
-    this.run({ entry, method: takingPayload(method, route?.parameters), from, argument: payload, request });
+    this.run({ entry, method: takingPayload(method, route?.parameters), from, argument: payload, request, cause });
   }
 
   #findMethods(object: object, names: readonly string[], initial: InitialTimers): (readonly [string, Method])[] {

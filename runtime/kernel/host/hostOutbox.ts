@@ -11,6 +11,7 @@ import { printableError } from "./thrownErrors.ts";
 import type { ContinuationScheduler } from "../parts/asyncPart.ts";
 import { replyTo, withRequest, type Outcome, type Request } from "../system/replies.ts";
 import type { DeadLetter, InstanceEvent, PendingSend, SendPolicy } from "../parts/step.ts";
+import type { HostScope } from "../scope/hostScope.ts";
 import { copyBound } from "../routing/copyBound.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
 import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
@@ -48,6 +49,7 @@ export class HostOutbox implements Outbox {
   readonly #role: DeployedRole;
   readonly #component: number;
   readonly #requireScheduler: () => ContinuationScheduler;
+  readonly #scope: HostScope;
   readonly #router: Router;
   /** True while a handler runs, and may send. */
   #isOpen = false;
@@ -67,12 +69,14 @@ export class HostOutbox implements Outbox {
     options: ComponentHostOptions,
     role: DeployedRole,
     component: number,
+    scope: HostScope,
     requireScheduler: () => ContinuationScheduler,
   ) {
     this.#options = options;
     this.#instance = options.instance;
     this.#role = role;
     this.#component = component;
+    this.#scope = scope;
     this.#requireScheduler = requireScheduler;
     this.#router = new Router(options.instance);
     this.sender = options.instance.node;
@@ -201,13 +205,14 @@ export class HostOutbox implements Outbox {
   }
 
   /** Sends a message from a front to the instance that handles it, with its sender and the address of its reply. */
-  passOn({ payload: original, ask, expires }: Incoming, onward: DeployedHandler, payload: Uint8Array): void {
+  passOn({ payload: original, ask, expires, cause: given }: Incoming, onward: DeployedHandler, payload: Uint8Array): void {
     const { sender: from } = this;
     const node = { instances: this.#role.instances.get(this.#instance.id) ?? [] };
     const destination = this.#router.destinationOf(node, onward, onward.key && decodePayload(original), from);
     this.sends = []; // a predictor is not trusted, so nothing that it has sent may leave
-    if (destination !== undefined)
-      this.sends.push({ destination, handler: onward.name, from, payload, internal: true, ask, expires });
+    if (destination === undefined) return;
+    const cause = given?.hold();
+    this.sends.push({ destination, handler: onward.name, from, payload, internal: true, ask, expires, cause });
   }
 
   /** Sends a message of the coordination protocol, on an ordered channel. */
@@ -235,8 +240,10 @@ export class HostOutbox implements Outbox {
     const from = internal ? this.sender : this.#instance.node;
     if (handler.broadcast !== undefined) {
       const { channel = "ordered" } = handler;
-      for (const destination of target.instances[handler.component] ?? [])
-        this.sends.push({ destination, handler: name, from, payload: encoded, internal, channel });
+      for (const destination of target.instances[handler.component] ?? []) {
+        const cause = this.#scope.cause?.hold();
+        this.sends.push({ destination, handler: name, from, payload: encoded, internal, channel, cause });
+      }
       return;
     }
     const fragment = sending?.fragment;
@@ -261,6 +268,7 @@ export class HostOutbox implements Outbox {
       ask,
       channel,
       bound,
+      cause: this.#scope.cause?.hold(),
     });
   }
 

@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers";
 import type { Lookahead } from "../parts/lookahead.ts";
+import { inEmptyContext } from "../wire/asyncContext.ts";
 import type { Delivery } from "../wire/transport.ts";
 import { turnsByCpuTime, type TurnLimit } from "./turnLimit.ts";
 
@@ -68,8 +69,11 @@ export class Mailbox {
   wake(): void {
     if (this.#scheduled || this.#running || !this.#open) return;
     this.#scheduled = true;
-    nextTurn(this.#turn);
+    // A turn serves all callers, so sinks and listeners must not see the context of the first.
+    inEmptyContext(this.#schedule);
   }
+
+  readonly #schedule = (): void => nextTurn(this.#turn);
 
   readonly #turn = (): void => {
     this.#scheduled = false;

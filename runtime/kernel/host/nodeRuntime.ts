@@ -15,6 +15,7 @@ import { setTimeout as elapse } from "node:timers/promises";
 import { detach, ProcessChannels } from "./processChannels.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { printInstance, printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
+import { inEmptyContext } from "../wire/asyncContext.ts";
 import { printRejection } from "../schema/inputRules.ts";
 import {
   describeReset,
@@ -173,6 +174,11 @@ export class NodeRuntime implements Backlog {
   start(incarnation = 0, recovers?: boolean): void {
     this.#incarnation = incarnation;
     this.#recovers = recovers;
+    // The timers would keep the context of the request that has started the system.
+    inEmptyContext(() => this.#start());
+  }
+
+  #start(): void {
     for (const host of this.hosts) {
       for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat?.(round);
       this.#unstarted.add(host);
@@ -487,6 +493,7 @@ export class NodeRuntime implements Backlog {
     this.#countsOf(message.handler).activations++;
     const result =
       message.trace === undefined ? host.deliver(message) : this.#spans.deliver(host, message, message.trace);
+    message.cause?.release();
     if (result !== undefined) this.#options.onResult?.(host, result);
   }
 

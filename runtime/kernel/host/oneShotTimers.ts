@@ -4,17 +4,25 @@
  */
 import { BOUND } from "../../../decorators/binding.ts";
 import type { TimerChange } from "../parts/asyncPart.ts";
+import type { HostScope } from "../scope/hostScope.ts";
+import type { Cause } from "../wire/cause.ts";
 
 type OnChange = (timer: string, key: string | undefined) => void;
 
+type Change = TimerChange & { readonly cause: Cause | undefined };
+
 export class OneShotTimers {
+  readonly #scope: HostScope;
   readonly #onChange: OnChange;
   /** The changes of the running activation, if any. */
-  #changes: TimerChange[] | undefined;
+  #changes: Change[] | undefined;
+  /** The cause of the code that has last set each pending timer, by handler and key. */
+  readonly #causes = new Map<string, Map<string | undefined, Cause>>();
   #running = false;
 
   /** @param onChange Called immediately when the running activation sets or clears a timer. */
-  constructor(onChange: OnChange) {
+  constructor(scope: HostScope, onChange: OnChange) {
+    this.#scope = scope;
     this.#onChange = onChange;
   }
 
@@ -46,7 +54,23 @@ export class OneShotTimers {
   takeChanges(): readonly TimerChange[] | undefined {
     const changes = this.#changes;
     this.rollback();
+    if (changes !== undefined) for (const change of changes) this.#keepCause(change);
     return changes;
+  }
+
+  /** Hands over the cause of a timer that expires. */
+  takeCause(handler: string, key: string | undefined): Cause | undefined {
+    const causes = this.#causes.get(handler);
+    const cause = causes?.get(key);
+    causes?.delete(key);
+    return cause;
+  }
+
+  #keepCause({ handler, key, cause }: Change): void {
+    this.takeCause(handler, key)?.release();
+    if (cause === undefined) return;
+    const causes = this.#causes.get(handler) ?? new Map<string | undefined, Cause>();
+    this.#causes.set(handler, causes.set(key, cause));
   }
 
   rollback(): void {
@@ -60,7 +84,8 @@ export class OneShotTimers {
       if (!this.#running) fail(`${name} was set or cleared outside a handler.`);
       this.#onChange(timer, key);
       if (handler === undefined) fail(`${name} belongs to another component of the node.`);
-      (this.#changes ??= []).push({ handler, key, milliseconds });
+      const cause = milliseconds === undefined ? undefined : this.#scope.cause?.hold();
+      (this.#changes ??= []).push({ handler, key, milliseconds, cause });
     };
     return Object.freeze({
       set: (milliseconds: number, key?: string) => {

@@ -7,6 +7,7 @@
  */
 import type { DeployedRole } from "../system/deployment.ts";
 import type { Method } from "../system/componentObject.ts";
+import type { Cause } from "../wire/cause.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
 import type { LoanViews } from "./membranePart.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
@@ -57,6 +58,7 @@ export interface LoanInput {
   readonly from: DeployedNode;
   readonly payload: Uint8Array;
   readonly ask?: ReplyAddress | undefined;
+  readonly cause?: Cause | undefined;
 }
 
 /** The types of the partitions' durable fields. A partition cannot refuse a decision, so the coordinator checks it. */

@@ -25,6 +25,7 @@ import type { Method } from "../system/componentObject.ts";
 import type { NodeReference } from "../system/references.ts";
 import type { Request } from "../system/replies.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
+import type { Cause } from "../wire/cause.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import type { Stamp } from "../wire/stamp.ts";
@@ -85,6 +86,7 @@ export interface InstanceEvent {
   readonly request?: Request | undefined;
   /** Present if every partition runs the event. Otherwise this instance sends each of its messages whole. */
   readonly sendPolicy?: SendPolicy | undefined;
+  readonly cause?: Cause | undefined;
 }
 
 /** Divides the messages of an activation among the partitions that all run it. */

@@ -8,6 +8,7 @@
  * the same code.
  */
 import { ambient, type CallPure } from "../../../decorators/ambient.ts";
+import type { Cause } from "../wire/cause.ts";
 import type { DrawTest } from "./drawnKeys.ts";
 import { Inputs, type InputSource } from "./inputs.ts";
 
@@ -25,6 +26,12 @@ export interface Inherited {
 }
 
 let current: HostScope | undefined;
+let noteMethod: ((method: string | undefined) => void) | undefined;
+
+/** Tells `note` of each method that begins or resumes on this thread, and passes undefined when the activation ends. */
+export function watchMethods(note: (method: string | undefined) => void): void {
+  noteMethod = note;
+}
 
 /** @throws Error outside an activation. */
 export function runningScope(): HostScope {
@@ -46,6 +53,8 @@ export class HostScope {
   start: Start = { message: "" };
   /** The test for the random ids of the running code. A continuation has that of its creator. */
   drawTest: DrawTest | undefined;
+  /** The cause of the running code. A continuation has that of its creator. */
+  cause: Cause | undefined;
   /** Set by the async part, whose promises and timers find their scheduler here. */
   scheduler: object | undefined;
   /** Wraps the pure calls of the next activation, and of the continuations that it creates. */
@@ -62,7 +71,7 @@ export class HostScope {
     this.refuseScheduling = refuseScheduling;
   }
 
-  enter(start: Start): void {
+  enter(start: Start, cause?: Cause): void {
     this.#outer = current;
     // oxlint-disable-next-line typescript/no-this-alias
     current = this;
@@ -71,16 +80,22 @@ export class HostScope {
     this.activation++;
     this.start = start;
     this.drawTest = start.drawTest;
+    this.cause = cause;
     this.inputs.begin();
+    noteMethod?.(start.message);
   }
 
   /** Gives a continuation what the activation that created it had. */
-  resume({ drawTest, callPure }: Inherited): void {
+  resume(method: string, { drawTest, callPure }: Inherited, cause: Cause | undefined): void {
+    noteMethod?.(method);
+    this.cause = cause;
     this.drawTest = drawTest;
     ambient.callPure = callPure;
   }
 
   leave(): void {
+    noteMethod?.(undefined);
+    this.cause = undefined;
     current = this.#outer;
     ambient.scope = current === undefined ? globalThis : current.#globals;
     ambient.callPure = current?.callPure;

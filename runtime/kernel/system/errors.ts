@@ -196,14 +196,20 @@ function sizeOf(property: Property, rules: PayloadRules): number {
 
 const LONGEST_TEXT = 10_000;
 
-/** Reads the name, the message and the codes of an error, which may be inherited or computed. */
+/** Reads the name, the message and the codes of an error, which may be inherited or computed. It never throws. */
 export function describeError(error: unknown): { readonly name: string; readonly message: string } {
-  const properties = Object(error) as { readonly [property: string]: unknown };
-  const { name, message } = properties;
+  const read = (key: string, unreadable?: string): unknown => {
+    try {
+      return Reflect.get(Object(error) as object, key);
+    } catch {
+      return unreadable;
+    }
+  };
+  const [name, message] = [read("name"), read("message", "The message of this error cannot be read.")];
   const textOf = (text: unknown, otherwise: string): string =>
     (typeof text === "string" ? text : otherwise).slice(0, LONGEST_TEXT);
   const codes = ERROR_CODES.flatMap((key): readonly (readonly [string, unknown])[] => {
-    const code = properties[key];
+    const code = read(key);
     if (typeof code === "string") return [[key, textOf(code, "")]];
     return Number.isFinite(code) ? [[key, code]] : [];
   });

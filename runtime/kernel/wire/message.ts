@@ -6,6 +6,7 @@
  * This statement creates an `Outgoing`, with the destination instance, the handler `vote`, the sending node and the
  * bytes of the payload. The receiving instance sees it as an `Incoming`.
  */
+import type { Cause } from "./cause.ts";
 import type { Stamp } from "./stamp.ts";
 import type { Fragment } from "./fragment.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "./address.ts";
@@ -46,6 +47,8 @@ export interface Outgoing {
   readonly expires?: number | undefined;
   /** The span that sent the message, as `<trace id>-<span id>`. Present only in sampled traces. */
   readonly trace?: string | undefined;
+  /** Present only in an embedded system that calls the application back. A reply has none. */
+  readonly cause?: Cause | undefined;
 }
 
 /** A message as an instance receives it. */

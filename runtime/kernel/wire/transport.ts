@@ -20,8 +20,8 @@ export interface Delivery extends Incoming {
 
 /** Converts an outgoing message for delivery within the same process. */
 export function deliveryOf(message: Outgoing): Delivery {
-  const { destination, handler, from, payload, stamp, round, fragment, trace, ask, expires } = message;
-  return { to: destination.number, handler, from, payload, stamp, round, fragment, trace, ask, expires };
+  const { destination, handler, from, payload, stamp, round, fragment, trace, ask, expires, cause } = message;
+  return { to: destination.number, handler, from, payload, stamp, round, fragment, trace, ask, expires, cause };
 }
 
 /** Logs a request to a client that is not connected. Other messages to a client that has left are routine. */

@@ -61,6 +61,22 @@ const never = (): Promise<never> => new Promise(() => undefined);
 const take = (): Promise<unknown> => Promise.resolve({ left: 3 });
 const item = "tea";
 
+// oxlint-disable-next-line typescript/prefer-promise-reject-errors -- a driver may throw anything
+const rejectsWith = (error: unknown) => (): Promise<never> => Promise.reject(error);
+
+function withGetter(object: object, name: string): object {
+  const get = (): never => {
+    throw withGetter(new Error(), "message") as Error;
+  };
+  return Object.defineProperty(object, name, { get, enumerable: true });
+}
+
+function revokedProxy(): object {
+  const { proxy, revoke } = Proxy.revocable({}, {});
+  revoke();
+  return proxy;
+}
+
 describe("an embedded system", () => {
   let embedded: EmbeddedSystem | undefined;
   let lines: string[];
@@ -82,20 +98,25 @@ describe("an embedded system", () => {
     expect(await shop.buy({ item })).toBe(12);
   });
 
-  it("creates one object for each partition, and disposes of each", async () => {
+  it("creates one object for all partitions of a node, and disposes of it", async () => {
     const dispose = jest.fn();
     const factory = jest.fn(() => ({ take, [Symbol.dispose]: dispose }));
     const shop = await open(factory);
     await Promise.all(Array.from({ length: 16 }, (_, i) => shop.buy({ item: String(i) })));
-    expect(factory.mock.calls).toEqual(Array(2).fill([{ role: "Shop", id: "shop" }]));
+    expect(factory.mock.calls).toEqual([[{ role: "Shop", id: "shop" }]]);
     expect(dispose).not.toHaveBeenCalled();
     await embedded?.stop();
-    expect(dispose).toHaveBeenCalledTimes(2);
+    expect(dispose).toHaveBeenCalledTimes(1);
   });
 
   it.each<[string, () => unknown, RegExp]>([
     ["throws", (): unknown => JSON.parse("{"), /JSON/],
     ["rejects", () => Promise.reject(new Error("sold out")), /sold out/],
+    ["throws an error whose message throws", rejectsWith(withGetter(new Error(), "message")), /cannot be read/],
+    ["throws an error whose code throws", rejectsWith(withGetter(new Error("sold out"), "code")), /sold out/],
+    ["throws data that throws", rejectsWith({ message: "sold out", row: withGetter({}, "id") }), /sold out/],
+    ["throws a revoked proxy", rejectsWith(revokedProxy()), /cannot be read/],
+    ["returns data that throws", () => withGetter({}, "left"), /reply of stock\/port to take is invalid/],
     ["hangs", never, /take to stock\/port was not answered within 1 ms/],
     ["returns the wrong type", () => ({ left: "3" }), /reply of stock\/port to take is invalid: reply\.left/],
     ["returns what is not data", () => ({ left: take }), /reply of stock\/port to take is invalid: .*function/],
@@ -110,6 +131,12 @@ describe("an embedded system", () => {
     const shop = await open(jest.fn(() => Promise.resolve({ take })).mockRejectedValueOnce(new Error("no route")));
     await expect(shop.buy({ item })).rejects.toThrow("no route");
     expect(await shop.buy({ item })).toBe(3);
+  });
+
+  it("survives a factory whose error cannot be read", async () => {
+    const shop = await open(rejectsWith(revokedProxy()));
+    await expect(shop.buy({ item })).rejects.toThrow("cannot be read");
+    expect(lines[0]).toContain("the port stock could not be created");
   });
 
   it("names a missing factory or method", async () => {

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createHmac } from "node:crypto";
 import { tmpdir } from "node:os";
@@ -95,6 +96,16 @@ describe("a service on threads", () => {
     expect(await tickets.approved("ada")).toBe("yes 0");
     await expect(tickets.approvedAtOnce("bob")).rejects.toThrow("the deadline of 1 ms passed");
   });
+});
+
+it("runs a port in the context of each caller, also of those that wait for room", async () => {
+  const tenant = new AsyncLocalStorage<string>();
+  const tickets = await tenant.run("first", () => openTickets(() => Promise.resolve(String(tenant.getStore()))));
+  const flood = Array.from({ length: 40_000 }, () => tickets.next("flood"));
+  const calls = ACCOUNTS.map((name) => tenant.run(name, () => tickets.approved(name)));
+  expect(await Promise.all(calls)).toEqual(ACCOUNTS.map((name) => `${name} 0`));
+  await Promise.all(flood);
+  tenant.disable();
 });
 
 describe("after a thread has died", () => {

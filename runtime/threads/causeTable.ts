@@ -1,0 +1,139 @@
+/**
+ * Carries the causes of messages between threads. A context cannot leave the application's thread, so that thread keeps
+ * it in a numbered slot, and messages carry the number. Shared memory counts the holders of each slot, including the
+ * messages between two threads, and a slot without any is used again.
+ */
+import { setTimeout } from "node:timers";
+import { inEmptyContext } from "../kernel/wire/asyncContext.ts";
+import type { Cause } from "../kernel/wire/cause.ts";
+
+/** One thread's view of the slots. */
+export interface CauseSlots {
+  /** Passes the hold of a message that leaves this thread to a slot. */
+  toSlot(cause: Cause): number | undefined;
+  /** Takes over the hold of a message that has arrived. */
+  fromSlot(slot: number): Cause | undefined;
+}
+
+/** Growable memory is newer than the library that the compiler is given. */
+const GrowableMemory = SharedArrayBuffer as unknown as new (
+  bytes: number,
+  options: { readonly maxByteLength: number },
+) => SharedArrayBuffer & { grow(bytes: number): void };
+
+const FIRST_SLOTS = 1024;
+/** This many reserve only addresses. Their contexts would fill the heap long before the slots run out. */
+const MOST_SLOTS = 2 ** 26;
+const SWEEP_MILLISECONDS = 100;
+const SLOTS_PER_MILLISECOND = 100;
+
+export class CauseTable implements CauseSlots {
+  readonly memory = new GrowableMemory(FIRST_SLOTS * Int32Array.BYTES_PER_ELEMENT, {
+    maxByteLength: MOST_SLOTS * Int32Array.BYTES_PER_ELEMENT,
+  });
+  readonly #holders = new Int32Array(this.memory);
+  readonly #causes: (Cause | undefined)[] = [];
+  readonly #free: number[] = [];
+  #used: number[] = [];
+  #isSweepDue = false;
+
+  toSlot(cause: Cause): number {
+    if (this.#free.length === 0 && this.#causes.length === this.#holders.length) this.#makeRoom();
+    const slot = this.#free.pop() ?? this.#causes.length;
+    this.#causes[slot] = cause;
+    this.#used.push(slot);
+    Atomics.store(this.#holders, slot, 1);
+    this.#sweepLater();
+    return slot;
+  }
+
+  fromSlot(slot: number): Cause | undefined {
+    Atomics.sub(this.#holders, slot, 1);
+    return this.#causes[slot];
+  }
+
+  /** Forgets all contexts, once the workers have ended. */
+  close(): void {
+    this.#causes.fill(undefined);
+    this.#used = [];
+  }
+
+  #makeRoom(): void {
+    this.#sweep();
+    if (this.#free.length < this.#used.length) this.memory.grow(2 * this.memory.byteLength);
+  }
+
+  #sweep(): void {
+    const held: number[] = [];
+    for (const slot of this.#used) {
+      if (Atomics.load(this.#holders, slot) > 0) held.push(slot);
+      else {
+        this.#causes[slot] = undefined;
+        this.#free.push(slot);
+      }
+    }
+    this.#used = held;
+  }
+
+  /** A context may refer to a whole request, so it must not wait until its slot is needed. */
+  #sweepLater(): void {
+    if (this.#isSweepDue || this.#used.length === 0) return;
+    this.#isSweepDue = true;
+    const sweep = (): void => {
+      this.#isSweepDue = false;
+      this.#sweep();
+      this.#sweepLater();
+    };
+    inEmptyContext(() => setTimeout(sweep, SWEEP_MILLISECONDS + this.#used.length / SLOTS_PER_MILLISECOND).unref());
+  }
+}
+
+/** The slots as a worker sees them. */
+export class RemoteCauses implements CauseSlots {
+  readonly holders: Int32Array;
+  /** Releases the holds that nobody has, such as that of a dropped message, or of a promise that never settles. */
+  readonly forgotten = new FinalizationRegistry<number>((slot) => Atomics.sub(this.holders, slot, 1));
+
+  constructor(memory: SharedArrayBuffer) {
+    this.holders = new Int32Array(memory);
+  }
+
+  toSlot(cause: Cause): number | undefined {
+    return cause instanceof SlotHold ? cause.take() : undefined;
+  }
+
+  fromSlot(slot: number): Cause {
+    return new SlotHold(this, slot);
+  }
+}
+
+class SlotHold implements Cause {
+  readonly #causes: RemoteCauses;
+  /** Undefined once the hold has ended, because the slot may then be that of another call. */
+  #slot: number | undefined;
+
+  constructor(causes: RemoteCauses, slot: number) {
+    this.#causes = causes;
+    this.#slot = slot;
+    causes.forgotten.register(this, slot, this);
+  }
+
+  hold(): Cause | undefined {
+    if (this.#slot === undefined) return undefined;
+    Atomics.add(this.#causes.holders, this.#slot, 1);
+    return new SlotHold(this.#causes, this.#slot);
+  }
+
+  release(): void {
+    const slot = this.take();
+    if (slot !== undefined) Atomics.sub(this.#causes.holders, slot, 1);
+  }
+
+  /** Ends this object's part, and leaves the count to the caller. */
+  take(): number | undefined {
+    const slot = this.#slot;
+    this.#slot = undefined;
+    this.#causes.forgotten.unregister(this);
+    return slot;
+  }
+}

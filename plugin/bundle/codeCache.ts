@@ -33,8 +33,9 @@ export class CodeCache {
    * privilege.
    */
   constructor(folder: string) {
-    // The tag stands for V8's version and flags.
-    this.#file = join(folder, `${String(cachedDataVersionTag())}.v8cache`);
+    // The tag stands for V8's version and flags. Node 20.20.2 keeps that of earlier releases, but crashes on their code.
+    const engine = [process.version, process.platform, process.arch, cachedDataVersionTag()];
+    this.#file = join(folder, `${engine.join("-")}.v8cache`);
     this.#saved = read(this.#file);
   }
 

@@ -9,6 +9,7 @@ import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "no
 import { createRequire } from "node:module";
 import { dirname, extname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import {
   findAheadModules,
   importsRiven,
@@ -165,13 +166,14 @@ function runBuilder(job: InPlaceJob): readonly BuiltApplication[] {
   // In Riven's own repository, the tools are TypeScript.
   const tsx = (): string => pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href;
   const loader = extname(BUILDER) === ".ts" ? ["--import", tsx()] : [];
-  const { status, stdout, stderr } = spawnSync(process.execPath, [...loader, BUILDER], {
+  const { status, signal, stdout, stderr } = spawnSync(process.execPath, [...loader, BUILDER], {
     input: JSON.stringify(job),
-    env: { ...process.env, NODE_OPTIONS: "" },
+    env: withoutPreloads(process.env),
     encoding: "utf8",
     maxBuffer: Infinity,
   });
+  const ending = signal === null ? "" : ` The compiler's process ended with ${signal}.`;
   if (status !== 0)
-    throw new Error(`Riven could not compile the uses of Ahead in ${job.modules.join(", ")}.\n${stderr}`);
+    throw new Error(`Riven could not compile the uses of Ahead in ${job.modules.join(", ")}.${ending}\n${stderr}`);
   return JSON.parse(stdout) as readonly BuiltApplication[];
 }

@@ -2,6 +2,7 @@
 import type { KeyObject } from "node:crypto";
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "node:worker_threads";
 import { gunzipSync } from "node:zlib";
+import { startWithoutPreloads } from "../../decorators/nodeOptions.ts";
 import { exportConditions } from "../kernel/host/exportConditions.ts";
 import { clearInterval, now, queueMicrotask, setInterval } from "./realTime.ts";
 import type {
@@ -90,13 +91,14 @@ class PoolWorker {
     const { port1, port2 } = new MessageChannel();
     const conditions = exportConditions().map((condition) => `--conditions=${condition}`);
     // The application's loaders and preloads are of no use here. Node warns of the way in which packages are imported.
-    this.#thread = new Worker(gunzipSync(Buffer.from(program, "base64")).toString(), {
+    const source = gunzipSync(Buffer.from(program, "base64")).toString();
+    const options = {
       eval: true,
       execArgv: [...conditions, "--no-warnings"],
-      env: { ...process.env, NODE_OPTIONS: "" },
       workerData: { port: port2, answers } satisfies PoolSetup,
       transferList: [port2],
-    });
+    };
+    this.#thread = startWithoutPreloads(process.env, (env) => new Worker(source, { ...options, env }));
     this.#port = port1;
     this.#onEnd = onEnd;
     this.#watch = setInterval(() => this.poll(), WATCH_MILLISECONDS);

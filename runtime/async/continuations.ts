@@ -130,7 +130,12 @@ export class Continuations {
   get origin(): OriginActivation {
     if (this.#origin !== undefined) return this.#origin;
     const { start, activation, callPure, cause } = this.#scope;
-    const origin = new OriginActivation(start.message, activation, { drawTest: start.drawTest, callPure }, cause?.hold());
+    const origin = new OriginActivation(
+      start.message,
+      activation,
+      { drawTest: start.drawTest, callPure },
+      cause?.hold(),
+    );
     origin.isInitial = this.initial !== undefined;
     // The simulator does not record the names that a constructor draws.
     if (origin.isInitial) origin.name = origin.handler;

@@ -81,7 +81,7 @@ export async function startService<R extends object>(
     if (options.checkSources !== false) requireCurrent(built, WITHOUT_SOURCES);
     const rewritten = withRoutesOf(asRewrite(built), [name]);
     const system = { name, roles: [{ role, ids: defaultIds(name, 1), configuration: args }] };
-    const settings = { program: program.path, threads, mayExitWhenIdle: true };
+    const settings = { program: program.module, threads, mayExitWhenIdle: true };
     const embedded = await embedOnThreads({ system, rewritten, partitions, data, ports, log }, settings);
     log(describeLayout(name, rewritten, partitions, threads), "info");
     const methods = methodsOf(role, embedded.connect(APPLICATION), Infinity);

@@ -22,6 +22,7 @@ import { digestsOfConstant } from "../network/cluster/startingValues.ts";
 import { availableCores } from "../kernel/host/availableCores.ts";
 import { Backlogs } from "./backlogs.ts";
 import { CauseTable } from "./causeTable.ts";
+import type { ProgramInMemory } from "./programInMemory.ts";
 import { systemDataOf } from "./systemData.ts";
 import { ThreadServers } from "./threadServers.ts";
 import { prepareProgram } from "./workerProgram.ts";
@@ -29,8 +30,8 @@ import type { WorkerDescription } from "./workerProtocol.ts";
 import { Workers } from "./workers.ts";
 
 export interface ThreadSettings {
-  /** The path of the module that each worker runs. */
-  readonly program: string;
+  /** The module that each worker runs, or its path. */
+  readonly program: string | ProgramInMemory;
   /** The most workers. */
   readonly threads: number;
   /** Lets the process end while no call is pending. That loses nothing only if every message has a reply. */
@@ -44,7 +45,7 @@ export async function startThreads(options: StartOptions, caller: string | undef
   const roles = system.roles.map(({ role }) => role);
   const program = await prepareProgram(roles, rewritten === undefined ? "roles" : "rewrite", log, caller);
   try {
-    return await embedOnThreads({ ...options, log }, { program: program.path, threads, mayExitWhenIdle: false });
+    return await embedOnThreads({ ...options, log }, { program: program.module, threads, mayExitWhenIdle: false });
   } finally {
     program.release();
   }

@@ -20,6 +20,7 @@ import {
 } from "node:fs";
 // The usual banner of an esbuild bundle declares the name `createRequire` itself.
 import { Module } from "node:module";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { text as readText } from "node:stream/consumers";
@@ -28,11 +29,13 @@ import { gunzipSync } from "node:zlib";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { callerFile } from "../../decorators/callerFile.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
-import { temporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
+import { preloadsOf, withoutPreloads } from "../../decorators/nodeOptions.ts";
+import { temporaryDirectory, type TemporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
 import { withAncestors } from "../kernel/system/requireCurrent.ts";
 import type { Log } from "../kernel/wire/transport.ts";
 import { exportConditions } from "../kernel/host/exportConditions.ts";
 import { attachedBuilds } from "../loading/attachBuild.ts";
+import type { ProgramInMemory } from "./programInMemory.ts";
 
 /** The request to the child process that compiles the workers' program. */
 export interface ProgramJob {
@@ -63,7 +66,7 @@ export function applicationFile(application: readonly string[]): string {
 }
 
 export interface WorkerProgram {
-  readonly path: string;
+  readonly module: string | ProgramInMemory;
   /** Must be called once the workers have loaded the program. */
   release(): void;
 }
@@ -94,8 +97,8 @@ export async function prepareProgram(
   const application = rootsOfApplication(caller);
   const isCompiled = cached !== undefined && isCurrent(join(cached, INPUTS_FILE));
   if (isCompiled && isChecked(cached, application))
-    return { path: join(cached, PROGRAM_FILE), release: () => undefined };
-  const directory = cached === undefined ? temporaryDirectory("riven-threads-") : { path: cached, release() {} };
+    return { module: join(cached, PROGRAM_FILE), release: () => undefined };
+  const directory = cached === undefined ? directoryForJob(first) : { path: cached, release() {} };
   try {
     const request = { modules, content, conditions: exportConditions(), isCompiled, application };
     const job = previousJob.then(() => runJob({ ...request, directory: directory.path }, first, log));
@@ -105,7 +108,7 @@ export async function prepareProgram(
     directory.release();
     throw error;
   }
-  return { path: join(directory.path, PROGRAM_FILE), release: () => directory.release() };
+  return { module: join(directory.path, PROGRAM_FILE), release: () => directory.release() };
 }
 
 /** @throws Error when the module is unknown or is no file. */
@@ -137,8 +140,8 @@ export function statOf(path: string): Stats | undefined {
 
 /** Lists the program's entry, the modules that Node has loaded before it, and the caller, which may be a test. */
 function rootsOfApplication(caller: string | undefined): readonly string[] {
-  const options = [...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(" ")];
-  const preloaded = options.map((option) => option.replace(/^--(?:import|require)=/, ""));
+  const flagged = process.execArgv.map((option) => option.replace(/^--(?:import|require)=/, ""));
+  const preloaded = [...flagged, ...preloadsOf(process.env)];
   const entries = [process.argv[1], process.env["pm_exec_path"]].flatMap((entry) => entry ?? []);
   // `node dist/main` omits the extension.
   const completed = entries.flatMap((entry) => ["", ".js", ".ts", "/index.js", "/index.ts"].map((end) => entry + end));
@@ -180,6 +183,18 @@ function cacheFor(modules: readonly string[], content: ProgramJob["content"]): s
   }
 }
 
+function directoryForJob(role: RoleClass): TemporaryDirectory {
+  try {
+    return temporaryDirectory("riven-threads-");
+  } catch (cause) {
+    throw new Error(
+      `Riven must compile the threads of ${role.name}, but can write neither to node_modules/.cache nor to ${tmpdir()}. ` +
+        "Let TMPDIR name a writable directory, or bundle the application with riven/unplugin.",
+      { cause },
+    );
+  }
+}
+
 function packagesAbove(file: string): string | undefined {
   return withAncestors(dirname(file))
     .map((folder) => join(folder, "node_modules"))
@@ -200,11 +215,16 @@ async function runJob(job: ProgramJob, role: RoleClass, log: Log): Promise<void>
   const main = join(dirname(own), "..", "..", "tools", "cli", isSource ? "prepareWorker.ts" : "prepareWorker.js");
   if (!existsSync(main)) throw new Error(`The threads of ${role.name} have no program to run. ${BUNDLER_HELP}`);
   const loader = isSource ? ["--import", pathToFileURL(Module.createRequire(own).resolve("tsx")).href] : [];
-  const child = spawn(process.execPath, [...loader, main, JSON.stringify(job)], { stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(process.execPath, [...loader, main, JSON.stringify(job)], {
+    stdio: ["ignore", "pipe", "pipe"],
+    env: withoutPreloads(process.env),
+  });
   createInterface({ input: child.stderr }).on("line", (line) => log(line, "info"));
-  const [problem, [code]] = await Promise.all([readText(child.stdout), once(child, "close") as Promise<unknown[]>]);
+  const closed = once(child, "close") as Promise<[code: number | null, signal: string | null]>;
+  const [problem, [code, signal]] = await Promise.all([readText(child.stdout), closed]);
   if (code === 0) return;
-  const error = new Error(problem.trimEnd() || `${role.name} could not be compiled for its threads.`);
+  const ending = `The compiler's process ended with ${signal ?? `exit code ${String(code)}`}.`;
+  const error = new Error(problem.trimEnd() || `${role.name} could not be compiled for its threads. ${ending}`);
   // The diagnostics show the author's lines, and the frames here would only distract from them.
   error.stack = `Error: ${error.message}`;
   throw error;
@@ -212,11 +232,20 @@ async function runJob(job: ProgramJob, role: RoleClass, log: Log): Promise<void>
 
 /** @param embedded The program's text, compressed with gzip, in Base64. */
 function unpack(embedded: string, role: RoleClass): WorkerProgram {
-  const directory = temporaryDirectory("riven-threads-");
-  const path = join(directory.path, PROGRAM_FILE);
-  writeFileSync(path, gunzipSync(Buffer.from(embedded, "base64")));
+  const source = gunzipSync(Buffer.from(embedded, "base64")).toString();
   // The packages that the plugin's option `external` names are installed beside the application's bundle.
-  const packages = packagesAbove(pathOf(moduleOfRole(role) ?? ""));
-  if (packages !== undefined) symlinkSync(packages, join(directory.path, "node_modules"), "junction");
-  return { path, release: () => directory.release() };
+  const bundle = pathOf(moduleOfRole(role) ?? "");
+  const packages = packagesAbove(bundle);
+  let directory: TemporaryDirectory | undefined;
+  try {
+    directory = temporaryDirectory("riven-threads-");
+    const path = join(directory.path, PROGRAM_FILE);
+    writeFileSync(path, source);
+    if (packages !== undefined) symlinkSync(packages, join(directory.path, "node_modules"), "junction");
+    return { module: path, release: () => directory?.release() };
+  } catch {
+    directory?.release();
+    const url = pathToFileURL(join(dirname(bundle), `riven-${PROGRAM_FILE}`)).href;
+    return { module: { url, source }, release: () => undefined };
+  }
 }

@@ -1,14 +1,17 @@
 /** The worker threads of one system, as the main thread sees them. They live and fail together. */
 import { clearInterval, setInterval } from "node:timers";
 import { MessageChannel, Worker, type MessagePort } from "node:worker_threads";
+import { startWithoutPreloads } from "../../decorators/nodeOptions.ts";
+import { describeError } from "../kernel/system/errors.ts";
 import type { Log } from "../kernel/wire/transport.ts";
 import { exportConditions } from "../kernel/host/exportConditions.ts";
 import { Activity, LOOK_MILLISECONDS } from "./activity.ts";
+import { loaderOfProgram, type ProgramInMemory } from "./programInMemory.ts";
 import type { Answers, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
 export interface WorkersOptions extends Pick<WorkerSetup, "system" | "threads" | "data" | "backlogs" | "causes"> {
-  /** The path of the module that each worker runs. */
-  readonly program: string;
+  /** The module that each worker runs, or its path. */
+  readonly program: string | ProgramInMemory;
   readonly count: number;
   readonly log: Log;
 }
@@ -38,21 +41,14 @@ export class Workers {
     this.#workers = mesh.slice(0, count).map((ports, thread) => {
       const activity = new Activity(`Thread ${String(thread + 1)} of ${shared.system.name}`);
       const setup: WorkerSetup = { ...shared, thread, ports, activity: activity.memory };
-      const worker = new Worker(program, {
-        workerData: { riven: setup },
-        transferList: ports.filter((port) => port !== undefined),
-        // The program is compiled and bound, so a worker needs none of the main thread's loaders.
-        execArgv: ["--enable-source-maps", ...exportConditions().map((name) => `--conditions=${name}`)],
-        // A test runner replaces `process.env`, and Node would copy the original.
-        env: { ...process.env },
-      });
+      const worker = startWorker(program, setup);
       const waiting: Done[] = [];
       worker.on("message", (report: WorkerReport) => {
         if (report.kind === "log") log(report.line, ...(report.level === undefined ? [] : [report.level]));
         if (report.kind === "method") activity.learn(report.method);
         if (report.kind === "done") waiting.shift()?.(report.answer);
       });
-      worker.on("error", (error: unknown) => fail(`failed: ${describeCause(error)}`, error));
+      worker.on("error", (error: unknown) => fail(`failed: ${describeError(error).message}`, error));
       worker.on("exit", (code) => fail(`exited with the code ${String(code)}.`));
       worker.unref();
       return { worker, waiting, activity };
@@ -119,7 +115,13 @@ function connectAll(threads: number): readonly (readonly (MessagePort | undefine
   return mesh;
 }
 
-function describeCause(error: unknown): string {
-  const { message } = Object(error) as { readonly message?: unknown };
-  return typeof message === "string" ? message : String(error);
+function startWorker(program: string | ProgramInMemory, setup: WorkerSetup): Worker {
+  const entry = typeof program === "string" ? program : loaderOfProgram();
+  const options = {
+    workerData: { riven: setup, program },
+    transferList: setup.ports.filter((port) => port !== undefined),
+    // The program is compiled and bound, so a worker needs none of the main thread's loaders.
+    execArgv: ["--enable-source-maps", ...exportConditions().map((name) => `--conditions=${name}`)],
+  };
+  return startWithoutPreloads(process.env, (env) => new Worker(entry, { ...options, env }));
 }

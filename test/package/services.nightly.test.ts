@@ -191,7 +191,9 @@ describe("a script", () => {
   });
 
   it("stops although a method never returns", () => {
-    expect(script("spin")).toMatch(/^passed\nOutcomeUnknown\n[^]*did not stop in time/);
+    expect(script("spin")).toMatch(
+      /^passed\nOutcomeUnknown\n[^]*Thread \d of Prices is stuck in spin, which[^]*did not stop in time/,
+    );
   });
 });
 

@@ -8,6 +8,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import type { VerificationJob, VerificationReport } from "../verify/worker/job.ts";
 
 const here = import.meta.url;
@@ -53,6 +54,7 @@ function spawnOnce(job: VerificationJob, activationFile: string): VerificationRe
     {
       input: JSON.stringify(job),
       stdio: ["pipe", "ignore", "pipe", "pipe"],
+      env: withoutPreloads(process.env),
       encoding: "utf8",
       maxBuffer: Infinity,
       timeout: TIMEOUT_MINUTES * 60_000,

@@ -205,7 +205,11 @@ export class HostOutbox implements Outbox {
   }
 
   /** Sends a message from a front to the instance that handles it, with its sender and the address of its reply. */
-  passOn({ payload: original, ask, expires, cause: given }: Incoming, onward: DeployedHandler, payload: Uint8Array): void {
+  passOn(
+    { payload: original, ask, expires, cause: given }: Incoming,
+    onward: DeployedHandler,
+    payload: Uint8Array,
+  ): void {
     const { sender: from } = this;
     const node = { instances: this.#role.instances.get(this.#instance.id) ?? [] };
     const destination = this.#router.destinationOf(node, onward, onward.key && decodePayload(original), from);

@@ -39,6 +39,11 @@ describe("CodeCache", () => {
     expect(load(file)).toMatchObject({ answer: 42, file: "module.cjs" });
   });
 
+  it("gives each release of Node a cache of its own, because V8 may accept code that it cannot run", () => {
+    load(write("module.cjs", 42)).cache.save(1);
+    expect(cacheFiles()).toEqual([expect.stringContaining(`${process.version}-${process.platform}-${process.arch}`)]);
+  });
+
   it("does not reuse code for a different source of the same length", () => {
     const file = write("module.cjs", 42);
     load(file).cache.save(1);

@@ -5,6 +5,7 @@ import { extname, join } from "node:path";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
+import { withoutPreloads } from "../../../decorators/nodeOptions.ts";
 import { temporaryDirectory } from "../../../runtime/index.ts";
 import { bundleModules } from "../../cluster/bundleModules.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
@@ -92,6 +93,7 @@ async function runJob<J extends Job>(
   signal?.throwIfAborted();
   const child = spawn(...nodeOn(core, [...FLAGS[job.kind], program]), {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
+    env: withoutPreloads(process.env),
     timeout: TIMEOUT_MINUTES * 60_000,
     killSignal: "SIGKILL",
     ...(signal && { signal }),

@@ -6,7 +6,8 @@ interface Audit {
 }
 
 /** The test replaces `write` on the application's thread. */
-export const printer = sink({ write: (_line: string): void => undefined });
+export const printer = { write: (_line: string): void => undefined };
+export const output = sink(printer);
 
 @Role({ external: true, asks: ["confirm"] })
 export abstract class Client {
@@ -22,7 +23,7 @@ export class Shop {
 
   @Ask() async visit(m: { tenant: string }, from: Ref<Client>): Promise<void> {
     this.visits.set(m.tenant, (this.visits.get(m.tenant) ?? 0) + 1);
-    printer.write(m.tenant);
+    output.write(m.tenant);
     await this.audit.note("at once", m.tenant);
     await this.audit.note("after an await", m.tenant);
     await from.confirm(m);

@@ -23,7 +23,7 @@ const rewritten: RewrittenSystem = {
     stack: new Error().stack,
     digests: {
       "test/runtime/threads/tenants/riven.plan.ts": "0ba11f2ff3f849e6",
-      "test/runtime/threads/tenants/protocol.ts": "66a5710085f01faf",
+      "test/runtime/threads/tenants/protocol.ts": "8328f9bf0e1fe4a7",
     },
   },
 };
@@ -32,4 +32,4 @@ const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
 
 export { checkedSchema as schema };
 export default rewritten;
-// riven checksum b0943927
+// riven checksum 4b1e5c65

@@ -13,7 +13,7 @@
  * - Every access to `visits` uses the routing key as its first key.
  */
 import { Ask, Durable, peer, port, type Ref } from "riven";
-import { Archive, type Client, printer } from "../protocol.ts";
+import { Archive, type Client, output } from "../protocol.ts";
 
 // Copied from the source, which does not export this declaration.
 
@@ -28,7 +28,7 @@ export class ShopMain {
 
   @Ask() async visit(m: { tenant: string }, from: Ref<Client>): Promise<void> {
     this.visits.set(m.tenant, (this.visits.get(m.tenant) ?? 0) + 1);
-    printer.write(m.tenant);
+    output.write(m.tenant);
     await this.audit.note("at once", m.tenant);
     await this.audit.note("after an await", m.tenant);
     await from.confirm(m);
@@ -47,5 +47,5 @@ export class ShopMain {
     this.archive.store({ path: "from a round", tenant: m.tenant });
   }
 }
-// riven checksum b68927a7
+// riven checksum 9d915f6a
 //# sourceMappingURL=shop.main.ts.map

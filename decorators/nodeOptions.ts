@@ -1,0 +1,64 @@
+/**
+ * Keeps the application's preloads out of Riven's own processes and threads, which would inherit them through
+ * `NODE_OPTIONS`. A monitoring agent's timer would keep a compiler alive, and its server would find its port in use.
+ *
+ *     --require ./agent.cjs --max-old-space-size=4096   // becomes --max-old-space-size=4096
+ */
+
+interface Environment {
+  readonly [name: string]: string | undefined;
+}
+
+interface NodeOption {
+  readonly name: string;
+  /** Without quotes. */
+  readonly value: string | undefined;
+  /** As it was written. */
+  readonly text: string;
+}
+
+const PRELOADS = ["-r", "--require", "--import", "--loader", "--experimental-loader"];
+/** A second process would take the debugger's port, or wait for a debugger. */
+const DEBUGGERS = ["--inspect", "--inspect-brk", "--inspect-wait"];
+/** Under Yarn's Plug'n'Play, no package can be found without these preloads. Yarn too knows them by their names. */
+const PACKAGE_RESOLVER = /(?:^|[\\/])\.pnp\.(?:c?js|loader\.mjs)$/;
+
+const WORD = String.raw`(?:[^\s"]|"(?:\\.|[^"\\])*")+`;
+/** A word that does not begin with a dash is the value of the option before it. */
+const OPTION = new RegExp(String.raw`${WORD}(?:\s+(?!"?-)${WORD})?`, "g");
+
+function parseNodeOptions(environment: Environment): readonly NodeOption[] {
+  return (environment["NODE_OPTIONS"]?.match(OPTION) ?? []).map((text) => {
+    const unquoted = text.replace(/"((?:\\.|[^"\\])*)"/g, (_, quoted: string) => quoted.replace(/\\(.)/g, "$1"));
+    const [, name = "", value] = /^([^\s=]*)(?:(?:=|\s+)(.*))?$/s.exec(unquoted) ?? [];
+    return { name: name.replaceAll("_", "-"), value, text };
+  });
+}
+
+/** Lists the modules that `NODE_OPTIONS` preloads. */
+export function preloadsOf(environment: Environment): readonly string[] {
+  return parseNodeOptions(environment).flatMap(({ name, value = [] }) => (PRELOADS.includes(name) ? value : []));
+}
+
+/** Returns the environment for a child process. */
+export function withoutPreloads(environment: Environment): Environment {
+  return withOptions(environment, ({ name }) => !PRELOADS.includes(name) && !DEBUGGERS.includes(name));
+}
+
+/** Creates a worker thread. `create` must pass its argument as the option `env`. */
+export function startWithoutPreloads<W>(environment: Environment, create: (env: Environment) => W): W {
+  try {
+    return create(withoutPreloads(environment));
+  } catch (error) {
+    if ((error as { readonly code?: unknown }).code !== "ERR_WORKER_INVALID_EXEC_ARGV") throw error;
+    // A thread refuses options of the whole process, such as `--use-openssl-ca`, and Node has no list of them.
+    return create(withOptions(environment, () => false));
+  }
+}
+
+function withOptions(environment: Environment, keeps: (option: NodeOption) => boolean): Environment {
+  const options = parseNodeOptions(environment);
+  const kept = options.filter((option) => keeps(option) || PACKAGE_RESOLVER.test(option.value ?? ""));
+  if (kept.length === options.length) return { ...environment };
+  return { ...environment, NODE_OPTIONS: kept.map(({ text }) => text).join(" ") };
+}

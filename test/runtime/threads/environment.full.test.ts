@@ -1,0 +1,49 @@
+/** Starts a service in surroundings that the application has chosen for itself. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { service, stop } from "riven/runtime";
+import { attachedBuilds } from "../../../runtime/loading/attachBuild.ts";
+import { prepareProgram } from "../../../runtime/threads/workerProgram.ts";
+import services from "./bank/rewritten/service.ts";
+import { Tickets } from "./bank/services.ts";
+
+const log = (): void => undefined;
+const folder = mkdtempSync(join(os.tmpdir(), "riven-environment-"));
+const before = process.env["NODE_OPTIONS"] ?? "";
+
+afterEach(() => {
+  process.env["NODE_OPTIONS"] = before;
+  attachedBuilds.delete(Tickets);
+  jest.restoreAllMocks();
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function takeTicket(): Promise<number> {
+  const ports = { clerk: () => ({}) };
+  const tickets = await service(Tickets, { args: [{ secret: Buffer.from("") }], threads: 1, ports, log });
+  return tickets.next("ada").finally(() => stop(tickets));
+}
+
+it("runs no preload in the compiler's process or on a thread, also beside an option of the whole process", async () => {
+  const preload = join(folder, "agent.cjs");
+  writeFileSync(preload, 'throw new Error("The port is in use.");');
+  process.env["NODE_OPTIONS"] = `--require ${JSON.stringify(preload)} --use-openssl-ca`;
+  expect(await takeTicket()).toBe(1);
+  // No other test caches this kind of program, and its removal makes the next run compile again.
+  const { module } = await prepareProgram([Tickets], "roles", log, undefined);
+  rmSync(join(module as string, ".."), { recursive: true });
+});
+
+it("names the signal that has ended the compiler's process", async () => {
+  process.env["NODE_OPTIONS"] = "--max-old-space-size=1";
+  await expect(prepareProgram([Tickets], "roles", log, undefined)).rejects.toThrow(/process ended with SIG/);
+});
+
+it("runs a bundled program without a temporary directory", async () => {
+  const { module } = await prepareProgram([Tickets], "service", log, undefined);
+  attachedBuilds.set(Tickets, { services, program: gzipSync(readFileSync(module as string)).toString("base64") });
+  jest.spyOn(os, "tmpdir").mockReturnValue(join(folder, "absent"));
+  expect(await takeTicket()).toBe(1);
+});

@@ -90,14 +90,19 @@ export async function holdDataDirectory(
     throw error;
   }
   let claimed: Claim | undefined;
+  let isHeld = true;
+  const requireClaim = (): Claim => {
+    if (claimed === undefined) throw new Error(`The data in ${directory} is used before it has been checked.`);
+    return claimed;
+  };
   return {
     path: directory,
     claim: (known) => void (claimed = claimLayout(deployment, directory, known)),
-    recordLogs: (stamp) => claimed?.recordLogs(stamp),
-    requireLogs: (instances) => claimed?.requireLogs(instances),
+    recordLogs: (stamp) => requireClaim().recordLogs(stamp),
+    requireLogs: (instances) => requireClaim().requireLogs(instances),
     release: () => {
-      claimed?.recordEnds();
-      claimed = undefined;
+      if (isHeld) claimed?.recordEnds();
+      isHeld = false;
       forgetInspection(directory);
       lock.release();
     },

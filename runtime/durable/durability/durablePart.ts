@@ -9,7 +9,6 @@ import { createStorageCheck } from "./storageCheck.ts";
 export { holdDataDirectory, takeDataDirectory } from "./dataDirectory.ts";
 export { inspectOwnLogs } from "./inspectData.ts";
 export { readNextLayout } from "../storage/exchange.ts";
-export { readLayout } from "../storage/layout.ts";
 export { readJournal } from "./readJournal.ts";
 
 export const durablePart: DurablePart = {

@@ -1,4 +1,5 @@
 /** The terms on which the compiler, the loader and the runtime agree in order to freeze a protocol's constants. */
+import { mutatorsOf } from "./collections.ts";
 
 /** In the path of a part of a constant, it stands for every property, element and entry. */
 export const ANY_KEY = "*";
@@ -9,17 +10,23 @@ export const TYPED_ARRAYS: readonly string[] = [
   ...["Float32Array", "Float64Array", "BigInt64Array", "BigUint64Array"],
 ];
 
+/** The classes of `Intl` that a role may use. Their instances never change. */
+export const INTL_CLASSES: readonly string[] = [
+  ...["Collator", "DateTimeFormat", "DisplayNames", "ListFormat"],
+  ...["NumberFormat", "PluralRules", "RelativeTimeFormat", "Segmenter"],
+];
+
 export function holdsBigints(typedArray: string): boolean {
   return typedArray === "BigInt64Array" || typedArray === "BigUint64Array";
 }
 
 const OF_TYPED_ARRAYS = ["copyWithin", "fill", "reverse", "set", "sort"];
 
-/** The methods that change their receiver, by the name of its built-in class. */
+/** The methods that may change their receiver, by the name of its built-in class. */
 export const MUTATORS: ReadonlyMap<string, readonly string[]> = new Map([
   ["Array", ["copyWithin", "fill", "pop", "push", "reverse", "shift", "sort", "splice", "unshift"]],
-  ["Map", ["clear", "delete", "set"]],
-  ["Set", ["add", "clear", "delete"]],
+  ["Map", mutatorsOf("Map")],
+  ["Set", mutatorsOf("Set")],
   ["Date", Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"))],
   ...[...TYPED_ARRAYS, "Buffer"].map((name) => [name, OF_TYPED_ARRAYS] as const),
 ]);

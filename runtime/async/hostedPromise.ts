@@ -52,6 +52,10 @@ export class HostedPromise {
     return promise;
   }
 
+  static try(act: (...args: unknown[]) => unknown, ...args: unknown[]): HostedPromise {
+    return new HostedPromise((resolve) => resolve(act(...args)));
+  }
+
   static withResolvers(): { promise: HostedPromise; resolve: Settle; reject: Settle } {
     let [resolve, reject]: [Settle, Settle] = [DERIVED, DERIVED];
     const promise = new HostedPromise((...resolvers) => ([resolve, reject] = resolvers));

@@ -1,6 +1,7 @@
 /** Maintains the undo log and the container views of one instance, and reports accesses to its observer. */
 import { isProxy } from "node:util/types";
 import { isBound } from "../../decorators/binding.ts";
+import { INTL_CLASSES } from "../../decorators/constants.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
 import { isCollection, isInstance, kindOf, type DataKind, isOfClass } from "../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../kernel/wire/codec/typedArrays.ts";
@@ -44,6 +45,10 @@ const COLLECTION_KINDS = new Map<unknown, DataKind>([
   [Set.prototype, "set"],
   [Array.prototype, "array"],
 ]);
+
+const INTL_PROTOTYPES: ReadonlySet<unknown> = new Set(
+  INTL_CLASSES.map((name) => (Reflect.get(Intl, name) as { readonly prototype: object }).prototype),
+);
 
 export class StateTracker implements TrackedState {
   /** The state fields by name, including those that a handler was the first to assign. */
@@ -536,6 +541,7 @@ function findHolder(known: readonly ParentLink[] | undefined, holder: object, st
 function isUnchanging(value: object): boolean {
   if (value instanceof RegExp) return true; // an activation that changes one fails
   const prototype = Object.getPrototypeOf(value) as { readonly constructor?: { readonly name: string } } | null;
+  if (INTL_PROTOTYPES.has(prototype)) return true;
   return /^(TextEncoder|TextDecoder|\w*KeyObject)$/.test(prototype?.constructor?.name ?? "");
 }
 

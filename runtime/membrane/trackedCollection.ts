@@ -6,6 +6,7 @@ import { SmallSet } from "./smallSet.ts";
 import type { OverlaidCollection, RawCollection } from "../kernel/state/changes.ts";
 import type { RestrictedLocation, ViewTracker } from "../kernel/state/membrane.ts";
 import { keyOf } from "../kernel/state/membraneViews.ts";
+import { addNewerMethods } from "../kernel/state/newerMethods.ts";
 import { printable, unobservedView } from "../kernel/state/plainView.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
 
@@ -278,18 +279,13 @@ function skip(iterator: IterableIterator<unknown>, count: number): IterableItera
   return iterator;
 }
 
-/** Makes the instances of `view` pass `instanceof original`. A method of a newer engine that the view lacks throws. */
+/** Makes the instances of `view` pass `instanceof original`, and completes their methods. */
 export function impersonate(
   view: { readonly prototype: TrackedCollection },
   original: MapConstructor | SetConstructor,
 ): void {
-  const lacking = Object.getOwnPropertyNames(original.prototype).map((name) => {
-    const value = (): never => {
-      throw new TypeError(`A ${original.name} in the state does not support ${name}. Use its other methods.`);
-    };
-    return [name, { value, writable: true, configurable: true }] as const;
-  });
-  const shared = { ...Object.fromEntries(lacking), ...Object.getOwnPropertyDescriptors(TrackedCollection.prototype) };
+  addNewerMethods(view.prototype, original === Map ? "Map" : "Set");
+  const shared = Object.getOwnPropertyDescriptors(TrackedCollection.prototype);
   Object.setPrototypeOf(printable(view.prototype), Object.create(original.prototype, shared) as object);
   const { prototype } = original === Map ? NativeMap : NativeSet;
   Object.defineProperty(Object.setPrototypeOf(prototype, view.prototype), "constructor", { value: original });

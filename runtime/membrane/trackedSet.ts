@@ -65,24 +65,3 @@ export class TrackedSet extends TrackedCollection<RawSet> {
   }
 }
 impersonate(TrackedSet, Set);
-
-/** The set operations of newer engines require a native Set as `this`, so they run on a copy. */
-for (const name of [
-  "union",
-  "intersection",
-  "difference",
-  "symmetricDifference",
-  "isSubsetOf",
-  "isSupersetOf",
-  "isDisjointFrom",
-]) {
-  const original: unknown = Reflect.get(Set.prototype, name);
-  if (typeof original !== "function") continue;
-  Reflect.defineProperty(TrackedSet.prototype, name, {
-    configurable: true,
-    writable: true,
-    value(this: TrackedSet, other: unknown): unknown {
-      return Reflect.apply(original, new Set(this), [other]);
-    },
-  });
-}

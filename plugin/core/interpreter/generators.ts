@@ -13,8 +13,8 @@
  *     @On() start(m: { ids: string[] }) { this.pending = this.each(m.ids); }
  *
  * Like a continuation, the body is executed where it is called, which finds all of its accesses in the wrong order. The
- * result is a heap object with the yielded values as `elements`, and the exceptions as `keys`. Only a loop can use it:
- * its methods have no rows in the library table.
+ * result is a heap object with the yielded values as `elements`, and the exceptions as `keys`. Only a loop can use it,
+ * as the models of the iterator helpers do: `next`, `return` and `throw` have no rows in the library table.
  */
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";

@@ -22,7 +22,8 @@ export const CONTINUATION_ROWS: NamedRows = [
   ...rows("", `${TIMERS} queueMicrotask $later riven#quorum`, MODEL),
   ...rows("", "AggregateError", { class: "namespace" }),
   ...rows("new ", "Promise AggregateError", MODEL),
-  ...rows("Promise.", "resolve reject all allSettled race any prototype.then prototype.catch prototype.finally", MODEL),
+  ...rows("Promise.", "resolve reject try all allSettled race any", MODEL),
+  ...rows("Promise.prototype.", "then catch finally", MODEL),
   ...rows("timers#", TIMERS, MODEL),
   ...rows("timers/promises#", "setTimeout setImmediate", MODEL),
 ];
@@ -101,6 +102,15 @@ const continuationModels = {${["", "timers#"].map(timers).join("")}
   "Promise.reject"(reason: unknown) {
     const { promise, reject } = $deferred();
     reject(reason);
+    return promise;
+  },
+  "Promise.try"(f: Function, ...args: unknown[]) {
+    const { promise, resolve, reject } = $deferred();
+    try {
+      resolve(f(...args));
+    } catch (error) {
+      reject(error);
+    }
     return promise;
   },
   async "Promise.prototype.then"(this: Promise<unknown>, f: unknown, g: unknown) {

@@ -9,6 +9,8 @@
  * The analysis derives exact comprehensions from a loop that pushes onto a fresh array or leaves by a single `return`,
  * so the models avoid counters. They leave the check that a callback is a function to their rows.
  */
+import { COLLECTION_HELPERS, COLLECTION_MODELS } from "./collectionModels.ts";
+import { INTL_HELPERS, INTL_MODELS } from "./intlLibrary.ts";
 
 /** Returns the members that visit the elements of an array or of bytes. */
 function visitors(prototype: string): string {
@@ -83,8 +85,11 @@ declare function $likeTyped(source: unknown, items: unknown[]): unknown;
 declare function $arrayLike(source: ArrayLike<unknown>, f?: Function, thisArg?: unknown): unknown[];
 declare function $replaceMatches(text: string, pattern: RegExp, f: Function): string;
 declare function $onceAdd(key: unknown): void;
-
-const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")}
+declare function $refuse(what: string, fix: string, value: unknown): void;
+declare function $weakSet(): WeakSet<object>;
+declare function $weakUse(set: unknown, member: unknown): boolean;
+${COLLECTION_HELPERS}${INTL_HELPERS}
+const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")}${COLLECTION_MODELS}${INTL_MODELS}
   "Array.prototype.map"(this: unknown[], f: Function, thisArg: unknown) {
     const out: unknown[] = [];
     const it = $elements(this);
@@ -252,6 +257,25 @@ const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")
   },
   "Set.prototype.forEach"(this: Set<unknown>, f: Function, thisArg: unknown) {
     for (const member of this) f.call(thisArg, member, member, this);
+  },
+  "URLSearchParams.prototype.forEach"(this: Map<string, string>, f: Function, thisArg: unknown) {
+    for (const entry of this.entries()) f.call(thisArg, entry[1], entry[0], this);
+  },
+  "new WeakSet"(members: Iterable<object> | null | undefined) {
+    const out = $weakSet();
+    if (members !== undefined && members !== null) for (const member of members) out.add(member);
+    return out;
+  },
+  "WeakSet.prototype.add"(this: unknown, member: unknown) {
+    $requireEntry(member ?? 0);
+    $weakUse(this, member);
+    return this;
+  },
+  "WeakSet.prototype.has"(this: unknown, member: unknown) {
+    return $weakUse(this, member);
+  },
+  "WeakSet.prototype.delete"(this: unknown, member: unknown) {
+    return $weakUse(this, member);
   },
 
   "Object.keys"(object: unknown) {

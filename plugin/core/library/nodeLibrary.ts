@@ -109,6 +109,13 @@ const CRYPTO: NamedRows = [
     step("update", pure("undefined", takes(open, data, absent))),
   ),
   ...rows("", "Hash.prototype.digest Hmac.prototype.digest", step("finish", digest(takes(open, encoding)))),
+  [
+    "crypto#hash",
+    pure(["string", "buffer"], takes(anything, algorithm, data, encoding), {
+      narrow: (receiver, args) =>
+        takes(anything, anything, anything, encoding)(receiver, args) ? ["string"] : ["string", "buffer"],
+    }),
+  ],
   ["Verify.prototype.verify", step("finish", pure("boolean"))],
   ...rows("crypto#", "createPrivateKey createPublicKey createSecretKey", pure(KEY)),
   ...rows("KeyObject.prototype.", "equals", pure("boolean")),

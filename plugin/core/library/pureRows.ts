@@ -26,7 +26,7 @@ import {
   takesAll,
   type OperandTest,
 } from "./operands.ts";
-import type { CallOperand, PureRow, CallResult, Row, CallTest } from "./row.ts";
+import { ITERATOR_KEY, type CallOperand, type PureRow, type CallResult, type Row, type CallTest } from "./row.ts";
 
 export type NamedRows = readonly (readonly [string, Row])[];
 
@@ -49,27 +49,40 @@ const pattern = is(...PRIMITIVE_TYPES, "regexp");
 const smallLength = between(0, 2 ** 20);
 /** Every build of Node has these locales. It may replace another one by that of the machine. */
 export const ENGLISH: readonly string[] = ["en", "en-US"];
-const english = oneOf(...ENGLISH);
-const unless =
+export const english = oneOf(...ENGLISH);
+export const unless =
   (test: CallTest): CallTest =>
   (...call) =>
     !test(...call);
 const withoutOptions = (self: OperandTest): CallTest => takes(self, either(absent, english), absent);
 const getter = (result: CallResult): PureRow => pure(result, always, { getter: true });
 
-const FLAGS = ["", "g", "i", "m", "s", "u", "gi", "ig", "gm", "gu", "iu"];
+/** Every combination of flags, in the order of the property `flags`. A sticky expression is opaque anyway. */
+const FLAGS = ["d", "g", "i", "m", "s", "u", "v"].reduce(
+  (combinations, flag) => combinations.flatMap((flags) => [flags, flags + flag]),
+  [""],
+);
 const EXPRESSIONS = FLAGS.map((flags) => ({ instance: "regexp", flags }));
+
+/** Returns the sorted flags of `new RegExp`, if they are constant. */
+function flagsOf(args: readonly CallOperand[] | undefined): string | undefined {
+  const [, given] = args ?? [];
+  if (given === undefined || absent(given)) return args && "";
+  return typeof given.constant?.value === "string" ? given.constant.value.split("").sort().join("") : undefined;
+}
 
 const STRING = "String.prototype.";
 const STRINGS: NamedRows = [
   ...rows("", "String", pure("string", takes(anything, primitive))),
   ...rows("String.", "fromCharCode", pure("string", takesAll(anything, numeric))),
+  ...rows("String.", "raw", pure("string")),
   ...rows("String.", "fromCodePoint", pure("string", takesAll(anything, between(0, 0x10ffff)))),
   ...rows(
     STRING,
-    "toString valueOf toLowerCase toUpperCase trim trimStart trimEnd trimLeft trimRight",
+    "toString valueOf toLowerCase toUpperCase trim trimStart trimEnd trimLeft trimRight toWellFormed",
     pure("string", takes(string)),
   ),
+  ...rows(STRING, "isWellFormed", pure("boolean", takes(string))),
   // Parsed JSON may be a text, and then `claims.sub` or `post.link` finds a method that writes HTML.
   ...rows(STRING, "sub big small bold fixed", pure("string", takes(string))),
   ...rows(STRING, "link anchor", pure("string", takes(string, string))),
@@ -131,10 +144,11 @@ const STRINGS: NamedRows = [
     "RegExp",
     pure(EXPRESSIONS, undefined, {
       applies: (receiver, args) =>
-        args !== undefined && takes(anything, primitive, either(absent, oneOf(...FLAGS)))(receiver, args),
-      narrow: (_, args) => EXPRESSIONS.filter(({ flags }) => flags === (args?.[1]?.constant?.value ?? "")),
+        takes(anything, primitive)(receiver, args) && FLAGS.some((flags) => flags === flagsOf(args)),
+      narrow: (_, args) => EXPRESSIONS.filter(({ flags }) => flags === flagsOf(args)),
     }),
   ),
+  ...rows("RegExp.", "escape", pure("string", takes(anything, string))),
   ...rows("RegExp.prototype.", "test", pure("boolean", takes(regexp, primitive), { stateful: true })),
   ...rows("RegExp.prototype.", "exec", pure(["match", "null"], takes(regexp, primitive), { stateful: true })),
   ...rows("RegExp.prototype.", "source flags", getter("string")),
@@ -249,6 +263,7 @@ const DATA: NamedRows = [
   ),
   ...rows("Object.", "is", pure("boolean", always, { compares: true })),
   ...rows("Object.prototype.", "toString", pure("string", always)),
+  ...rows("Error.", "isError", pure("boolean", always, { compares: true })),
   ...rows("Error.prototype.", "toString", pure("string")),
   ...rows("Array.prototype.", "includes", pure("boolean", takes(array, anything, numeric), { compares: true })),
   ...rows(
@@ -307,10 +322,9 @@ function typedArray(name: string): NamedRows {
 }
 
 const QUERY = { instance: "URLSearchParams" };
-const FORMAT = "Intl.NumberFormat";
 const INSTANCES: NamedRows = [
   ...TYPED_ARRAYS.flatMap(typedArray),
-  ...rows("", `TextEncoder TextDecoder URL URLSearchParams Intl ${FORMAT}`, { class: "namespace" }),
+  ...rows("", "TextEncoder TextDecoder URL URLSearchParams", { class: "namespace" }),
   ...rows("new ", "TextEncoder", pure({ instance: "TextEncoder" }, always)),
   ...rows("TextEncoder.prototype.", "encode", pure("bytes", takes(is("TextEncoder"), primitive))),
   // Options would make a decoder throw for malformed bytes, or keep state between calls.
@@ -327,6 +341,8 @@ const INSTANCES: NamedRows = [
     pure("string", takes(is("TextDecoder"), is("bytes", "Buffer")), { applies: takes(anything, anything, absent) }),
   ),
   ...rows("new ", "URL", pure({ instance: "URL" })),
+  ...rows("URL.", "canParse", pure("boolean", takes(anything, string, either(absent, string)))),
+  ...rows("URL.", "parse", pure([{ instance: "URL" }, "null"], takes(anything, string, either(absent, string)))),
   ...rows(
     "URL.prototype.",
     "href origin protocol username password host hostname port pathname search hash",
@@ -338,11 +354,15 @@ const INSTANCES: NamedRows = [
   ...rows("URLSearchParams.prototype.", "get", pure(["string", "null"])),
   ...rows("URLSearchParams.prototype.", "getAll", pure("strings")),
   ...rows("URLSearchParams.prototype.", "has", pure("boolean")),
+  ...rows("URLSearchParams.prototype.", "size", getter("number")),
+  ...rows("URLSearchParams.prototype.", "keys values", pure("texts", takes(is("URLSearchParams")))),
+  ...rows(
+    "URLSearchParams.prototype.",
+    `entries ${ITERATOR_KEY}`,
+    pure("pairs", always, { applies: takes(is("URLSearchParams")) }),
+  ),
   ...rows("URLSearchParams.prototype.", "toString", pure("string")),
-  ...rows("URLSearchParams.prototype.", "set append delete", pure("undefined", undefined, { changes: true })),
-  ...rows("new ", FORMAT, pure({ instance: FORMAT }, undefined, { applies: takes(anything, english) })),
-  // The method is bound to its instance, so another receiver would not describe the call.
-  ...rows(FORMAT, ".prototype.format", pure("string", takes(is(FORMAT), primitive), { applies: takes(is(FORMAT)) })),
+  ...rows("URLSearchParams.prototype.", "set append delete sort", pure("undefined", undefined, { changes: true })),
 ];
 
 const date = is("Date");

@@ -13,6 +13,9 @@
 import type { Operator } from "../../model/operator.ts";
 import type { Input } from "../../model/term.ts";
 
+/** The member that a loop over an instance of the library calls. */
+export const ITERATOR_KEY = "@@iterator";
+
 /** The possible values of a result. */
 export type CallResult =
   | "string"
@@ -37,6 +40,10 @@ export type CallResult =
   | "match"
   /** A fresh iterator of matches. */
   | "matches"
+  /** A fresh iterator of strings, of pairs of strings, or of the records of `Intl.Segmenter`. */
+  | ("texts" | "pairs" | "segments")
+  /** The fresh array of records that `formatToParts` returns. */
+  | "parts"
   /**
    * A fresh object that the codec cannot reproduce, and whose members are the rows of `<instance>.prototype`. Those
    * rows are all pure, so only one that `changes` alters the object. A regular expression has `flags`. With
@@ -171,6 +178,8 @@ export interface ModelRow {
    * If set, and no argument is a function, the fresh result is this pure function of the receiver and the arguments.
    */
   readonly term?: Operator;
+  /** The member is an accessor: reading the property is the call. */
+  readonly getter?: true;
 }
 
 /**
@@ -238,6 +247,15 @@ export type Intrinsic =
   | "printed"
   /** `$decorate` applies a decorator. `metadata` is a call that at most records metadata; see `decoratorRows.ts`. */
   | ("decorate" | "metadata")
+  /** `$refuse(what, fix, value)` makes a call opaque that its model does not describe. The value escapes. */
+  | "refuse"
+  /**
+   * `$requireSet(value)` and `$requireIterable(value)` throw for a primitive. They are opaque for an object that is no
+   * map or set, or is not iterable, because the engine would call its methods.
+   */
+  | ("requireSet" | "requireIterable")
+  /** `$weakSet()` creates a `WeakSet`, and `$weakUse(set, member)` stands for any method of one. */
+  | ("weakSet" | "weakUse")
   /** `Function.prototype.call` */
   | "call"
   /** `$ownKeys(object)`, `$ownValues(object)` and `$ownEntries(object)` iterate as `Object.entries` does. */

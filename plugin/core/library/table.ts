@@ -12,7 +12,9 @@
 import { methodOperator } from "../../model/operator.ts";
 import { isBuiltin } from "node:module";
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
+import { COLLECTION_ROWS, ITERATOR_HELPERS } from "./collectionModels.ts";
 import { DECORATOR_ROWS } from "./decoratorRows.ts";
+import { INTL_ROWS } from "./intlLibrary.ts";
 import { NEST_ROWS } from "./nestRows.ts";
 import { INHERITED_BY_BUFFER, NODE_ROWS } from "./nodeLibrary.ts";
 import { NEW_DATE, PURE_ROWS, rows, type NamedRows } from "./pureRows.ts";
@@ -38,6 +40,7 @@ const BYTES = "Uint8Array.prototype.";
 const ERRORS = "Error EvalError RangeError ReferenceError SyntaxError TypeError URIError";
 const VISITORS = "forEach some every find findIndex findLast findLastIndex reduce reduceRight";
 const MODEL: Row = { class: "model" };
+const SINK: Row = { class: "sink" };
 const VISITOR: Row = { class: "model", callback: { at: 0 } };
 
 const MEMORY: NamedRows = [
@@ -73,6 +76,11 @@ const MEMORY: NamedRows = [
     "mayHaveHoles",
     "likeTyped",
     "printed",
+    "refuse",
+    "requireSet",
+    "requireIterable",
+    "weakSet",
+    "weakUse",
   ),
   ...rows("$", "map", { class: "memory", primitive: "newMap" }),
   ...rows("$", "set", { class: "memory", primitive: "newSet" }),
@@ -103,10 +111,11 @@ const MODELLED: NamedRows = [
   ...rows(BYTES, `${VISITORS} map filter`, VISITOR),
   ...rows(BYTES, "sort", { class: "model", callback: { at: 0, isOptional: true } }),
   ...rows("TypedArray.prototype.", "map filter", VISITOR),
-  ...rows("", "Map.prototype.forEach Set.prototype.forEach", VISITOR),
+  ...rows("", "Map.prototype.forEach Set.prototype.forEach URLSearchParams.prototype.forEach", VISITOR),
+  ...rows("WeakSet.prototype.", "add has delete", MODEL),
   ...rows("", "Array.from", { class: "model", callback: { at: 1, isOptional: true } }),
   ...rows("", "Array Array.of Array.prototype.at", MODEL),
-  ...rows("new ", "Array Map Set", MODEL),
+  ...rows("new ", "Array Map Set WeakSet", MODEL),
   ...rows("Object.", "keys values entries assign fromEntries prototype.hasOwnProperty", MODEL),
   ...rows("Function.prototype.", "apply bind", MODEL),
   ...rows(
@@ -123,13 +132,12 @@ const OUTSIDE: NamedRows = [
   ...rows("crypto", ".randomUUID #randomUUID", { class: "input", source: "random", result: "string", bits: 122 }),
   ...rows("crypto#", "randomInt", { class: "input", source: "random", result: "number", bounded: true }),
   ...rows("crypto#", "randomBytes", { class: "input", source: "random", result: "buffer", bits: "per byte" }),
-  ...rows("console.", "log info warn error debug trace dir table group groupEnd assert time timeEnd", {
-    class: "sink",
-  }),
+  ...rows("console.", "log info warn error debug trace dir table group groupCollapsed groupEnd assert", SINK),
+  ...rows("console.", "time timeEnd count countReset", SINK),
 ];
 
 const VALUES: NamedRows = [
-  ...rows("", "Math JSON Object Function Map Set RegExp Date console performance crypto crypto#", {
+  ...rows("", "Math JSON Object Function Map Set WeakSet RegExp Date console performance crypto crypto#", {
     class: "namespace",
   }),
   ...rows("", "Object.prototype Array.prototype", { class: "namespace" }),
@@ -145,6 +153,8 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
   ...MEMORY,
   ...REARRANGING,
   ...MODELLED,
+  ...COLLECTION_ROWS,
+  ...INTL_ROWS,
   ...CONTINUATION_ROWS,
   ...NODE_ROWS,
   ...DECORATOR_ROWS,
@@ -153,6 +163,20 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
   ...VALUES,
   ...RIVEN_ROWS,
 ]);
+
+/** The rows that the oldest supported version of Node lacks. */
+const RECENT: ReadonlySet<string> = new Set([
+  ...COLLECTION_ROWS.map(([name]) => name).filter((name) => !name.startsWith("$")),
+  ...["RegExp.escape", "Error.isError"],
+]);
+
+/**
+ * Tests whether a member may be undefined where the program runs. A call of it may then throw, and both branches of a
+ * test for it are live.
+ */
+export function mayBeMissing(name: string): boolean {
+  return RECENT.has(name);
+}
 
 /** The exports of Node's modules that are globals too. */
 const GLOBAL_EXPORTS =
@@ -173,6 +197,8 @@ export function canonicalName(name: string): string {
   if (name === "$isDeepStrictEqual") return "util#isDeepStrictEqual";
   const shared = SHARED_METHODS.get(name);
   if (shared !== undefined) return shared;
+  if (ITERATOR_HELPERS.some((helper) => name === `Generator.prototype.${helper}`))
+    return name.replace("Generator", "Iterator");
   if (INHERITED_BY_BUFFER.some((member) => name === `Buffer.prototype.${member}`))
     return name.replace("Buffer", "Uint8Array");
   if (/^(?:node:)?assert(?:\/strict)?#strict$/.test(name)) return "assert/strict#";

@@ -42,6 +42,8 @@ import {
   type Value,
 } from "../domain/values.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
+import { ITERATOR_KEY } from "../library/row.ts";
+import { findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { branch, withGuard } from "../memory/branches.ts";
@@ -51,7 +53,7 @@ import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, resolve } from "..
 import { repeat, type ActiveLoop } from "../memory/loops.ts";
 import { peek } from "../memory/observe.ts";
 import { inspect, mayEqual, isState, query, useEscaped } from "../memory/state.ts";
-import { allocate, memberOf, peersTerm } from "./objects.ts";
+import { allocate, libraryValue, memberOf, peersTerm } from "./objects.ts";
 import { mayBeRole, objectsOf, unanalysed } from "./operators.ts";
 import { isError, kindOf, load } from "./properties.ts";
 import { variantsOf } from "../memory/variants.ts";
@@ -225,6 +227,8 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
       : 1;
   const useAlternative = (alternative: Case, receive: (source: IterationSource) => void): void => {
     if (cursorOf(alternative) !== undefined) return withSource(run, alternative, span, receive);
+    const method = cursor === undefined ? libraryIterator(run, alternative) : undefined;
+    if (method !== undefined) return withSource(run, run.world.call(run, method, alternative, []), span, receive);
     const source = sourceOf(run, alternative, cursor, span);
     if (source !== undefined) receive(source);
   };
@@ -262,6 +266,14 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
         [element],
       ),
   });
+}
+
+/** Returns the method that a loop calls on an instance of the library, such as `URLSearchParams`. */
+function libraryIterator(run: Activation, value: Case): Value | undefined {
+  const [first] = value.kind === "data" ? value.objects : [];
+  if (first?.kind !== "instance" || typeof first.prototype !== "string") return undefined;
+  const name = `${first.prototype}.prototype.${ITERATOR_KEY}`;
+  return findRow(name) === undefined ? undefined : libraryValue(run, name);
 }
 
 /** Returns some item of a source. `inputs` decide which. */

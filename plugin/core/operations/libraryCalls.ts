@@ -10,6 +10,7 @@
  *
  *     @On() open(m: { id: string }) { this.totals.set.call([], m.id, 0); }
  */
+import type { Reason } from "../../model/reason.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { chainOf, hasComputedName } from "../domain/classes.ts";
 import { isWritten, type ObjectKind } from "../domain/heap.ts";
@@ -19,7 +20,7 @@ import type { ModelRow, Intrinsic, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
-import { mayHaveHoles } from "../memory/locals.ts";
+import { mayHaveHoles, nameOf } from "../memory/locals.ts";
 import { contentsOf, observe } from "../memory/observe.ts";
 import { accessWithoutPath } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given, type ResultUse } from "./arguments.ts";
@@ -49,6 +50,7 @@ import { isPrototype, setPrototype, shadowsErrorProperty } from "./prototypes.ts
 import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
 import { callSink } from "./sinks.ts";
+import { createWeakSet, useWeakSet } from "./weakSets.ts";
 
 export function callLibrary(
   run: Activation,
@@ -183,6 +185,16 @@ function callPrimitive(
       return likeTyped(run, arg(0), arg(1));
     case "printed":
       return printOperand(run, arg(0));
+    case "refuse":
+      return unanalysed(run, { what: textOf(run, arg(0)), fix: textOf(run, arg(1)) }, [arg(2)]);
+    case "requireSet":
+      return requireObject(run, arg(0), isMapOrSet, NO_SET);
+    case "requireIterable":
+      return requireObject(run, arg(0), isIterable, NO_ITERABLE);
+    case "weakSet":
+      return createWeakSet(run);
+    case "weakUse":
+      return useWeakSet(run, arg(0), arg(1));
     case "decorate":
       return decorate(run, args);
     case "metadata":
@@ -237,6 +249,22 @@ function callPrimitive(
     default:
       return callRiven(run, name, operation, receiver, args);
   }
+}
+
+const NO_SET = { what: "a set operation whose operand may be no `Set` or `Map`", fix: "pass a `Set`" };
+const NO_ITERABLE = { what: "a result of `flatMap` that may not be iterable", fix: "return an array" };
+
+function requireObject(run: Activation, value: Value, isDescribed: (object: Case) => boolean, why: Reason): Value {
+  checkKnown(run, value);
+  return dispatch(run, value, (given) => {
+    if (isPrimitive(given)) return run.fail("the value may be no object, and then this throws");
+    return isDescribed(given) ? run.undefined : unanalysed(run, why, [given]);
+  });
+}
+
+/** Returns a string literal of a model. */
+function textOf(run: Activation, value: Value): string {
+  return nameOf(operand(run, value)) ?? "";
 }
 
 function isMapOrSet(value: Case): boolean {

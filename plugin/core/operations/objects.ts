@@ -6,9 +6,9 @@
  *
  *     @On() put(m: { n: number }, from: Ref<Client>) { this.totals.set(from.id, Math.abs(m.n)); }
  *
- * Opaque, because the table has no row for `WeakSet`:
+ * Opaque, because the table has no row for `WeakMap`:
  *
- *     @On() put(m: { n: number }) { this.total = new WeakSet([m]).has(m) ? 1 : 0; }
+ *     @On() put(m: { n: number }) { this.total = new WeakMap([[m, 1]]).get(m) ?? 0; }
  */
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { operatorId, propertyOperator, type Operator } from "../../model/operator.ts";
@@ -22,10 +22,10 @@ import {
   type ObjectKind,
   isSender,
 } from "../domain/heap.ts";
-import { NUMBER, pointerTo, primitive, STRING } from "../domain/types.ts";
+import { NUMBER, pointerTo, primitive, STRING, UNDEFINED } from "../domain/types.ts";
 import type { Data, LocalObject, Value, Callee, Handle } from "../domain/values.ts";
 import { DECORATORS } from "../library/decoratorRows.ts";
-import { canonicalName, findRow, isOfPackage } from "../library/table.ts";
+import { canonicalName, findRow, isOfPackage, mayBeMissing } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { escape, addPrototype, describeAsEmpty, summarise } from "../memory/publish.ts";
 import type { Reason } from "../../model/reason.ts";
@@ -67,7 +67,6 @@ const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
   ["Symbol", "use a string as a marker, and a method that returns an array as an iterator"],
   ["AbortController", "cancel through an object of your own, with a flag and an arrow function to call"],
   ["WeakMap", "keep the value in a property of the object"],
-  ["WeakSet", "use a `Set` of ids"],
   ...["ArrayBuffer", "DataView", ...[...TYPED_ARRAYS, "Buffer"].map((name) => `${name}.buffer`)].map(
     (name) => [name, "move the code that uses the raw memory into a `pure` function"] as const,
   ),
@@ -109,7 +108,10 @@ export function libraryValue(run: Activation, given: string): Data {
   const name = canonicalName(given);
   const row = findRow(name);
   if (row?.class === "constant") return run.constant(row.value);
-  if (row !== undefined) return functionObject(run, { kind: "libraryValue", name }, { kind: "library", name, row });
+  if (row !== undefined) {
+    const member = functionObject(run, { kind: "libraryValue", name }, { kind: "library", name, row });
+    return mayBeMissing(name) ? run.data(member.term, { bits: UNDEFINED, objects: member.objects }) : member;
+  }
   // A namespace or a default export goes by the name of its package.
   const own = name
     .replace(/#(?:default)?$/, "")

@@ -395,8 +395,7 @@ function isGetter(leaf: Case): boolean {
   if (leaf.kind === "local") return leaf.object.kind === "accessor";
   return leaf.objects.some(({ kind, callee }) => {
     const row = callee?.kind === "library" ? callee.row : undefined;
-    const isLibraryGetter =
-      row?.class === "pure" ? row.getter === true : row?.class === "memory" && GETTERS.has(row.primitive);
+    const isLibraryGetter = row?.class === "memory" ? GETTERS.has(row.primitive) : row !== undefined && "getter" in row;
     return kind === "accessor" || isLibraryGetter;
   });
 }

@@ -335,6 +335,8 @@ export function callInput(run: Activation, member: string, row: InputRow, args: 
   return apply([value]) ?? value;
 }
 
+const ITERATORS: readonly CallResult[] = ["matches", "texts", "pairs", "segments"];
+
 /** Returns a value of one of the given kinds. */
 export function resultOf(run: Activation, results: readonly CallResult[], term: Term): Value {
   const [only, other] = results;
@@ -344,7 +346,8 @@ export function resultOf(run: Activation, results: readonly CallResult[], term: 
     );
     return run.data(term, pointerTo(date));
   }
-  if (only === "matches") return iterator(run, run.data(term, typeOf(run, only)), "values", "iterable");
+  if (only !== undefined && ITERATORS.includes(only))
+    return iterator(run, run.data(term, typeOf(run, only)), "values", "iterable");
   if (only !== "strings" || other !== undefined)
     return run.data(term, results.map((result) => typeOf(run, result)).reduce(union, NOTHING));
   return dispatch(run, allocate(run, "array", "strings"), (array) => {
@@ -365,8 +368,14 @@ function typeOf(run: Activation, result: CallResult): Type {
     pointerTo(
       run.site("array", tag, (object) => {
         object.elements = elements;
-        if (tag !== "texts") object.flags.add("alteredByCodec");
+        if (tag === "match" || tag === "matches") object.flags.add("alteredByCodec");
         initialize?.(object);
+      }),
+    );
+  const record = (tag: string, members: Readonly<Record<string, number>>): Type =>
+    pointerTo(
+      run.site("record", tag, ({ properties }) => {
+        for (const [name, bits] of Object.entries(members)) properties.set(name, primitive(bits));
       }),
     );
   if (typeof result === "object" && result.flags !== undefined) {
@@ -382,6 +391,7 @@ function typeOf(run: Activation, result: CallResult): Type {
     case "null":
       return primitive(types.NULL);
     case "strings":
+    case "texts":
       return array("texts", primitive(STRING));
     case "bytes":
       return pointerTo(run.site("bytes"));
@@ -420,6 +430,18 @@ function typeOf(run: Activation, result: CallResult): Type {
       });
     case "matches":
       return array("matches", typeOf(run, "match"));
+    case "pairs":
+      return array(
+        "pairs",
+        array("pair", NOTHING, ({ properties }) => properties.set("0", primitive(STRING)).set("1", primitive(STRING))),
+      );
+    case "segments":
+      return array(
+        "segments",
+        record("segment", { segment: STRING, index: NUMBER, input: STRING, isWordLike: types.BOOLEAN | ABSENT }),
+      );
+    case "parts":
+      return array("parts", record("part", { type: STRING, value: STRING }));
     default:
       return primitive(TYPEOF.get(result) ?? 0);
   }

@@ -5,7 +5,7 @@ import { unwrapped } from "../syntax/references.ts";
 import { returnsCode } from "../types/typeKinds.ts";
 import { describe, type Builder } from "./builder.ts";
 import { accessOrCall, argumentsOf, deletion } from "./calls.ts";
-import { arrayOf, objectLiteral, regularExpression, template } from "./literals.ts";
+import { arrayOf, isRawTemplate, objectLiteral, rawTemplate, regularExpression, template } from "./literals.ts";
 import { bigintOf, isAccess, isAssignment, isUnused, isUpdate, presenceKey } from "./nodes.ts";
 import { assign } from "./patterns.ts";
 import { assignmentTarget, readBinding, readThis } from "./accesses.ts";
@@ -38,6 +38,7 @@ export function expression(b: Builder, wrapped: ts.Expression): Temp {
   if (ts.isBigIntLiteral(node) && bigintOf(node) !== undefined) return b.constant(node, bigintOf(node));
   if (ts.isRegularExpressionLiteral(node)) return regularExpression(b, node);
   if (ts.isTemplateExpression(node)) return template(b, node);
+  if (isRawTemplate(b, node)) return rawTemplate(b, node);
   if (ts.isArrayLiteralExpression(node)) return arrayOf(b, node, node.elements);
   if (ts.isObjectLiteralExpression(node)) return objectLiteral(b, node);
   if (ts.isArrowFunction(node)) return b.closure(node);

@@ -114,6 +114,24 @@ export function template(b: Builder, node: ts.TemplateExpression): Temp {
   return b.compute(node, { op: "template", texts, holes });
 }
 
+/** Tests for the tag `String.raw`. Any other tagged template is opaque. */
+export function isRawTemplate(b: Builder, node: ts.Node): node is ts.TaggedTemplateExpression {
+  if (!ts.isTaggedTemplateExpression(node) || !ts.isPropertyAccessExpression(node.tag)) return false;
+  const owner = b.bindings.ofPath(node.tag.expression);
+  return owner?.kind === "library" && owner.name === "String" && node.tag.name.text === "raw";
+}
+
+/** Unlike a plain template, a tag converts its values only after it has evaluated all of them. */
+export function rawTemplate(b: Builder, node: ts.TaggedTemplateExpression): Temp {
+  const rawOf = ({ rawText = "" }: ts.TemplateLiteralLikeNode): string => rawText.replaceAll(/\r\n?/g, "\n");
+  if (!ts.isTemplateExpression(node.template)) return b.constant(node, rawOf(node.template));
+  const { head, templateSpans } = node.template;
+  const values = templateSpans.map(({ expression }) => [expression, b.value(expression)] as const);
+  const holes = values.map(([expression, value]) => b.unary(expression, "string", value));
+  const texts = [head, ...templateSpans.map(({ literal }) => literal)].map(rawOf);
+  return b.compute(node, { op: "template", texts, holes });
+}
+
 export function regularExpression(b: Builder, node: ts.RegularExpressionLiteral): Temp {
   const end = node.text.lastIndexOf("/");
   const [pattern, flags] = [node.text.slice(1, end), node.text.slice(end + 1)];

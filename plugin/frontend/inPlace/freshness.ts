@@ -8,6 +8,7 @@
  * It follows initialisers and assignments of variables, and no stores into objects. The recorded test covers those.
  */
 import { ts } from "ts-morph";
+import { UPSERTS } from "../../../decorators/collections.ts";
 import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
 import {
@@ -177,7 +178,7 @@ export class FreshnessAnalysis {
     // The `slice` of a buffer is a view.
     const isView = method === "slice" && graph.checker.getTypeAtLocation(call).getProperty("readUInt8") !== undefined;
     if (isOfLibrary && COPYING.has(method) && !isView) return holding(receiver);
-    const returnsReceiver = CHANGING.has(method) && !["pop", "shift"].includes(method);
+    const returnsReceiver = CHANGING.has(method) && !["pop", "shift", ...UPSERTS].includes(method);
     return returnsReceiver ? receiver : partOf(receiver);
   }
 }

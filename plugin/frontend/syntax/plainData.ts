@@ -8,6 +8,7 @@ import {
   type ts,
   type Type,
 } from "ts-morph";
+import { INTL_CLASSES } from "../../../decorators/constants.ts";
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { isPeers, isPort, isRef, latticeOf } from "./riven/rivenTypes.ts";
 import { readIntersection } from "./intersections.ts";
@@ -37,7 +38,7 @@ const PLAIN_CLASSES = new Set(["Uint8Array", "Buffer", "Date"]);
 const TIMER_CLASSES = new Set(["Timeout", "Timer", "Immediate"]);
 /** A volatile field may also hold these, which no log or message can. */
 const VOLATILE_CLASSES = new RegExp(`^(?:Promise|Function|Console|\\w*Error|${[...TIMER_CLASSES].join("|")})$`);
-const UNCHANGING_CLASSES = new Set(["RegExp", "TextEncoder", "TextDecoder", "KeyObject"]);
+const UNCHANGING_CLASSES = new Set(["RegExp", "TextEncoder", "TextDecoder", "KeyObject", ...INTL_CLASSES]);
 const WRAPPERS = new Set(["String", "Number", "Boolean", "BigInt", "Symbol"]);
 const DEEPEST = 12;
 

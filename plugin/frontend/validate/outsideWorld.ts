@@ -56,7 +56,7 @@ const GLOBALS: { readonly [path: string]: Restriction } = {
   Intl: {
     code: "RVN102",
     because: "depends on the machine's locale data",
-    help: "use `toLocaleString` or `localeCompare`, which take the same options.",
+    help: 'create the instance with `new` and the locale "en", and give a `DateTimeFormat` the option `timeZone`.',
   },
   eval: { code: "RVN128", because: code },
   Function: { code: "RVN128", because: code },

@@ -1,11 +1,10 @@
 /** Makes each use of a scheduler, the clock or a random source ask the running host first. */
 import type { MemberExpression, Node, OptionalMemberExpression } from "@babel/types";
 import { SCHEDULERS } from "../../../decorators/ambient.ts";
+import { knownMethods } from "../../../decorators/collections.ts";
 import type { Edits } from "./edits.ts";
 import { listCaptures } from "./listCaptures.ts";
 import { closest, endOf, isVariable, isWritten, keyName, resolverOf, startOf, type Path } from "./syntax.ts";
-
-const OF_COLLECTIONS = ["has", "delete", "clear", "keys", "values", "entries", "forEach"];
 
 /** runtime/kernel/scope/hostedGlobals.ts or hostedTimers.ts has a replacement for each of these. */
 const HOSTED: ReadonlySet<string> = new Set([
@@ -13,8 +12,9 @@ const HOSTED: ReadonlySet<string> = new Set([
   ...["Date", "Math.random", "performance.now", "crypto.randomUUID"],
   ...["log", "info", "warn", "error", "debug", "dir", "table"].map((name) => `console.${name}`),
   ...["Object.isFrozen", "Object.isSealed", "Object.isExtensible"],
-  ...["get", "set", ...OF_COLLECTIONS].map((name) => `Map.prototype.${name}`),
-  ...["add", ...OF_COLLECTIONS].map((name) => `Set.prototype.${name}`),
+  "Error.isError",
+  ...knownMethods("Map").map((name) => `Map.prototype.${name}`),
+  ...knownMethods("Set").map((name) => `Set.prototype.${name}`),
 ]);
 
 /** A constant such as `{ now: Date.now }` is evaluated outside any host, but called inside one. */

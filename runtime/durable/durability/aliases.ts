@@ -85,5 +85,5 @@ function revoke(container: object, field: string, refusesReads: boolean): void {
 function methodsToRevoke(container: object, refusesReads: boolean): Iterable<string | symbol> {
   if (isDate(container)) return MUTATORS.get("Date") ?? [];
   if (refusesReads) return Reflect.ownKeys(Object.getPrototypeOf(container) as object);
-  return ["add", "set", "delete", "clear"];
+  return MUTATORS.get(isMap(container) ? "Map" : "Set") ?? [];
 }

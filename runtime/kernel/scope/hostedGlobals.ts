@@ -66,6 +66,14 @@ const integrity = Object.fromEntries(
   ]),
 );
 
+/** A proxy of an error is no error itself. */
+const errors = {
+  get isError(): Callback | undefined {
+    const native = Reflect.get(Error, "isError") as Callback | undefined;
+    return native && ((value) => native(isProxy(value) ? (rawOf(value as object) ?? value) : value));
+  },
+};
+
 /** A native method finds none of the entries of a view, so `Map.prototype.get.call(view, key)` needs the view's own. */
 function methodsOf({ prototype }: MapConstructor | SetConstructor): { readonly prototype: object } {
   const names = Object.getOwnPropertyNames(prototype).map((name) => {
@@ -93,6 +101,7 @@ export const HOSTED_GLOBALS = {
   performance,
   console: printing,
   Object: integrity,
+  Error: errors,
   Map: methodsOf(Map),
   Set: methodsOf(Set),
   rivenModules: { crypto, perf_hooks: { performance } },

@@ -14,6 +14,7 @@ import { CHECKED, isObject } from "../wire/codec/plainData.ts";
 import type { RawCollection } from "./changes.ts";
 import type { RestrictedLocation } from "./membrane.ts";
 import { Existing } from "./membraneViews.ts";
+import { addNewerMethods } from "./newerMethods.ts";
 import { printable } from "./plainView.ts";
 
 interface Check {
@@ -141,8 +142,9 @@ class CheckedSet extends Set<unknown> {
   }
 }
 
-/** Makes each other member, including those of newer engines, count as a use of the whole collection. */
+/** Adds the newer methods, and makes each other member count as a read of the whole collection. */
 function completePrototype(prototype: object, native: MapConstructor | SetConstructor): object {
+  addNewerMethods(prototype, native === Map ? "Map" : "Set");
   for (const name of Reflect.ownKeys(native.prototype)) {
     const property: TypedPropertyDescriptor<unknown> = Object.getOwnPropertyDescriptor(native.prototype, name) ?? {};
     const member = property.get ?? property.value;

@@ -1,5 +1,7 @@
 import { ts } from "ts-morph";
+import { INTL_CLASSES } from "../../../decorators/constants.ts";
 import { canonicalName, ROWS } from "../../../plugin/core/library/table.ts";
+import { hasNative } from "../../plugin/core/library/natives.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { GRAMMAR, simplest, type Derivation } from "./derivation.ts";
 import { openPrograms } from "./examine.ts";
@@ -39,7 +41,7 @@ const programs = Array.from({ length: Math.ceil(handlers.length / HANDLERS_PER_P
 const SUSPICIONS = new Set([2367, 2678, 2695, 2839, 2869, 2871, 2872, 2873]);
 
 /** The desugarer makes these opaque, or the parser never produces them. */
-const UNSUPPORTED_SYNTAX = ["TaggedTemplateExpression", "YieldExpression", "SyntheticExpression", "WithStatement"];
+const UNSUPPORTED_SYNTAX = ["YieldExpression", "SyntheticExpression", "WithStatement"];
 
 /** No handler can use these rows, or they need a second role. The fixtures cover them. */
 const ROWS_WITHOUT_PRODUCTION = ["riven#plan", "riven#component", "riven#peer", "riven#port", "Promise.withResolvers"];
@@ -83,7 +85,8 @@ describe("the grammar", () => {
     const owners: Record<string, string> = {
       ReadonlyArray: "Array",
       CallableFunction: "Function",
-      NumberFormat: "Intl.NumberFormat",
+      ...Object.fromEntries(INTL_CLASSES.map((name) => [name, `Intl.${name}`])),
+      IteratorObject: "Iterator",
       SetIterator: "Iterator",
     };
     const ownersOf = (access: ts.PropertyAccessExpression): readonly string[] => {
@@ -108,10 +111,11 @@ describe("the grammar", () => {
         return [node.getText(), ...ownersOf(node).map((owner) => `${owner}.prototype.${node.name.text}`)];
       }),
     );
-    // Only models call helpers, the timer modules share the models of the globals, and a namespace has no behaviour of its own.
+    // Only models and loops call helpers, the timer modules share the models of the globals, and a namespace has no behaviour of its own.
     const rows = [...ROWS]
-      .filter(([name, row]) => !/^\$|timers.*#./.test(name) && !SAMPLED_ROWS.test(name) && row.class !== "namespace")
-      .map(([name]) => name);
+      .filter(([name, row]) => !/^\$|@@|timers.*#./.test(name) && !SAMPLED_ROWS.test(name) && row.class !== "namespace")
+      .map(([name]) => name)
+      .filter((name) => (name === "Promise.try" ? "try" in Promise : hasNative(name)));
     expect(rows.filter((name) => !used.has(name)).sort()).toEqual(
       ROWS_WITHOUT_PRODUCTION.filter((name) => ROWS.has(name)).sort(),
     );

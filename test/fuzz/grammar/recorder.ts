@@ -214,12 +214,17 @@ export class Recorder {
           const result = (member as Method).call(object, key, value);
           return result === object ? proxy : result;
         }
+        if (name === "getOrInsert" || name === "getOrInsertComputed") {
+          const view = proxy as Map<unknown, unknown>;
+          if (!view.has(key)) view.set(key, name === "getOrInsert" ? value : (value as Method)(key));
+          return view.get(key);
+        }
         this.#touch("scan", object, []);
         if (name === "forEach") {
           map.forEach((one, its) => (key as Method).call(value, inner(one, its), its, proxy));
           return undefined;
         }
-        if (name === "keys" || types.isSet(object)) return (member as Method).call(object);
+        if (name === "keys" || types.isSet(object)) return (member as Method).call(object, key);
         return (function* () {
           for (const [its, one] of map) yield name === "values" ? inner(one, its) : [its, inner(one, its)];
         })();

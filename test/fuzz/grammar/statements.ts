@@ -1,4 +1,5 @@
 /** The productions of statements. See production.ts for the notation. */
+import { NEWER_STATEMENTS } from "./newerMembers.ts";
 import { each, TYPES, type Alternatives } from "./production.ts";
 
 const declare = (keyword: "const" | "let", sorts: string): readonly string[] =>
@@ -71,6 +72,7 @@ const CONTINUATIONS = [
     "try { await (async () => { @S<void> })().then(async () => Promise.reject(@x)); } catch ($y) { if ($y instanceof Failure) { @S<void,y:x> } }",
     `for await (const $x of [${LATER}]) { @S<void,x:e> }`,
     ...each("Promise.all( quorum(1,", (call) => `for (const $x of await ${call}[${LATER}, @e])) { @S<void,x:e> }`),
+    ...("try" in Promise ? ["const $x = await Promise.try(($y) => @e<y:k>, @k); @S<void,x:e>"] : []),
     ...each("race any", (name) => `const $x = await Promise.${name}([${LATER}, @e]); @S<void,x:e>`),
     `const [$y] = await Promise.allSettled([${LATER}]); if ($y.status === "fulfilled") { const $x = $y.value; @S<void,x:e> }`,
   ].map(spawn),
@@ -181,6 +183,9 @@ export const STATEMENTS: Alternatives = {
     "const $y = @sN.get(@k); if (!$y?.length) { @S } else { @S<y:N> }",
     "if (!@sE.has(@k)) @sE.set(@k, @e);",
     "if (@n > (@sM.get(@k) ?? 0)) @sM.set(@k, @n);",
+
+    ...NEWER_STATEMENTS,
+    "const $x = new WeakSet(@E), $y = @e; if ($x.add(@e).has($y)) { @S<y:e> } else if ($x.delete($y)) { @S }",
 
     // Logs and counters.
     ...each("log info warn error debug trace", (name) => `console.${name}(@k, @n);`),

@@ -63,7 +63,7 @@ it.each([
 );
 
 it.each([
-  ["", "new WeakSet([Server.prototype.text]).has(this.text)"],
+  ["", "new WeakMap([[Server.prototype.text, 1]]).has(this.text)"],
   ["readonly name = function (this: object) { return this.constructor.name; };", "this.name()"],
 ])("refuses opaque code that could reveal its component through `%s` and `%s`", (members, value) => {
   const echo = "@On() echo(m: { key: string }, from: Ref<Client>): void { from.got({ text: m.key }); }";

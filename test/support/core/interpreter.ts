@@ -70,10 +70,14 @@ function nativeValue(name: string): unknown {
   return name.split(".").reduce<unknown>((owner, key) => (owner as Indexed | undefined)?.[key], globalThis);
 }
 
+/** The models that are generators or getters, or whose primitives only the analysis can execute. */
+const ONLY_NATIVE = /^(new )?(Iterator|WeakSet|Intl)\b/;
+
 /** The names of the rows that may run a model, by their native function. */
 const MODELLED = new Map<unknown, string>(
   [...ROWS]
     .filter(([, row]) => row.class === "model" || (row.class === "pure" && row.withCallback !== undefined))
+    .filter(([name]) => !ONLY_NATIVE.test(name))
     .map(([name]) => [nativeValue(name), name] as const)
     .filter(([value]) => value !== undefined),
 );
@@ -169,7 +173,8 @@ class Interpreter {
 
   private construct(callee: unknown, args: readonly unknown[], target: unknown): unknown {
     const name = typeof callee === "function" && nativeValue(callee.name) === callee ? `new ${callee.name}` : "";
-    if (this.options.native !== true && target === callee && findRow(name)?.class === "model") {
+    const hasModel = findRow(name)?.class === "model" && !ONLY_NATIVE.test(name);
+    if (this.options.native !== true && target === callee && hasModel) {
       return this.invoke(this.program.model(name), new Map(), undefined, args);
     }
     return Reflect.construct(callee as Callable, args, target as Callable);

@@ -62,6 +62,13 @@ export const PRIMITIVES: Readonly<Record<string, unknown>> = {
   $map: () => new Map(),
   $set: () => new Set(),
   $isIterable: (value: unknown) => Symbol.iterator in Object(value),
+  $requireSet(value: unknown) {
+    if (!(value instanceof Map || value instanceof Set)) throw new TypeError("The operand is no set.");
+  },
+  $requireIterable(value: unknown) {
+    if (Object(value) !== value || !(Symbol.iterator in Object(value)))
+      throw new TypeError("The value is not iterable.");
+  },
   $printed: () => undefined,
   $mayHaveHoles: (array: unknown[]) => Object.keys(array).length !== array.length,
   $isMapOrSet: (value: unknown) => value instanceof Map || value instanceof Set,

@@ -5,13 +5,15 @@ import {
   type CallExpression,
   type ClassDeclaration,
   type NewExpression,
+  type PropertyAccessExpression,
   type VariableDeclaration,
 } from "ts-morph";
+import { INTL_CLASSES } from "../../../../decorators/constants.ts";
 import { ENGLISH } from "../../../core/library/pureRows.ts";
 import { contains, type Span } from "../../../model/span.ts";
 import { isEvaluated } from "../../syntax/declarationOf.ts";
 import { isNodeEmitter } from "../../syntax/emitters.ts";
-import { externalName, printExternal } from "../../syntax/externalName.ts";
+import { externalName, printExternal, type ExternalName } from "../../syntax/externalName.ts";
 import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, type Check, type LanguageCheck } from "../check.ts";
 import { findPureCode } from "../liveCode.ts";
@@ -96,10 +98,15 @@ function checkName(node: Node, { report }: Check): void {
   if (name === undefined) return;
   const restriction = restrictionOn(name);
   const parent = node.getParent();
-  const formatsEnglish =
-    name.path.join(".") === "Intl.NumberFormat" && Node.isNewExpression(parent) && namesEnglish(parent);
+  if (Node.isNewExpression(parent) && parent.getExpression() === node && isFixedFormat(name, parent)) {
+    if (!namesEnglish(parent))
+      report("RVN105", `\`${printExternal(name)}\` depends on the machine's locale data`, node, {
+        help: 'pass the locale "en-US".',
+      });
+    return;
+  }
   const testsForFunction = name.path.join(".") === "Function" && isTestedClass(node);
-  if (restriction === undefined || testsForFunction || formatsEnglish) return;
+  if (restriction === undefined || testsForFunction) return;
   const { code, because, help } = restriction;
   report(code, `\`${printExternal(name)}\` ${because}`, node, help === undefined ? {} : { help });
 }
@@ -138,6 +145,28 @@ function isTestedClass(node: Node): boolean {
   );
 }
 
+/** Tests for a class of `Intl` that gets a constant locale and, if it formats dates, a time zone. */
+function isFixedFormat({ module, path }: ExternalName, node: NewExpression): boolean {
+  const [owner, name = ""] = path;
+  if (module !== undefined || owner !== "Intl" || !INTL_CLASSES.includes(name)) return false;
+  const [locale, options] = node.getArguments();
+  if (locale?.getType().isStringLiteral() !== true) return false;
+  if (name !== "DateTimeFormat") return true;
+  const zone = options?.getType().getProperty("timeZone")?.getTypeAtLocation(options);
+  return zone?.getBaseTypeOfLiteralType().isString() === true;
+}
+
+/** `format()` prints the present time. */
+function checkDateFormat(node: CallExpression, callee: PropertyAccessExpression, { report }: Check): void {
+  if (!["format", "formatToParts"].includes(callee.getName())) return;
+  const [date] = node.getArguments();
+  if (date !== undefined && !date.getType().isNullable()) return;
+  if (callee.getExpression().getType().getSymbol()?.getFullyQualifiedName() !== "Intl.DateTimeFormat") return;
+  report("RVN102", `\`${callee.getName()}\` without a date reads a clock that Riven does not record`, node, {
+    help: "pass a date, such as `new Date()`.",
+  });
+}
+
 function namesEnglish(node: NewExpression | CallExpression): boolean {
   const locale = node.getArguments()[0]?.getType().getLiteralValue();
   return typeof locale === "string" && ENGLISH.includes(locale);
@@ -167,6 +196,7 @@ function checkCall(node: CallExpression, check: Check): void {
   }
   const callee = node.getExpression();
   if (!Node.isPropertyAccessExpression(callee)) return;
+  checkDateFormat(node, callee, check);
   const method = callee.getNameNode();
   const name = method.getText();
   if (name !== "localeCompare" && !name.startsWith("toLocale") && !LOCAL_DATE_METHOD.test(name)) return;

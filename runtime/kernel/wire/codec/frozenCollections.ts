@@ -7,6 +7,7 @@
  * If the compiler has found that no code changes this payload, it is decoded frozen. A later `this.seen.add(id)` that
  * the analysis has missed then throws, instead of silently changing the message.
  */
+import { mutatorsOf } from "../../../../decorators/collections.ts";
 
 function refuse(): never {
   throw new TypeError(
@@ -14,29 +15,12 @@ function refuse(): never {
   );
 }
 
-class FrozenMap extends Map<unknown, unknown> {
-  override set(): never {
-    return refuse();
-  }
-  override delete(): never {
-    return refuse();
-  }
-  override clear(): never {
-    return refuse();
-  }
-}
+class FrozenMap extends Map<unknown, unknown> {}
+class FrozenSet extends Set<unknown> {}
 
-class FrozenSet extends Set<unknown> {
-  override add(): never {
-    return refuse();
-  }
-  override delete(): never {
-    return refuse();
-  }
-  override clear(): never {
-    return refuse();
-  }
-}
+const REFUSAL: PropertyDescriptor = { value: refuse, writable: true, configurable: true };
+for (const name of mutatorsOf("Map")) Object.defineProperty(FrozenMap.prototype, name, REFUSAL);
+for (const name of mutatorsOf("Set")) Object.defineProperty(FrozenSet.prototype, name, REFUSAL);
 
 // Printers and libraries for deep equality or cloning identify a collection by its constructor.
 Object.defineProperty(FrozenMap.prototype, "constructor", { value: Map });

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { ts } from "ts-morph";
+import { SET_OPERATIONS } from "../../../../decorators/collections.ts";
 import { CONTINUATION_MODELS } from "../../../../plugin/core/library/continuationModels.ts";
 import { MODELS } from "../../../../plugin/core/library/models.ts";
 import { NODE_MODELS } from "../../../../plugin/core/library/nodeLibrary.ts";
@@ -7,7 +8,7 @@ import { ROWS } from "../../../../plugin/core/library/table.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { printGraph } from "../../../support/printGraph.ts";
 import { byTier } from "../../../support/tier.ts";
-import { evaluateModels, nativeOf, rowsOf, type Member } from "./natives.ts";
+import { evaluateModels, hasNative, nativeOf, rowsOf, type Member } from "./natives.ts";
 import { evaluate } from "./values.ts";
 
 const models = evaluateModels();
@@ -78,6 +79,14 @@ const replacing = [
   callback,
 ];
 const visitors = "forEach some every find findIndex findLast findLastIndex reduce reduceRight map filter".split(" ");
+const map = anyOf("new Map()", 'new Map([["a", shared], [0, undefined]])');
+const key = fc.oneof(value, anyOf("-0", "NaN"));
+const set = listOf(key).map((list) => `new Set(${list})`);
+/** `$position` reads the indices that an iterator has yielded. */
+const iterator = listOf(value).map(
+  (list) =>
+    `((yielded) => Object.assign(${list}.values().map((x, i) => (yielded.push(i), log.push(i), x)), { yielded }))([])`,
+);
 
 /** The receiver and the arguments of each model. A call passes at least `required` arguments. */
 const CALLS: Readonly<Record<string, readonly [required: number, ...operands: Texts[]]>> = {
@@ -114,6 +123,26 @@ const CALLS: Readonly<Record<string, readonly [required: number, ...operands: Te
     value,
   ],
   "Set.prototype.forEach": [1, anyOf('new Set([shared, "b"])'), changing('self.delete("b")', "self.add(n)"), value],
+  "URLSearchParams.prototype.forEach": [
+    1,
+    anyOf('new URLSearchParams("a=1&b=2&a=3")'),
+    changing('self.delete("b")'),
+    value,
+  ],
+  "Map.prototype.getOrInsert": [0, map, key, value],
+  "Map.prototype.getOrInsertComputed": [2, map, key, changing("self.set(x, 7)", "self.clear()")],
+  "Map.groupBy": [2, nothing, iterable, callback],
+  "Object.groupBy": [2, nothing, iterable, callback],
+  ...Object.fromEntries(
+    SET_OPERATIONS.map((name) => [`Set.prototype.${name}`, [0, set, fc.oneof(set, set, map, index)]]),
+  ),
+  ...Object.fromEntries(
+    "forEach some every find reduce map filter flatMap toArray"
+      .split(" ")
+      .map((name) => [`Iterator.prototype.${name}`, [1, iterator, callback, value]]),
+  ),
+  "Iterator.prototype.take": [0, iterator, index],
+  "Iterator.prototype.drop": [0, iterator, index],
   "Object.keys": [0, nothing, record],
   "Object.values": [0, nothing, record],
   "Object.entries": [0, nothing, record],
@@ -143,7 +172,14 @@ const MEANINGS: Readonly<Record<string, string>> = {
   $requireObject: "(x) => { const {} = x; return x; }",
 };
 /** These helpers are tested through the models that call them. */
-const INNER = ["$requireEntry", "$index", "$flatten", "$arrayLike", "$likeBytes", "$replaceMatches"];
+const INNER = ["$requireEntry", "$index", "$flatten", "$arrayLike", "$likeBytes", "$replaceMatches"].concat([
+  "$operandSize",
+  "$limit",
+  "$taken",
+  "$dropped",
+]);
+/** These models only pass their operands to other rows. newerBuiltIns.full.test.ts tests them. */
+const FORWARDING = /^(new )?(WeakSet|Intl)\b/;
 
 /** Prints the result or exception of a call, the calls of its callbacks, and its operands afterwards. */
 function observe(name: string, member: Member, [receiver, ...args]: readonly string[]): string {
@@ -155,29 +191,33 @@ function observe(name: string, member: Member, [receiver, ...args]: readonly str
   }`) as Member;
   const finish = (result: unknown): unknown => {
     if (name === "$forIn") return [...(result as Iterable<string>)];
+    if (name.startsWith("Iterator.") && "next" in Object(result)) return ["lazy", ...(result as Iterable<unknown>)];
     return typeof result === "function" ? (result as Member).call("ignored", "last") : result;
   };
   return printGraph(run(member, finish));
 }
 
 describe("the models", () => {
-  it.each(Object.entries(CALLS))("behave as %s does in V8", (name, [required, ...operands]) => {
-    const meaning = MEANINGS[name];
-    const native = meaning === undefined ? nativeOf(name) : (evaluate(meaning) as Member);
-    fc.assert(
-      fc.property(fc.tuple(...operands), fc.integer({ min: required + 1, max: operands.length }), (texts, count) => {
-        const given = texts.slice(0, count);
-        expect(observe(name, models[name] as Member, given)).toBe(observe(name, native, given));
-      }),
-      { numRuns: byTier({ standard: 100, nightly: 3000 }) },
-    );
-  });
+  it.each(Object.entries(CALLS).filter(([name]) => hasNative(name)))(
+    "behave as %s does in V8",
+    (name, [required, ...operands]) => {
+      const meaning = MEANINGS[name];
+      const native = meaning === undefined ? nativeOf(name) : (evaluate(meaning) as Member);
+      fc.assert(
+        fc.property(fc.tuple(...operands), fc.integer({ min: required + 1, max: operands.length }), (texts, count) => {
+          const given = texts.slice(0, count);
+          expect(observe(name, models[name] as Member, given)).toBe(observe(name, native, given));
+        }),
+        { numRuns: byTier({ standard: 100, nightly: 3000 }) },
+      );
+    },
+  );
 
   it("all have a test", () => {
     expect([...Object.keys(CALLS), ...INNER].sort()).toEqual(
       rowsOf("model")
         .map(([name]) => name)
-        .filter((name) => !summaries.includes(name))
+        .filter((name) => !summaries.includes(name) && !FORWARDING.test(name))
         .sort(),
     );
   });

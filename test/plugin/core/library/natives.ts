@@ -3,8 +3,9 @@ import { transformSync } from "@swc/core";
 import { MODELS } from "../../../../plugin/core/library/models.ts";
 import { NEST_ROWS } from "../../../../plugin/core/library/nestRows.ts";
 import { RIVEN_ROWS } from "../../../../plugin/core/library/riven.ts";
-import type { Row } from "../../../../plugin/core/library/row.ts";
-import { ROWS } from "../../../../plugin/core/library/table.ts";
+import { ITERATOR_KEY, type Row } from "../../../../plugin/core/library/row.ts";
+import { mayBeMissing, ROWS } from "../../../../plugin/core/library/table.ts";
+import { PRIMITIVES } from "../../../support/core/primitives.ts";
 
 export type Member = (this: unknown, ...args: unknown[]) => unknown;
 
@@ -28,8 +29,28 @@ export function valueAt(name: string, receiver?: unknown): unknown {
   return value;
 }
 
+/** Tests whether this engine has a member. Only a member that the table expects to be missing may be. */
+export function hasNative(name: string): boolean {
+  if (!mayBeMissing(name)) return true;
+  return (
+    name.split(".").reduce<unknown>((owner, key) => Reflect.get(Object(owner) as object, key), globalThis) !== undefined
+  );
+}
+
+/** The rows whose names are no paths. */
+const UNNAMED: Readonly<Record<string, Member>> = {
+  $collate: (collator, a, b) => (collator as Intl.Collator).compare(a as string, b as string),
+  $dateFormat: (...args) => Reflect.construct(Intl.DateTimeFormat, args) as unknown,
+};
+
+function iterate(this: unknown): unknown {
+  return (this as Iterable<unknown>)[Symbol.iterator]();
+}
+
 /** Returns the member of V8 as a function, whether it is a method, a static function or a constructor. */
 export function nativeOf(name: string, receiver?: unknown): Member {
+  const unnamed = name.endsWith(ITERATOR_KEY) ? iterate : UNNAMED[name];
+  if (unnamed !== undefined) return unnamed;
   if (name.startsWith("new ")) return (...args) => Reflect.construct(valueAt(name.slice(4)) as Member, args) as unknown;
   const member = valueAt(name, name.startsWith("Intl.") ? receiver : undefined) as Member;
   if (name.includes("#")) return member;
@@ -93,6 +114,8 @@ const HELPERS = {
   $map: () => new Map(),
   $set: () => new Set(),
   $isIterable: (value: unknown) => Symbol.iterator in Object(value),
+  $requireSet: PRIMITIVES["$requireSet"],
+  $requireIterable: PRIMITIVES["$requireIterable"],
   $printed: () => undefined,
   $mayHaveHoles: (array: unknown[]) => Object.keys(array).length !== array.length,
   $onceAdd(this: Set<unknown>, key: unknown) {

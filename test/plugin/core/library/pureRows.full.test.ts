@@ -4,7 +4,7 @@ import type { CallOperand, PureRow } from "../../../../plugin/core/library/row.t
 import { findRow } from "../../../../plugin/core/library/table.ts";
 import { printGraph } from "../../../support/printGraph.ts";
 import { byTier } from "../../../support/tier.ts";
-import { nativeOf, rowsOf, valueAt } from "./natives.ts";
+import { hasNative, nativeOf, rowsOf, valueAt } from "./natives.ts";
 import {
   ARRAYS,
   childrenOf,
@@ -31,6 +31,15 @@ const RECEIVERS: Readonly<Record<string, readonly string[]>> = {
   URL: ['new URL("http://a:1/b?c#d")'],
   URLSearchParams: ['new URLSearchParams("a=1&a=2")'],
   "Intl.NumberFormat": ['new Intl.NumberFormat("en")'],
+  "Intl.DateTimeFormat": ['new Intl.DateTimeFormat("en", { timeZone: "Asia/Tokyo", dateStyle: "full" })'],
+  "Intl.DisplayNames": ['new Intl.DisplayNames("en", { type: "region", fallback: "none" })'],
+  "Intl.ListFormat": ['new Intl.ListFormat("en")'],
+  "Intl.PluralRules": ['new Intl.PluralRules("en")'],
+  "Intl.RelativeTimeFormat": ['new Intl.RelativeTimeFormat("en")'],
+  "Intl.Segmenter": ['new Intl.Segmenter("en")'],
+  "Intl.Segments": ["word", "grapheme"].map(
+    (granularity) => `new Intl.Segmenter("en", { granularity: "${granularity}" }).segment("a b")`,
+  ),
   Date: ["new Date(NaN)", "new Date(0)"],
   Buffer: ["Buffer.alloc(0)", "Buffer.alloc(9, 200)", 'Buffer.from("0123456789abcdef")'],
   TextEncoder: ["new TextEncoder()"],
@@ -55,6 +64,12 @@ const FITTING: Readonly<Record<string, readonly string[]>> = {
   "Number.prototype.toLocaleString": ['"en"'],
   "BigInt.prototype.toLocaleString": ['"en"'],
   "new Intl.NumberFormat": ['"en-US"'],
+  "new Intl.DisplayNames": ['"en"', '{ type: "region" }'],
+  "Intl.RelativeTimeFormat.prototype.format": ["1", '"day"'],
+  $collate: ['new Intl.Collator("en")', '"a"', "5n"],
+  "crypto#hash": ['"sha256"', '"a"'],
+  "String.raw": ['{ raw: ["a", "b"] }', "1"],
+  "new RegExp": ['"a"', '"sgd"'],
   "String.prototype.localeCompare": ['"a"', '"en"'],
 };
 
@@ -106,8 +121,10 @@ function check(name: string, row: PureRow, self: string, texts: readonly string[
   return isTotal ? "total" : "returned";
 }
 
+const ROWS = rowsOf("pure").filter(([name]) => hasNative(name));
+
 describe("the pure rows", () => {
-  it.each(rowsOf("pure"))("describe %s as V8 implements it", (name, row) => {
+  it.each(ROWS)("describe %s as V8 implements it", (name, row) => {
     const receivers = receiversOf(name);
     const outcomes = new Set<string>();
     // Random arguments seldom fit a narrow test, so every single argument and some fitting pairs come first.
@@ -139,14 +156,11 @@ describe("the pure rows", () => {
     },
   );
 
-  it.each(rowsOf("pure").filter(([, row]) => row.compares))(
-    "are right that %s does not convert what it compares",
-    (name) => {
-      const spy = { [Symbol.toPrimitive]: jest.fn() };
-      nativeOf(name).call([spy, 1], spy);
-      expect(spy[Symbol.toPrimitive]).not.toHaveBeenCalled();
-    },
-  );
+  it.each(ROWS.filter(([, row]) => row.compares))("are right that %s does not convert what it compares", (name) => {
+    const spy = { [Symbol.toPrimitive]: jest.fn() };
+    nativeOf(name).call([spy, 1], spy);
+    expect(spy[Symbol.toPrimitive]).not.toHaveBeenCalled();
+  });
 
   const of = (...types: string[]): CallOperand => ({ types: new Set(types) });
   const list = (...types: string[]): CallOperand => ({ ...of("array"), contents: new Set(types) });

@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { knownMethods } from "../../../../decorators/collections.ts";
 import { findRow, ROWS } from "../../../../plugin/core/library/table.ts";
 import { nativeOf, rowsOf, valueAt, type Member } from "./natives.ts";
 import { evaluate, isOfKind } from "./values.ts";
@@ -10,6 +11,11 @@ describe("the library table", () => {
       (one) => !/^(\$|new |Iterator\.|@nestjs|class-\w+#|riven#|Reflect\.\w*[mM]etadata)|\.size$/.test(one),
     ))
       expect(valueAt(name)).toBeDefined();
+  });
+
+  it.each(["Map", "Set"] as const)("describes exactly the methods of %s that the runtime knows", (owner) => {
+    const members = [...ROWS.keys()].filter((name) => name.startsWith(`${owner}.prototype.`));
+    expect(members.sort()).toEqual([...knownMethods(owner), "size"].map((name) => `${owner}.prototype.${name}`).sort());
   });
 
   it("has a row for the owner of each static member and constructor", () => {

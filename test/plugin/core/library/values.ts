@@ -81,6 +81,7 @@ export function typeOf(value: unknown): string {
   if (value === null) return "null";
   if (typeof value !== "object") return typeof value;
   if (Buffer.isBuffer(value)) return "Buffer";
+  if ("containing" in value) return "Intl.Segments";
   const tag = Object.prototype.toString.call(value).slice("[object ".length, -1);
   const named: Record<string, string> = {
     Array: "array",
@@ -130,6 +131,19 @@ export function isOfKind(value: unknown, kind: CallResult): boolean {
   if (kind === "buffer") return typeOf(value) === "Buffer";
   if (kind === "match") return isMatch(value);
   if (kind === "matches") return [...(value as Iterable<unknown>)].every(isMatch);
+  const items = (): unknown[] => [...(value as Iterable<unknown>)];
+  const shapeOf = (one: unknown): string =>
+    Object.entries(one as object)
+      .map(([key, part]) => `${key}:${typeof part}`)
+      .join();
+  if (kind === "texts") return items().every((one) => typeof one === "string");
+  if (kind === "pairs") return items().every((one) => shapeOf(one) === "0:string,1:string");
+  if (kind === "parts")
+    return Array.isArray(value) && value.every((one) => shapeOf(one) === "type:string,value:string");
+  if (kind === "segments")
+    return items().every((one) =>
+      /^segment:string,index:number,input:string(,isWordLike:boolean)?$/.test(shapeOf(one)),
+    );
   if (kind === "data" || kind === "json") return typeof value === "object" && value !== null;
   return typeOf(value) === kind;
 }

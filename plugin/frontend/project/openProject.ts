@@ -5,6 +5,7 @@ import { ts, type CompilerOptions } from "ts-morph";
 import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { readText } from "../../diagnostics/sourceFiles.ts";
 import type { Span } from "../../model/span.ts";
 import { folderWith } from "../../loader/folderWith.ts";
 import { nearestConfig } from "../config/nearestConfig.ts";
@@ -88,7 +89,23 @@ export function locateProtocol(
   const configFile = nearestConfig(absolute);
   const config = readConfig(configFile, root);
   if ("diagnostics" in config) return config;
-  return { root, configFile, options: config.options, ambient: config.ambient, files: protocolFiles(absolute) };
+  const files = protocolFiles(absolute);
+  const unreadable = [...files.filter(declaresRole), ...variantsOf(absolute, PLAN_FILE)].find(isUtf16);
+  if (unreadable !== undefined)
+    return refuse(unreadable, `\`${basename(unreadable)}\` is saved as UTF-16`, {
+      label: "TypeScript reads this, but Node and bundlers do not",
+      help: "save the file as UTF-8.",
+    });
+  return { root, configFile, options: config.options, ambient: config.ambient, files };
+}
+
+/** Neither byte of the byte order mark is valid in UTF-8. */
+function isUtf16(file: string): boolean {
+  return readText(file)?.startsWith("\uFFFD\uFFFD") === true;
+}
+
+function declaresRole(file: string): boolean {
+  return seemsToDeclareRole(ts.sys.readFile(file) ?? "");
 }
 
 /** Returns the folder to which the paths in the diagnostics of {@link openProject} are relative. */
@@ -125,7 +142,7 @@ function load(folder: string, { root, files, ambient, options }: LocatedProtocol
 
 /** Tests whether a folder seems to hold a protocol or a service. */
 export function hasRoles(folder: string): boolean {
-  return protocolFiles(folder).some((file) => seemsToDeclareRole(ts.sys.readFile(file) ?? ""));
+  return protocolFiles(folder).some(declaresRole);
 }
 
 /** Lists the sources, skipping subfolders with their own plan, service or tsconfig.json, which are separate protocols. */

@@ -1,6 +1,7 @@
 /** Reads from `package.json` files which packages load which, and which of them an application leaves unconfigured. */
-import { readFileSync, realpathSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { join } from "node:path";
+import { ts } from "ts-morph";
 import { folderWith } from "../../loader/folderWith.ts";
 
 interface Manifest {
@@ -57,5 +58,6 @@ function installedFolder(name: string, importer: string): string | undefined {
 }
 
 function read(manifest: string): Manifest {
-  return JSON.parse(readFileSync(manifest, "utf8").replace(/^\uFEFF/, "")) as Manifest;
+  // Node reports a malformed manifest itself, with its name.
+  return ts.readConfigFile(manifest, (file) => ts.sys.readFile(file)).config as Manifest;
 }

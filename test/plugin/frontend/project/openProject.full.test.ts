@@ -36,6 +36,12 @@ function diagnosticsOf(folder: string): readonly Diagnostic[] {
 const role = (name: string): string => `import { Role } from "riven";\n@Role()\nexport class ${name} {}\n`;
 
 describe("openProject", () => {
+  it("names the encoding of a source that only TypeScript could read", () => {
+    write({ "tsconfig.json": "{}" });
+    writeFileSync(join(scratch, "store.ts"), `\uFEFF${role("Store")}`, "utf16le");
+    expect(diagnosticsOf(scratch).map(({ message }) => message)).toEqual(["`store.ts` is saved as UTF-16"]);
+  });
+
   it("opens the voting sample with the repository's compiler options", () => {
     const result = openProject(join(repository, "samples/voting"));
     if (result.diagnostics !== undefined) throw new Error(JSON.stringify(result.diagnostics));

@@ -10,7 +10,7 @@ import { checkDurableData } from "./frontend/checkDurableData.ts";
 import { warnOfOpaqueRoles } from "./frontend/warnOfOpaqueRoles.ts";
 import type { PlansRead } from "./frontend/read/readPlans.ts";
 import { requestedChange } from "./frontend/read/requestedChange.ts";
-import { checkSenders } from "./frontend/schema/senders.ts";
+import { checkSenders, refuseUnknownSenders } from "./frontend/schema/senders.ts";
 import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { isOfLanguage } from "./fixes/checkFix.ts";
 import type { Rewrite } from "./model/component.ts";
@@ -73,12 +73,14 @@ function runChecks(open: OpenProject, { protocol, language, requested, applied }
   ];
   const isRefused = [...language, ...requested.diagnostics, ...applied.diagnostics].some(isError);
   if (isRefused) return diagnostics;
-  return [
+  const all = [
     ...diagnostics,
     ...checkRewrite(protocol, plans, rewrite),
     ...checkComputedNaN(protocol, rewrite),
     ...warnOfReordering(open, protocol, plans, rewrite),
   ];
+  // Another error may concern the opaque code, and the senders are known once the author has replaced that.
+  return all.some(isError) ? all : [...all, ...refuseUnknownSenders(open, protocol)];
 }
 
 /** Checks the accepted steps of all roles together. The order of messages comes last, because a plan may give it up. */

@@ -60,18 +60,9 @@ export function permittedSenders(open: OpenProject, protocol: Protocol): (handle
   };
 }
 
-export function checkSenders(open: OpenProject, protocol: Protocol): readonly Diagnostic[] {
-  const { sends, opaque } = findSends(open, protocol);
-  return [...refuseExcludedSends(protocol, sends), ...refuseUnknownSenders(open, protocol, sends, opaque)];
-}
-
 /** Reports RVN173 for each handler that would be open to clients only because a send to it may be hidden. */
-function refuseUnknownSenders(
-  open: OpenProject,
-  protocol: Protocol,
-  sends: readonly Send[],
-  opaque: readonly OpaqueSender[],
-): readonly Diagnostic[] {
+export function refuseUnknownSenders(open: OpenProject, protocol: Protocol): readonly Diagnostic[] {
+  const { sends, opaque } = findSends(open, protocol);
   const isUndecided = (handler: Handler): boolean => {
     if (handler.trigger.kind !== "message" || handler.from !== undefined) return false;
     const isSent = sends.some((send) => send.role === handler.role && send.handler === messageOf(handler));
@@ -117,8 +108,8 @@ function rolesReferredBy(call: Node): readonly string[] | undefined {
 }
 
 /** Reports RVN170 for each send from a role that the handler's `from` does not name. */
-function refuseExcludedSends(protocol: Protocol, sends: readonly Send[]): readonly Diagnostic[] {
-  const diagnostics = sends.flatMap(({ sender, role, handler, span }) => {
+export function checkSenders(open: OpenProject, protocol: Protocol): readonly Diagnostic[] {
+  const diagnostics = findSends(open, protocol).sends.flatMap(({ sender, role, handler, span }) => {
     const receiver = findRole(protocol, role);
     const from = receiver && handlersNamed(receiver, handler)[0]?.from;
     // A `from` that names no role is reported separately.

@@ -64,7 +64,7 @@ describe("a rule of the plan that the original lacks", () => {
 
   it("is caught if a proof compares a number that a server parses", async () => {
     const top = `@Role() export class Parser { private readonly server = peer(() => Server);
-      @On() read(m: { id: string; text: string }): void { this.server.put({ id: m.id, score: Number(m.text) }); } }`;
+      @On() read(m: { id: string; text: string }): void { this.server.put({ id: m.id, score: Number(m.text.trim()) }); } }`;
     const members = `private readonly rows = new Map<string, number>();
       @On() put(m: { id: string; score: number }): void { this.rows.set(m.id, m.score); }
       @Ask() list() { return [...this.rows].sort((a, b) => a[1] - b[1] || (a[0] < b[0] ? -1 : 1)); }`;

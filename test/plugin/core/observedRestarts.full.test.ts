@@ -38,7 +38,7 @@ describe("a partition", () => {
   ])(
     "is verified under faults only with its mark (marked: %s)",
     async (isMarked, violations) => {
-      const fixture = serverFixture(storing("m.item", "v[0] === v[1]"), BY_KEY, TOP);
+      const fixture = serverFixture(storing("Object.freeze({ n: m.item.n })", "v[0] === v[1]"), BY_KEY, TOP);
       const checked = checkFixture(fixture);
       const files = checked.files.map((file) =>
         isMarked ? file : { ...file, text: file.text.replace("observesRestart: true,", "") },
@@ -61,12 +61,12 @@ describe("a constant that a `pure` function may return", () => {
     `((c) => ((c.a.n = 5), c.b.n))(structuredClone({ a: v[0]!, b: ${other} }))`;
 
   it.each([
-    ["GOLD", "v[0] === gold()"],
-    ["GOLD", cloning("gold()")],
-    ["gold()", cloning("GOLD")],
-    ["(box() as { gold: Item }).gold", "v[0] === GOLD"],
-  ])("keeps a partition that stores %s and evaluates %s from restarting alone", (stored, use) => {
-    expect(restartOf(storing(stored, use), BY_KEY, CONSTANTS)).toBe(use.includes("===") ? "RVN315" : "together");
+    ["GOLD", "v[0] === gold()", "RVN179"],
+    ["GOLD", cloning("gold()"), "together"],
+    ["gold()", cloning("GOLD"), "together"],
+    ["(box() as { gold: Item }).gold", "v[0] === GOLD", "RVN315"],
+  ])("keeps a partition that stores %s and evaluates %s from restarting alone", (stored, use, expected) => {
+    expect(restartOf(storing(stored, use), BY_KEY, CONSTANTS)).toBe(expected);
   });
 });
 
@@ -103,6 +103,6 @@ describe("an activation that a restart may finish", () => {
 
   it("does not run on all partitions if code compares a stored part of the configuration", () => {
     const members = `private readonly tiers = [{ n: 0 }]; ${replicated("this.tiers[0]!", "v[0] === this.tiers[0]")}`;
-    expect(codesOf(members, BY_KEY, TOP)).toEqual(["RVN336"]);
+    expect(codesOf(members, BY_KEY, TOP)).toEqual(["RVN179", "RVN336"]);
   });
 });

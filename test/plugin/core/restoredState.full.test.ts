@@ -156,8 +156,16 @@ describe("an alias that a restart separates", () => {
 
     it("refuses the plan if only the original logs that field", () =>
       expect(codesOf(`@Durable() ${members}`, BY_KEY)).toContain("RVN315"));
+  });
 
-    it("accepts the plan if neither does", () => expectVerified(members, BY_KEY));
+  describe("a part of an unchanging field that no log holds", () => {
+    const members = (use: string): string =>
+      `private readonly tiers = [{ n: 0 }]; ${storing(ONE, "this.tiers[0]!", use)}`;
+
+    it("may be cloned with its stored copy", () => expectVerified(members(changing("[v, this.tiers[0]!]")), BY_KEY));
+
+    it("cannot be compared with it, because even the original would then miss it", () =>
+      expect(codesOf(members("this.tiers.indexOf(v)"), BY_KEY)).toEqual(["RVN179"]));
   });
 
   it("verifies a cyclic entry", () =>

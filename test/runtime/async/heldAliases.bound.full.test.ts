@@ -69,7 +69,9 @@ it("stops instead of undoing a removal from a Set over which a loop is suspended
 });
 
 it("refuses to read a URL in the value of a promise that the constructor has settled", () => {
-  const stage = new Stage({ onConstruct: (node) => (node.promise = Promise.resolve({ url: new URL("http://a") })) });
+  const stage = new Stage({
+    onConstruct: (node) => void (node.promise = Promise.resolve({ url: new URL("http://a") })),
+  });
   stage.act(async ({ promise }, say) => say(((await promise) as { url: URL }).url.host));
   const errors = [...stage.stops, ...stage.failures.map(({ error }) => error)];
   expect([stage.said, errors.map(String)]).toEqual([[], [expect.stringMatching(/instance of URL/)]]);

@@ -93,7 +93,7 @@ function print(run: Activation, contents: Contents, hasOptions: boolean): Reason
 
 /** `%j` throws for a bigint, and the other specifiers for an object that has no conversion to a primitive. */
 function mayFailToFormat(run: Activation, name: string, args: Given): boolean {
-  if (name.startsWith("console.time")) return !allArguments(args).every(isPrimitive);
+  if (/^console\.(?:time|count)/.test(name)) return !allArguments(args).every(isPrimitive);
   const format = "spread" in args ? undefined : args[0];
   const rest = "spread" in args ? [args.spread] : args.slice(1);
   // The further arguments of these members are options, or a message that may be converted.

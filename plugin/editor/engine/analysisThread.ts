@@ -3,7 +3,8 @@
  * cannot be caught. An edit cancels obsolete work. A crashed thread is restarted with the open documents.
  */
 import { extname } from "node:path";
-import { Worker } from "node:worker_threads";
+import { Worker, type WorkerOptions } from "node:worker_threads";
+import { startWithoutPreloads } from "../../../decorators/nodeOptions.ts";
 import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import type { Assistant } from "./assistant.ts";
 
@@ -142,13 +143,16 @@ export class AnalysisThread {
  */
 const resourceLimits = { maxYoungGenerationSizeMb: 192 };
 
-/** In the repository the thread's entry point is TypeScript, so tsx must be registered inside the thread. */
 function startWorker(workerData: ThreadData): Worker {
+  return startWithoutPreloads(process.env, (env) => createWorker({ workerData, resourceLimits, env, execArgv: [] }));
+}
+
+/** In the repository the thread's entry point is TypeScript, so tsx must be registered inside the thread. */
+function createWorker(options: WorkerOptions): Worker {
   const here = import.meta.url;
-  if (extname(here) !== ".ts")
-    return new Worker(new URL("../engine/builtThread.js", here), { workerData, resourceLimits });
+  if (extname(here) !== ".ts") return new Worker(new URL("../engine/builtThread.js", here), options);
   const thread = new URL("./thread.ts", here);
   const tsx = import.meta.resolve("tsx/esm/api");
   const start = `import(${JSON.stringify(tsx)}).then(({ register }) => { register(); return import(${JSON.stringify(thread.href)}); });`;
-  return new Worker(start, { eval: true, workerData, resourceLimits });
+  return new Worker(start, { ...options, eval: true });
 }

@@ -9,6 +9,7 @@ import { fork, type ChildProcess } from "node:child_process";
 import { constants, setPriority } from "node:os";
 import { fileURLToPath } from "node:url";
 import type { ts } from "ts-morph";
+import { withoutPreloads } from "../../../decorators/nodeOptions.ts";
 import { findProtocol, seemsInApplication } from "../engine/findProtocol.ts";
 import type { FromProcess, CheckResult, ToProcess } from "./messages.ts";
 import { ServerFiles } from "./serverFiles.ts";
@@ -72,6 +73,7 @@ export class AnalysisClient {
     const child = fork(fileURLToPath(new URL("./analysisProcess.cjs", import.meta.url)), {
       // The server's options may open a debugger's port, and its standard output carries its protocol.
       execArgv: [],
+      env: withoutPreloads(process.env),
       stdio: ["ignore", "ignore", "pipe", "ipc"],
       serialization: "advanced",
     });

@@ -1,4 +1,5 @@
 /** The engine's own methods use a collection's internal slots, past any override. So do the stand-ins here. */
+import { isNativeError } from "node:util/types";
 import type { RoleRoutes } from "../../../../runtime/kernel/routing/routingTable.ts";
 import type * as Probes from "../host/probe.ts";
 
@@ -142,4 +143,15 @@ it("neither a newer nor an unknown method changes a received collection or a con
       expect(() => newer(collection).future("a")).toThrow(/frozen|must not be changed/);
     expect([map.size, set.size]).toEqual([0, 0]);
   }
+});
+
+it("recognises an error behind a view", async () => {
+  provide(Error, { isError: isNativeError });
+  const { HOSTED_GLOBALS } = await import("../../../../runtime/kernel/scope/hostedGlobals.ts");
+  const stage = new Stage();
+  stage.ask((node) => void node.set.add(new Error("a")).add({}));
+  expect(stage.ask((node) => [...node.set].map((member) => HOSTED_GLOBALS.Error.isError?.(member)))).toEqual([
+    true,
+    false,
+  ]);
 });

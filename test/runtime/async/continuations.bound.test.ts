@@ -431,6 +431,14 @@ describe("state that a local holds across a suspension", () => {
     (entry) => delete entry.extra,
     (entry) => delete entry.list,
   ];
+  const removesEntry = (before: Entry, edit: (typeof EDITS)[number] | undefined): boolean => {
+    const after = structuredClone(before);
+    edit?.(after);
+    return (["tags", "parts"] as const).some((name) => {
+      const keys = [...(after[name]?.keys() ?? [])];
+      return [...(before[name]?.keys() ?? [])].some((key, at) => key !== keys[at]);
+    });
+  };
   const step = fc.tuple(fc.constantFrom("local", "handler", "failing handler"), fc.nat(EDITS.length - 1));
   const main = { component: "main" };
   const volatile = {
@@ -453,6 +461,7 @@ describe("state that a local holds across a suspension", () => {
         const stage = new Stage(options);
         const initial = (): Entry => (isFlat ? { n: 0, tags: new Set(["x"]) } : create());
         const model = initial();
+        const undone: boolean[] = [];
         let edit = EDITS[0];
         if (!isNew) stage.act((node) => void node[field].set("a", initial()));
         stage.act(async (node, say) => {
@@ -465,7 +474,10 @@ describe("state that a local holds across a suspension", () => {
         });
         for (const [who, index] of steps) {
           edit = EDITS[index];
-          if (who !== "failing handler") edit?.(model);
+          // The suspended handler could be in a loop over a collection that it has created, which an undo would disturb.
+          const stands = who === "failing handler" && isNew && removesEntry(model, edit);
+          if (who === "failing handler") undone.push(!stands);
+          if (who !== "failing handler" || stands) edit?.(model);
           stage.act((node) => {
             if (who === "local") return node.waiting.get("a")?.resolve(false);
             edit?.(node[field].get("a") as Entry);
@@ -484,12 +496,7 @@ describe("state that a local holds across a suspension", () => {
           model,
           (_, value) => (value instanceof Map || value instanceof Set ? [...value] : value) as unknown,
         );
-        expect([stage.said, stage.stops, rolledBack(stage).includes(false), contentOf(stage)]).toEqual([
-          [true],
-          [],
-          false,
-          expected,
-        ]);
+        expect([stage.said, stage.stops, rolledBack(stage), contentOf(stage)]).toEqual([[true], [], undone, expected]);
         if (field === "stored") expect(contentOf(stage.restart())).toBe(expected);
       },
     );

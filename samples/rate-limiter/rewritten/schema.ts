@@ -78,6 +78,7 @@ export const schema: ProtocolSchema = {
     }
   },
   "definitions": {},
-  "payloads": {"RateLimiter.consume": ["frozen"], "RateLimiter.reset": ["frozen"]}
+  "payloads": {"RateLimiter.consume": ["frozen"], "RateLimiter.reset": ["frozen"]},
+  "plainClasses": ["ConsumeDto"]
 };
-// riven checksum a6d225ec
+// riven checksum ad2e87cc

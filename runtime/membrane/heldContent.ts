@@ -1,5 +1,5 @@
 /** Finds the changes to a container without a view, by comparing its content. */
-import type { Change, ChangeListener } from "../kernel/state/changes.ts";
+import type { Change, ChangeListener, RawCollection } from "../kernel/state/changes.ts";
 import type { StateTracker } from "./membraneTracker.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
@@ -75,15 +75,26 @@ export class Replaced implements Change {
   }
 }
 
-/** Tests whether an undo would have to insert an entry of a Map or a Set again, where a suspended loop would find it. */
-export function hasLostEntry(container: object, before: Content): boolean {
-  if (!isCollection(container)) return false;
-  const keys = container.keys();
-  for (const key of before.keys()) {
-    const next = keys.next();
-    if (next.done === true || !Object.is(next.value, key)) return true;
-  }
-  return false;
+/**
+ * Returns a test of whether a Map or a Set has lost an entry since this call, even one that is back in its place. A
+ * suspended loop would find such an entry again after an undo.
+ */
+export function watchRemovals(collection: RawCollection): () => boolean {
+  let { size } = collection;
+  let added = keysAfterLast(collection);
+  let hasLost = false;
+  return () => {
+    hasLost ||= size + [...added].length !== collection.size;
+    // An iterator that has finished reports no further keys.
+    [size, added] = [collection.size, keysAfterLast(collection)];
+    return hasLost;
+  };
+}
+
+function keysAfterLast(collection: RawCollection): IterableIterator<unknown> {
+  const keys = collection.keys();
+  for (let count = 0; count < collection.size; count++) keys.next();
+  return keys;
 }
 
 export function contentOf(container: object): Content {

@@ -19,7 +19,7 @@ import { needsAnchor } from "./anchoredInstance.ts";
 import { childrenOf, mayCapture } from "../kernel/state/walkReferences.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
 import { holdsNothing, mayHideLocals, type Captures } from "../async/captures.ts";
-import { contentOf, forEachEntry, hasLostEntry, put, Replaced, type Content } from "./heldContent.ts";
+import { contentOf, forEachEntry, put, Replaced, watchRemovals, type Content } from "./heldContent.ts";
 import { FEW_SHARED, isAlive, isContainer, leaderOf, merge, type SuspendedActivation } from "../async/holders.ts";
 import { IdleContainers } from "./idleContainers.ts";
 import { addHolders, list, MIN_LIMIT, retire, type Pin } from "./pins.ts";
@@ -56,8 +56,8 @@ export class HeldState implements HeldValues {
   #hasIdle = false;
   /** Defined from the first switch of an activation, which can then only commit. */
   #turns: Turns | undefined;
-  /** True if a collection that the running activation has stopped watching has lost an entry. */
-  #hasRemoved = false;
+  /** Tests for a removal from each Map or Set that the running activation has watched. */
+  readonly #removals: (() => boolean)[] = [];
   readonly #log: ContainerLog | undefined;
 
   constructor(tracker: StateTracker, log?: ContainerLog) {
@@ -67,13 +67,12 @@ export class HeldState implements HeldValues {
   }
 
   begin(): void {
-    this.#hasRemoved = false;
+    if (this.#removals.length > 0) this.#removals.length = 0;
   }
 
   /** Tests whether the running activation has removed an entry from a collection over which a loop may be suspended. */
   hasRemovedEntry(): boolean {
-    if (this.#watched.size === 0) return this.#hasRemoved;
-    return this.#hasRemoved || [...this.#watched].some(([container, before]) => hasLostEntry(container, before));
+    return this.#removals.length > 0 && this.#removals.some((hasLostEntry) => hasLostEntry());
   }
 
   /** Returns the object by which a continuation knows a container, if one may hold it. */
@@ -188,7 +187,6 @@ export class HeldState implements HeldValues {
     const tracker = this.#tracker;
     const watched = [...this.#watched];
     this.work = Math.max(this.work, watched.length);
-    this.#hasRemoved = this.hasRemovedEntry();
     this.#watched.clear();
     const changes = watched.flatMap(([container, before]) => {
       const order = before.keys();
@@ -400,6 +398,7 @@ export class HeldState implements HeldValues {
     const expose = (child: unknown, key?: unknown): unknown => this.#exposeChild(child, container, key);
     const [holder, earlier] = this.#idle.remove(container) ?? [];
     if (earlier !== undefined) {
+      if (isCollection(container)) this.#removals.push(watchRemovals(container));
       // The container has its views already, and its holder may have changed it.
       this.#watched.set(container, earlier);
       earlier.forEach(expose);
@@ -407,6 +406,7 @@ export class HeldState implements HeldValues {
     }
     // A view stays a key afterwards, because each replacement restarts the suspended loops over the collection.
     if (isCollection(container) && !isFrozenCollection(container)) replaceKeys(container, (key) => expose(keyOf(key)));
+    if (isCollection(container)) this.#removals.push(watchRemovals(container));
     const content = contentOf(container);
     this.#watched.set(container, content);
     for (const [key, value] of content) {

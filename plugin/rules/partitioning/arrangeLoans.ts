@@ -103,12 +103,28 @@ function borrowerOf(
 ): Borrower {
   const { accesses } = inferFootprint(step.role, handler);
   // A handler that continues cannot borrow either. It keeps its key, so that the refusal can say so.
-  const canStartAgain =
-    (handler.body?.defers !== true || handler.body.continues !== undefined) &&
-    !accesses.some((access) => classified.problem.drawn.includes(access));
+  const mayBeUndone = handler.body?.defers !== true || handler.body.continues !== undefined;
+  const usesDrawnValue = accesses.some((access) => classified.problem.drawn.includes(access));
+  const disturbsLoop =
+    accesses.some((access) => removesUnderLoop(step, access)) &&
+    !escalatesBeforeWriting(handler, nonLocal, classified.partitioned);
+  const canStartAgain = mayBeUndone && !usesDrawnValue && !disturbsLoop;
   const hasKey = accesses.some((access) => isOwn(classified, access));
   const route = canStartAgain && !hasKey ? routeByList(step, classified, handler, nonLocal) : undefined;
   return { handler, nonLocal, escalates: canStartAgain && (hasKey || route !== undefined), route };
+}
+
+/**
+ * Tests for a removal from an inner collection over which a loop may be suspended. A continuation may hold that
+ * collection without a view, so an undo would insert entries again, and the loop would visit them twice.
+ */
+function removesUnderLoop({ role }: PartitioningStep, { cell, write }: StateAccess): boolean {
+  if (write !== "delete" && write !== "clear") return false;
+  const depth = write === "delete" ? cell.keys.length - 1 : cell.keys.length;
+  const iterates = ({ cell: { field, keys, aspect } }: StateAccess): boolean =>
+    field === cell.field && keys.length === depth && aspect === "order";
+  const waiting = role.handlers.filter(({ body }) => body?.defers === true);
+  return depth > 0 && waiting.some((handler) => inferFootprint(role, handler).accesses.some(iterates));
 }
 
 /** A batch often has one element. Any route is safe, because the ownership check stops a batch that has others. */

@@ -21,7 +21,7 @@
  * - A borrowing handler handles a message or is periodic. It may be a summary, but it is not opaque, sliced or `@Fifo`,
  *   sends to no `@Fifo` handler, uses no timer or journal, and ends within its activation.
  * - An escalating handler also runs nothing after its synchronous start, and the ownership check can compute the owner
- *   of each entry that it uses.
+ *   of each entry that it uses. Before it escalates, it removes nothing from an inner collection under a suspended loop.
  * - No code can tell a lent object from its copy (core/interpreter/lending.ts). No loan gives a mutable object to a
  *   second key, or replaces a partitioned collection that a continuation may hold. Changes return as edits of the
  *   partition's own objects, so the other aliases and continuations see them.

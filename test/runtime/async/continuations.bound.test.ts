@@ -417,10 +417,11 @@ describe.each([true, false])("a timer that is refreshed after it has fired (vola
 
 describe("state that a local holds across a suspension", () => {
   const create = (): Entry => ({ n: 0, tags: new Set(["x"]), list: [1], parts: new Map([["p", { n: 0 }]]) });
+  const renew = (entry: Entry): unknown => entry.tags?.delete("x") && entry.tags.add("x");
   const EDITS: readonly ((entry: Entry) => unknown)[] = [
     (entry) => entry.n++,
     (entry) => entry.tags?.add("y"),
-    (entry) => entry.tags?.delete("x") && entry.tags.add("x"),
+    renew,
     (entry) => entry.list?.push(entry.n),
     (entry) => entry.list?.shift(),
     (entry) => entry.parts?.set(`q${String(entry.n)}`, { n: 5 }),
@@ -432,6 +433,7 @@ describe("state that a local holds across a suspension", () => {
     (entry) => delete entry.list,
   ];
   const removesEntry = (before: Entry, edit: (typeof EDITS)[number] | undefined): boolean => {
+    if (edit === renew) return true;
     const after = structuredClone(before);
     edit?.(after);
     return (["tags", "parts"] as const).some((name) => {

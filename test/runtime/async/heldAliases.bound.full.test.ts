@@ -50,7 +50,10 @@ describe.each([true, false])("in a component that is volatile: %s", (isVolatile)
   });
 });
 
-it("stops instead of undoing a removal from a Set over which a loop is suspended", () => {
+it.each([
+  ["a removal", (tags?: Set<string>): unknown => tags?.delete("a")],
+  ["a renewal of the last member", (tags?: Set<string>): unknown => tags?.delete("b") && tags.add("b")],
+])("stops instead of undoing %s in a Set over which a loop is suspended", (_, change) => {
   const stage = new Stage();
   stage.act(async ({ stored }, say) => {
     const tags = new Set(["a", "b"]);
@@ -61,7 +64,7 @@ it("stops instead of undoing a removal from a Set over which a loop is suspended
     }
   });
   stage.act(({ stored }) => {
-    stored.get("a")?.tags?.delete("a");
+    change(stored.get("a")?.tags);
     stored.set("b", { n: 0, extra: () => "no log can store this" });
   });
   expect(stage.stops.map(String)).toEqual([expect.stringMatching(/neither committed nor rolled back/)]);

@@ -139,6 +139,8 @@ export interface RoleSchema {
    * role does not start unless that is all of them.
    */
   readonly durableFrozen?: readonly string[];
+  /** Code can tell a stored object from its copy, so the log stores no frozen record by value. */
+  readonly durableAliases?: true;
   /** The volatile state may hold objects of packages or of Node, so it never gets views. The role is not rewritten. */
   readonly foreign?: true;
   /** An omitted argument could keep a durable object, so the original system refuses those arguments too. */

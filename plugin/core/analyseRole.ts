@@ -59,7 +59,6 @@ import {
   fieldsWithForeignValues,
   holdsEscapedConstant,
   distinguishedMethods,
-  heldBy,
   heldClasses,
   objectsByField,
   privateMembers,
@@ -315,9 +314,6 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
   const compared = comparedConstants(instance);
   const isRefused = recovery.unrestored.some(({ comparedAt }) => comparedAt !== undefined);
   const keyProperties = assumedKeyProperties(keyedMaps);
-  // The log stores a small frozen record by value, so a restart would separate its aliases.
-  const logged = new Set(role.state === undefined ? durable.flatMap((field) => heldBy(instance, field)) : []);
-  const needsIdentity = (part: HeapObject): boolean => logged.has(part) && part.witnesses.comparedAt !== undefined;
   return {
     ...(keyProperties && { keyProperties }),
     ...(instance.precision === "summary" && { isSummary: true }),
@@ -326,10 +322,7 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     fields,
     handlers,
     // Bytes are never frozen.
-    changedPayloads: payloadsWith(
-      instance,
-      (part) => (isWritten(part) || needsIdentity(part)) && part.kind !== "bytes",
-    ),
+    changedPayloads: payloadsWith(instance, (part) => isWritten(part) && part.kind !== "bytes"),
     listedPayloads: payloadsWith(instance, ({ flags }) => flags.has("literalsAssumed")),
     closedPayloads: payloadsWith(instance, ({ flags }) => flags.has("assumedClosed")),
     timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),

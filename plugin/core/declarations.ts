@@ -155,19 +155,22 @@ export interface AnalysedRole extends Pick<
   readonly comparedConstants: readonly Span[];
   /** The comparisons that may take the view of a Map or a Set for another object, if a fired timer is refreshed. */
   readonly comparedKeptCollections?: readonly Span[];
-  /** The fields that may hold a value from unanalysed code, such as a constant of a package. */
+  /** The fields that may hold a value from unanalysed code or from a `pure` function, such as a constant of a package. */
   readonly fieldsWithForeignValues?: readonly string[];
   /** The state holds a constant that unanalysed code has received, and may compare with it. */
   readonly holdsEscapedConstant?: true;
-  /** The durable fields that a restart would visibly change. Without `comparedAt`, an array has named properties. */
-  readonly unrestored?: readonly { readonly field: string; readonly comparedAt?: Span }[];
+  /**
+   * The durable fields that a restart would visibly change. Without `comparedAt`, an array has named properties. `source`
+   * names the volatile field whose initial object is compared.
+   */
+  readonly unrestored?: readonly { readonly field: string; readonly comparedAt?: Span; readonly source?: string }[];
   /** For a field, another one that may start with the same mutable object. */
   readonly initialAliases: ReadonlyMap<string, string>;
   /** The names of the node's properties, and those that code looks up on it. */
   readonly properties: readonly string[];
   readonly identities: Identities;
   readonly handlers: ReadonlyMap<string, Analysed>;
-  /** The handlers whose payloads some code may change, or may compare by identity after a restart. */
+  /** The handlers whose payloads some code may change, at once or after they have been stored. */
   readonly changedPayloads: readonly string[];
   /** The result holds only if clients add no undeclared properties to the payloads of these handlers. */
   readonly closedPayloads: readonly string[];

@@ -183,7 +183,7 @@ export function comparedKeptCollections(instance: Instance): readonly Span[] {
 
 export function fieldsWithForeignValues(instance: Instance): readonly string[] {
   return [...objectsByField(instance)].flatMap(([field, held]) =>
-    held.some(({ kind }) => kind === "foreign") ? field : [],
+    held.some(({ kind, flags }) => kind === "foreign" || flags.has("pureResult")) ? field : [],
   );
 }
 

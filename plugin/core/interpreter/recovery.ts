@@ -66,7 +66,15 @@ export function examineRecovery(
   );
   const first = new Set(durable.flatMap((field) => initial.get(field) ?? []));
   const rebuilt = new Set([...initial].flatMap(([field, objects]) => (isState(field) ? [] : objects)));
-  for (const object of first) rebuilt.delete(object);
+  const sources = new Map(
+    [...initial]
+      .filter(([field]) => isState(field))
+      .flatMap(([field, objects]) => lastingParts(root, field, objects).map((part) => [part, field] as const)),
+  );
+  for (const object of first) {
+    rebuilt.delete(object);
+    sources.delete(object);
+  }
   const opaque: OpaqueConstruct[] = [];
   const observations: RestartObservation[] = [];
   for (const field of durable) {
@@ -85,22 +93,36 @@ export function examineRecovery(
     opaque,
     observation: observations.find(({ isSuspected }) => isSuspected !== true) ?? observations[0],
     unrestored: durable.flatMap((field) =>
-      heldBy(instance, field).flatMap((object) => findUnrestored(object, field, rebuilt.has(object))),
+      heldBy(instance, field).flatMap((object) =>
+        findUnrestored(object, field, rebuilt.has(object), sources.get(object)),
+      ),
     ),
   };
+}
+
+/**
+ * Lists the initial objects of a volatile field that keep their place, as the members of a pool do. The first value of
+ * `this.batch = []` does not: a restart merely begins the next batch.
+ */
+function lastingParts(root: HeapObject, field: string, initial: readonly HeapObject[]): readonly HeapObject[] {
+  const places = [root.properties.get(field), ...initial.flatMap(({ properties }) => [...properties.values()])];
+  const replaced = places
+    .map((place) => place?.objects ?? [])
+    .filter((objects) => objects.some((object) => !initial.includes(object)));
+  return initial.filter((object) => !replaced.some((objects) => objects.includes(object)));
 }
 
 /**
  * Finds what would make even the original differ from the plain class after a restart.
  *
  * @param isRebuilt The object is a constant of the instance: the constructor creates it again, beside the restored copy.
+ * @param source The changing volatile field for which the constructor does the same.
  */
-function findUnrestored(object: HeapObject, field: string, isRebuilt: boolean): Unrestored {
+function findUnrestored(object: HeapObject, field: string, isRebuilt: boolean, source: string | undefined): Unrestored {
   const { kind, properties, witnesses, flags } = object;
   if (flags.has("undeclared") || kind === "function") return [];
-  const isOneObject = kind !== "record" || flags.has("singleton");
-  const comparedAt = isRebuilt && isOneObject ? witnesses.comparedAt : witnesses.comparedWithConstantAt;
-  if (comparedAt !== undefined) return [{ field, comparedAt }];
+  const comparedAt = isRebuilt || source !== undefined ? witnesses.comparedAt : witnesses.comparedWithConstantAt;
+  if (comparedAt !== undefined) return [{ field, comparedAt, ...(source !== undefined && { source }) }];
   return kind === "array" && ![...properties.keys()].every(isNumber) ? [{ field }] : [];
 }
 

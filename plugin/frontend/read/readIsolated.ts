@@ -11,16 +11,20 @@ import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { propertiesOf, type NamedValue } from "./planProperties.ts";
 
 /** Lists the fields that the plan of a role, or its `@Service`, declares to be isolated. */
-export function isolatedFields({ plan }: OpenProject, role: DecoratedClass): readonly string[] {
-  const components = role.isService ? role.decorator.node.getArguments() : componentsOf(plan, role);
-  const lists = components
-    .flatMap(propertiesIn)
+export function isolatedFields(open: OpenProject, role: DecoratedClass): readonly string[] {
+  const lists = optionsOf(open, role)
     .filter(({ name }) => name === "isolated")
     .map(({ value }) => literalOf(value));
   const names = lists.flatMap((list) =>
     list.kind === "literal" && Array.isArray(list.value) ? (list.value as unknown[]) : [],
   );
   return [...new Set(names.filter((name) => typeof name === "string"))];
+}
+
+/** Lists the options of all components in the plan of a role, or those of its `@Service`. */
+export function optionsOf({ plan }: OpenProject, role: DecoratedClass): readonly NamedValue[] {
+  const components = role.isService ? role.decorator.node.getArguments() : componentsOf(plan, role);
+  return components.flatMap(propertiesIn);
 }
 
 /** Lists the values of the components in the plan of a role. */

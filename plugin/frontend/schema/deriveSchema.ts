@@ -123,6 +123,7 @@ export function deriveSchema(
     const mayLeakObjects = omitsCode && holdsObjects && !freezesData(role);
     const needsDefaults = mayLeakObjects && constructor?.parameters.some(mayKeepObjects);
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
+    const observesAliases = role.observesRestart !== undefined && role.observesRestart.isSuspected !== true;
     const listened = listenedFields(role);
     const needsLoader =
       !role.external && role.handlers.some(({ name, body }) => isInitialTimer(name) || usesScheduler(body));
@@ -143,6 +144,7 @@ export function deriveSchema(
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
       ...(durablePrimitives.length > 0 && { durablePrimitives }),
       ...(freezesData(role) && !isForced && { durableFrozen: listFrozen(role) }),
+      ...(observesAliases && { durableAliases: true }),
       ...(mayHoldForeignObjects(open, role, declaration) && { foreign: true }),
       ...(needsDefaults === true && { needsDefaults }),
       handlers: describeHandlers(role),

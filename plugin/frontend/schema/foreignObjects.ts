@@ -7,7 +7,7 @@ import { isKeptInstance } from "../read/foreignState.ts";
 import { requestedChange } from "../read/requestedChange.ts";
 import { searchAnew } from "../syntax/ask.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
-import { COMPARES_WITH_CONSTANT, comparesWithConstant } from "../types/comparedWithConstant.ts";
+import { comparisonsWithConstants } from "../types/comparedWithConstant.ts";
 import { roleCode } from "../validate/roleCode.ts";
 import { SearchedCode } from "../validate/searchedCode.ts";
 import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
@@ -26,13 +26,13 @@ export function mayHoldForeignObjects(open: OpenProject, role: Role, declaration
     return true;
   const code = new SearchedCode(open.cache?.search ?? searchAnew);
   const { units } = roleCode(declaration, code);
-  const has = (question: string, test: (node: Node) => boolean): boolean =>
-    units.some((unit) => code.find(unit, question, test).length > 0);
-  if (has("puts an instance of a package into a property", isKeptInstance)) return true;
+  const find = (question: string, test: (node: Node) => boolean): readonly Node[] =>
+    units.flatMap((unit) => code.find(unit, question, test));
+  if (find("puts an instance of a package into a property", isKeptInstance).length > 0) return true;
   // A view would not be identical to the constant that it shows.
   const analysed = analyseProject(open).role(declaration.node);
   if (analysed === undefined) return false;
   if (analysed.comparedConstants.length > 0 || analysed.holdsEscapedConstant === true) return true;
   const holdsForeignValue = analysed.fieldsWithForeignValues?.[0] !== undefined;
-  return holdsForeignValue && has(COMPARES_WITH_CONSTANT, (node) => comparesWithConstant(node, open.checker));
+  return holdsForeignValue && comparisonsWithConstants(find, open.checker).length > 0;
 }

@@ -90,7 +90,11 @@ export class DurableState implements DurableFields {
       throw new Error(
         `Opaque code could change the durable field ${mutable} unseen (RVN195). Run riven check for the fixes.`,
       );
-    this.#logged = { ...this.#logged, isFrozen: true };
+    this.#logged = { ...this.#logged, isFrozen: true, keepsAliases: true };
+  }
+
+  keepAliases(): void {
+    this.#logged = { ...this.#logged, keepsAliases: true };
   }
 
   /** Freezes the initial and the recovered data. The log must have numbered it, which is slower for a frozen object. */

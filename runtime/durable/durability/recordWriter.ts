@@ -58,8 +58,10 @@ export interface LoggedState {
   readonly slots: ReadonlyMap<string, FieldSlot>;
   readonly classes: StoredClasses;
   readonly largeRecords: LargeRecords;
-  /** All data is frozen. Small frozen records then keep their aliases too, because the author has not frozen them. */
+  /** All data is frozen. */
   readonly isFrozen?: true;
+  /** Code may compare small frozen records by identity, so they are numbered like other containers. */
+  readonly keepsAliases?: true;
 }
 
 /** Writes one record, and numbers the containers that the record makes reachable. */
@@ -69,7 +71,7 @@ export class RecordWriter implements ChangeListener {
   readonly #slots: ReadonlyMap<string, FieldSlot>;
   readonly #classes: StoredClasses;
   readonly #numbers: ContainerNumbers;
-  readonly #isFrozen: boolean;
+  readonly #keepsAliases: boolean;
   /** Containers from this number on are written whole in this record, so their changes are redundant. */
   readonly #begun: number;
   /** Undefined for a snapshot, whose numbers are never revoked. */
@@ -92,13 +94,13 @@ export class RecordWriter implements ChangeListener {
 
   /** @param draft Leaves the containers that do not fit in this record to later ones. */
   constructor(
-    { slots, classes, largeRecords, isFrozen }: LoggedState,
+    { slots, classes, largeRecords, keepsAliases }: LoggedState,
     numbers: ContainerNumbers,
     draft?: SnapshotDraft,
   ) {
     this.#slots = slots;
     this.#classes = classes;
-    this.#isFrozen = isFrozen === true;
+    this.#keepsAliases = keepsAliases === true;
     this.#largeRecords = largeRecords;
     this.#numbers = numbers;
     this.#begun = numbers.next;
@@ -345,7 +347,7 @@ export class RecordWriter implements ChangeListener {
     if (typeof value === "function" || typeof value === "symbol") throw notPlain(`a ${typeof value}`);
     if (typeof value !== "object" || value === null) return items.value(value);
     const raw = rawOf(value) ?? value;
-    if (!this.#isFrozen && isImmutable(raw)) return this.#tagged(CONTAINER.unchanging, raw);
+    if (!this.#keepsAliases && isImmutable(raw)) return this.#tagged(CONTAINER.unchanging, raw);
     if (isLattice(raw)) return this.#lattice(raw);
     // The undo log knows a typed array by its bytes.
     const identity = ArrayBuffer.isView(raw) ? bytesOf(raw) : raw;
@@ -459,7 +461,7 @@ export class RecordWriter implements ChangeListener {
 
   #array(array: readonly unknown[]): boolean {
     const isDeferred = this.#isDeferred(array.length);
-    if (array === lastRead.batch && !isDeferred && !this.#isFrozen) return this.#batch(array.length);
+    if (array === lastRead.batch && !isDeferred && !this.#keepsAliases) return this.#batch(array.length);
     if (isDeferred || isDense(array))
       return this.#list(CONTAINER.array, isDeferred ? undefined : array, (element) => this.#single(element));
     return this.#list(CONTAINER.sparse, indexesOf(array), (index) => this.#pair(index, array[index]), array.length);

@@ -405,7 +405,9 @@ export class HostAssembly {
     const { observer, tracksAll, parts } = this.options;
     const { role, deployed } = this.routes;
     if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
-    const { durableFrozen: frozen, isolated, foreign } = roleSchemaOf(this.options.deployment.schema, role.name) ?? {};
+    const schema = roleSchemaOf(this.options.deployment.schema, role.name);
+    const { durableFrozen: frozen, isolated, foreign } = schema ?? {};
+    if (schema?.durableAliases === true) this.durability?.state.keepAliases();
     const loansNeedViews = this.ownership?.needsViews(object) === true;
     const isWatched = this.durability !== undefined || observer !== undefined || tracksAll === true;
     if (!isWatched && !loansNeedViews) return plainState(object, { guard: this.ownership, isolated, foreign });

@@ -117,6 +117,8 @@ export interface DurableFields extends ContainerLog {
    * @throws Error unless `frozen` lists every durable field.
    */
   freezeData(frozen: readonly string[]): void;
+  /** Logs small frozen records by reference from now on, so that recovery restores their aliases. */
+  keepAliases(): void;
   /** Refuses or revokes the second names that a constructor has given to durable containers. */
   guardAliases(className: string, fields: ReadonlyMap<string, unknown>, hasContinuations?: boolean): void;
   /** Takes all further changes from `tracker`. Returns the check for writes through overlapping byte arrays. */

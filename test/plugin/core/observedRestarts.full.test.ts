@@ -38,7 +38,8 @@ describe("a partition", () => {
   ])(
     "is verified under faults only with its mark (marked: %s)",
     async (isMarked, violations) => {
-      const fixture = serverFixture(storing("Object.freeze({ n: m.item.n })", "v[0] === v[1]"), BY_KEY, TOP);
+      const use = "((c) => ((c[0]!.n = 5), c[1]!.n))(structuredClone([v[0]!, ONE]))";
+      const fixture = serverFixture(storing("ONE", use), BY_KEY, `${TOP} const ONE: Item = { n: 1 };`);
       const checked = checkFixture(fixture);
       const files = checked.files.map((file) =>
         isMarked ? file : { ...file, text: file.text.replace("observesRestart: true,", "") },

@@ -9,11 +9,7 @@ import { ts, type Node } from "ts-morph";
 import type { Span } from "../../../model/span.ts";
 import { classesOf } from "../../read/classesOf.ts";
 import { durableFields, everyFieldDeclaration } from "../../read/readFields.ts";
-import {
-  COMPARES_WITH_CONSTANT,
-  comparesWithConstant,
-  typesComparedWithConstant,
-} from "../../types/comparedWithConstant.ts";
+import { comparisonsWithConstants } from "../../types/comparedWithConstant.ts";
 import { createTypeDescriber } from "../../types/describeType.ts";
 import { memberType } from "../../types/ownClasses.ts";
 import type { Check, LanguageCheck } from "../check.ts";
@@ -27,7 +23,7 @@ interface DurableField {
 
 export const validateRecovery: LanguageCheck = (check) => {
   const { checker, open, analysis } = check;
-  for (const { role } of check.roles) {
+  for (const { role, units } of check.roles) {
     const durable = durableFields(role.node);
     const { unrestored = [], fieldsWithForeignValues = [] } = analysis.role(role.node) ?? {};
     for (const node of everyFieldDeclaration(role.node).filter((declared) => durable.has(declared.getName()))) {
@@ -35,11 +31,13 @@ export const validateRecovery: LanguageCheck = (check) => {
       const { describe, types } = createTypeDescriber(checker, classesOf(open));
       describe(memberType(role.node.compilerNode, name, checker) ?? checker.getUnknownType());
       const field = { name, at: node.getNameNode(), types: types() };
-      for (const { comparedAt } of unrestored.filter((found) => found.field === name)) {
+      const found = unrestored.filter((change) => change.field === name);
+      for (const { comparedAt, source } of found) {
         if (comparedAt === undefined) reportNamedProperties(field, check);
-        else reportComparison(field, comparedAt, check);
+        else if (source === undefined) reportComparison(field, comparedAt, check);
+        else reportVolatilePart(field, source, comparedAt, check);
       }
-      if (fieldsWithForeignValues.includes(name)) checkForeignConstants(field, check);
+      if (found.length === 0 && fieldsWithForeignValues.includes(name)) checkForeignConstants(field, units, check);
       checkEnums(field, check);
     }
   }
@@ -60,14 +58,20 @@ function reportComparison({ name, at }: DurableField, comparison: Node | Span, {
   });
 }
 
-function checkForeignConstants(field: DurableField, check: Check): void {
-  const { checker, find } = check;
-  for (const node of find(COMPARES_WITH_CONSTANT, (candidate) => comparesWithConstant(candidate, checker))) {
-    const mayBeStored = typesComparedWithConstant(node.compilerNode, checker).some((type) =>
-      field.types.includes(type),
-    );
-    if (mayBeStored) reportComparison(field, node, check);
-  }
+function reportVolatilePart({ name, at }: DurableField, source: string, comparison: Span, { report }: Check): void {
+  report("RVN179", `this compares a part of \`${source}\` that \`${name}\` may hold by identity`, comparison, {
+    label: `a restart restores a copy, and constructs \`${source}\` again`,
+    related: [{ message: "this field is durable", at }],
+    scenario: ["after a restart, the comparison would take the stored copy and the new object for two objects."],
+    help: "compare a property that identifies the object, such as its name, or store that property instead.",
+  });
+}
+
+function checkForeignConstants(field: DurableField, units: readonly Node[], check: Check): void {
+  const isOfRole = (node: Node): boolean => node.getAncestors().some((ancestor) => units.includes(ancestor));
+  const find: Check["find"] = (question, test) => check.find(question, test).filter(isOfRole);
+  for (const { node, types } of comparisonsWithConstants(find, check.checker))
+    if (types.some((type) => field.types.includes(type))) reportComparison(field, node, check);
 }
 
 /** A start compares the stored numbers of an enum with the current ones, which the build must therefore know. */

@@ -8,7 +8,12 @@
  */
 import { Node } from "ts-morph";
 import { isTimerSchema } from "../../../../decorators/schema.ts";
+import type { OpenProject } from "../../project/project.ts";
 import { durableObjects } from "../../read/durableObjects.ts";
+import { durableFields } from "../../read/readFields.ts";
+import { optionsOf } from "../../read/readIsolated.ts";
+import { requestedChange } from "../../read/requestedChange.ts";
+import type { DecoratedClass } from "../../syntax/riven/roleDeclarations.ts";
 import { createTypeDescriber } from "../../types/describeType.ts";
 import type { LanguageCheck } from "../check.ts";
 
@@ -23,17 +28,24 @@ export const validateRefresh: LanguageCheck = ({ roles, analysis, open, checker,
     );
   for (const { role, units } of roles) {
     const [compared] = analysis.role(role.node)?.comparedKeptCollections ?? [];
-    if (compared === undefined || durableObjects(open, role.node).length === 0) continue;
+    if (compared === undefined || !mayBeTracked(open, role)) continue;
     const isOfRole = (node: Node): boolean => units.some((unit) => node.getAncestors().includes(unit));
     for (const refresh of find("refreshes a timer", refreshesTimer).filter(isOfRole)) {
       report("RVN188", "this timer may keep a Map or a Set that code compares by identity", refresh, {
         label: "after the timer has fired, other handlers receive a view of that collection",
         related: [{ message: "this comparison could miss the collection, or an entry of it", at: compared }],
         scenario: [
-          "a role with durable objects uses its state through views, and the refreshed callback would keep the original.",
+          "durable objects, logged rounds and loans need views of the state, and the refreshed callback would keep the original.",
         ],
         help: "clear the timer and start a new one, or let its callback capture only a key.",
       });
     }
   }
 };
+
+/** No plan has been applied yet, so any rewrite of durable state counts as one that logs rounds. */
+function mayBeTracked(open: OpenProject, role: DecoratedClass): boolean {
+  if (durableObjects(open, role.node).length > 0) return true;
+  if (requestedChange(open, role) !== "rewrite") return false;
+  return durableFields(role.node).size > 0 || optionsOf(open, role).some(({ name }) => name === "borrows");
+}

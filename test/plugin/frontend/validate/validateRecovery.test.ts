@@ -1,15 +1,17 @@
 /** State that a view or a restart would silently change behaves as in the plain class, or is refused. */
 import type { ProtocolSchema } from "../../../../decorators/schema.ts";
+import type { CompileResult } from "../../../../plugin/compileResult.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { isWidening } from "../../../../runtime/durable/durability/isWidening.ts";
 import { temporaryDirectory } from "../../../../runtime/durable/storage/temporaryDirectory.ts";
 import { compileBothForms } from "../../../support/bothForms.ts";
 import { removeScratchFolder } from "../../../support/fixtures.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
+import { codesOf as codesWithPlan } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
-const IMPORTS = 'import { Ask, Durable, MaxReg, Role } from "riven";';
+const IMPORTS = 'import { Ask, Durable, MaxReg, pure, Role } from "riven";';
 const TIERS = `interface Tier { readonly name: string; readonly perks: readonly string[] }
   const BASIC: Tier = { name: "basic", perks: [] }; const GOLD: Tier = { name: "gold", perks: ["lounge"] };
   function isSame(a: Tier, b: Tier): boolean { return a === b; }`;
@@ -25,12 +27,19 @@ const COMPARISONS = [
   "return this.tier.perks === GOLD.perks;",
 ];
 
-/** Compiles one role for each list of members, and returns the codes of the errors in the line of each. */
-function errorsOf(top: string, roles: readonly string[]): readonly string[] {
+/** Compiles one role for each list of members, each in a line of its own. */
+function compileRoles(top: string, roles: readonly string[]): CompileResult {
   const classes = roles.map((members, i) => `@Role() export class R${String(i)} { ${members.replaceAll("\n", " ")} }`);
   const source = [`${IMPORTS} ${top.replaceAll("\n", " ")}`, ...classes].join("\n");
-  const currencies = "export declare const USD: { readonly code: string };";
-  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": source, "currencies.d.ts": currencies }));
+  const currencies = `export interface Currency { readonly code: string }
+    export declare const USD: Currency; export declare const ALL: { readonly eur: Currency };
+    export declare function currencyOf(code: string): Currency;`;
+  return compileProject(openInMemory({ "protocol.ts": source, "currencies.d.ts": currencies }));
+}
+
+/** Returns the codes of the errors in the line of each role. */
+function errorsOf(top: string, roles: readonly string[]): readonly string[] {
+  const { diagnostics } = compileRoles(top, roles);
   const errors = diagnostics.filter(({ severity }) => severity === "error");
   expect(errors.filter(({ span }) => span.line === 1)).toEqual([]);
   return roles.map((_, i) =>
@@ -97,19 +106,70 @@ it("refuses to compare a durable field with a constant", () => {
   ]);
 });
 
-it("keeps the aliases of a received record that code compares after a restart", async () => {
+it("refuses a comparison with a constant of a package or of a look-up, wherever it is made", () => {
+  const top = `import { ALL, currencyOf, USD, type Currency } from "./currencies.js";
+    const isSame = (a: Currency, b: Currency): boolean => a === b;
+    const isEqual = <T>(a: T, b: T): boolean => a === b;
+    const hasSameCode = (a: Currency, b: Currency): boolean => a.code === b.code;`;
+  const paying = (value: string, body: string): string => `@Durable() private paid: readonly Currency[] = [];
+    @Ask() pay(_m: {}): void { this.paid = [...this.paid, ${value}]; }
+    @Ask() is(_m: {}): boolean { const last = this.paid[0]!; ${body} }`;
+  const refused = [
+    paying("USD", "return isSame(last, USD);"),
+    paying("ALL.eur", "return isEqual(last, ALL.eur);"),
+    paying("this.base", "return last === this.base;") + " private readonly base = USD;",
+    paying('currencyOf("a")', 'const wanted = currencyOf("a"); return last === wanted;'),
+  ];
+  const accepted = [
+    paying("USD", "return hasSameCode(last, USD) && isEqual(last.code, USD.code);"),
+    paying('{ ...USD }, currencyOf("a")', "return this.paid.indexOf(last) === 0;"),
+  ];
+  const codesOf = (members: string, declarations = top): readonly string[] => {
+    const { diagnostics } = compileRoles(declarations, [members]);
+    return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
+  };
+  expect(refused.map((members) => codesOf(members))).toEqual(refused.map(() => ["RVN179"]));
+  expect(accepted.flatMap((members) => codesOf(members))).toEqual([]);
+  const lookUp = `interface Currency { readonly code: string } const KNOWN = [{ code: "a" }];
+    const known = pure((index: number): Currency => Reflect.get(KNOWN, index));`;
+  expect(codesOf(paying("known(0)", "return last === known(0);"), lookUp)).toEqual(["RVN179"]);
+  expect(codesOf(paying("known(0)", "return this.paid.includes(last);"), lookUp)).toEqual([]);
+});
+
+it("refuses to compare a stored part of a volatile field that the constructor creates again", () => {
+  const assigning = (pool: string, test: string): string => `private readonly pool = ${pool};
+    @Durable() private readonly owners = new Map<string, { name: string; jobs: number }>();
+    @Ask() take(m: { id: string }): void { const first = this.pool[0]!; first.jobs++; this.owners.set(m.id, first); }
+    @Ask() is(m: { id: string }): boolean { const owner = this.owners.get(m.id)!; return ${test}; }`;
+  expectErrors("", [
+    [assigning('[{ name: "a", jobs: 0 }]', "this.pool.includes(owner)"), "RVN179"],
+    [assigning('"a b".split(" ").map((name) => ({ name, jobs: 0 }))', "this.pool[0] === owner"), "RVN179"],
+    [assigning('[{ name: "a", jobs: 0 }]', "this.pool[0]!.name === owner.name"), ""],
+    [
+      `private batch = { n: 0 }; @Durable() private readonly closed: { n: number }[] = [];
+      @Ask() close(_m: {}): void { this.closed.push(this.batch); this.batch = { n: 1 }; }
+      @Ask() place(_m: {}): number { return this.closed.indexOf(this.closed.find(({ n }) => n > 0)!); }`,
+      "",
+    ],
+  ]);
+});
+
+it("keeps the aliases of received and frozen records that code compares after a restart", async () => {
   const protocol = `${IMPORTS} @Role({ external: true }) export abstract class Client {}
     @Role() export class Queue {
       @Durable() private readonly byId = new Map<string, { id: string }>();
       @Durable() private readonly order: { id: string }[] = [];
-      @Ask() add(m: { job: { id: string } }): void { this.byId.set(m.job.id, m.job); this.order.push(m.job); }
-      @Ask() place(m: { id: string }): number { const job = this.byId.get(m.id); return job ? this.order.indexOf(job) : -2; }
+      private store(job: { id: string }): void { this.byId.set(job.id, job); this.order.push(job); }
+      @Ask() add(m: { job: { id: string } }): void { this.store(m.job); }
+      @Ask() create(m: { id: string }): void { this.store(Object.freeze({ id: m.id })); }
+      @Ask() places(_m: {}): number[] { return [...this.byId.values()].map((job) => this.order.indexOf(job)); }
     }`;
   const run = compileBothForms({ name: "queue", files: { "protocol.ts": protocol } });
   const data = temporaryDirectory("riven-data-");
   try {
     await run("original", (running) => running.ask("Queue.add", { job: { id: "a" } }), data.path);
-    expect(await run("original", (running) => running.ask("Queue.place", { id: "a" }), data.path)).toBe(0);
+    await run("original", (running) => running.ask("Queue.create", { id: "b" }), data.path);
+    expect(await run("original", (running) => running.ask("Queue.places", {}), data.path)).toEqual([0, 1]);
   } finally {
     data.release();
   }
@@ -161,6 +221,23 @@ it("refuses a refreshed timer that keeps a collection whose identity matters", (
     [restarting("close", "this.rooms.get(m.id)?.tags === tags"), ""],
     [restarting("refresh", "this.rooms.has(m.id)"), ""],
   ]);
+});
+
+it("refuses such a timer if only loans or logged rounds need views", () => {
+  const rooms = `private readonly rooms = new Map<string, { tags: Set<string>; timer: NodeJS.Timeout }>();
+    @On() open(m: { k: string }): void {
+      const tags = new Set<string>();
+      const timer = setTimeout(() => { if (this.rooms.get(m.k)?.tags === tags) tags.clear(); }, 1);
+      this.rooms.set(m.k, { tags, timer });
+    }
+    @On() touch(m: { k: string }): void { this.rooms.get(m.k)?.timer.refresh(); }`;
+  const loan = `private readonly sums = new Map<string, number>();
+    @On() move(m: { k: string; to: string }): void { if (this.sums.delete(m.k)) this.sums.set(m.to, 1); }`;
+  const round = `@Durable() private epoch = 0; @On() begin(_m: {}): void { this.epoch++; }
+    @On() close(m: { k: string }): void { if (this.epoch > 1) this.rooms.delete(m.k); }`;
+  expect(codesWithPlan(rooms, '{ main: { by: "k", into: 2 } }')).toEqual([]);
+  expect(codesWithPlan(rooms + loan, '{ main: { by: "k", into: 2, borrows: ["move"] } }')).toEqual(["RVN188"]);
+  expect(codesWithPlan(rooms + round, '{ main: { by: "k", into: 2 } }')).toEqual(["RVN188"]);
 });
 
 it("notices renumbered members of an enum in the keys of a record, and in a register", () => {

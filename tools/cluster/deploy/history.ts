@@ -7,7 +7,7 @@ import { isPlacedAlike, type Release } from "./diff.ts";
 
 /** Describes the bundle and its cluster file, for the comparison with the next version. */
 export const VERSION = "version.json";
-/** Lists the earlier versions from which an upgrade is still due. Whoever completes the upgrade deletes it. */
+/** Lists the earlier versions from which an upgrade is still due. `cluster.sh` or the operator deletes it afterwards. */
 export const DUE = "due.json";
 const REPLACED = /^replaced-(\d+)\.cluster\.json$/;
 

@@ -1,5 +1,5 @@
 /**
- * Keeps the application's preloads out of Riven's own processes and threads, which would inherit them through
+ * Keeps the application's preloads out of the processes and threads that only compute for Riven, which would inherit them through
  * `NODE_OPTIONS`. A monitoring agent's timer would keep a compiler alive, and its server would find its port in use.
  *
  *     --require ./agent.cjs --max-old-space-size=4096   // becomes --max-old-space-size=4096

@@ -162,6 +162,11 @@ export interface ProtocolSchema {
   readonly plainClasses?: readonly string[];
   /** The names of the classes with a decorator that may hide a property. Not even a client may send their instances. */
   readonly hidingClasses?: readonly string[];
+  /**
+   * The names of the only classes whose instances a client or a port may send. Present under `experimentalDecorators`,
+   * where a class that the compiler has not read may hide a property without leaving a trace.
+   */
+  readonly inputClasses?: readonly string[];
   /** The original starts with this schema only if these are unchanged. */
   readonly sources?: BuiltSources | undefined;
 }

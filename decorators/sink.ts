@@ -28,10 +28,9 @@ const MAX_DEPTH = 100;
  * only reaches a sink does not constrain a rewrite.
  *
  * Nothing flows back through the wrapper. It passes copies of data, it discards exceptions, and each property and result
- * is another sink, whatever its type says. A call with a callback throws, because that would never run.
- * Calls take effect at once. The simulator and the
- * verifier skip them. A sink runs no `toJSON` method, and gets a placeholder for an object that has one, so pass the
- * method's result instead.
+ * is another sink, whatever its type says. A call with a callback throws, because that would never run. Calls take
+ * effect at once. The simulator and the verifier skip them. A sink runs no `toJSON` method, and gets a placeholder for
+ * an object that has one, so pass the method's result instead.
  *
  * Call it at the top of a module or in a constructor. Create the object itself in a module, or pass it as an argument,
  * because the verifier runs each constructor many times and denies it I/O. Without an object, the sink discards all
@@ -112,8 +111,11 @@ function wrap(target: unknown, receiver: unknown): unknown {
   });
 }
 
+/** A look-up such as `names[m.key]` yields one of these for the key `constructor` or `toString`. */
+const INHERITED = new Set(Object.getOwnPropertyNames(Object.prototype).map((name): unknown => Reflect.get({}, name)));
+
 function isCallback(argument: unknown): boolean {
-  return typeof argument === "function" && !(TARGET in argument);
+  return typeof argument === "function" && !(TARGET in argument) && !INHERITED.has(argument);
 }
 
 /** Copies data without running any code of the objects that hold it. An instance keeps only the name of its class. */

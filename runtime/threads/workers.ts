@@ -1,7 +1,6 @@
 /** The worker threads of one system, as the main thread sees them. They live and fail together. */
 import { clearInterval, setInterval } from "node:timers";
 import { MessageChannel, Worker, type MessagePort } from "node:worker_threads";
-import { startWithoutPreloads } from "../../decorators/nodeOptions.ts";
 import { describeError } from "../kernel/system/errors.ts";
 import type { Log } from "../kernel/wire/transport.ts";
 import { exportConditions } from "../kernel/host/exportConditions.ts";
@@ -123,5 +122,5 @@ function startWorker(program: string | ProgramInMemory, setup: WorkerSetup): Wor
     // The program is compiled and bound, so a worker needs none of the main thread's loaders.
     execArgv: ["--enable-source-maps", ...exportConditions().map((name) => `--conditions=${name}`)],
   };
-  return startWithoutPreloads(process.env, (env) => new Worker(entry, { ...options, env }));
+  return new Worker(entry, options);
 }

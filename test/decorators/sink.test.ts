@@ -46,6 +46,13 @@ describe("sink", () => {
     expect(callback).not.toHaveBeenCalled();
   });
 
+  it("takes the inherited member that a client's key has selected", () => {
+    const info = jest.fn();
+    const names: { readonly [key: string]: unknown } = {};
+    for (const key of ["constructor", "toString"]) sink({ info }).info(names[key]);
+    expect(info).toHaveBeenCalledTimes(2);
+  });
+
   it("refuses a callback even without an object, but takes another sink", () => {
     const tracer = sink<{ trace(work: () => void): void }>(undefined);
     expect(() => tracer.trace(() => undefined)).toThrow(TypeError);

@@ -37,7 +37,10 @@ export function decoratorEffectOf(node: ts.ClassLikeDeclaration, checker: ts.Typ
 function effectOf({ expression }: ts.Decorator, checker: ts.TypeChecker): DecoratorEffect {
   const used = packageMembersUsedBy(ts.isCallExpression(expression) ? expression.expression : expression, checker);
   const telling = used.filter(({ from }) => !NEUTRAL_PACKAGES.has(from));
-  const excludes = telling.some(({ from, name }) => from === "class-transformer" && name === "Exclude");
+  // The options of `@Expose({ groups })` hide a property from those outside the groups.
+  const hasOptions = ts.isCallExpression(expression) && expression.arguments.length > 0;
+  const hiding = hasOptions ? ["Exclude", "Expose"] : ["Exclude"];
+  const excludes = telling.some(({ from, name }) => from === "class-transformer" && hiding.includes(name));
   if (excludes || telling.length === 0) return "hiding";
   return telling.every(({ from }) => HARMLESS_PACKAGES.has(from)) ? "harmless" : "unknown";
 }
@@ -72,8 +75,10 @@ export function packageOf(declaration: ts.Node): string | undefined {
   return installed ?? (ambient !== undefined && ts.isStringLiteral(ambient) ? ambient.text : undefined);
 }
 
+type SendableClasses = Pick<ProtocolSchema, "plainClasses" | "hidingClasses" | "inputClasses">;
+
 /** Lists the names by which the runtime judges an instance that its type has hidden from the compiler. */
-export function listSendableClasses(open: OpenProject): Pick<ProtocolSchema, "plainClasses" | "hidingClasses"> {
+export function listSendableClasses(open: OpenProject): SendableClasses {
   const { checker } = open;
   const roleClasses = roleDeclarations(open.sources).flatMap(({ node }) => lineageOf(node).classes);
   const roles = new Set<ts.Node>(roleClasses.map(({ compilerNode }) => compilerNode));
@@ -95,7 +100,14 @@ export function listSendableClasses(open: OpenProject): Pick<ProtocolSchema, "pl
   const decorated = namesOf(classes.filter(({ effect }) => effect !== "harmless"));
   const plainClasses = namesOf(classes.filter(({ name, isError }) => !isError && !decorated.includes(name)));
   const hidingClasses = namesOf(classes.filter(({ effect }) => effect === "hiding"));
-  return { ...(plainClasses.length > 0 && { plainClasses }), ...(hidingClasses.length > 0 && { hidingClasses }) };
+  const isLegacy = open.program.getCompilerOptions().experimentalDecorators === true;
+  return {
+    ...(plainClasses.length > 0 && { plainClasses }),
+    ...(hidingClasses.length > 0 && { hidingClasses }),
+    ...(isLegacy && {
+      inputClasses: namesOf(classes.filter(({ effect, isError }) => !isError && effect !== "hiding")),
+    }),
+  };
 }
 
 function classesIn(root: ts.Node): readonly ts.ClassLikeDeclaration[] {

@@ -52,7 +52,7 @@ export function rejectionOf(
   const isOfOwnClass = classes.get(name) === own && !withPrivateData.has(thrown as object);
   const isExported = isOfOwnClass && !BUILT_IN_ERRORS.some(({ prototype }) => prototype === own);
   const isHiding = hidesProperties(thrown, sender);
-  const sendsData = isExported || (staysInProcess && !isHiding);
+  const sendsData = isExported || staysInProcess;
   const causes = sendsData ? causesOf(thrown, MAX_CAUSES) : [];
   const rejection: { [property: string]: unknown } = {
     error: sendsData ? dataOfError(thrown, sender.rules) : describeError(thrown),
@@ -60,7 +60,7 @@ export function rejectionOf(
   if (name !== undefined) rejection["class"] = name;
   if (causes.length > 0) rejection["causes"] = causes;
   if (staysInProcess && !isExported) rejection["isPrivate"] = true;
-  if (isExported && isHiding) rejection["needsClass"] = true;
+  if (sendsData && isHiding) rejection[isExported ? "needsClass" : "isHidden"] = true;
   return rejection;
 }
 
@@ -75,7 +75,7 @@ const ANY_SENDER: Sender = { rules: UNRESTRICTED, hides: () => false };
 function hidesProperties(thrown: unknown, { rules, hides }: Sender): boolean {
   if (!isObject(thrown)) return false;
   const prototype = classOf(thrown);
-  if (hasToJson(thrown)) return true;
+  if (hasToJson(thrown) || hiddenNames.has(thrown)) return true;
   if (prototype === undefined) return false;
   // The errors of packages are unknown to the compiler, and a caller needs their details.
   return thrown instanceof Error ? hides(prototype) : !rules.admits(prototype);
@@ -83,6 +83,16 @@ function hidesProperties(thrown: unknown, { rules, hides }: Sender): boolean {
 
 /** The copies of a port's errors that have the prototype of an exported base, but the data of another class. */
 const withPrivateData = new WeakSet<object>();
+
+/** For the copy of an error whose class hides data, the properties that code can read, but no serialiser lists. */
+const hiddenNames = new WeakMap<object, readonly string[]>();
+
+function hideData(error: Error): void {
+  const described = describeError(error);
+  const names = Object.keys(error).filter((name) => !Object.hasOwn(described, name));
+  for (const name of names) Object.defineProperty(error, name, { enumerable: false });
+  hiddenNames.set(error, names);
+}
 
 /** For the copy of an error from a worker thread, the lines of its stack there. Each begins with a line break. */
 export const remoteFrames = new WeakMap<Error, string>();
@@ -117,6 +127,7 @@ export function errorOfRejection(rejection: { readonly [property: string]: unkno
   const lacksClass = rejection["needsClass"] === true && !classes.has(name);
   const error = copyOfError(lacksClass ? describeError(data) : data, classes.get(name));
   if (rejection["isPrivate"] === true) withPrivateData.add(error);
+  if (rejection["isHidden"] === true) hideData(error);
   if (typeof rejection["frames"] === "string") remoteFrames.set(error, rejection["frames"]);
   let last = error;
   for (const cause of Array.isArray(causes) ? causes.slice(0, MAX_CAUSES).map(describeError) : []) {
@@ -178,7 +189,7 @@ function ownData(error: unknown): readonly Property[] {
   if (typeof error !== "object" || error === null) return [];
   const raw = rawOf(error) ?? error;
   if (kindOf(raw) !== "record" && !isInstance(raw)) return [];
-  return [...new Set([...Object.keys(error), "cause"])]
+  return [...new Set([...Object.keys(error), ...(hiddenNames.get(raw) ?? []), "cause"])]
     .filter((name) => name !== "stack" && name !== "__proto__" && !(name in Error.prototype))
     .filter((name) => "value" in (Object.getOwnPropertyDescriptor(raw, name) ?? {}))
     .map((name) => [name, Reflect.get(error, name)]);

@@ -79,15 +79,14 @@ export type SenderRules = { readonly [kind in keyof typeof SIZE_LIMITS | "answer
 
 /**
  * Any message of a server may reach a caller, so its classes must be known to be plain. The application's own classes,
- * such as its validated requests and its rows, are mostly unknown to the compiler.
+ * such as its validated requests and its rows, may have decorators that hide nothing.
  */
-export function senderRulesOf({ isPlain, hides }: ClassTests): SenderRules {
-  const hidesNothing = (prototype: object): boolean => !hides(prototype);
+export function senderRulesOf({ isPlain, hides, isInput }: ClassTests): SenderRules {
   return {
     server: limitedTo(SIZE_LIMITS.server, isPlain),
-    external: limitedTo(SIZE_LIMITS.external, hidesNothing),
-    answer: limitedTo(SIZE_LIMITS.server, hidesNothing),
-    forward: limitedTo(SIZE_LIMITS.forward, hidesNothing),
+    external: limitedTo(SIZE_LIMITS.external, isInput),
+    answer: limitedTo(SIZE_LIMITS.server, isInput),
+    forward: limitedTo(SIZE_LIMITS.forward, (prototype) => !hides(prototype)),
   };
 }
 

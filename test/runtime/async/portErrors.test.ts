@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { inspect } from "node:util";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import type { SystemDefinition } from "../../../runtime/kernel/system/system.ts";
+import { errorOfRejection, rejectionOf } from "../../../runtime/kernel/system/errors.ts";
 import { start } from "../../../runtime/loading/start.ts";
 import { ModulesInMemory } from "../../fuzz/inMemory.ts";
 import { checkFixture } from "../../support/fixtures.ts";
@@ -35,4 +36,22 @@ it("gives a caller the message and the code of a port's error, but not its data"
 it("gives a handler the data of a port's error", async () => {
   const catching = "this.cache.get(m.key).catch((error: { input: string }) => error.input)";
   expect(await outcomeOf(read("protocol.ts").replace("this.cache.get(m.key)", catching))).toContain("hunter2");
+});
+
+it("keeps the data of an error with toJSON for the handler and the application, but from serialisers and peers", () => {
+  class ApiError extends Error {
+    readonly token = "hunter2";
+
+    toJSON(): string {
+      return this.message;
+    }
+  }
+  const send = (error: Error, staysInProcess: boolean): Error =>
+    errorOfRejection({ ...rejectionOf(error, new Map(), staysInProcess) }, new Map());
+  const inHandler = send(new ApiError("busy"), true);
+  for (const copy of [inHandler, send(inHandler, true)]) {
+    expect(Reflect.get(copy, "token")).toBe("hunter2");
+    expect(JSON.stringify(copy)).not.toContain("hunter2");
+  }
+  expect(Reflect.get(send(inHandler, false), "token")).toBeUndefined();
 });

@@ -26,10 +26,10 @@ async function takeTicket(): Promise<number> {
   return tickets.next("ada").finally(() => stop(tickets));
 }
 
-it("runs no preload in the compiler's process or on a thread, also beside an option of the whole process", async () => {
+it("runs no preload in the compiler's process", async () => {
   const preload = join(folder, "agent.cjs");
   writeFileSync(preload, 'throw new Error("The port is in use.");');
-  process.env["NODE_OPTIONS"] = `--require ${JSON.stringify(preload)} --use-openssl-ca`;
+  process.env["NODE_OPTIONS"] = `--require ${JSON.stringify(preload)}`;
   expect(await takeTicket()).toBe(1);
   // No other test caches this kind of program, and its removal makes the next run compile again.
   const { module } = await prepareProgram([Tickets], "roles", log, undefined);

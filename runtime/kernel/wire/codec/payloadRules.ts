@@ -28,12 +28,14 @@ export const UNRESTRICTED = limitedTo(Infinity);
 
 export const STORED: PayloadRules = { ...UNRESTRICTED, isStored: true };
 
-/** The two tests that senders apply to the class of an instance. */
+/** The tests that senders apply to the class of an instance. */
 export interface ClassTests {
   /** Holds if the compiler has read the class and its bases, and has found no decorator that a serialiser could use. */
   readonly isPlain: (prototype: object) => boolean;
   /** Holds if the class or one of its bases is known to have a decorator that may hide a property. */
   readonly hides: (prototype: object) => boolean;
+  /** Holds if the class hides nothing, and cannot have a legacy decorator that the compiler has not seen. */
+  readonly isInput: (prototype: object) => boolean;
 }
 
 export function classTestsOf(schema: ProtocolSchema | undefined): ClassTests {
@@ -44,7 +46,10 @@ export function classTestsOf(schema: ProtocolSchema | undefined): ClassTests {
     hiding.has(classNameOf(prototype)) || hasStandardDecorators(prototype);
   const hides = cached((prototype) => chainOf(prototype).some(isHiding));
   const isRead = cached((prototype) => schema === undefined || chainOf(prototype).every(isListedAsPlain));
-  return { isPlain: (prototype) => isRead(prototype) && !hides(prototype), hides };
+  const isListedAsInput = (prototype: object): boolean =>
+    schema?.inputClasses?.includes(classNameOf(prototype)) ?? true;
+  const isInput = cached((prototype) => !hides(prototype) && chainOf(prototype).every(isListedAsInput));
+  return { isPlain: (prototype) => isRead(prototype) && !hides(prototype), hides, isInput };
 }
 
 /** Covers the classes that only the application knows. decorators/metadata.ts defines the symbol. */

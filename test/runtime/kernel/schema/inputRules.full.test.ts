@@ -187,7 +187,8 @@ test("a relay answers wrong input with an error", async () => {
     await expect(refused.read()).rejects.toThrow("closed the connection");
     await client.hello("client-1");
     expect(await ask(claim({ name: 1 }))).toMatchObject(error(NUMBER_AS_NAME));
-    expect(await ask(claim({ name: { $bytes: "AAAA".repeat(3e6) } }))).toMatchObject(error("is a Uint8Array"));
+    expect(await ask(claim({ name: { $bytes: "AAAA".repeat(2e6) } }))).toMatchObject(error("is a Uint8Array"));
+    expect(await ask(claim({ name: { $bytes: "AAAA".repeat(3e6) } }))).toMatchObject(error("and the limit is"));
     const changed = { to: { role: "Directory", id: "d" }, handler: "changed", payload: { name: "1" } };
     expect(await ask(changed)).toMatchObject(error(ONLY_NAMES));
     expect(await ask(claim({ name: "1" }))).toMatchObject({ payload: { first: true } });

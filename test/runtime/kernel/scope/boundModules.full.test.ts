@@ -34,7 +34,7 @@ const FILES = {
     import "./other.ts";
     import { Visits } from "./visits/protocol.ts";
     import rewritten from "./visits/rewritten/index.ts";
-    await start({ system: system({ name: "visits", roles: [instances(Visits, 1)] }), rewritten })
+    await start({ system: system({ name: "visits", roles: [instances(Visits, 1)] }), rewritten, data: import.meta.dirname + "/data" })
       .then((started) => started.stop().then(() => console.log("started")), (error) => console.log(error.message));`,
 };
 

@@ -136,10 +136,10 @@ describe("an entry with a listener", () => {
   });
 });
 
-it("warns, but does not fail, if a package reads a file on first use", () => {
+it("reports an unverified rewrite, and no counterexample, if a package reads a file on each use", () => {
   const members = 'add(name) { return name + String(require("node:fs").existsSync("words.txt")); }';
   const { diagnostics } = verify(packageWith("", members, "commonjs"));
-  expect(new Set(diagnostics.map(({ code }) => code))).toEqual(new Set(["RVN435"]));
+  expect(new Set(diagnostics.map(({ code }) => code))).toEqual(new Set(["RVN436"]));
 });
 
 it("warns that isolation is untested if a package loads a native addon", () => {

@@ -5,7 +5,7 @@ import { requireCurrent } from "../kernel/system/requireCurrent.ts";
 
 /**
  * Refuses a program that the compiler has not seen. It would accept input of any type, misread stored data after a
- * change of types, and ignore mistakes that lose data, such as `@Durable()` in a helper class.
+ * change of types, and ignore errors that lose data, such as `@Durable()` in a helper class.
  *
  * @throws Error when no build describes one of the roles, or the schema is older than the sources.
  */

@@ -91,7 +91,7 @@ export class CauseTable implements CauseSlots {
 /** The slots as a worker sees them. */
 export class RemoteCauses implements CauseSlots {
   readonly holders: Int32Array;
-  /** Releases the holds that nobody has, such as that of a dropped message, or of a promise that never settles. */
+  /** Releases the abandoned holds, such as that of a dropped message, or of a promise that never settles. */
   readonly forgotten = new FinalizationRegistry<number>((slot) => Atomics.sub(this.holders, slot, 1));
 
   constructor(memory: SharedArrayBuffer) {

@@ -48,8 +48,8 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
   const instances = instancesOfWorker(deployment, thread, ports.length - 1);
   const durable = parts.durable && (await PART_MODULES.durable.load());
   await once(main, "message"); // inspect
-  const findings = data === undefined ? undefined : durable?.inspectOwnLogs(deployment, data, instances);
-  report({ kind: "done", answer: findings ?? new Map() });
+  const reports = data === undefined ? undefined : durable?.inspectOwnLogs(deployment, data, instances);
+  report({ kind: "done", answer: reports ?? new Map() });
   await once(main, "message"); // open
   let transport: ThreadTransport;
   const runtime: NodeRuntime = new NodeRuntime({

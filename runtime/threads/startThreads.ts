@@ -92,8 +92,8 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
   let servers: ThreadServers | undefined;
   try {
     servers = new ThreadServers(options, workers, backlogs, causes);
-    const findings = await workers.command("inspect");
-    data?.claim(new Map(findings.flatMap((ofWorker) => [...ofWorker])));
+    const reports = await workers.command("inspect");
+    data?.claim(new Map(reports.flatMap((ofWorker) => [...ofWorker])));
     await workers.command("open");
     const descriptions = await workers.command("describe");
     requireAgreement(deployment, ownValues, descriptions);

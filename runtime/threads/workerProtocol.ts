@@ -1,7 +1,7 @@
 /** The setup, commands and reports between the main thread and its workers. */
 import type { MessagePort } from "node:worker_threads";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
-import type { Findings } from "../durable/durability/inspectData.ts";
+import type { LogReports } from "../durable/durability/inspectData.ts";
 import type { StartingValue } from "../kernel/constants/digests.ts";
 import type { Membership } from "../kernel/system/membership.ts";
 import type { SystemDefinition } from "../kernel/system/system.ts";
@@ -47,7 +47,7 @@ export interface WorkerDescription {
 /** The result of each command. A worker answers them in order. */
 export interface Answers {
   /** The first command reads the worker's logs, and changes nothing. */
-  readonly inspect: Findings;
+  readonly inspect: LogReports;
   /** The second lets the worker construct its instances, and write to their logs. */
   readonly open: undefined;
   readonly describe: WorkerDescription;

@@ -115,10 +115,10 @@ function requireTypes(system: SystemDefinition, compiled: CompileResult | undefi
   const ambiguity = compiled?.diagnostics.find(({ code }) => compiled.isUnreadable || code === "RVN133");
   if (ambiguity !== undefined) throw unreadableProtocol(path, ambiguity);
   // Such an error also harms the original: `@Durable()` in a helper class, for example, stores nothing.
-  const mistake = compiled?.diagnostics.find((diagnostic) => isError(diagnostic) && isOfLanguage(diagnostic));
-  if (mistake !== undefined) {
+  const violation = compiled?.diagnostics.find((diagnostic) => isError(diagnostic) && isOfLanguage(diagnostic));
+  if (violation !== undefined) {
     throw new UsageError(
-      `The protocol in ${path} has an error: ${mistake.message} (${mistake.code}).`,
+      `The protocol in ${path} has an error: ${violation.message} (${violation.code}).`,
       `Run riven check ${path} for details.`,
     );
   }

@@ -48,19 +48,17 @@ export function initialAliases(
   return fields
     .filter(({ name }) => durable.includes(name))
     .flatMap(({ name: field, all }) =>
-      [...all]
-        .filter(isMutable)
-        .flatMap((object) =>
-          fields
-            .filter((other) => other.name !== field && other.all.has(object))
-            .map(({ name: other, hidden }) => ({
-              field,
-              other,
-              object,
-              isHidden: hidden.has(object),
-              isSingle: isSingle(object),
-            })),
-        ),
+      [...all].filter(isMutable).flatMap((object) =>
+        fields
+          .filter((other) => other.name !== field && other.all.has(object))
+          .map(({ name: other, hidden }) => ({
+            field,
+            other,
+            object,
+            isHidden: hidden.has(object),
+            isSingle: isSingle(object),
+          })),
+      ),
     );
 }
 

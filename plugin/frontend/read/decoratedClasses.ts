@@ -1,5 +1,5 @@
 /**
- * Judges the decorators of the classes whose instances a message may carry. The receiver gets a record, in which a
+ * Classifies the decorators of the classes whose instances a message may carry. The receiver gets a record, in which a
  * serialiser finds no decorator.
  *
  *     class Signup { @IsEmail() email = ""; }    // harmless: a validator concerns only input
@@ -33,7 +33,7 @@ export function decoratorEffectOf(node: ts.ClassLikeDeclaration, checker: ts.Typ
   return effects.includes("unknown") ? "unknown" : "harmless";
 }
 
-/** A decorator of the project is judged by the packages that it uses. Without any, it may be a serialiser's own. */
+/** A decorator of the project is classified by the packages that it uses. Without any, it may be a serialiser's own. */
 function effectOf({ expression }: ts.Decorator, checker: ts.TypeChecker): DecoratorEffect {
   const used = packageMembersUsedBy(ts.isCallExpression(expression) ? expression.expression : expression, checker);
   const telling = used.filter(({ from }) => !NEUTRAL_PACKAGES.has(from));
@@ -77,7 +77,7 @@ export function packageOf(declaration: ts.Node): string | undefined {
 
 type SendableClasses = Pick<ProtocolSchema, "plainClasses" | "hidingClasses" | "inputClasses">;
 
-/** Lists the names by which the runtime judges an instance that its type has hidden from the compiler. */
+/** Lists the names by which the runtime checks an instance that its type has hidden from the compiler. */
 export function listSendableClasses(open: OpenProject): SendableClasses {
   const { checker } = open;
   const roleClasses = roleDeclarations(open.sources).flatMap(({ node }) => lineageOf(node).classes);

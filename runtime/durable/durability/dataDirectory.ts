@@ -5,7 +5,7 @@ import { findOpaque } from "./findOpaque.ts";
 import { lockDirectory, type DirectoryLock } from "../storage/directoryLock.ts";
 import { finishExchange } from "../storage/exchange.ts";
 import { diskFiles } from "../storage/fileOperations.ts";
-import { describeLostLogs, describeProblems, inspectData, inspectOwnLogs, type Findings } from "./inspectData.ts";
+import { describeLostLogs, describeProblems, inspectData, inspectOwnLogs, type LogReports } from "./inspectData.ts";
 import { inspectedLogs } from "./inspectedLogs.ts";
 import { checkLogPaths, logPath } from "../storage/instanceDirectory.ts";
 import { hasHadMigration, layoutOf, readLayout, writeLayout, type Layout } from "../storage/layout.ts";
@@ -23,7 +23,7 @@ export interface DataDirectory {
    * @param known See `inspectOwnLogs`. The other logs are read now.
    * @throws Error when a log is missing or damaged, or the data does not fit the deployment. The data is then unchanged.
    */
-  claim(known?: Findings): void;
+  claim(known?: LogReports): void;
   /**
    * Records which logs exist, so that a later start notices when one is gone or exchanged. Must be called after the
    * instances have opened their logs, and before they handle anything.
@@ -139,7 +139,7 @@ interface Claim extends Pick<DataDirectory, "recordLogs" | "requireLogs"> {
   readonly recordEnds: () => void;
 }
 
-function claimLayout(deployment: Deployment, directory: string, known: Findings | undefined): Claim {
+function claimLayout(deployment: Deployment, directory: string, known: LogReports | undefined): Claim {
   const stored = readLayout(directory);
   const refusal = stored && describeProblems(inspectData(deployment, directory, stored, known), deployment, directory);
   if (refusal !== undefined) throw new Error(refusal);

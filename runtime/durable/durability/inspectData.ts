@@ -34,7 +34,7 @@ import { PROCESS_FILE } from "../storage/processFile.ts";
 const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "unmigrated", "changed", "misplaced"];
 
 /** The result of reading one log, as plain data that can cross threads. */
-export interface LogFindings {
+export interface LogReport {
   readonly problems: readonly DataProblem[];
   /** The last round that a partition has applied. */
   readonly round: number;
@@ -43,18 +43,18 @@ export interface LogFindings {
 }
 
 /** By the path of the log. */
-export type Findings = ReadonlyMap<string, LogFindings>;
+export type LogReports = ReadonlyMap<string, LogReport>;
 
 /**
  * Returns the problems, the most urgent first.
  *
- * @param known The findings for the logs that their hosts have read already.
+ * @param known The reports for the logs that their hosts have read already.
  */
 export function inspectData(
   deployment: Deployment,
   directory: string,
   stored: Layout,
-  known: Findings = new Map(),
+  known: LogReports = new Map(),
 ): readonly DataProblem[] {
   const expected = layoutOf(deployment);
   const members = compareMembers(stored, expected, deployment);
@@ -67,12 +67,12 @@ export function inspectData(
       return text === undefined ? [] : [{ kind: "misplaced", text, component }];
     });
   problems.push(...compareEach(compareComponents));
-  const findings = new Map(
+  const reports = new Map(
     stored.logs.map((path) => [path, known.get(path) ?? inspectLog({ deployment, directory, stored, expected }, path)]),
   );
-  for (const found of findings.values()) problems.push(...found.problems);
+  for (const found of reports.values()) problems.push(...found.problems);
   problems.push(...compareEach(compareKeyCode)); // after the misplaced entries, which say more
-  problems.push(...inspectDecisions(deployment, stored, findings));
+  problems.push(...inspectDecisions(deployment, stored, reports));
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
 }
 
@@ -84,7 +84,7 @@ export function inspectOwnLogs(
   deployment: Deployment,
   directory: string,
   instances: readonly InstanceAddress[],
-): Findings {
+): LogReports {
   const stored = readLayout(directory);
   if (stored === undefined) return new Map();
   const inspection = { deployment, directory, stored, expected: layoutOf(deployment) };
@@ -105,7 +105,7 @@ interface Inspection {
 }
 
 /** @param hosted The role of the log's instance, if that instance takes the state over. */
-function inspectLog(inspection: Inspection, path: string, hosted?: DeployedRole): LogFindings {
+function inspectLog(inspection: Inspection, path: string, hosted?: DeployedRole): LogReport {
   const { deployment, directory, stored, expected } = inspection;
   const instance = addressOfLog(path);
   const records = readRecords(directory, stored, path);
@@ -119,7 +119,7 @@ function inspectLog(inspection: Inspection, path: string, hosted?: DeployedRole)
       inspectOwners(deployment, instance, field, value) ??
       [],
   );
-  const decisions = (fields.get("#decisions") ?? {}) as LogFindings["decisions"];
+  const decisions = (fields.get("#decisions") ?? {}) as LogReport["decisions"];
   return { problems, round: Number(fields.get("#round") ?? 0), decisions };
 }
 
@@ -146,12 +146,12 @@ export function readRecords(directory: string, stored: Layout, path: string): St
  * Finds the stored decisions that some partition has not applied, and that the coordinator could not send again
  * unchanged. Skipping one, or sending it in another node's name, would make the replicated fields diverge.
  */
-function inspectDecisions(deployment: Deployment, stored: Layout, findings: Findings): readonly DataProblem[] {
+function inspectDecisions(deployment: Deployment, stored: Layout, reports: LogReports): readonly DataProblem[] {
   return stored.logs.map(addressOfLog).flatMap((instance) => {
     const { coordinator } = stored.components[componentName(instance)] ?? {};
     if (coordinator === undefined) return [];
-    const applied = findings.get(logPath(instance))?.round ?? 0;
-    const decisions = findings.get(logPath({ ...instance, component: coordinator, partition: 0 }))?.decisions ?? {};
+    const applied = reports.get(logPath(instance))?.round ?? 0;
+    const decisions = reports.get(logPath({ ...instance, component: coordinator, partition: 0 }))?.decisions ?? {};
     return Object.entries(decisions).flatMap(([round, input]): readonly DataProblem[] => {
       const reason = Number(round) > applied ? findDeliveryProblem(deployment, instance, input) : undefined;
       if (reason === undefined) return [];

@@ -3,7 +3,7 @@
  * partitioned by `m.key`, it refuses `{ key: 7 }`, and also `{ key: "a" }` at a partition that does not own "a".
  */
 import type { Deployment } from "../system/deployment.ts";
-import { findSizeProblem } from "../system/router.ts";
+import { findSizeProblem } from "../system/senderRules.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 import { partitionOfMessage } from "../routing/partitionOf.ts";
 import { roleSchemaOf } from "../schema/inputRules.ts";

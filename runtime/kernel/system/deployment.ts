@@ -30,7 +30,7 @@ import {
 } from "./coordinationLayout.ts";
 import { printInstance, type DeployedInstance, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { errorClassesOf, type ErrorClasses } from "./errors.ts";
-import { senderRulesOf, type SenderRules } from "./router.ts";
+import { senderRulesOf, type SenderRules } from "./senderRules.ts";
 import { classTestsOf, type PayloadRules } from "../wire/codec/payloadRules.ts";
 import { defaultRouting } from "./defaultRouting.ts";
 import { issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";

@@ -6,12 +6,10 @@
  *     leader.propose(ballot);     // to `main`, which has only one
  *
  * A route without a key goes to the first partition, unless it rotates or leads to a front: the sender then spreads its
- * messages over all. This file also holds the limits of a payload.
+ * messages over all.
  */
 import { partitionOfMessage } from "../routing/partitionOf.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
-import { limitedTo, type ClassTests, type PayloadRules } from "../wire/codec/payloadRules.ts";
-import { MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 import type { DeployedHandler } from "./deployment.ts";
 import type { ReferencedNode } from "./references.ts";
 import { followPath } from "../routing/fieldPaths.ts";
@@ -69,29 +67,4 @@ export class Router {
 export function findVariantProblem({ variant }: DeployedHandler, payload: unknown): string | undefined {
   if (variant === undefined || followPath(payload, variant.path) === variant.value) return undefined;
   return `payload.${variant.path.join(".")} names no variant`;
-}
-
-/** An external payload leaves room for the values that a server adds when it sends it on. */
-const SIZE_LIMITS = { external: MAX_PAYLOAD_BYTES / 2, server: MAX_PAYLOAD_BYTES, forward: MAX_FORWARD_BYTES };
-
-/** The rules for each kind of message. `answer` is the reply of a port or of a client. */
-export type SenderRules = { readonly [kind in keyof typeof SIZE_LIMITS | "answer"]: PayloadRules };
-
-/**
- * Any message of a server may reach a caller, so its classes must be known to be plain. The application's own classes,
- * such as its validated requests and its rows, may have decorators that hide nothing.
- */
-export function senderRulesOf({ isPlain, hides, isInput }: ClassTests): SenderRules {
-  return {
-    server: limitedTo(SIZE_LIMITS.server, isPlain),
-    external: limitedTo(SIZE_LIMITS.external, isInput),
-    answer: limitedTo(SIZE_LIMITS.server, isInput),
-    forward: limitedTo(SIZE_LIMITS.forward, (prototype) => !hides(prototype)),
-  };
-}
-
-export function findSizeProblem({ length }: Uint8Array, kind: keyof typeof SIZE_LIMITS): string | undefined {
-  if (length <= SIZE_LIMITS.external) return undefined; // the smallest limit, which spares nearly all a lookup by name
-  const limit = SIZE_LIMITS[kind];
-  return length <= limit ? undefined : `it has ${String(length)} bytes, and the limit is ${String(limit)}`;
 }

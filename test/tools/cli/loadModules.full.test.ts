@@ -98,7 +98,12 @@ export default system({ name: "store", roles: [instances(Store, 1)], clients: { 
 });
 
 test.each([
-  ["a type that does not resolve", "generated", 'export type { Count } from "./gone.ts";', /the data of `counts`.*RVN195/],
+  [
+    "a type that does not resolve",
+    "generated",
+    'export type { Count } from "./gone.ts";',
+    /the data of `counts`.*RVN195/,
+  ],
 ])("refuses to store a durable field whose type contains %s", async (_title, name, types, message) => {
   writeProtocol(1);
   const protocol = readFileSync(join(folder, "protocol.ts"), "utf8").replace("number>()", "number | Count>()");

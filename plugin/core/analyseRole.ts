@@ -55,6 +55,7 @@ import {
   closuresWithDurableState,
   closuresWithState,
   comparedConstants,
+  comparedCopies,
   comparedKeptCollections,
   fieldsWithForeignValues,
   holdsEscapedConstant,
@@ -338,6 +339,8 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     ),
     callsWithDurableState: durable.length === 0 ? [] : (instance.started?.calls ?? []),
     initialAliases: harmfulAliases(constructed.aliases),
+    // Opaque code may supply the constant itself, and a generated component has only some of its role's callers.
+    comparedCopies: isOpaque || role.state !== undefined ? [] : comparedCopies(instance),
     comparedKeptCollections: comparedKeptCollections(instance),
     fieldsWithForeignValues: fieldsWithForeignValues(instance),
     unrestored: recovery.unrestored,

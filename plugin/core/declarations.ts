@@ -153,6 +153,8 @@ export interface AnalysedRole extends Pick<
   readonly callsWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
+  /** The comparisons of a constant with a received copy that are always false. */
+  readonly comparedCopies?: readonly Span[];
   /** The comparisons that may take the view of a Map or a Set for another object, if a fired timer is refreshed. */
   readonly comparedKeptCollections?: readonly Span[];
   /** The fields that may hold a value from unanalysed code or from a `pure` function, such as a constant of a package. */

@@ -231,6 +231,12 @@ export class Heap {
     return type;
   }
 
+  /** Returns the values that an array may have under its indices, which excludes the `groups` of a match. */
+  lookupIndexed(array: HeapObject): Type {
+    const indexed = [...array.properties].flatMap(([name, type]) => (isNumber(name) ? [type] : []));
+    return [...indexed, array.elements, this.#undeclared(array, undefined)].reduce(union, primitive(ABSENT));
+  }
+
   /** Returns the values that an own property may have. */
   lookup(object: HeapObject, name: Name): Type {
     const extra = this.#undeclared(object, name);
@@ -248,6 +254,10 @@ export class Heap {
 
 /** Matches names that are certainly indices. The greatest index has ten digits. */
 export const INDEX = /^(?:0|[1-9]\d{0,8})$/;
+
+export function isNumber(name: string): boolean {
+  return String(Number(name)) === name;
+}
 
 function isCustomArrayProperty(name: string): boolean {
   return !INDEX.test(name) && !hasMember(Array.prototype, name);

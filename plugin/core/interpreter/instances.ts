@@ -181,6 +181,11 @@ export function comparedKeptCollections(instance: Instance): readonly Span[] {
     .flatMap(({ witnesses }) => witnesses.comparedAt ?? []);
 }
 
+/** Finds the comparisons of a constant with a received object that no call can make true. */
+export function comparedCopies({ comparisons }: Instance): readonly Span[] {
+  return [...(comparisons?.withCopy ?? [])].filter((span) => comparisons?.matching.has(span) !== true);
+}
+
 export function fieldsWithForeignValues(instance: Instance): readonly string[] {
   return [...objectsByField(instance)].flatMap(([field, held]) =>
     held.some(({ kind, flags }) => kind === "foreign" || flags.has("pureResult")) ? field : [],

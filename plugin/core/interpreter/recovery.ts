@@ -26,7 +26,7 @@ import type { OpaqueConstruct } from "../../model/effect.ts";
 import { memberOfField, type RestartObservation } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import type { AnalysedRole } from "../declarations.ts";
-import { isClassPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import { isClassPrototype, isNumber, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import type { Flag } from "../domain/flags.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
@@ -229,8 +229,4 @@ function keepsProperties(object: HeapObject): boolean {
     case "foreign":
       return true;
   }
-}
-
-function isNumber(name: string): boolean {
-  return String(Number(name)) === name;
 }

@@ -38,7 +38,15 @@ import { currentRead, query, throwIfFrozen, update } from "../memory/state.ts";
 import { allArguments, type Given, type ResultUse } from "./arguments.ts";
 import { forEach, sample, withSource, type IterationSource } from "./iteration.ts";
 import { allocate } from "./objects.ts";
-import { boolean, checkKnown, noteComparison, objectsOf, operand, unanalysed } from "./operators.ts";
+import {
+  boolean,
+  checkKnown,
+  noteComparedCopies,
+  noteComparison,
+  objectsOf,
+  operand,
+  unanalysed,
+} from "./operators.ts";
 import { checkWritable, elementBits, kindOf, lengthOf, moveElements, sizeTerm, writable } from "./properties.ts";
 import { writesOlder } from "../memory/events.ts";
 
@@ -50,9 +58,16 @@ export function entryKey(run: Activation, value: Value): Data {
   return run.data(run.terms.opaque("an object as a key", [peek(run, value)]), publish(run, value, undefined));
 }
 
+function noteComparedKeys(run: Activation, collection: Data, key: Data): void {
+  if (key.objects.length === 0) return;
+  const stored = collection.objects.flatMap(({ keys }) => keys.objects);
+  noteComparedCopies(run, stored, key.objects);
+}
+
 export function get(run: Activation, map: Case, key: Data): Value {
   const pure = (term: Term): Term => run.terms.pure(".get", [term, key.term]);
   if (map.kind === "data") {
+    noteComparedKeys(run, map, key);
     const type = map.objects.map(({ elements }) => elements).reduce(union, primitive(ABSENT));
     return query(run, map, { key: key.term, aspect: "value", type, pure });
   }
@@ -63,6 +78,7 @@ export function get(run: Activation, map: Case, key: Data): Value {
 export function includes(run: Activation, collection: Case, key: Data): Value {
   const pure = (term: Term): Term => run.terms.pure(".has", [term, key.term]);
   if (collection.kind === "data") {
+    noteComparedKeys(run, collection, key);
     const holdsObjects = collection.objects.every(({ elements }) => (elements.bits & ~ABSENT) === 0);
     const found = holdsObjects ? currentRead(run, collection, key.term) : undefined;
     const result = query(run, collection, { key: key.term, aspect: "has", type: primitive(BOOLEAN), pure });

@@ -404,6 +404,7 @@ function heapSource(
   const holes = kind === "array" && objects.some(({ elements }) => (elements.bits & ABSENT) !== 0);
   const storedValues = (): Type => {
     if (kind === undefined) return primitive(STRING);
+    if (kind === "array" && mode !== "own") return present(all((array) => heap.lookupIndexed(array)));
     return kind === "set" ? keys : present(all((object) => heap.lookup(object, undefined)));
   };
   const stored = storedValues();

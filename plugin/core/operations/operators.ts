@@ -246,7 +246,10 @@ function equality(run: Activation, operator: "===" | "==", left: Value, right: V
   // One column of the message is one object, however often it has been copied before.
   const isSameTerm = left.kind === "data" && right.kind === "data" && left.term === right.term;
   const isOneColumn = isSameTerm && left.term.kind === "payload";
-  if (areObjects) noteComparison(run, isOneColumn ? [] : [left, right].map((side) => objectsOf(run, side)));
+  if (areObjects) {
+    noteComparison(run, isOneColumn ? [] : [left, right].map((side) => objectsOf(run, side)));
+    noteComparedCopies(run, objectsOf(run, left), objectsOf(run, right));
+  }
   if (operator === "===" && (bitsOf(left) & bitsOf(right)) === 0) return terms.literal(false);
   if (isConstant(subject) && isConstant(other) && subject.term.kind === "literal") {
     const own = constantOf(subject.term);
@@ -282,6 +285,17 @@ export function noteComparison(run: Activation, sides: readonly (readonly HeapOb
     object.witnesses.comparedAt = run.span;
     run.heap.version += 1;
   }
+}
+
+/** Notes whether a comparison can be true, or else whether it may compare a constant with a received copy of it. */
+export function noteComparedCopies(run: Activation, left: readonly HeapObject[], right: readonly HeapObject[]): void {
+  const { matching, withCopy } = (run.instance.comparisons ??= { matching: new Set(), withCopy: new Set() });
+  const hasPair = (test: (a: HeapObject, b: HeapObject) => boolean): boolean =>
+    left.some((a) => right.some((b) => test(a, b) || test(b, a)));
+  const isCopy = (constant: HeapObject, { origin, kind }: HeapObject): boolean =>
+    constant.origin === "module" && origin === "message" && kind === constant.kind;
+  if (hasPair((a, b) => a.kind === "foreign" || mayCoincide(a, b))) matching.add(run.span);
+  else if (hasPair(isCopy)) withCopy.add(run.span);
 }
 
 /** Notes that code can tell the instances of a prototype from records. */

@@ -54,7 +54,7 @@ import { clone } from "./clones.ts";
 import { CONVERSIONS, runConversions, withDateText, type Conversion } from "./conversions.ts";
 import { iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
-import { noteComparison, objectsOf, unanalysed } from "./operators.ts";
+import { noteComparedCopies, noteComparison, objectsOf, unanalysed } from "./operators.ts";
 import { moveElements, escapeInto } from "./properties.ts";
 import { changeInstance } from "./assignments.ts";
 
@@ -196,6 +196,10 @@ function noteIdentityTests(run: Activation, call: PureCall): void {
   if (comparesObjects(call)) {
     const sides = contents.map((part) => [...part.objects, ...[...part.locals].map(({ site }) => site)]);
     noteComparison(run, sides);
+    const [first = [], second = []] = call.objects.map((value) => objectsOf(run, value));
+    // A method compares the elements of its receiver.
+    const elements = (sides[0] ?? []).filter((part) => !first.includes(part));
+    noteComparedCopies(run, call.isMethod ? elements : first, second);
   }
   if (row.seesCycles === true) {
     const cyclic = contents.flatMap((part) => (part.mayBeCyclic ? [...part.objects].filter(isOnCycle) : []));

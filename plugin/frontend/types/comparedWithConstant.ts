@@ -39,6 +39,22 @@ export function comparisonsWithConstants(
     .filter(({ types }) => types.length > 0);
 }
 
+/**
+ * Tests for a comparison with which a general function may only save work, so that its result need not depend on it:
+ *
+ *     function isEqual(a: Tier, b: Tier) { return a === b || a.name === b.name; }
+ *     function complete(given = DEFAULTS) { return given === DEFAULTS ? given : { ...DEFAULTS, ...given }; }
+ */
+export function mayBeShortcut(node: ts.Node, checker: ts.TypeChecker): boolean {
+  const parameters = (comparisonAt(node, checker)?.operands ?? [])
+    .filter(ts.isIdentifier)
+    .flatMap((name) => checker.getSymbolAtLocation(name)?.valueDeclaration ?? [])
+    .filter(ts.isParameter);
+  const [first, second] = parameters;
+  if (first === undefined || ts.isReturnStatement(node.parent) || ts.isArrowFunction(node.parent)) return false;
+  return first.parent === second?.parent || parameters.some(({ initializer }) => initializer !== undefined);
+}
+
 /** @param constants The constants of packages that the role passes on. Each may reach any operand of its type. */
 function typesComparedWithConstant(
   node: ts.Node,

@@ -3,13 +3,13 @@
  *
  *     try { await this.bank.charge(m); } catch (error) { if (error instanceof Declined) … }
  *
- * This is accepted if the protocol exports `Declined`, or if only the role's own code in the `try` block uses it.
+ * This is accepted if the protocol exports `Declined`, or if only the role's own code throws it.
  */
 import { Node, ts, type BinaryExpression, type CallExpression, type Expression, type Identifier } from "ts-morph";
 import { BUILT_IN_ERRORS } from "../../../../decorators/schema.ts";
 import { classesOf, errorClassesOf } from "../../read/classesOf.ts";
 import { packageOf } from "../../read/decoratedClasses.ts";
-import { symbolOf } from "../../syntax/declarationOf.ts";
+import { symbolOf, valueExports } from "../../syntax/declarationOf.ts";
 import { externalName } from "../../syntax/externalName.ts";
 import { isErrorType } from "../../syntax/plainData.ts";
 import { isAssigned } from "../../syntax/references.ts";
@@ -26,10 +26,11 @@ export const validateErrorTests: LanguageCheck = (check) => {
     const type = test.getRight();
     if (!isLostInReply(type, check)) continue;
     const local = codeReachedFrom(originsOf(test.getLeft(), check));
-    const requests = local.filter(Node.isCallExpression).filter(isRequest);
-    const isThrownRemotely = (request: CallExpression): boolean => usesClass(codeThatAnswers(request), type);
+    const requests = requestsIn(local);
+    if (requests.length === 0 || isAggregatedLocally(test, local, check)) continue;
     // The code of a port or a client is unknown, so the test is taken to be meant for it unless it has another use.
-    const request = requests.find(isThrownRemotely) ?? (usesClass(local, type) ? undefined : requests[0]);
+    const hasOtherUse = usesClass(local, type) || isPrivateToRole(test, check);
+    const request = requests.find((call) => mayRejectWith(call, type)) ?? (hasOtherUse ? undefined : requests[0]);
     if (request === undefined) continue;
     const name = quoteNode(type, "that this tests");
     check.report("RVN174", `an error loses the class ${name} on its way from another role`, test, {
@@ -47,13 +48,48 @@ function isLostInReply(type: Expression, { open, checker }: Check): boolean {
   const isOfProject = declarationOfClass(type)?.getSourceFile().isDeclarationFile === false;
   // The data of an error may hold a `Date` or a `Map`, which keeps its class.
   if (instance === undefined || !(isOfProject || isErrorType(checker, instance.compilerType))) return false;
-  const external = externalName(type);
   // The caller's own runtime creates these errors.
-  if (rivenName(type) !== undefined || external?.module === `${RIVEN}/runtime`) return false;
-  const builtIns = ["Error", "AggregateError", ...BUILT_IN_ERRORS.map(({ name }) => name)];
-  if (external?.module === undefined && builtIns.includes(external?.path.join() ?? "")) return false;
+  if (rivenName(type) !== undefined || externalName(type)?.module === `${RIVEN}/runtime`) return false;
+  const builtIns = ["Error", ...BUILT_IN_ERRORS.map(({ name }) => name)];
+  if (builtIns.includes(globalName(type))) return false;
   const classes = classesOf(open);
   return !errorClassesOf(open).some((name) => classes.get(name) === declarationOfClass(type));
+}
+
+/** Tests for an `AggregateError` that the role may create itself, as `Promise.any` and `quorum` do. */
+function isAggregatedLocally(test: BinaryExpression, local: readonly Node[], check: Check): boolean {
+  if (globalName(test.getRight()) !== "AggregateError") return false;
+  const isParameter = (callee: Node): boolean =>
+    Node.isIdentifier(callee) && Node.isParameterDeclaration(symbolOf(callee)?.getValueDeclaration());
+  const runsCallback = local.filter(Node.isCallExpression).some((call) => isParameter(call.getExpression()));
+  const aggregates = (name: Expression): boolean =>
+    ["AggregateError", "Promise.any"].includes(globalName(name)) || rivenName(name) === "quorum";
+  return (runsCallback ? codeOfRolesWith(test, check) : local).some(
+    (node) => Node.isExpression(node) && aggregates(node),
+  );
+}
+
+/** Tests for an unexported class that only the testing role uses, so that no port or client can throw it. */
+function isPrivateToRole(test: BinaryExpression, check: Check): boolean {
+  const type = test.getRight();
+  const symbol = type.getType().getSymbol();
+  const file = symbol?.getValueDeclaration()?.getSourceFile();
+  if (symbol === undefined || file === undefined || file.isDeclarationFile()) return false;
+  if (valueExports(file.compilerNode, check.checker).has(symbol.compilerSymbol)) return false;
+  const own = new Set(codeOfRolesWith(test, check));
+  // The module may also implement a port.
+  const others = codeReachedFrom([file]).filter((node) => !own.has(node));
+  return !usesClass(others, type) && !requestsIn([...own]).some((request) => mayRejectWith(request, type));
+}
+
+function codeOfRolesWith(test: Node, { roles }: Check): readonly Node[] {
+  const owners = roles.filter(({ units }) => test.getAncestors().some((ancestor) => units.includes(ancestor)));
+  return codeReachedFrom(owners.flatMap(({ classes }) => classes));
+}
+
+function globalName(node: Node): string {
+  const external = externalName(node);
+  return external?.module === undefined ? (external?.path.join(".") ?? "") : "";
 }
 
 function declarationOfClass(type: Node): ts.Node | undefined {
@@ -172,6 +208,14 @@ function handlersAskedBy(call: CallExpression): readonly Node[] {
   const name = callee.getName();
   const roles = refTargets(callee.getExpression().getType())?.filter((role) => isAsk(role, name)) ?? [];
   return roles.flatMap((role) => instanceMethods(role).get(name) ?? []);
+}
+
+function mayRejectWith(request: CallExpression, type: Node): boolean {
+  return usesClass(codeThatAnswers(request), type);
+}
+
+function requestsIn(code: readonly Node[]): readonly CallExpression[] {
+  return code.filter(Node.isCallExpression).filter(isRequest);
 }
 
 function isRequest(call: CallExpression): boolean {

@@ -1,15 +1,18 @@
 /**
- * Refuses the durable fields that a restart would silently change (RVN179).
+ * Refuses the durable fields that a restart would silently change, and the comparisons of a constant with a
+ * received copy (RVN179).
  *
  *     @Durable() private tier = BASIC;
  *     @Ask() isGold() { return this.tier.name === GOLD.name; } // accepted
  *     @Ask() isGold() { return this.tier === GOLD; }           // refused: the log restores a copy
+ *     @Ask() isTop(tier: Tier) { return tier === GOLD; }       // refused: an argument is a copy
  */
 import { ts, type Node } from "ts-morph";
-import type { Span } from "../../../model/span.ts";
+import { isSameSpan, type Span } from "../../../model/span.ts";
 import { classesOf } from "../../read/classesOf.ts";
 import { durableFields, everyFieldDeclaration } from "../../read/readFields.ts";
-import { comparisonsWithConstants } from "../../types/comparedWithConstant.ts";
+import { spanOf } from "../../syntax/source/spanOf.ts";
+import { comparisonsWithConstants, mayBeShortcut } from "../../types/comparedWithConstant.ts";
 import { createTypeDescriber } from "../../types/describeType.ts";
 import { memberType } from "../../types/ownClasses.ts";
 import type { Check, LanguageCheck } from "../check.ts";
@@ -25,7 +28,8 @@ export const validateRecovery: LanguageCheck = (check) => {
   const { checker, open, analysis } = check;
   for (const { role, units } of check.roles) {
     const durable = durableFields(role.node);
-    const { unrestored = [], fieldsWithForeignValues = [] } = analysis.role(role.node) ?? {};
+    const { unrestored = [], fieldsWithForeignValues = [], comparedCopies = [] } = analysis.role(role.node) ?? {};
+    for (const comparison of comparedCopies) checkReceivedCopy(comparison, check);
     for (const node of everyFieldDeclaration(role.node).filter((declared) => durable.has(declared.getName()))) {
       const name = node.getName();
       const { describe, types } = createTypeDescriber(checker, classesOf(open));
@@ -42,6 +46,16 @@ export const validateRecovery: LanguageCheck = (check) => {
     }
   }
 };
+
+function checkReceivedCopy(comparison: Span, { find, checker, open, report }: Check): void {
+  const shortcuts = find("may compare only to save work", (node) => mayBeShortcut(node.compilerNode, checker));
+  if (shortcuts.some((node) => isSameSpan(spanOf(node, open.root), comparison))) return;
+  report("RVN179", "this compares a received object with a constant by identity", comparison, {
+    label: "an argument or a reply arrives as a copy, which is not identical to the constant",
+    scenario: ["the comparison would find no match, even if the sender has passed the constant itself."],
+    help: "compare a property that identifies the constant, such as its name, or send that property instead.",
+  });
+}
 
 function reportNamedProperties({ name, at }: DurableField, { report }: Check): void {
   report("RVN179", `\`${name}\` may hold an array with named properties, such as a match`, at, {

@@ -15,6 +15,7 @@ it.each([
   ["await Promise.all([this.bank.charge(m)]);", "!(error instanceof Declined)", true],
   [CHARGE, "error instanceof Error", false],
   ["await Promise.any([this.bank.charge(m)]);", "error instanceof AggregateError", false],
+  [CHARGE, "error instanceof AggregateError", true],
   [CHARGE, "m instanceof Declined", false],
   ["this.bank.note(m);", "error instanceof Declined", false],
   [`${CHARGE} if (m.id === "") throw new Declined();`, "error instanceof Declined", false],
@@ -69,4 +70,31 @@ it("follows an error through helpers and callbacks, and sees that both roles may
     .filter(({ code, severity }) => code === "RVN174" && severity === "error")
     .map(({ span }) => lines[span.line - 1]);
   expect(refused).toEqual(lines.filter((line) => line.endsWith("// refused")));
+});
+
+it("accepts a test for an error that only a callback of the same role throws", () => {
+  const retrying = (name: string, type: string, work: string): string => `@Role() export class ${name} {
+    private readonly db = port<Db>("db"); private readonly bank = peer(() => Bank);
+    private async retry(work: () => Promise<unknown>): Promise<boolean> {
+      try { await this.db.save(); await work(); return true; } catch (error) { return error instanceof ${type}; }
+    }
+    @Ask() add(m: { id: string }): Promise<boolean> { return this.retry(async () => { ${work} }); } }`;
+  const roles = [
+    retrying("Local", "Invalid", 'if (m.id === "") throw new Invalid();'),
+    retrying("Voting", "AggregateError", "await quorum(1, [this.bank.charge(m)]);"),
+    retrying("Asking", "Declined", 'if (m.id === "") throw new Declined(); await this.bank.charge(m);'),
+    retrying("Saving", "Conflict", 'if (m.id === "") throw new Conflict();'),
+  ];
+  const top = `import { Ask, Role, peer, port, quorum } from "riven";
+    class Invalid extends Error {} class Declined extends Error {} class Conflict extends Error {}
+    export interface Db { save(): Promise<void> }
+    export const db: Db = { save: () => Promise.reject(new Conflict()) };
+    @Role() export class Bank { @Ask() charge(m: { id: string }): void { if (m.id === "x") throw new Declined(); } }`;
+  const protocol = [top, ...roles].map((code) => code.replaceAll("\n", " ")).join("\n");
+  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": protocol }));
+  const errors = diagnostics.filter(({ severity }) => severity === "error");
+  expect(errors.map(({ code, span }) => [code, span.line])).toEqual([
+    ["RVN174", 4],
+    ["RVN174", 5],
+  ]);
 });

@@ -11,7 +11,7 @@ import { codesOf as codesWithPlan } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
-const IMPORTS = 'import { Ask, Durable, MaxReg, pure, Role } from "riven";';
+const IMPORTS = 'import { Ask, Durable, MaxReg, port, pure, Role } from "riven";';
 const TIERS = `interface Tier { readonly name: string; readonly perks: readonly string[] }
   const BASIC: Tier = { name: "basic", perks: [] }; const GOLD: Tier = { name: "gold", perks: ["lounge"] };
   function isSame(a: Tier, b: Tier): boolean { return a === b; }`;
@@ -152,6 +152,50 @@ it("refuses to compare a stored part of a volatile field that the constructor cr
       "",
     ],
   ]);
+});
+
+it("refuses to compare a received object with a constant, unless the comparison can be true", () => {
+  const top = `${TIERS} export interface Db { tier(): Promise<Tier> }
+    const TOP = new Set([GOLD]); const NAMES: readonly unknown[] = ["gold"];
+    function isEqual(a: Tier, b: Tier): boolean { return a === b || a.name === b.name; }
+    function isDefault(tier = GOLD): boolean { return tier === GOLD; }
+    function complete(tier = GOLD): Tier { return tier === GOLD ? tier : { ...GOLD, ...tier }; }`;
+  const testing = (test: string): string =>
+    `@Ask() is(m: { tier: Tier; other?: Tier; list: string[] }): boolean { return ${test}; }`;
+  const storing = (initial: string): string => `private tier = ${initial};
+    @Ask() set(m: { tier: Tier }): void { this.tier = m.tier; } ${testing("this.tier === GOLD")}`;
+  expectErrors(top, [
+    [testing("m.tier === GOLD"), "RVN179"],
+    [testing("[BASIC, GOLD].includes(m.tier)"), "RVN179"],
+    [testing("Object.is(GOLD, m.tier)"), "RVN179"],
+    [testing("TOP.has(m.tier)"), "RVN179"],
+    [storing("BASIC"), "RVN179"],
+    [
+      `private readonly db = port<Db>("db");
+      @Ask() async is(_m: {}): Promise<boolean> { return (await this.db.tier()) === GOLD; }`,
+      "RVN179",
+    ],
+    [storing("GOLD"), ""],
+    [testing("(m.other ?? GOLD) === GOLD"), ""],
+    [testing("isDefault(m.other)"), ""],
+    [testing("isSame(m.tier, GOLD) || isSame(GOLD, GOLD)"), ""],
+    [testing("isEqual(m.tier, GOLD) && complete(m.tier).name === GOLD.name"), ""],
+    [testing("NAMES.includes(m.list)"), ""],
+  ]);
+});
+
+it("partitions a durable copy of the elements of a match, but not of its other properties", () => {
+  const storing = (...values: readonly string[]): readonly string[] =>
+    codesWithPlan(
+      `@Durable() private readonly found = new Map<string, unknown[]>();
+      @On() go(m: { k: string }): void {
+        const match = /(a)(b)/d.exec(m.k);
+        if (match) this.found.set(m.k, [${values.join()}]);
+      }`,
+      '{ main: { by: "k", into: 2 } }',
+    );
+  expect(storing("[...match]", "match.slice(1)", "Array.from(match)")).toEqual([]);
+  expect(storing("Object.values(match)")).toEqual(["RVN315"]);
 });
 
 it("keeps the aliases of received and frozen records that code compares after a restart", async () => {

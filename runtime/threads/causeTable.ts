@@ -15,12 +15,6 @@ export interface CauseSlots {
   fromSlot(slot: number): Cause | undefined;
 }
 
-/** Growable memory is newer than the library that the compiler is given. */
-const GrowableMemory = SharedArrayBuffer as unknown as new (
-  bytes: number,
-  options: { readonly maxByteLength: number },
-) => SharedArrayBuffer & { grow(bytes: number): void };
-
 const FIRST_SLOTS = 1024;
 /** This many reserve only addresses. Their contexts would fill the heap long before the slots run out. */
 const MOST_SLOTS = 2 ** 26;
@@ -28,7 +22,7 @@ const SWEEP_MILLISECONDS = 100;
 const SLOTS_PER_MILLISECOND = 100;
 
 export class CauseTable implements CauseSlots {
-  readonly memory = new GrowableMemory(FIRST_SLOTS * Int32Array.BYTES_PER_ELEMENT, {
+  readonly memory = new SharedArrayBuffer(FIRST_SLOTS * Int32Array.BYTES_PER_ELEMENT, {
     maxByteLength: MOST_SLOTS * Int32Array.BYTES_PER_ELEMENT,
   });
   readonly #holders = new Int32Array(this.memory);

@@ -46,13 +46,16 @@ export function comparisonsWithConstants(
  *     function complete(given = DEFAULTS) { return given === DEFAULTS ? given : { ...DEFAULTS, ...given }; }
  */
 export function mayBeShortcut(node: ts.Node, checker: ts.TypeChecker): boolean {
-  const parameters = (comparisonAt(node, checker)?.operands ?? [])
+  const { operands = [] } = comparisonAt(node, checker) ?? {};
+  const parameters = operands
     .filter(ts.isIdentifier)
     .flatMap((name) => checker.getSymbolAtLocation(name)?.valueDeclaration ?? [])
     .filter(ts.isParameter);
   const [first, second] = parameters;
   if (first === undefined || ts.isReturnStatement(node.parent) || ts.isArrowFunction(node.parent)) return false;
-  return first.parent === second?.parent || parameters.some(({ initializer }) => initializer !== undefined);
+  const fallback = first.initializer && checker.getSymbolAtLocation(first.initializer);
+  const isFallback = (operand: ts.Node): boolean => checker.getSymbolAtLocation(operand) === fallback;
+  return first.parent === second?.parent || (fallback !== undefined && operands.some(isFallback));
 }
 
 /** @param constants The constants of packages that the role passes on. Each may reach any operand of its type. */

@@ -79,6 +79,7 @@ export const schema: ProtocolSchema = {
   },
   "definitions": {},
   "payloads": {"RateLimiter.consume": ["frozen"], "RateLimiter.reset": ["frozen"]},
-  "plainClasses": ["ConsumeDto"]
+  "plainClasses": ["ConsumeDto"],
+  "inputClasses": ["ConsumeDto"]
 };
-// riven checksum ad2e87cc
+// riven checksum d98e87ca

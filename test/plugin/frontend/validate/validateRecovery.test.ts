@@ -169,6 +169,10 @@ it("refuses to compare a received object with a constant, unless the comparison 
     [testing("[BASIC, GOLD].includes(m.tier)"), "RVN179"],
     [testing("Object.is(GOLD, m.tier)"), "RVN179"],
     [testing("TOP.has(m.tier)"), "RVN179"],
+    [
+      `price(tier = BASIC): number { return tier === GOLD ? 80 : 100; } ${testing("this.price(m.other) < 90")}`,
+      "RVN179",
+    ],
     [storing("BASIC"), "RVN179"],
     [
       `private readonly db = port<Db>("db");

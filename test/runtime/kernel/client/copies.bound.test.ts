@@ -233,7 +233,8 @@ it("omits the data of an error that hides some of it, unless the receiver has it
   }
   const builtIn = errorClassesOf([], []);
   const withClass = errorClassesOf([], [], { Denied });
-  expect(JSON.stringify(rejectionOf(new Denied(), builtIn, true))).not.toContain("hunter2");
+  const inProcess = errorOfRejection({ ...rejectionOf(new Denied(), builtIn, true) }, builtIn);
+  expect(JSON.stringify(inProcess)).not.toContain("hunter2");
   const rejection = { ...rejectionOf(new Denied(), withClass) };
   expect(errorOfRejection(rejection, builtIn)).not.toHaveProperty("password");
   expect(errorOfRejection(rejection, withClass)).toHaveProperty("password");

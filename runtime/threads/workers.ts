@@ -116,11 +116,12 @@ function connectAll(threads: number): readonly (readonly (MessagePort | undefine
 
 function startWorker(program: string | ProgramInMemory, setup: WorkerSetup): Worker {
   const entry = typeof program === "string" ? program : loaderOfProgram();
-  const options = {
+  return new Worker(entry, {
     workerData: { riven: setup, program },
     transferList: setup.ports.filter((port) => port !== undefined),
     // The program is compiled and bound, so a worker needs none of the main thread's loaders.
     execArgv: ["--enable-source-maps", ...exportConditions().map((name) => `--conditions=${name}`)],
-  };
-  return new Worker(entry, options);
+    // A test runner replaces `process.env`, and Node would copy the original.
+    env: { ...process.env },
+  });
 }

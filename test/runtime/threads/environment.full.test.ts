@@ -28,7 +28,7 @@ async function takeTicket(): Promise<number> {
 
 it("runs no preload in the compiler's process", async () => {
   const preload = join(folder, "agent.cjs");
-  writeFileSync(preload, 'throw new Error("The port is in use.");');
+  writeFileSync(preload, 'if (require("node:worker_threads").isMainThread) throw new Error("The port is in use.");');
   process.env["NODE_OPTIONS"] = `--require ${JSON.stringify(preload)}`;
   expect(await takeTicket()).toBe(1);
   // No other test caches this kind of program, and its removal makes the next run compile again.

@@ -13,6 +13,7 @@ import type { ConnectOptions } from "../network/process/connect.ts";
 import type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
 import type { InstanceAddress } from "../kernel/wire/address.ts";
 import { requireBuild } from "./requireBuild.ts";
+import { requireDataPath } from "./requireDataPath.ts";
 
 export const DEFERRED = {
   client: new OnDemand(() => import("../network/process/connect.ts")),
@@ -41,6 +42,7 @@ export async function service<R extends object, Arguments extends readonly unkno
   role: new (...args: Arguments) => R,
   ...[options = {}]: OptionsOfService<Arguments>
 ): Promise<RunningService<R>> {
+  if ("data" in options) requireDataPath(options.data);
   const caller = callerFile(service);
   const { startService, connectToService } = await DEFERRED.service.load();
   const target = role as unknown as NodeClass;
@@ -69,6 +71,7 @@ type OptionsOfService<Arguments extends readonly unknown[]> = [] extends Argumen
  * await counter.stop();
  */
 export async function start(options: StartOptions): Promise<EmbeddedSystem> {
+  requireDataPath(options.data);
   requireBuild(options);
   if (options.threads === undefined) return startOnThisThread(options);
   const caller = callerFile(start);
@@ -112,6 +115,7 @@ export async function connect<C extends object>(role: RoleClass<C>, options: Con
  * await node.stopped;
  */
 export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
+  requireDataPath(options.data);
   requireBuild(options);
   return (await DEFERRED.server.load()).startNode(options);
 }
@@ -132,5 +136,6 @@ export async function readJournal(
   instance: InstanceAddress,
   journal: string,
 ): Promise<readonly unknown[]> {
+  requireDataPath(data);
   return (await PART_MODULES.durable.load()).readJournal(data, instance, journal);
 }

@@ -48,7 +48,7 @@ export function asOperator(command: RivenCommand): RivenCommand {
 export function asDataCommand(command: RivenCommand, description: string): RivenCommand {
   return asOperator(command)
     .description(`${description} The processes stop serving meanwhile. If the command is interrupted, run it again.`)
-    .option("--data <dir>", "for a stopped cluster: the parent of its data directories, named like their processes")
+    .dataOption("for a stopped cluster: the parent of its data directories, named like their processes")
     .option("--wait <seconds>", "wait for processes that do not answer yet", wholeNumber(0, 86_400));
 }
 

@@ -1,5 +1,5 @@
 /** Adds the conventions of Riven's commands to Commander. */
-import { Command, Option } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { UsageError, withUsageErrors } from "../usageError.ts";
 import type { Context } from "./context.ts";
 import { wholeNumber, MAX_PARTITIONS } from "./numbers.ts";
@@ -29,6 +29,10 @@ export class RivenCommand extends Command {
 
   partitionsOption(description = "override the partition count of every partitioned component"): this {
     return this.option("--partitions <n>", description, wholeNumber(1, MAX_PARTITIONS));
+  }
+
+  dataOption(description: string): this {
+    return this.option("--data <dir>", description, dataDirectory);
   }
 
   /** Adds an option that only docs/reference/cli.md describes. */
@@ -64,4 +68,10 @@ export class RivenCommand extends Command {
   operates(work: Work): this {
     return this.performs((...values) => withUsageErrors(() => work(...values)));
   }
+}
+
+/** An empty path would mean the working directory. */
+function dataDirectory(path: string): string {
+  if (path !== "") return path;
+  throw new InvalidArgumentError("The path is empty, perhaps because an environment variable is. Name a directory.");
 }

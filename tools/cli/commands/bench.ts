@@ -47,7 +47,7 @@ export function declare(command: RivenCommand): void {
     .option("--in-flight <n>", "commands in flight under load", wholeNumber(1, 65_536), 2048)
     .option("--seconds <s>", "length of a measurement window; recordings and replays scale with it", seconds, 2)
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
-    .option("--data <dir>", "directory for durable state; use /dev/shm to exclude disk latency")
+    .dataOption("directory for durable state; use /dev/shm to exclude disk latency")
     .option("--out <dir>", "directory for the results (default: riven-bench/<system name>)")
     .option("--render <dir>", "regenerate the table from an existing result, without measuring")
     .examples(

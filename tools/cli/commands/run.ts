@@ -50,7 +50,7 @@ export function declare(command: RivenCommand): void {
     .option("--inflight <n>", "concurrent operations per client", wholeNumber(1, 10_000))
     .option("--seconds <s>", "time to measure", seconds, 5)
     .tuningOption("--warm-up <s>", seconds, 2)
-    .option("--data <dir>", "in memory: directory that stores durable state across runs (default: a temporary one)")
+    .dataOption("in memory: directory that stores durable state across runs (default: a temporary one)")
     .tuningOption("--give-up <s>", seconds)
     .examples(
       "riven run voting",

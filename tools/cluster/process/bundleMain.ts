@@ -108,6 +108,7 @@ function execute(
 ): Result | Promise<Result> {
   const { values, positionals } = parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true });
   const { cluster, tls, data, retry } = values;
+  if (data === "") throw new Error("--data is empty, perhaps because an environment variable is. Name a directory.");
   const wait = Number(values.wait);
   if (!(wait >= 0)) throw new Error("--wait takes a number of seconds.");
   const access = { cluster, tls, insecureLoopback: values["insecure-loopback"] };

@@ -36,6 +36,13 @@ it("ships neither comments nor the source", () => {
   expect(bundle.text.includes("https://shop /* kept */")).toBe(true);
 });
 
+it("refuses an empty path for the data", () => {
+  writeFiles(folder, { "bundle.mjs": bundle.text });
+  const args = ["bundle.mjs", "start", "shop-1-main-0", "--data", ""];
+  const { status, stderr } = spawnSync(process.execPath, args, { cwd: folder, encoding: "utf8" });
+  expect([status, stderr]).toEqual([2, expect.stringContaining("--data is empty")]);
+});
+
 it("names the author's line with its own source map, and not with that of another build", () => {
   const traceWith = (map: string): string => {
     writeFiles(folder, { "bundle.mjs": bundle.text, "bundle.mjs.map": map });

@@ -31,9 +31,8 @@ test("bundles the rewritten or the original protocol, and reports plan errors at
   for (const bundle of ["esbuild-rewritten", "rollup-rewritten", "rollup-loaded-rewritten", "esbuild-as-written"]) {
     const ran = node("--enable-source-maps", join(folder, `${bundle}.mjs`)) as { readonly failsAt: string };
     const rewritten = bundle.endsWith("rewritten");
-    const own = rewritten
-      ? OWN_SYSTEMS
-      : { same: "as written", changed: "as written", mixed: expect.stringContaining("has no build") as string };
+    const unbuilt = expect.stringContaining("has no build") as string;
+    const own = rewritten ? OWN_SYSTEMS : { same: "as written", changed: unbuilt, mixed: unbuilt };
     expect({ bundle, ...ran }).toMatchObject({ bundle, rewritten, own, validated: true });
     expect(lineAt(folder, ran.failsAt)).toContain("this.counts.get(m.id)");
   }

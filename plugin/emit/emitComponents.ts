@@ -114,7 +114,7 @@ export function emitComponents(
     const hidden = constants.find((constant) => !constant.isExported && analysis.dependsOnApplication(constant));
     if (hidden !== undefined) throw hiddenFromApplication(hidden, context);
     const exported = constants.filter(({ isExported }) => isExported);
-    return emitServices(protocol, { constants: exported, errors, digests }, context);
+    return emitServices(protocol, { constants: exported, errors }, context);
   };
   return [
     ...(hasServices ? [emitForServices()] : []),
@@ -122,8 +122,8 @@ export function emitComponents(
     ...components.flatMap(({ files }) => files),
     ...(constants.length === 0 ? [] : [emitConstants(protocol, constants, components, context)]),
     emitRouting(protocol, rewrite, { ...options, ...context, keyCode: keyCodeOf(open, protocol) }, membersOf),
-    ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
-    emitIndex(protocol, rewrite, classes, { ...context, tables, unfrozen, digests }),
+    ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, digests, folder)]),
+    emitIndex(protocol, rewrite, classes, { ...context, tables, unfrozen }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 

@@ -20,18 +20,13 @@ import { printStrings } from "./text/objects.ts";
 import { specifierOf } from "./text/specifiers.ts";
 
 /** The names that the file itself declares or uses, besides those of the tables. */
-/** The original runs with only the schema, which must therefore show whether it is out of date. */
-const SCHEMA_EXPORT =
-  "const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };\n\nexport { checkedSchema as schema };\n";
-
-const OWN_NAMES = ["rewritten", "checkedSchema", "RewrittenSystem", "Error"];
+const OWN_NAMES = ["rewritten", "RewrittenSystem"];
 
 /**
  * Emits `index.ts`, which exports the component classes together with the generated tables.
  *
  * @param context.tables The names of the tables, each of which a file of that name exports.
  * @param context.unfrozen The roles on whose methods no proof relies.
- * @param context.digests The lines that identify the sources.
  */
 export function emitIndex(
   protocol: Protocol,
@@ -40,10 +35,10 @@ export function emitIndex(
   context: OutputContext & {
     readonly tables: readonly string[];
     readonly unfrozen: readonly Role[];
-    readonly digests: readonly string[];
   },
 ): EmittedFile {
-  const { folder, ending, tables, sources, digests } = context;
+  const { folder, ending, tables, sources } = context;
+  const hasSchema = tables.includes("schema");
   const imports: ImportedName[] = [
     { specifier: "riven/runtime", name: "RewrittenSystem", local: "RewrittenSystem", typeOnly: true },
     ...tables.map((name) => importFrom(`${folder}/${name}${outputExtension(protocol)}`, name, context)),
@@ -86,12 +81,12 @@ export function emitIndex(
     ...(unfrozen.length === 0 ? [] : [`  unfrozenRoles: [${unfrozen.join(", ")}],`]),
     ...(uses.length === 0 ? [] : [`  uses: ${printStrings(uses)},`]),
     ...tables.map((name) => `  ${name},`),
-    ...digests,
+    ...(hasSchema ? ["  sources: schema.sources,"] : []),
     "};",
   ].join("\n");
   return {
     path: `${folder}/index${outputExtension(protocol)}`,
-    text: `${header}${first.join("")}${printImports([...roles, ...imports])}\n${body}\n\n${tables.includes("schema") ? SCHEMA_EXPORT : ""}export default rewritten;\n`,
+    text: `${header}${first.join("")}${printImports([...roles, ...imports])}\n${body}\n\n${hasSchema ? "export { schema };\n" : ""}export default rewritten;\n`,
   };
 }
 

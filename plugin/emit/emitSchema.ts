@@ -3,8 +3,17 @@ import type { Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { filesOf, outputExtension } from "./outputClasses.ts";
 
-/** Emits `schema.ts`. */
-export function emitSchema(protocol: Protocol, schema: ProtocolSchema, folder: string): EmittedFile {
+/**
+ * Emits `schema.ts`. Every run needs the schema, so this file says from which sources the whole folder was built.
+ *
+ * @param digests The lines that identify the sources.
+ */
+export function emitSchema(
+  protocol: Protocol,
+  schema: ProtocolSchema,
+  digests: readonly string[],
+  folder: string,
+): EmittedFile {
   const header = printHeader(filesOf(protocol), [
     ["The types against which the runtime validates messages, configuration and stored state."],
   ]);
@@ -12,7 +21,10 @@ export function emitSchema(protocol: Protocol, schema: ProtocolSchema, folder: s
     'import type { ProtocolSchema } from "riven/runtime";',
     "",
     "// prettier-ignore",
-    `export const schema: ProtocolSchema = ${printJson(schema, "", LINE_WIDTH / 2)}${hasObjectMember(schema) ? " as const" : ""};`,
+    "export const schema: ProtocolSchema = {",
+    ...digests,
+    `  ${printItems(schema, "  ").join(",\n  ")}`,
+    hasObjectMember(schema) ? "} as const;" : "};",
   ];
   return { path: `${folder}/schema${outputExtension(protocol)}`, text: `${header}${lines.join("\n")}\n` };
 }
@@ -27,13 +39,16 @@ function hasObjectMember(value: unknown): boolean {
 function printJson(value: unknown, indent: string, width: number): string {
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
   const inner = `${indent}  `;
-  const isArray = Array.isArray(value);
-  const items = Object.entries(value).flatMap(([name, item]) => {
-    const label = isArray ? "" : `${JSON.stringify(name)}: `;
-    return item === undefined ? [] : [label + printJson(item, inner, LINE_WIDTH - inner.length - label.length - 1)];
-  });
-  const [open, close] = isArray ? (["[", "]"] as const) : (["{", "}"] as const);
+  const items = printItems(value, inner);
+  const [open, close] = Array.isArray(value) ? (["[", "]"] as const) : (["{", "}"] as const);
   const line = `${open}${items.join(", ")}${close}`;
   if (items.length === 0 || (line.length <= width && !line.includes("\n"))) return line;
   return `${open}\n${inner}${items.join(`,\n${inner}`)}\n${indent}${close}`;
+}
+
+function printItems(value: object, indent: string): readonly string[] {
+  return Object.entries(value).flatMap(([name, item]) => {
+    const label = Array.isArray(value) ? "" : `${JSON.stringify(name)}: `;
+    return item === undefined ? [] : [label + printJson(item, indent, LINE_WIDTH - indent.length - label.length - 1)];
+  });
 }

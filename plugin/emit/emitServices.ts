@@ -20,8 +20,6 @@ interface Content {
   readonly constants: readonly UsedConstant[];
   /** The exported subclasses of `Error`, by name. */
   readonly errors: ReadonlyMap<string, ts.ClassDeclaration>;
-  /** The lines that identify the sources. */
-  readonly digests: readonly string[];
 }
 
 /**
@@ -30,12 +28,12 @@ interface Content {
  */
 export function emitServices(
   protocol: Protocol,
-  { constants, errors, digests }: Content,
+  { constants, errors }: Content,
   context: OutputContext & { readonly loading: Loading },
 ): EmittedFile {
   const { folder, sources } = context;
   const extension = outputExtension(protocol);
-  const imports = new ValueImports([TYPE], ["services", "Error"], context);
+  const imports = new ValueImports([TYPE], ["services"], context);
   const tables = ["routing", "schema"].map((name) => imports.add(`${folder}/${name}${extension}`, name));
   const services = protocol.roles
     .filter(({ isService }) => isService)
@@ -65,7 +63,7 @@ export function emitServices(
       : ["  constants: [", ...constantEntries.map((entry) => `    ${entry},`), "  ],"]),
     ...(uses.length === 0 ? [] : [`  uses: ${printStrings(uses)},`]),
     ...tables.map((name) => `  ${name},`),
-    ...digests,
+    "  sources: schema.sources,",
     "};",
   ].join("\n");
   const header = printHeader(filesOf(protocol), [["What `service()` needs in order to call the partitions."]]);

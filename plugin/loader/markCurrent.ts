@@ -2,7 +2,7 @@
 const SOURCES = /^ {2}sources: \{\s+stack: new Error\(\)\.stack,\s+digests: [^]*?^ {2}\},/m;
 
 /**
- * Removes the digests from a generated `index.ts` that the caller knows to be up to date, so that the compiled program
+ * Removes the digests from a generated `schema.ts` that the caller knows to be up to date, so that the compiled program
  * starts without its sources. Any other module stays as it is.
  */
 export function markCurrent(text: string): string {
@@ -17,7 +17,7 @@ export function allowAbsentSources(text: string): string {
   return text.replace(SOURCES, (found) => found.replace("{", "{ mayBeAbsent: true,"));
 }
 
-/** Reads the digests of a generated module's sources, by path, without running the module. It may be compiled. */
+/** Reads the digests in a generated `schema.ts`, by path, without running the module. It may be compiled. */
 export function readDigests(text: string): { readonly [file: string]: string } {
   const entries = [...(/^ +digests: \{$[^]*?^ +\}/m.exec(text)?.[0] ?? "").matchAll(/^ +(".*"): "(\w+)",/gm)];
   return Object.fromEntries(entries.map(([, file = "", digest = ""]) => [JSON.parse(file) as string, digest]));

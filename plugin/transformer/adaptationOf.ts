@@ -95,7 +95,7 @@ export function adaptationOf(text: string, file: string, options: AdaptOptions):
   return { folders, asWritten: system === undefined ? [] : asWritten, startsThreads, adapt };
 }
 
-/** An application may import `rewritten/index.ts` before any system, so that module starts a build too. */
+/** An application may import one of these modules before any system, so each starts a build too. */
 function adaptationOfGenerated(
   text: string,
   file: string,
@@ -103,7 +103,9 @@ function adaptationOfGenerated(
 ): Adaptation {
   const mark = importsJavaScript ? allowAbsentSources : markCurrent;
   const folder = resolve(file, "../..");
-  const isEntry = resolve(file) === resolve(outputIndex(folder)) || isNamed(basename(file), "service.ts");
+  const isEntry =
+    resolve(file) === resolve(outputIndex(folder)) ||
+    ["service.ts", "schema.ts"].some((name) => isNamed(basename(file), name));
   const builds = rewrite && isEntry && !/[\\/]node_modules[\\/]/.test(file);
   return {
     folders: builds ? [folder] : [],

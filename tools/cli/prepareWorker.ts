@@ -5,7 +5,7 @@
  */
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, extname, join, relative, resolve } from "node:path";
 import { isProjectModule, isRivenFile } from "../../plugin/loader/bindModule.ts";
 import { readDigests } from "../../plugin/loader/markCurrent.ts";
 import {
@@ -135,9 +135,15 @@ function candidatesOf(specifier: string, folder: string): readonly string[] {
   return withAncestors(folder).map((ancestor) => join(ancestor, "node_modules", name, "package.json"));
 }
 
+/** Reads the digests of the build to which a generated module belongs. */
+function digestsOf(generated: string): ReturnType<typeof readDigests> {
+  const schema = join(dirname(generated), `schema${extname(generated)}`);
+  return existsSync(schema) ? readDigests(readFileSync(schema, "utf8")) : {};
+}
+
 /** Lists the absolute paths of the files from which a generated module was built. */
 function sourcesOf(generated: string): readonly string[] {
-  const digests = readDigests(readFileSync(generated, "utf8"));
+  const digests = digestsOf(generated);
   const root = findSourceRoot(digests, [dirname(generated)]);
   return root === undefined ? [] : Object.keys(digests).map((file) => join(root, file));
 }
@@ -145,7 +151,7 @@ function sourcesOf(generated: string): readonly string[] {
 /** Returns the folder from which a compiled service was built, if its sources are present and unchanged. */
 function findSources(module: string, index: string | undefined): string | undefined {
   if (isTypeScript(module) || index === undefined) return undefined;
-  const digests = readDigests(readFileSync(index, "utf8"));
+  const digests = digestsOf(index);
   const root = findSourceRoot(digests, [dirname(index)]);
   if (root === undefined || findChangedSource(digests, root) !== undefined) return undefined;
   const own = basename(module).replace(/js$/, "ts");
@@ -172,7 +178,7 @@ function isBuilt(module: string, changed: readonly string[]): boolean {
   // The digests of a build cover only its sources, and would miss a new package or configuration.
   const isCovered = (path: string): boolean => sources.includes(path) || dirname(path) === dirname(generated);
   if (!sources.includes(module) || !changed.every(isCovered)) return false;
-  const digests = readDigests(readFileSync(generated, "utf8"));
+  const digests = digestsOf(generated);
   return findChangedSource(digests, findSourceRoot(digests, [dirname(generated)]) ?? "") === undefined;
 }
 

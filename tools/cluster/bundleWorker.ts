@@ -35,10 +35,11 @@ export async function bundleWorker(
     rewritten === undefined ? "const rewritten = undefined;" : `import rewritten from ${JSON.stringify(rewritten)};`,
     `await runWorker([${names.join(", ")}], rewritten);`,
   ].join("\n");
+  const schema = rewritten && join(dirname(rewritten), `schema${extname(rewritten)}`);
   const bundle = (replaced: ReadonlyMap<string, string>): Promise<readonly string[]> => {
     // The main thread checks the sources. Formatting this stack would make each worker parse its whole source map.
     const change = (path: string, text: string): string =>
-      path === rewritten ? text.replace("stack: new Error().stack", "stack: undefined") : (replaced.get(path) ?? text);
+      path === schema ? text.replace("stack: new Error().stack", "stack: undefined") : (replaced.get(path) ?? text);
     const rewrite = (path: string, text: string): Promise<string> => Promise.resolve(change(path, text));
     return bundleModules({ ...options, entry, rewrite, tsconfig: undefined, withRiven: true });
   };

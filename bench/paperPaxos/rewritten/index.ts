@@ -22,17 +22,9 @@ const rewritten: RewrittenSystem = {
   roles: [Proposer, Acceptor, Replica],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/paperPaxos/riven.plan.ts": "673a825571d87e25",
-      "bench/paperPaxos/protocol.ts": "21c04b8c20f36679",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum a7b4bc75
+// riven checksum 01797c2a

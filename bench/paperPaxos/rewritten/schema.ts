@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/paperPaxos/riven.plan.ts": "673a825571d87e25",
+      "bench/paperPaxos/protocol.ts": "21c04b8c20f36679",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -200,4 +207,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum f45be9f0
+// riven checksum fe37f928

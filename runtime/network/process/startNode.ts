@@ -74,7 +74,8 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
   const { file, security } = access;
   const described = requireProcess(file, options.process);
   const { name } = described;
-  if (file.rewritten) requireCurrent(options.rewritten ?? options.system.rewritten);
+  // The original takes its schema from the rewrite too.
+  requireCurrent(options.rewritten ?? options.system.rewritten);
   const ownNode = nodeOfProcess(described);
   const deployment = deployMembership(options, file, [], (address) => printLogical(address) === ownNode);
   const placements = placeProcesses(deployment, file);

@@ -21,17 +21,9 @@ const rewritten: RewrittenSystem = {
   roles: [Replica, Till],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/crdt-cart/riven.plan.ts": "55867e9f9a686960",
-      "samples/crdt-cart/protocol.ts": "49b458c3605200db",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 5c1d79f0
+// riven checksum 09fd3b93

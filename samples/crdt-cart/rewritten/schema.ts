@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/crdt-cart/riven.plan.ts": "55867e9f9a686960",
+      "samples/crdt-cart/protocol.ts": "49b458c3605200db",
+    },
+  },
   "roles": {
     "Shopper": {
       "external": true,
@@ -257,4 +264,4 @@ export const schema: ProtocolSchema = {
     "Till.closedAt": ["frozen"]
   }
 };
-// riven checksum cb3a1d8a
+// riven checksum 2919d918

@@ -22,18 +22,9 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Storage],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/kvs/riven.plan.ts": "a7060763b9ea2eb3",
-      "samples/kvs/protocol.ts": "5eec9ece56355b37",
-      "samples/kvs/signatures.ts": "885988b34fcb30b0",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum cd2869d3
+// riven checksum c4dd8eb6

@@ -8,6 +8,14 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/kvs/riven.plan.ts": "a7060763b9ea2eb3",
+      "samples/kvs/protocol.ts": "5eec9ece56355b37",
+      "samples/kvs/signatures.ts": "885988b34fcb30b0",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -168,4 +176,4 @@ export const schema: ProtocolSchema = {
     "comparedColumns": {"Leader.stored": [["collisions"], ["signature"]]}
   }
 };
-// riven checksum a66de754
+// riven checksum 1f80534a

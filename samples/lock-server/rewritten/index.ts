@@ -22,17 +22,9 @@ const rewritten: RewrittenSystem = {
   roles: [LockServer, Store, Directory],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/lock-server/riven.plan.ts": "95df0cea791483c4",
-      "samples/lock-server/protocol.ts": "498d917fc86a8d39",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum c2bb63ef
+// riven checksum ece1edcd

@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/lock-server/riven.plan.ts": "95df0cea791483c4",
+      "samples/lock-server/protocol.ts": "498d917fc86a8d39",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -269,4 +276,4 @@ export const schema: ProtocolSchema = {
     "Directory.find": ["frozen"]
   }
 };
-// riven checksum 7561456b
+// riven checksum 93d83c45

@@ -17,18 +17,9 @@ const rewritten: RewrittenSystem = {
   roles: [Notary],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/notary/riven.plan.ts": "579ece94634190ca",
-      "samples/notary/protocol.ts": "5f91977923f7291f",
-      "samples/notary/signatures.ts": "e60867e4c031a146",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum e4474aaa
+// riven checksum 704f29ea

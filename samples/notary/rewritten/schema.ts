@@ -8,6 +8,14 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/notary/riven.plan.ts": "579ece94634190ca",
+      "samples/notary/protocol.ts": "5f91977923f7291f",
+      "samples/notary/signatures.ts": "e60867e4c031a146",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -67,4 +75,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Notary.record": ["frozen"]}
 };
-// riven checksum 3b512e60
+// riven checksum 4b5a4110

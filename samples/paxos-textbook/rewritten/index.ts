@@ -22,17 +22,9 @@ const rewritten: RewrittenSystem = {
   uses: ["promises"],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/paxos-textbook/riven.plan.ts": "71027c85e5dd217f",
-      "samples/paxos-textbook/protocol.ts": "952ebea2a7459aab",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 3059d6cf
+// riven checksum 4a8f7d82

@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/paxos-textbook/riven.plan.ts": "71027c85e5dd217f",
+      "samples/paxos-textbook/protocol.ts": "952ebea2a7459aab",
+    },
+  },
   "roles": {
     "Client": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
     "Acceptor": {
@@ -123,4 +130,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Acceptor": [["accepted", {"each": "value"}, "slot"]]}
   }
 };
-// riven checksum 1b5ff5d3
+// riven checksum c0786365

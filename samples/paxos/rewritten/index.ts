@@ -26,18 +26,9 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/paxos/riven.plan.ts": "edef29a07b1a9023",
-      "samples/paxos/protocol.ts": "f3409ef4fe89bf9a",
-      "samples/paxos/jitter.ts": "ffae542058a53a0d",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 11408d54
+// riven checksum ddd963dd

@@ -8,6 +8,14 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/paxos/riven.plan.ts": "edef29a07b1a9023",
+      "samples/paxos/protocol.ts": "f3409ef4fe89bf9a",
+      "samples/paxos/jitter.ts": "ffae542058a53a0d",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -752,4 +760,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 4077f70e
+// riven checksum 843295fe

@@ -18,19 +18,9 @@ const rewritten: RewrittenSystem = {
   roles: [Replica],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/pbft/riven.plan.ts": "95bbc42c89110174",
-      "samples/pbft/protocol.ts": "202d49b67e634c83",
-      "samples/pbft/messages.ts": "1ef260ec4f381748",
-      "samples/pbft/signatures.ts": "268155571d333581",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum fd0a3bb8
+// riven checksum 27839e3a

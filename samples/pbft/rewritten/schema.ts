@@ -8,6 +8,15 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/pbft/riven.plan.ts": "95bbc42c89110174",
+      "samples/pbft/protocol.ts": "202d49b67e634c83",
+      "samples/pbft/messages.ts": "1ef260ec4f381748",
+      "samples/pbft/signatures.ts": "268155571d333581",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -509,4 +518,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum a4193413
+// riven checksum a6d261c6

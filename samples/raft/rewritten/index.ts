@@ -21,19 +21,9 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/raft/riven.plan.ts": "dfc1a7a8fd730d45",
-      "samples/raft/protocol.ts": "c2d4ed454fea9381",
-      "samples/raft/log.ts": "954f30391a0168e9",
-      "samples/raft/stateMachine.ts": "113dc48b8763b32b",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 828df153
+// riven checksum 59cc43a3

@@ -8,6 +8,15 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/raft/riven.plan.ts": "dfc1a7a8fd730d45",
+      "samples/raft/protocol.ts": "c2d4ed454fea9381",
+      "samples/raft/log.ts": "954f30391a0168e9",
+      "samples/raft/stateMachine.ts": "113dc48b8763b32b",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -206,4 +215,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum a3d5ae0c
+// riven checksum ffb1e5d5

@@ -20,18 +20,9 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "riven.plan.ts": "39a8514130005084",
-      "protocol.ts": "5f442c9681ade766",
-      "store.ts": "adc1062d2e565dfc",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 8d3a524e
+// riven checksum 394bb6ff

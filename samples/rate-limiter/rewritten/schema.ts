@@ -8,6 +8,14 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "riven.plan.ts": "39a8514130005084",
+      "protocol.ts": "5f442c9681ade766",
+      "store.ts": "adc1062d2e565dfc",
+    },
+  },
   "roles": {
     "Gateway": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
     "RateLimiter": {
@@ -82,4 +90,4 @@ export const schema: ProtocolSchema = {
   "plainClasses": ["ConsumeDto"],
   "inputClasses": ["ConsumeDto"]
 };
-// riven checksum d98e87ca
+// riven checksum da13f9da

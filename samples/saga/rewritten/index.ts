@@ -22,17 +22,9 @@ const rewritten: RewrittenSystem = {
   uses: ["promises"],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/saga/riven.plan.ts": "dbf53eaa18622eb4",
-      "samples/saga/protocol.ts": "c8f38a03c110299f",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum f64f32eb
+// riven checksum 90909f79

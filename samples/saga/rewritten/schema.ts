@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/saga/riven.plan.ts": "dbf53eaa18622eb4",
+      "samples/saga/protocol.ts": "c8f38a03c110299f",
+    },
+  },
   "roles": {
     "Customer": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
     "Hotels": {
@@ -174,4 +181,4 @@ export const schema: ProtocolSchema = {
   },
   "plan": {"payloads": {"Agency.book": ["frozen", "closed"], "Agency.status": ["frozen"]}}
 };
-// riven checksum bd9b989c
+// riven checksum 7202b021

@@ -19,16 +19,9 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/search/search.ts": "5b05b3ceec55ae1b",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 429226cc
+// riven checksum 4daa7c5b

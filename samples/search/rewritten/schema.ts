@@ -8,6 +8,12 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/search/search.ts": "5b05b3ceec55ae1b",
+    },
+  },
   "roles": {
     "Search": {
       "external": false,
@@ -78,4 +84,4 @@ export const schema: ProtocolSchema = {
   "errors": ["DuplicateDocument"],
   "plan": {"payloads": {"Search.add": ["closed"], "Search.search": ["closed"]}}
 };
-// riven checksum 63af9174
+// riven checksum 607e9210

@@ -17,13 +17,8 @@ const services: BuiltServices = {
   ],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/search/search.ts": "5b05b3ceec55ae1b",
-    },
-  },
+  sources: schema.sources,
 };
 
 export default services;
-// riven checksum e3b5f1d0
+// riven checksum aea4034d

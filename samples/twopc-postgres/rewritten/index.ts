@@ -20,17 +20,9 @@ const rewritten: RewrittenSystem = {
   uses: ["promises"],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/twopc-postgres/riven.plan.ts": "0397e33ce6bb8383",
-      "samples/twopc-postgres/protocol.ts": "939c053b8793be82",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum a3f85762
+// riven checksum 5b6371c5

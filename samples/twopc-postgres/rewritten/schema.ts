@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/twopc-postgres/riven.plan.ts": "0397e33ce6bb8383",
+      "samples/twopc-postgres/protocol.ts": "939c053b8793be82",
+    },
+  },
   "roles": {
     "Customer": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
     "Coordinator": {
@@ -173,4 +180,4 @@ export const schema: ProtocolSchema = {
     "Bank.finish": ["frozen"]
   }
 };
-// riven checksum 6ab68a21
+// riven checksum 33fd1668

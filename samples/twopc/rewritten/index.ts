@@ -29,17 +29,9 @@ const rewritten: RewrittenSystem = {
   uses: ["journals"],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/twopc/riven.plan.ts": "db90ac263d829e7e",
-      "samples/twopc/protocol.ts": "1458d5c9b05a97c0",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum a6466317
+// riven checksum bf6b3a6c

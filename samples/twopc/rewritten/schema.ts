@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/twopc/riven.plan.ts": "db90ac263d829e7e",
+      "samples/twopc/protocol.ts": "1458d5c9b05a97c0",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -147,4 +154,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum b2812dc9
+// riven checksum a170a061

@@ -19,17 +19,9 @@ const rewritten: RewrittenSystem = {
   roles: [Replica],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/viewstamped/riven.plan.ts": "df63741b2beeb717",
-      "samples/viewstamped/protocol.ts": "282c41551277985a",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 011d0509
+// riven checksum 94961e3e

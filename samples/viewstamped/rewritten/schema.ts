@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/viewstamped/riven.plan.ts": "df63741b2beeb717",
+      "samples/viewstamped/protocol.ts": "282c41551277985a",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -260,4 +267,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 9ed24fe7
+// riven checksum 48efaed6

@@ -21,17 +21,9 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Participant],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/voting/riven.plan.ts": "81abea0b7a54b72c",
-      "samples/voting/protocol.ts": "01b5869a615447c5",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 09ce5f1c
+// riven checksum 7616c1f4

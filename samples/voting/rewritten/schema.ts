@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/voting/riven.plan.ts": "81abea0b7a54b72c",
+      "samples/voting/protocol.ts": "01b5869a615447c5",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -70,4 +77,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Participant.vote": ["frozen"]},
   "plan": {"payloads": {"Leader.propose": ["frozen", "closed"], "Leader.voted": ["frozen"]}}
 };
-// riven checksum 889c133c
+// riven checksum 84e0d758

@@ -19,16 +19,9 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/wiki/wiki.ts": "12117936c516c319",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 0236ea9d
+// riven checksum 102711ba

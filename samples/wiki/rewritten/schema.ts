@@ -8,6 +8,12 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/wiki/wiki.ts": "12117936c516c319",
+    },
+  },
   "roles": {
     "Wiki": {
       "external": false,
@@ -62,4 +68,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Wiki.save": ["frozen"], "Wiki.read": ["frozen"], "Wiki.compare": ["frozen"]},
   "errors": ["NotFound", "EditConflict", "TooLong"]
 };
-// riven checksum 6800691e
+// riven checksum ca635ab4

@@ -19,13 +19,8 @@ const services: BuiltServices = {
   ],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/wiki/wiki.ts": "12117936c516c319",
-    },
-  },
+  sources: schema.sources,
 };
 
 export default services;
-// riven checksum 1e9e86de
+// riven checksum 0c018726

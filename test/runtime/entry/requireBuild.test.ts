@@ -1,6 +1,7 @@
-import { On, Role } from "riven";
-import { instances, start, startNode, system } from "riven/runtime";
+import { Ask, On, Role, Service } from "riven";
+import { instances, readJournal, service, start, startNode, system } from "riven/runtime";
 import rewritten, { schema } from "../../fixtures/counter/rewritten/index.ts";
+import { schema as direct } from "../../fixtures/counter/rewritten/schema.ts";
 import counter from "../../fixtures/counter/run.ts";
 
 @Role()
@@ -9,6 +10,13 @@ class Adder {
 
   @On() add(m: { amount: number }): void {
     this.total += m.amount;
+  }
+}
+
+@Service()
+class Tally {
+  @Ask() count(): number {
+    return 0;
   }
 }
 
@@ -28,6 +36,22 @@ it("refuses the original with a schema that is older than the sources", async ()
   const digests = Object.fromEntries(Object.keys(schema.sources?.digests ?? {}).map((file) => [file, "earlier"]));
   const stale = { ...schema, sources: { stack: undefined, digests } };
   await expect(start({ system: { ...counter, schema: stale } })).rejects.toThrow("The build is out of date");
+});
+
+it("identifies the sources, however the schema is imported", () => {
+  expect(Object.keys(direct.sources?.digests ?? {})).toContain("test/fixtures/counter/protocol.ts");
+  for (const carrier of [schema, rewritten.schema, rewritten]) expect(carrier?.sources).toBe(direct.sources);
+});
+
+it("refuses an empty path for the data, which would mean the working directory", async () => {
+  const message = "The path of the data directory is empty";
+  const node = { process: "counters-main-0", cluster: "riven.cluster.json", insecureLoopback: true };
+  const address = { role: "Counters", id: "counters-1", component: "main", partition: 0 };
+  await expect(start({ system: counter, rewritten, data: "" })).rejects.toThrow(message);
+  await expect(start({ system: counter, rewritten, data: "", threads: 2 })).rejects.toThrow(message);
+  await expect(startNode({ system: counter, rewritten, ...node, data: "" })).rejects.toThrow(message);
+  await expect(service(Tally, { data: "" })).rejects.toThrow(message);
+  await expect(readJournal("", address, "ledger")).rejects.toThrow(message);
 });
 
 it("refuses durable state without a directory, as written and rewritten", async () => {

@@ -76,8 +76,8 @@ test("rebuilds after the protocol, its plan or an import changes, and continues 
   edit("echo/riven.plan.ts", "into: 2", "into: 3");
   expect(await printed.until("\n\n")).toMatch(/^verified: .*\n\n$/);
   await printed.until("\n\n"); // what restarts together
-  expect(await printed.until("\n")).toBe("wrote   echo/rewritten/index.ts\n");
   expect(await printed.until("\n")).toBe("wrote   echo/rewritten/routing.ts\n");
+  expect(await printed.until("\n")).toBe("wrote   echo/rewritten/schema.ts\n");
 
   edit("echo/riven.plan.ts", '"id"', '"nothing"');
   expect(await printed.until("Nothing was written.\n")).toContain("echo/riven.plan.ts:");
@@ -136,11 +136,11 @@ test("rebuilds when a file appears, returns, shadows another, or configures the 
   const counts = { "number.ts": "export type Count = number;", "string.ts": "export type Count = string;" };
   const mapping = (file: string): Files => ({ "package.json": { imports: { "#count": file } } });
   const indirect = { "shared/deep/dep.ts": 'export type { Count } from "#count";' };
-  await after({ ...counts, ...indirect, ...mapping("./number.ts") }, "wrote   echo/rewritten/index.ts");
+  await after({ ...counts, ...indirect, ...mapping("./number.ts") }, "wrote   echo/rewritten/schema.ts");
   await after(mapping("./string.ts"), "Operator '+' cannot be applied");
   await after({ "base.json": "{ broken" }, "error RVN40");
   rmSync(join(root, "shared/deep/dep.ts"));
-  await after({ "base.json": { extends: join(repository, "tsconfig.json") } }, "wrote   echo/rewritten/index.ts");
+  await after({ "base.json": { extends: join(repository, "tsconfig.json") } }, "wrote   echo/rewritten/schema.ts");
   await after({ "echo/rewritten/routing.ts": "mine" }, "did not write echo/rewritten/routing.ts");
   rmSync(join(folder, "rewritten"), { recursive: true });
   await printed.until("wrote   echo/rewritten/routing.ts");

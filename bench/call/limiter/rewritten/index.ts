@@ -24,17 +24,9 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/call/limiter/riven.plan.ts": "23eda790828bc9bb",
-      "bench/call/limiter/protocol.ts": "7d228984b8944b07",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 1d456524
+// riven checksum 518c3bb0

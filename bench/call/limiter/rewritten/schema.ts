@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/call/limiter/riven.plan.ts": "23eda790828bc9bb",
+      "bench/call/limiter/protocol.ts": "7d228984b8944b07",
+    },
+  },
   "roles": {
     "Caller": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
     "Limiter": {
@@ -90,4 +97,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Limiter.take": ["frozen"], "LayeredLimiter.take": ["frozen"], "ExpiringLimiter.take": ["frozen"]}
 };
-// riven checksum a66b2889
+// riven checksum 759e042d

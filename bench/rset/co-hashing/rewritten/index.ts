@@ -18,18 +18,9 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Replica],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/co-hashing/riven.plan.ts": "0882759b716fc8ae",
-      "bench/rset/co-hashing/protocol.ts": "d74ef8817380b62a",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 4409e0ce
+// riven checksum efb8ad77

@@ -8,6 +8,14 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/co-hashing/riven.plan.ts": "0882759b716fc8ae",
+      "bench/rset/co-hashing/protocol.ts": "d74ef8817380b62a",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -113,4 +121,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum e0fb52fb
+// riven checksum e0303f77

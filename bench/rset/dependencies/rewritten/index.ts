@@ -18,20 +18,9 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Replica],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/dependencies/riven.plan.ts": "962fa5fb6e025052",
-      "bench/rset/dependencies/protocol.ts": "feffd2516260537f",
-      "bench/rset/hash.ts": "4feb70dfff51f8c0",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-      "bench/rset/receipts.ts": "dae7cf71b6ff0dcd",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 5483707c
+// riven checksum 3e40988f

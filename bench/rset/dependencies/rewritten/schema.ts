@@ -8,6 +8,16 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/dependencies/riven.plan.ts": "962fa5fb6e025052",
+      "bench/rset/dependencies/protocol.ts": "feffd2516260537f",
+      "bench/rset/hash.ts": "4feb70dfff51f8c0",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
+      "bench/rset/receipts.ts": "dae7cf71b6ff0dcd",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -131,4 +141,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum c0f8da1f
+// riven checksum a2e4ae4e

@@ -18,18 +18,9 @@ const rewritten: RewrittenSystem = {
   roles: [Leader],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/functional/riven.plan.ts": "7bce1f2fc2d72547",
-      "bench/rset/functional/protocol.ts": "c8e8bc087d01a4c3",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 0ce0f431
+// riven checksum b60747f7

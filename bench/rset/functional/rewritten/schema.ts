@@ -8,6 +8,14 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/functional/riven.plan.ts": "7bce1f2fc2d72547",
+      "bench/rset/functional/protocol.ts": "c8e8bc087d01a4c3",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -61,4 +69,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Leader.insert": ["frozen"]}
 };
-// riven checksum 7c8140f4
+// riven checksum adf32343

@@ -19,18 +19,9 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Replica],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/monotonic/riven.plan.ts": "4883362353cbc2f0",
-      "bench/rset/monotonic/protocol.ts": "d9a993b7f9787873",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum a56d3179
+// riven checksum 90855e3f

@@ -8,6 +8,14 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/monotonic/riven.plan.ts": "4883362353cbc2f0",
+      "bench/rset/monotonic/protocol.ts": "d9a993b7f9787873",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -130,4 +138,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Leader": [["ballot"]]}
   }
 };
-// riven checksum 53c49f0c
+// riven checksum 73a2277f

@@ -19,18 +19,9 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Replica],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/mutually-independent/riven.plan.ts": "cec67a0fadca70c7",
-      "bench/rset/mutually-independent/protocol.ts": "d74ef8817380b62a",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum acdb716d
+// riven checksum 97bd8767

@@ -8,6 +8,14 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/mutually-independent/riven.plan.ts": "cec67a0fadca70c7",
+      "bench/rset/mutually-independent/protocol.ts": "d74ef8817380b62a",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -113,4 +121,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 17948b84
+// riven checksum 5bf9fbed

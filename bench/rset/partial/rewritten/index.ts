@@ -18,19 +18,9 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Replica],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/partial/riven.plan.ts": "533ed677c3f1be11",
-      "bench/rset/partial/protocol.ts": "550239a797b91811",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-      "bench/rset/receipts.ts": "dae7cf71b6ff0dcd",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 0195b358
+// riven checksum 9a989473

@@ -8,6 +8,15 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/partial/riven.plan.ts": "533ed677c3f1be11",
+      "bench/rset/partial/protocol.ts": "550239a797b91811",
+      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
+      "bench/rset/receipts.ts": "dae7cf71b6ff0dcd",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -134,4 +143,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 60b5bff5
+// riven checksum 180f51ae

@@ -22,17 +22,9 @@ const rewritten: RewrittenSystem = {
   uses: ["promises"],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/faults/leases/riven.plan.ts": "a5feda0d921ccf30",
-      "test/faults/leases/protocol.ts": "eb076b7a4411209b",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 26d84c19
+// riven checksum 04403630

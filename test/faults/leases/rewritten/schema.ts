@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "test/faults/leases/riven.plan.ts": "a5feda0d921ccf30",
+      "test/faults/leases/protocol.ts": "eb076b7a4411209b",
+    },
+  },
   "roles": {
     "Client": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
     "Leases": {
@@ -74,4 +81,4 @@ export const schema: ProtocolSchema = {
     "Stopwatch.lap": ["frozen"]
   }
 };
-// riven checksum 0e2bc944
+// riven checksum 556c635a

@@ -17,17 +17,9 @@ const rewritten: RewrittenSystem = {
   roles: [Ledger],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/faults/ledger/riven.plan.ts": "d1eea9d46b9d7216",
-      "test/faults/ledger/protocol.ts": "2a5c55de87435dcf",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum eb2061b7
+// riven checksum 19408ce3

@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "test/faults/ledger/riven.plan.ts": "d1eea9d46b9d7216",
+      "test/faults/ledger/protocol.ts": "2a5c55de87435dcf",
+    },
+  },
   "roles": {
     "Client": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
     "Ledger": {
@@ -64,4 +71,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Ledger.deposit": ["frozen"], "Ledger.transfer": ["frozen"], "Ledger.audit": ["frozen"]},
   "plan": {"comparedColumns": {"Ledger.deposit": [["epoch"]]}}
 };
-// riven checksum af43d175
+// riven checksum c042f4fc

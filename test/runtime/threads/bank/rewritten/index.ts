@@ -22,16 +22,9 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/runtime/threads/bank/services.ts": "309d97824821326c",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 6bc77fa4
+// riven checksum f69b9257

@@ -8,6 +8,12 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "test/runtime/threads/bank/services.ts": "309d97824821326c",
+    },
+  },
   "roles": {
     "Bank": {
       "external": false,
@@ -153,4 +159,4 @@ export const schema: ProtocolSchema = {
     "payloads": {"Bank.depositSoon": ["closed"], "Tickets.approved": ["closed"], "Tickets.approvedAtOnce": ["closed"]}
   }
 };
-// riven checksum e76e71f9
+// riven checksum 90cdb106

@@ -20,13 +20,8 @@ const services: BuiltServices = {
   uses: ["promises"],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/runtime/threads/bank/services.ts": "309d97824821326c",
-    },
-  },
+  sources: schema.sources,
 };
 
 export default services;
-// riven checksum 898934f5
+// riven checksum 57aa199c

@@ -20,16 +20,9 @@ const rewritten: RewrittenSystem = {
   uses: ["promises"],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/runtime/threads/deeds/services.ts": "b43f9c2eb882247b",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 8214267b
+// riven checksum 6fddde62

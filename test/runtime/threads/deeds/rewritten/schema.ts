@@ -8,6 +8,12 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "test/runtime/threads/deeds/services.ts": "b43f9c2eb882247b",
+    },
+  },
   "roles": {
     "Chain": {
       "external": false,
@@ -125,4 +131,4 @@ export const schema: ProtocolSchema = {
     "Deeds.hitsAndMisses": ["frozen"]
   }
 };
-// riven checksum 0b43c29a
+// riven checksum 0bd6331f

@@ -14,13 +14,8 @@ const services: BuiltServices = {
   uses: ["promises"],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/runtime/threads/deeds/services.ts": "b43f9c2eb882247b",
-    },
-  },
+  sources: schema.sources,
 };
 
 export default services;
-// riven checksum 9a2adf02
+// riven checksum c5b5723d

@@ -19,17 +19,9 @@ const rewritten: RewrittenSystem = {
   uses: ["promises"],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/runtime/threads/tenants/riven.plan.ts": "0ba11f2ff3f849e6",
-      "test/runtime/threads/tenants/protocol.ts": "8328f9bf0e1fe4a7",
-    },
-  },
+  sources: schema.sources,
 };
 
-const checkedSchema: typeof schema = { ...schema, sources: rewritten.sources };
-
-export { checkedSchema as schema };
+export { schema };
 export default rewritten;
-// riven checksum 4b1e5c65
+// riven checksum e59fd513

@@ -8,6 +8,13 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "test/runtime/threads/tenants/riven.plan.ts": "0ba11f2ff3f849e6",
+      "test/runtime/threads/tenants/protocol.ts": "8328f9bf0e1fe4a7",
+    },
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -110,4 +117,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 74739f34
+// riven checksum 3e784b99

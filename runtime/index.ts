@@ -65,6 +65,7 @@ export {
   writeProcessRecord,
 } from "./network/process/processDirectory.ts";
 export { prepareWrite } from "./loading/logStream.ts";
+export { PROM_CLIENT } from "./network/process/defaultRegistries.ts";
 export { jsonLog, startNode, type StartNodeOptions } from "./network/process/startNode.ts";
 export { type ProcessUsage, usageOf } from "./network/process/usage.ts";
 export { standBy } from "./network/process/standBy.ts";

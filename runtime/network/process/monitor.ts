@@ -8,6 +8,7 @@ import { listenOn, type Address, type Security } from "../transport/connection.t
 import { hasFreeDescriptors, RESERVE } from "../transport/freeDescriptors.ts";
 import type { Link, PeerCounters } from "../transport/link.ts";
 import { labelOfPeer } from "../transport/tcpTransport.ts";
+import { listDefaultRegistries } from "./defaultRegistries.ts";
 import type { Incarnation, NodeProcess } from "./nodeProcess.ts";
 
 export interface MonitorOptions {
@@ -178,10 +179,7 @@ export async function startMonitor(address: Address, security: Security, process
     else if (path !== "/metrics") response.writeHead(404).end();
     else {
       // The protocol's sinks may register metrics at any time.
-      for (const { name } of register.getMetricsAsArray()) {
-        const metric = register.getSingleMetric(name);
-        if (metric !== undefined && registry.getSingleMetric(name) === undefined) registry.registerMetric(metric);
-      }
+      for (const source of [register, ...listDefaultRegistries()]) addMissingMetrics(registry, source);
       registry.metrics().then(
         (text) => response.writeHead(200, { "content-type": registry.contentType }).end(text),
         () => response.writeHead(500).end(),
@@ -198,6 +196,13 @@ export async function startMonitor(address: Address, security: Security, process
       server.closeAllConnections();
     },
   };
+}
+
+function addMissingMetrics(registry: MetricRegistry, source: MetricRegistry): void {
+  for (const { name } of source.getMetricsAsArray()) {
+    const metric = source.getSingleMetric(name);
+    if (metric !== undefined && registry.getSingleMetric(name) === undefined) registry.registerMetric(metric);
+  }
 }
 
 const MAX_CONNECTIONS = 64;

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ProtocolSchema } from "../../../decorators/schema.ts";
-import { digest, type SystemDefinition, temporaryDirectory } from "../../../runtime/index.ts";
+import { digest, PROM_CLIENT, type SystemDefinition, temporaryDirectory } from "../../../runtime/index.ts";
 import { BUNDLE_URL, bundleModules } from "../bundleModules.ts";
 import { rewritePredictors } from "../rewritePredictors.ts";
 import { isProjectModule } from "../../../plugin/loader/bindModule.ts";
@@ -36,6 +36,7 @@ export interface Bundle {
 
 const MAIN = pathOf("../process/bundleMain");
 const GENERATOR = pathOf("../../simulator/workload/generateSystem");
+const REGISTRIES = pathOf("../../../runtime/network/process/defaultRegistries");
 const PLACEHOLDER = "riven-build-digest";
 
 /** @throws Error with the source location when a module cannot be compiled. */
@@ -71,7 +72,7 @@ export async function createBundle({
       entry,
       outfile,
       tsconfig,
-      rewrite: (path, text) => Promise.resolve(predictors.get(path)?.code ?? text),
+      rewrite: (path, text) => Promise.resolve(predictors.get(path)?.code ?? withServedMetrics(path, text)),
       standaloneRoot: dirname(modulePath),
     });
     const text = readFileSync(outfile, "utf8");
@@ -84,6 +85,12 @@ export async function createBundle({
   } finally {
     directory.release();
   }
+}
+
+/** Lets the monitor serve the default registry of a bundled copy of `prom-client`. Any other module stays as it is. */
+function withServedMetrics(path: string, text: string): string {
+  if (!PROM_CLIENT.test(path)) return text;
+  return `${text}\nrequire(${quote(REGISTRIES)}).addBundledRegistry(exports.register);\n`;
 }
 
 /** Locates one of Riven's modules, which is TypeScript in the repository and JavaScript in the package. */

@@ -1,4 +1,5 @@
 /** Reads a data directory without changing it, and finds every reason why a deployment must not start on it. */
+import { encodedOf } from "../../kernel/wire/codec/block.ts";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { WrittenInput } from "../../kernel/state/runtimeState.ts";
@@ -175,7 +176,7 @@ function findDeliveryProblem(
   const sender = roles.get(senderRole);
   if (sender === undefined || !(sender.isOpen || sender.instances.has(senderId)))
     return `its sender ${senderRole}/${senderId} is not part of this run`;
-  const problem = sender.external ? handler?.input?.read(senderRole, payload).problem : undefined;
+  const problem = sender.external ? handler?.input?.read(senderRole, encodedOf(payload)).problem : undefined;
   return problem && `${instance.role}.${name} no longer accepts its message (${problem})`;
 }
 

@@ -5,6 +5,7 @@
  *     await client.ask(Counters, "counters", "increment", { name: "a" });    // goes to the partition that owns "a"
  *     await client.ask(Counters, "counters", "increment", JSON.parse("{}")); // not sent, because `name` is missing
  */
+import { encodedOf } from "../wire/codec/block.ts";
 import { printRejection } from "../schema/inputRules.ts";
 import { type DeployedHandler, type Deployment, receives } from "../system/deployment.ts";
 import { References, sendToOutbox, type Outbox, type ReferencedNode } from "../system/references.ts";
@@ -53,7 +54,7 @@ export class ClientOutbox implements Outbox {
   send(target: ReferencedNode, handler: DeployedHandler, written: unknown): Routed | string {
     const { input, shapes } = handler;
     const payload = encodePayload(written, shapes.writing, this.#deployment.rules.external);
-    const read = input?.read(this.#self.role, payload);
+    const read = input?.read(this.#self.role, encodedOf(payload));
     // A getter may give another result each time, and the route must fit the result that was encoded.
     const sent = read !== undefined && "payload" in read ? read.payload : written;
     const problem = read?.problem ?? findVariantProblem(handler, sent);

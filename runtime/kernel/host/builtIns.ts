@@ -10,7 +10,7 @@
  * sealed, because libraries assign `Object.hasOwn` or `error.toString`, and freezing would make both fail.
  */
 import { ambient } from "../../../decorators/ambient.ts";
-import { compile } from "../wire/codec/learnedShapes.ts";
+import { compile } from "../wire/codec/compile.ts";
 
 const ROOTS: readonly object[] = [Object, Object.prototype, Function, Function.prototype];
 
@@ -102,8 +102,7 @@ function createComparison(members: readonly Member[], extensible: readonly objec
     ({ owner, name }, index) =>
       `owner${String(ROOTS.indexOf(owner))}[${JSON.stringify(name)}] === value${String(index)}`,
   );
-  const compiled = compile(parameters, `() => ${tests.join(" && ")}`) as (() => boolean) | undefined;
-  const hasMembers = compiled ?? (() => members.every(({ owner, name, value }) => Reflect.get(owner, name) === value));
+  const hasMembers = compile("builtIns", parameters, `() => ${tests.join(" && ")}`) as () => boolean;
   if (extensible.length === 0) return hasMembers;
   const count = countKeys(extensible);
   const hasProto = "__proto__" in Object.prototype;

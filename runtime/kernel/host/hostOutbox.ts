@@ -6,6 +6,7 @@
  * from.page({ keys: undefined });       // The receiver would reject this. The handler goes on, and then fails.
  * ```
  */
+import { encodedOf } from "../wire/codec/block.ts";
 import { framesOf } from "../system/errors.ts";
 import { printableError } from "./thrownErrors.ts";
 import type { ContinuationScheduler } from "../parts/asyncPart.ts";
@@ -292,7 +293,9 @@ export class HostOutbox implements Outbox {
     const { input } = handler;
     // The receiver of a request rejects it with a reply. Any other message would seem to have failed in its handler.
     const isUnusual = hasEncodedUnusual() && handler.ask === undefined;
-    const mismatch = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded, isUnusual);
+    const mismatch = external
+      ? input?.read(role, encodedOf(encoded)).problem
+      : input?.findServerProblem(role, encodedOf(encoded), isUnusual);
     const problem = mismatch ?? findVariantProblem(handler, payload);
     if (problem !== undefined) {
       this.#fail(target, handler, problem);

@@ -2,6 +2,7 @@
  * Decides whether a message from a client's process may reach its handler. For `@On() put(m: { key: string })`,
  * partitioned by `m.key`, it refuses `{ key: 7 }`, and also `{ key: "a" }` at a partition that does not own "a".
  */
+import { encodedOf } from "../wire/codec/block.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { findSizeProblem } from "../system/senderRules.ts";
 import type { DeployedInstance } from "../wire/address.ts";
@@ -32,7 +33,7 @@ export function findArrivalProblem(
   // The transport admits forwards, which carry the original sender, only from the node's own components.
   const excess = findSizeProblem(payload, handler.internal ? "forward" : "external");
   if (excess !== undefined) return excess;
-  const read = handler.input?.read(from.role, payload);
+  const read = handler.input?.read(from.role, encodedOf(payload));
   if (read === undefined || read.problem !== undefined) return read?.problem;
   offerDecoded(payload, read.payload);
   const { variant } = handler;

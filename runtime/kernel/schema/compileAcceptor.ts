@@ -5,7 +5,7 @@
  *     @On() put(m: { key: string; tags: Set<string> }) { … } // it knows no Sets, and leaves all to the validator
  */
 import type { ObjectSchema, Schema } from "../../../decorators/schema.ts";
-import { compile } from "../wire/codec/learnedShapes.ts";
+import { compile } from "../wire/codec/compile.ts";
 
 /** Bounds the generated code for a large type. */
 const MAX_TESTS = 400;
@@ -20,7 +20,11 @@ type TestOf = (type: Schema, value: string) => string;
 export function compileAcceptor(schema: Schema): (payload: unknown) => boolean {
   let budget = MAX_TESTS;
   const testOf: TestOf = (type, value) => (--budget < 0 ? "false" : (testOfKind(type, value, testOf) ?? "false"));
-  const accepts = compile({ Array, Buffer, Object, Uint8Array }, `(payload) => ${testOf(schema, "payload")}`);
+  const accepts = compile(
+    "acceptor",
+    { Array, Buffer, Object, Uint8Array },
+    `(payload) => ${testOf(schema, "payload")}`,
+  );
   return (accepts ?? (() => false)) as (payload: unknown) => boolean;
 }
 

@@ -18,7 +18,9 @@ import {
   type RoleSchema,
   type Schema,
 } from "../../../decorators/schema.ts";
-import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { bytesOf, type Encoded } from "../wire/codec/block.ts";
+import type { PayloadRules } from "../wire/codec/payloadRules.ts";
+import { decodeMessage } from "../wire/codec/payloadDecoder.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { MessageShapes } from "../wire/codec/messageShapes.ts";
@@ -50,12 +52,23 @@ export interface InputRules {
    *
    * @param isUnusual Also looks for a NaN that the plan excludes, and for too many levels.
    */
-  findServerProblem(role: string, bytes: Uint8Array, isUnusual: boolean): string | undefined;
+  findServerProblem(role: string, encoded: Encoded, isUnusual: boolean): string | undefined;
   /** Decodes and validates the payload of a message from an external role. */
   read(
     role: string,
-    bytes: Uint8Array,
+    encoded: Encoded,
   ): { readonly payload: unknown; readonly problem?: never } | { readonly problem: string };
+  /**
+   * Encodes and validates a message of an external role. The result is valid until the next write. Its `payload` agrees
+   * with the bytes even if a getter answers differently each time, so the routing key must be computed from it.
+   *
+   * @throws PayloadError or PayloadTooLarge if the value cannot be encoded.
+   */
+  write(
+    role: string,
+    value: unknown,
+    rules: PayloadRules,
+  ): { readonly encoded: Encoded; readonly payload: unknown; readonly problem?: never } | { readonly problem: string };
 }
 
 /** Returns the schema of a role; undefined when there is no schema, or the role is declared outside the protocol. */
@@ -87,20 +100,20 @@ export function createInputRules(
     const permitted = senders.size === 0 ? "no role" : `only ${described.senders.join(" and ")}`;
     return `${permitted} may send it; to accept ${sender}, name that role in the type of the from parameter or, if the role is external and there is no such parameter, give the decorator the option external: true`;
   };
-  return {
+  const input: InputRules = {
     findSenderProblem,
-    findServerProblem(sender, bytes, isUnusual) {
+    findServerProblem(sender, encoded, isUnusual) {
       const mayFailToDecode = isUnusual && isServer;
-      const problem = findSenderProblem(sender) ?? (mayFailToDecode ? findDecodingProblem(bytes, shapes) : undefined);
+      const problem = findSenderProblem(sender) ?? (mayFailToDecode ? findDecodingProblem(encoded, shapes) : undefined);
       if (problem !== undefined || described?.unproven?.includes(sender) !== true) return problem;
-      const mismatch = findMismatch(declared, decodePayload(bytes, shapes.reading), schema.definitions);
+      const mismatch = findMismatch(declared, shapes.read(encoded), schema.definitions);
       return mismatch && printMismatch("payload", mismatch);
     },
-    read(sender, bytes) {
+    read(sender, encoded) {
       const problem = findSenderProblem(sender);
       if (problem !== undefined) return { problem };
       try {
-        const payload = decodeMessage(bytes, shapes.reading, CLIENT_HEADROOM, true);
+        const payload = decodeMessage(bytesOf(encoded), shapes.reading, CLIENT_HEADROOM, true);
         if (++reads === READS_BEFORE_COMPILING) accepts = compileAcceptor(declared);
         const mismatch = accepts?.(payload) === true ? undefined : validate(payload);
         return mismatch === undefined ? { payload } : { problem: printMismatch("payload", mismatch) };
@@ -108,12 +121,18 @@ export function createInputRules(
         return { problem: problemOf(error) };
       }
     },
+    write(sender, value, rules) {
+      const encoded = shapes.write(value, rules);
+      const read = input.read(sender, encoded);
+      return read.problem === undefined ? { encoded, payload: read.payload } : read;
+    },
   };
+  return input;
 }
 
-function findDecodingProblem(bytes: Uint8Array, { reading }: MessageShapes): string | undefined {
+function findDecodingProblem(encoded: Encoded, shapes: MessageShapes): string | undefined {
   try {
-    decodeMessage(bytes, reading);
+    shapes.readMessage(encoded);
     return undefined;
   } catch (error) {
     return problemOf(error);

@@ -6,7 +6,7 @@
  *
  * The key `"user-42"` is decoded here. `"Zoë"` is not ASCII, and is left to the UTF-8 decoder.
  */
-import { compile } from "./learnedShapes.ts";
+import { compile } from "./compile.ts";
 
 const LONGEST_AT_ONCE = 32;
 
@@ -32,6 +32,7 @@ const READERS: readonly (AsciiReader | undefined)[] = Array.from({ length: LONGE
   const units = Array.from({ length }, (_unit, index) => `u${String(index)}`);
   const reads = units.map((unit, index) => `${unit} = source[position + ${String(index)}]`);
   return compile(
+    "ascii",
     { fromCharCode: String.fromCharCode },
     length === 0
       ? '() => ""'

@@ -10,6 +10,7 @@
  * A *site* is a message type such as `voted`, or a property of one. After 16 payloads in a row with the properties `id`
  * and `client`, this site gets code for exactly those.
  */
+import { compile as compileNamed } from "./compile.ts";
 
 /** The number of consecutive records of one shape after which code is generated. */
 const GENERATION_THRESHOLD = 16;
@@ -87,22 +88,12 @@ function areEmbeddable(names: readonly string[]): boolean {
   return names.every((name) => PLAIN_NAME.test(name)) && new Set(names).size === names.length;
 }
 
-/**
- * Compiles a function from source text, which must embed no unchecked input.
- * Returns undefined if the process forbids code generation.
- */
-export function compile(parameters: { readonly [name: string]: unknown }, text: string): unknown {
-  try {
-    // Only generated code can build objects of a shape learned at run time as fast as literals do.
-    // oxlint-disable-next-line typescript/no-implied-eval, typescript/no-unsafe-call
-    return new Function(...Object.keys(parameters), `"use strict"; return ${text}`)(...Object.values(parameters));
-  } catch (error) {
-    if (error instanceof EvalError) return undefined;
-    throw error;
-  }
-}
-
 /** Returns the CBOR encoding of a name that matches {@link PLAIN_NAME}. */
 export function encodedName(name: string): readonly number[] {
   return [0x60 | name.length, ...Buffer.from(name, "latin1")];
+}
+
+/** Compiles a record writer. */
+export function compile(scope: { readonly [name: string]: unknown }, text: string): unknown {
+  return compileNamed("writer", scope, text);
 }

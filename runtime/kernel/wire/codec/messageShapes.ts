@@ -5,7 +5,9 @@
  *     @On() put(m: { tags: string[] }) { m.tags.sort(); }               // the handler needs a writable copy
  */
 import type { PayloadFact, ValuePath } from "../../../../decorators/schema.ts";
-import { decodePayload, DecodingSite } from "./payloadDecoder.ts";
+import { bytesOf, encodedOf, type Encoded } from "./block.ts";
+import type { PayloadRules } from "./payloadRules.ts";
+import { decodeMessage, decodePayload, DecodingSite } from "./payloadDecoder.ts";
 import { encodePayload, EncodingSite } from "./payloadEncoder.ts";
 
 /** The learned payload shapes of one message type, for encoding and for decoding. */
@@ -23,6 +25,25 @@ export class MessageShapes {
   ) {
     this.reading.isWritable = !facts.includes("frozen");
     this.reading.compared = compared;
+  }
+
+  /**
+   * Encodes a payload. The result is valid until the next write, but its bytes are never overwritten.
+   *
+   * @throws PayloadError or PayloadTooLarge, like {@link encodePayload}.
+   */
+  write(value: unknown, rules: PayloadRules): Encoded {
+    return encodedOf(encodePayload(value, this.writing, rules));
+  }
+
+  /** Decodes a payload, like {@link decodePayload}. */
+  read(encoded: Encoded): unknown {
+    return decodePayload(bytesOf(encoded), this.reading);
+  }
+
+  /** Decodes a payload for a server, like {@link decodeMessage}. */
+  readMessage(encoded: Encoded): unknown {
+    return decodeMessage(bytesOf(encoded), this.reading);
   }
 }
 

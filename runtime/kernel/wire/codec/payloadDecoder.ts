@@ -12,7 +12,8 @@ import type { ValuePath } from "../../../../decorators/schema.ts";
 import { asciiText } from "./asciiText.ts";
 import { haveCollisions, LONGEST_CHAIN, LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
-import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
+import { compile } from "./compile.ts";
+import { encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { TAG_BUFFER, TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
 import { findNaN } from "./findNaN.ts";
 import { PayloadError } from "./payloadError.ts";
@@ -203,6 +204,7 @@ function makeRecordReader(names: readonly string[], allowance: Allowance): Recor
   };
   const sites = Object.fromEntries(properties.map(({ site }) => [site, new DecodingSite(allowance)]));
   return compile(
+    "reader",
     { from, read, readString, readOther, finish, ...sites },
     `(depth, site) => {
       const { source } = from;

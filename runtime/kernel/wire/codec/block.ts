@@ -1,0 +1,29 @@
+/**
+ * Describes encoded payloads without creating a view for each. Many payloads share one block, and their bytes are never
+ * overwritten.
+ */
+
+/** Memory that holds payloads. Positions count from the start of `bytes`. */
+export class Block {
+  readonly view: DataView;
+
+  constructor(readonly bytes: Uint8Array) {
+    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+}
+
+/** The place of one payload. */
+export interface Encoded {
+  readonly block: Block;
+  readonly start: number;
+  readonly end: number;
+}
+
+export function encodedOf(bytes: Uint8Array): Encoded {
+  return { block: new Block(bytes), start: 0, end: bytes.length };
+}
+
+/** Returns a view of the payload, not a copy. */
+export function bytesOf({ block: { bytes }, start, end }: Encoded): Uint8Array {
+  return start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end);
+}

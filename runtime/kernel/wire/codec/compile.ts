@@ -1,0 +1,59 @@
+/**
+ * Compiles all code that the runtime generates. A stack names such a function by its URL:
+ *
+ *     at write (riven-generated:writer/17:12:9)
+ *
+ * `generatedSource("riven-generated:writer/17")` returns the text to which the line and the column refer.
+ */
+
+/** Limits the retained text, because a simulation generates code for each of its many deployments. */
+const MAX_RETAINED_CHARACTERS = 1 << 20;
+
+/** The sources by their URL, oldest first. */
+const sources = new Map<string, string>();
+let retainedCharacters = 0;
+let compiledCount = 0;
+
+/**
+ * Evaluates an expression, usually a function, in strict mode.
+ *
+ * @param name Identifies the code in stacks and profiles. It may be any text.
+ * @param scope The values that the expression can name.
+ * @param text Must embed no unchecked input.
+ */
+export function compile(name: string, scope: { readonly [name: string]: unknown }, text: string): unknown {
+  // The number makes each text unique. V8 would otherwise share the type feedback of equal functions.
+  const url = `riven-generated:${name.replace(/[^\w.-]/g, "_")}/${String(++compiledCount)}`;
+  const body = `"use strict"; return (${text});\n//# sourceURL=${url}`;
+  const evaluate = createFunction(Object.keys(scope), body);
+  retain(url, String(evaluate));
+  return evaluate(...Object.values(scope));
+}
+
+/** Returns the source of recently generated code. */
+export function generatedSource(url: string): string | undefined {
+  return sources.get(url);
+}
+
+function createFunction(parameters: readonly string[], body: string): (...values: unknown[]) => unknown {
+  try {
+    // oxlint-disable-next-line typescript/no-implied-eval
+    return new Function(...parameters, body) as (...values: unknown[]) => unknown;
+  } catch (error) {
+    const message =
+      error instanceof EvalError
+        ? "Riven generates the code that sends and receives messages, but this process forbids `new Function`. Start Node without --disallow-code-generation-from-strings, or allow 'unsafe-eval' in the page's Content Security Policy."
+        : `Riven generated code that does not compile (${String(error)}). Please report this bug with the code:\n${body}`;
+    throw new Error(message, { cause: error });
+  }
+}
+
+function retain(url: string, source: string): void {
+  sources.set(url, source);
+  retainedCharacters += source.length;
+  for (const [oldest, { length }] of sources) {
+    if (retainedCharacters <= MAX_RETAINED_CHARACTERS || oldest === url) return;
+    sources.delete(oldest);
+    retainedCharacters -= length;
+  }
+}

@@ -28,7 +28,8 @@ const MAX_DEPTH = 100;
  * only reaches a sink does not constrain a rewrite.
  *
  * Nothing flows back through the wrapper. It passes copies of data, it discards exceptions, and each property and result
- * is another sink, whatever its type says. A call with a callback throws, because that would never run. Calls take
+ * is another sink, whatever its type says. A call with a callback throws, because that would never run, and so does
+ * a call in which the object tries to run a function that is nested in an argument. Calls take
  * effect at once. The simulator and the verifier skip them. A sink runs no `toJSON` method, and gets a placeholder for
  * an object that has one, so pass the method's result instead.
  *
@@ -61,6 +62,9 @@ export function withMutedSinks<T>(work: () => T): T {
   }
 }
 
+/** Counts the calls of {@link omittedFunction}, because the object may catch their exceptions. */
+let refusals = 0;
+
 function wrap(target: unknown, receiver: unknown): unknown {
   const attempt = (use: (object: object) => unknown): unknown => {
     if (Object(target) !== target || Reflect.get(globalThis, MUTED) === true) return undefined;
@@ -68,9 +72,11 @@ function wrap(target: unknown, receiver: unknown): unknown {
     const { scope } = ambient;
     ambient.scope = globalThis;
     try {
+      const before = refusals;
       const result = use(target as object);
-      // No caller can await the result, so its rejection would be unhandled.
-      if (result instanceof Promise) result.catch(() => undefined);
+      // No caller can await the result, so its rejection would be unhandled. Only a refusal that comes too late for
+      // the caller must be.
+      if (result instanceof Promise) result.catch(refusals === before ? discardUnlessRefusal : () => undefined);
       return result;
     } catch {
       return undefined;
@@ -80,17 +86,17 @@ function wrap(target: unknown, receiver: unknown): unknown {
   };
   const apply = (args: readonly unknown[]): unknown => {
     // The compiler refuses such a call, unless it is in opaque code.
-    if (args.some(isCallback))
-      throw new TypeError(
-        "A sink never calls a function that it is given. Run the function's code yourself, and pass only values.",
-      );
-    return attempt((method) =>
+    if (args.some(isCallback)) throw new CallbackRefusal();
+    const before = refusals;
+    const result = attempt((method) =>
       Reflect.apply(
         method as () => unknown,
         receiver,
         args.map((arg) => copy(arg)),
       ),
     );
+    if (refusals !== before) throw new CallbackRefusal();
+    return result;
   };
   return new Proxy((...args: unknown[]) => wrap(apply(args), undefined), {
     get(_, name) {
@@ -118,9 +124,25 @@ function isCallback(argument: unknown): boolean {
   return typeof argument === "function" && !(TARGET in argument) && !INHERITED.has(argument);
 }
 
+class CallbackRefusal extends TypeError {
+  constructor() {
+    super("A sink never calls a function that it is given. Run the function's code yourself, and pass only values.");
+  }
+}
+
+/** Stands for a nested function. A logger only prints it, so it is no fault until the object calls it. */
+function omittedFunction(): never {
+  refusals++;
+  throw new CallbackRefusal();
+}
+
+function discardUnlessRefusal(error: unknown): void {
+  if (error instanceof CallbackRefusal) throw error;
+}
+
 /** Copies data without running any code of the objects that hold it. An instance keeps only the name of its class. */
 function copy(given: unknown, copies = new Map<unknown, unknown>(), depth = 0): unknown {
-  if (typeof given === "function") return Reflect.get(given, TARGET);
+  if (typeof given === "function") return isCallback(given) ? omittedFunction : Reflect.get(given, TARGET);
   if (typeof given !== "object" || given === null) return given;
   if (depth > MAX_DEPTH) return "[nested too deeply]";
   if (copies.has(given)) return copies.get(given);

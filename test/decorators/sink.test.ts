@@ -59,6 +59,22 @@ describe("sink", () => {
     expect(() => tracer.trace(sink<() => void>(undefined))).not.toThrow();
   });
 
+  it("refuses a nested callback that the object calls, even if it catches the exception", () => {
+    const work = jest.fn();
+    type Options = { readonly steps: readonly { readonly work?: () => void }[] };
+    const call = ({ steps }: Options): void => steps[0]?.work?.();
+    const tracer = sink({
+      call,
+      catching: (options: Options) => new Promise<void>((resolve) => resolve(call(options))),
+      print: (options: Options) => JSON.stringify(options),
+    });
+    const options = { steps: [{ work }] };
+    expect(() => tracer.call(options)).toThrow("A sink never calls a function");
+    expect(() => tracer.catching(options)).toThrow("A sink never calls a function");
+    expect(() => tracer.print(options)).not.toThrow();
+    expect(work).not.toHaveBeenCalled();
+  });
+
   it("skips calls while sinks are muted", () => {
     const info = jest.fn();
     const log = sink({ info });

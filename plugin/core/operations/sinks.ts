@@ -59,8 +59,11 @@ export function callSink(run: Activation, name: string, args: Given): Value {
     const contents = contentsOf(run, value);
     const parts = [...contents.locals, ...contents.objects];
     const lacksText = parts.some(mayLackText);
-    if (name === SINK && parts.some(({ kind }) => kind === "function"))
+    if (name === SINK && parts.some(({ kind }) => kind === "function")) {
       run.world.violations.printedFunctions.add(run.span);
+      if ([...contents.inner].some(({ kind }) => kind === "function"))
+        run.mayThrow("a sink throws if its object calls a function in an argument");
+    }
     // The wrapper copies data properties, which runs no code unless V8 formats a stack.
     const code = name === SINK && !lacksText ? undefined : print(run, contents, hasOptions);
     if (name !== SINK && lacksText)

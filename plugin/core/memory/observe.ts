@@ -407,8 +407,10 @@ export function unencodable(object: LocalObject | HeapObject): string | undefine
 }
 
 /** Names a part of a value that makes the codec throw. */
-export function encodingFailure({ locals, objects, mayBeCyclic }: Contents): string | undefined {
-  return mayBeCyclic ? "a cyclic object" : [...locals, ...objects].map(unencodable).find((why) => why !== undefined);
+export function encodingFailure({ locals, objects, mayBeCyclic, hasHoles }: Contents): string | undefined {
+  if (mayBeCyclic) return "a cyclic object";
+  const part = [...locals, ...objects].map(unencodable).find((why) => why !== undefined);
+  return part ?? (hasHoles ? "an array with holes" : undefined);
 }
 
 /** Names an object whose conversion to a primitive could run code of the program. */
@@ -481,7 +483,7 @@ function findFacts(run: Activation, value: Value): ValueFacts {
     holdsOnlyNodes && leavesOf(run.terms, value).every((leaf) => leaf.kind === "data" && leaf.bits === 0);
   const fields = new Set(handles.map((handle) => (handle?.kind === "member" ? peersField(run, handle.of) : undefined)));
   const [field] = fields.size === 1 ? fields : [];
-  const isAltered = contents.hasHoles || [...locals, ...objects].some(isAlteredByCodec);
+  const isAltered = [...locals, ...objects].some(isAlteredByCodec);
   const unserializable = encodingFailure(contents) ?? (isAltered ? "an object that the codec would alter" : undefined);
   const state = stateFieldsIn(run, contents);
   return {

@@ -284,7 +284,11 @@ function writeArray(value: readonly unknown[], depth: number, site: EncodingSite
   reserve(length); // Each element takes a byte, so this refuses a long sparse array without visiting its holes.
   if (value === lastRead.batch && depth + 1 + FEW_PROPERTIES < MAX_NESTING)
     return writeEncoded(lastRead.elements(0, length));
-  for (let index = 0; index < length; index++) write(value[index], depth + 1, site);
+  for (let index = 0; index < length; index++) {
+    const element = value[index];
+    if (element === undefined && !(index in value)) throw REFUSED;
+    write(element, depth + 1, site);
+  }
 }
 
 function writeMap(value: ReadonlyMap<unknown, unknown>, depth: number, site: EncodingSite | undefined): void {

@@ -63,7 +63,7 @@ function findFaultInObject(value: object, path: string, { ancestors, rules }: Wa
       return undefined;
     case "array":
       return firstFault((value as readonly unknown[]).entries(), ([index, element]) =>
-        findFault(element, `${path}[${String(index)}]`, within),
+        index in value ? findFault(element, `${path}[${String(index)}]`, within) : describeHole(path, index),
       );
     case "map":
       return firstFault(
@@ -103,6 +103,13 @@ function firstFault<T>(elements: Iterable<T>, fault: (element: T) => string | un
     if (found !== undefined) return found;
   }
   return undefined;
+}
+
+function describeHole(path: string, index: number): string {
+  return (
+    `${path}[${String(index)}] is a hole, which would arrive as an element. Send Array.from(list) to fill the holes ` +
+    "with undefined, or Object.values(list) to omit them."
+  );
 }
 
 function describeInstance(value: object, path: string): string {

@@ -42,6 +42,7 @@ const PROTOCOL = `import { Ask, Role, peer, type Ref } from "riven";
     @Ask() lock(): void { throw new Locked(); }
     @Ask() conflict(): void { throw new Conflict(new User(), new Plain()); }
     @Ask() echo(m: { value: unknown }): unknown { return m.value; }
+    @Ask() seats(): string[] { const seats: string[] = []; seats[1] = "a"; return seats; }
     @Ask() grow(): unknown { return tree(60); }
     @Ask() flood(_: {}, from: Ref<Web>): void { from.found({ name: "a", all: new Array(2 ** 32 - 1) } as Named); }
     @Ask() async count(): Promise<string> { return this.docs.all().then((all) => String(all.length), String); }
@@ -158,11 +159,19 @@ it("sends the result of a getter from the first call on", () =>
     expect(await ask("Users", "echo", { value })).toEqual({ name: "a" });
   }));
 
+it("refuses an array with a hole, and sends an undefined element", () =>
+  run(async (ask) => {
+    const sparse = Object.assign([1], { 2: 3 });
+    await expect(ask("Users", "echo", { value: sparse })).rejects.toThrow(/value\[1\] is a hole.*Array\.from/);
+    await expect(ask("Users", "seats")).rejects.toThrow("[0] is a hole");
+    expect(await ask("Users", "echo", { value: Array.from(sparse) })).toStrictEqual([1, undefined, 3]);
+  }));
+
 it("refuses a small value with a huge encoding when it reaches the limit", () =>
   run(async (ask) => {
     const sparse: string[] = [];
     sparse[2 ** 32 - 2] = "x";
-    for (const value of [sparse, new Array(5000).fill(new Array(1_000_000))])
+    for (const value of [sparse, new Array(5000).fill(new Array(1_000_000).fill(0))])
       await expect(ask("Users", "echo", { value })).rejects.toThrow(/was not sent: its payload is too large/);
     await expect(ask("Users", "grow")).rejects.toThrow("The reply exceeds the limit");
     await expect(ask("Users", "flood", {})).rejects.toThrow(/could not send Web.found: it has \d+ bytes or more/);

@@ -167,6 +167,11 @@ export interface ProtocolSchema {
    * where a class that the compiler has not read may hide a property without leaving a trace.
    */
   readonly inputClasses?: readonly string[];
+  /**
+   * Returns those of {@link inputClasses} that a generated module can import. A sender needs their identity, because the
+   * application may have another class of the same name. Only the tools, which derive a schema, do without.
+   */
+  readonly importedClasses?: (() => readonly { readonly prototype: object }[]) | undefined;
   /** The original starts with this schema only if these are unchanged. */
   readonly sources?: BuiltSources | undefined;
 }

@@ -13,6 +13,7 @@ import { emitSchema } from "./emitSchema.ts";
 import { emitServices, hiddenFromApplication, unprotectedFromApplication } from "./emitServices.ts";
 import { classesOf } from "../frontend/read/classesOf.ts";
 import { readServiceConstants } from "../frontend/schema/serviceConstants.ts";
+import { chooseInputClasses } from "./inputClasses.ts";
 import { printSources } from "./printSources.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
@@ -58,11 +59,8 @@ export function emitComponents(
   const classes = outputClasses(protocol, rewrite, folder, sources);
   const analysis = analyseProject(open);
   const context = { folder, ending, viaPackage, sources, loading: analysis.loading };
-  const graph = new ModuleGraph(
-    sources,
-    classRoles(protocol).map((role) => sources.classOf(role)),
-    analysis.loading,
-  );
+  const roleClasses = classRoles(protocol).map((role) => sources.classOf(role));
+  const graph = new ModuleGraph(sources, roleClasses, analysis.loading);
   const selections = withoutFronts(rewrite).roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
     if (role === undefined || role.external || !isRewritten(rewritten)) return [];
@@ -108,13 +106,14 @@ export function emitComponents(
     ...(constants.length === 0 ? [] : ["constants"]),
   ];
   const digests = printSources(open, protocol, folder);
+  const inputs = options.schema?.inputClasses && chooseInputClasses(open, roleClasses);
   const hasServices = options.schema !== undefined && services.length > 0;
   const emitForServices = (): EmittedFile => {
     const errors = new Map([...classesOf(open)].filter(([name]) => options.schema?.errors?.includes(name)));
     const hidden = constants.find((constant) => !constant.isExported && analysis.dependsOnApplication(constant));
     if (hidden !== undefined) throw hiddenFromApplication(hidden, context);
     const exported = constants.filter(({ isExported }) => isExported);
-    return emitServices(protocol, { constants: exported, errors }, context);
+    return emitServices(protocol, { constants: exported, errors, inputs }, context);
   };
   return [
     ...(hasServices ? [emitForServices()] : []),
@@ -122,7 +121,7 @@ export function emitComponents(
     ...components.flatMap(({ files }) => files),
     ...(constants.length === 0 ? [] : [emitConstants(protocol, constants, components, context)]),
     emitRouting(protocol, rewrite, { ...options, ...context, keyCode: keyCodeOf(open, protocol) }, membersOf),
-    ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, digests, folder)]),
+    ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, digests, inputs?.loaded, context)]),
     emitIndex(protocol, rewrite, classes, { ...context, tables, unfrozen }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));
 }

@@ -1,28 +1,42 @@
+import type { ts } from "ts-morph";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
-import type { Protocol } from "../model/protocol.ts";
+import { classRoles, type Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
-import { filesOf, outputExtension } from "./outputClasses.ts";
+import { printInputClasses } from "./inputClasses.ts";
+import { filesOf, outputExtension, type OutputContext } from "./outputClasses.ts";
+import { specifierOf } from "./text/specifiers.ts";
+import { ValueImports } from "./valueImports.ts";
+
+const TYPE = { specifier: "riven/runtime", name: "ProtocolSchema", local: "ProtocolSchema", typeOnly: true };
 
 /**
  * Emits `schema.ts`. Every run needs the schema, so this file says from which sources the whole folder was built.
  *
  * @param digests The lines that identify the sources.
+ * @param inputs The classes to import, under `experimentalDecorators`.
  */
 export function emitSchema(
   protocol: Protocol,
   schema: ProtocolSchema,
   digests: readonly string[],
-  folder: string,
+  inputs: readonly ts.ClassLikeDeclaration[] | undefined,
+  context: OutputContext,
 ): EmittedFile {
+  const { folder, ending, sources } = context;
+  const imports = new ValueImports([TYPE], ["schema", "Error"], context);
+  const imported = inputs === undefined ? [] : [`  ${printInputClasses(inputs, imports, sources)},`];
+  // The module of a class may rely on what a role's module has loaded before it, such as `reflect-metadata`.
+  const roleFiles = inputs?.length ? new Set(classRoles(protocol).map(({ file }) => file)) : [];
   const header = printHeader(filesOf(protocol), [
     ["The types against which the runtime validates messages, configuration and stored state."],
   ]);
   const lines = [
-    'import type { ProtocolSchema } from "riven/runtime";',
-    "",
+    ...[...roleFiles].map((file) => `import ${JSON.stringify(specifierOf(file, folder, ending))};`),
+    imports.print(),
     "// prettier-ignore",
     "export const schema: ProtocolSchema = {",
     ...digests,
+    ...imported,
     `  ${printItems(schema, "  ").join(",\n  ")}`,
     hasObjectMember(schema) ? "} as const;" : "};",
   ];

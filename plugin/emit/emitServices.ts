@@ -7,6 +7,7 @@ import type { Span } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printOriginals } from "./emitConstants.ts";
 import { listUses } from "./emitIndex.ts";
+import { printInputClasses, type InputClasses } from "./inputClasses.ts";
 import { filesOf, originalRole, outputExtension, type OutputContext } from "./outputClasses.ts";
 import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printTableKey } from "./text/names.ts";
@@ -20,6 +21,8 @@ interface Content {
   readonly constants: readonly UsedConstant[];
   /** The exported subclasses of `Error`, by name. */
   readonly errors: ReadonlyMap<string, ts.ClassDeclaration>;
+  /** Present under `experimentalDecorators`. */
+  readonly inputs: InputClasses | undefined;
 }
 
 /**
@@ -28,13 +31,13 @@ interface Content {
  */
 export function emitServices(
   protocol: Protocol,
-  { constants, errors }: Content,
+  { constants, errors, inputs }: Content,
   context: OutputContext & { readonly loading: Loading },
 ): EmittedFile {
   const { folder, sources } = context;
   const extension = outputExtension(protocol);
   const imports = new ValueImports([TYPE], ["services"], context);
-  const tables = ["routing", "schema"].map((name) => imports.add(`${folder}/${name}${extension}`, name));
+  for (const name of ["routing", "schema"]) imports.add(`${folder}/${name}${extension}`, name);
   const services = protocol.roles
     .filter(({ isService }) => isService)
     .map((role) => ({
@@ -53,6 +56,9 @@ export function emitServices(
   });
   const constantEntries = printOriginals(constants, imports, context);
   const uses = listUses(protocol, sources);
+  const schema = inputs?.unloaded.length
+    ? `schema: { ...schema, ${printInputClasses([...inputs.loaded, ...inputs.unloaded], imports, sources)} }`
+    : "schema";
   const body = [
     "const services: BuiltServices = {",
     `  roles: [${services.map(({ local }) => local).join(", ")}],`,
@@ -62,7 +68,8 @@ export function emitServices(
       ? []
       : ["  constants: [", ...constantEntries.map((entry) => `    ${entry},`), "  ],"]),
     ...(uses.length === 0 ? [] : [`  uses: ${printStrings(uses)},`]),
-    ...tables.map((name) => `  ${name},`),
+    "  routing,",
+    `  ${schema},`,
     "  sources: schema.sources,",
     "};",
   ].join("\n");

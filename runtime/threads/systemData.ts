@@ -22,7 +22,9 @@ export function systemDataOf(deployment: Deployment, membership: Membership): Sy
     configurations: Object.fromEntries(configurations),
   }));
   const { name, checkOwnership = true } = system;
-  return { name, checkOwnership, roles, buffers: buffersIn(roles), schema, membership };
+  // A class cannot be copied. Only the application's thread needs these, because it holds the clients and the ports.
+  const types = { ...schema, importedClasses: undefined };
+  return { name, checkOwnership, roles, buffers: buffersIn(roles), schema: types, membership };
 }
 
 /** The copy of an instance would silently lose its class. */

@@ -65,7 +65,7 @@ describe("sink", () => {
     const call = ({ steps }: Options): void => steps[0]?.work?.();
     const tracer = sink({
       call,
-      catching: (options: Options) => new Promise<void>((resolve) => resolve(call(options))),
+      catching: (options: Options) => new Promise<void>(() => call(options)),
       print: (options: Options) => JSON.stringify(options),
     });
     const options = { steps: [{ work }] };

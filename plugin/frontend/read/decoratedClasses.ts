@@ -79,6 +79,38 @@ type SendableClasses = Pick<ProtocolSchema, "plainClasses" | "hidingClasses" | "
 
 /** Lists the names by which the runtime checks an instance that its type has hidden from the compiler. */
 export function listSendableClasses(open: OpenProject): SendableClasses {
+  const classes = classifyClasses(open);
+  const namesOf = (some: typeof classes): readonly string[] => [...new Set(some.map(({ name }) => name))].sort();
+  const decorated = namesOf(classes.filter(({ effect }) => effect !== "harmless"));
+  const plainClasses = namesOf(classes.filter(({ name, isError }) => !isError && !decorated.includes(name)));
+  const hidingClasses = namesOf(classes.filter(({ effect }) => effect === "hiding"));
+  const isLegacy = open.program.getCompilerOptions().experimentalDecorators === true;
+  return {
+    ...(plainClasses.length > 0 && { plainClasses }),
+    ...(hidingClasses.length > 0 && { hidingClasses }),
+    ...(isLegacy && { inputClasses: namesOf(classes.filter(isInput)) }),
+  };
+}
+
+/** Lists the classes whose instances a client or a port may send under `experimentalDecorators`. */
+export function inputClassesOf(open: OpenProject): readonly ts.ClassLikeDeclaration[] {
+  return classifyClasses(open)
+    .filter(isInput)
+    .map(({ node }) => node);
+}
+
+interface ClassifiedClass {
+  readonly node: ts.ClassLikeDeclaration;
+  readonly name: string;
+  readonly effect: DecoratorEffect;
+  readonly isError: boolean;
+}
+
+function isInput({ effect, isError }: ClassifiedClass): boolean {
+  return !isError && effect !== "hiding";
+}
+
+function classifyClasses(open: OpenProject): readonly ClassifiedClass[] {
   const { checker } = open;
   const roleClasses = roleDeclarations(open.sources).flatMap(({ node }) => lineageOf(node).classes);
   const roles = new Set<ts.Node>(roleClasses.map(({ compilerNode }) => compilerNode));
@@ -89,25 +121,13 @@ export function listSendableClasses(open: OpenProject): SendableClasses {
     .flatMap(classesIn)
     .filter((node) => !roles.has(node))
     .map((node) => ({
+      node,
       name: nameOf(node),
       effect: decoratorEffectOf(node, checker),
       isError: isErrorType(checker, checker.getTypeAtLocation(node)),
-      isData: !hasMethods(node),
-    }))
-    // An instance with methods cannot be sent, but it can be thrown.
-    .filter(({ isData, isError }) => isData || isError);
-  const namesOf = (some: typeof classes): readonly string[] => [...new Set(some.map(({ name }) => name))].sort();
-  const decorated = namesOf(classes.filter(({ effect }) => effect !== "harmless"));
-  const plainClasses = namesOf(classes.filter(({ name, isError }) => !isError && !decorated.includes(name)));
-  const hidingClasses = namesOf(classes.filter(({ effect }) => effect === "hiding"));
-  const isLegacy = open.program.getCompilerOptions().experimentalDecorators === true;
-  return {
-    ...(plainClasses.length > 0 && { plainClasses }),
-    ...(hidingClasses.length > 0 && { hidingClasses }),
-    ...(isLegacy && {
-      inputClasses: namesOf(classes.filter(({ effect, isError }) => !isError && effect !== "hiding")),
-    }),
-  };
+    }));
+  // An instance with methods cannot be sent, but it can be thrown.
+  return classes.filter(({ node, isError }) => isError || !hasMethods(node));
 }
 
 function classesIn(root: ts.Node): readonly ts.ClassLikeDeclaration[] {

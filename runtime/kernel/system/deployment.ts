@@ -604,14 +604,17 @@ function deployAsk(
     return mismatch && printMismatch("reply", mismatch) + fix;
   };
   const tests = classTestsOf(schema);
+  const isOfApplication = roleSchemaOf(schema, role)?.external === true;
+  // The compiler has not read the application's own errors, and a legacy decorator leaves no trace on them.
+  const mayHide = (prototype: object): boolean => tests.hides(prototype) || ![...errors.values()].includes(prototype);
   return {
     message,
     reply: replyHandler(message),
     deadline: milliseconds,
     findProblem,
     errors,
-    rules: senderRulesOf(tests)[roleSchemaOf(schema, role)?.external === true ? "answer" : "server"],
-    hides: tests.hides,
+    rules: senderRulesOf(tests)[isOfApplication ? "answer" : "server"],
+    hides: isOfApplication && schema?.inputClasses !== undefined ? mayHide : tests.hides,
     isOfPort: roleSchemaOf(schema, role)?.isPort === true,
     shapes: new MessageShapes([]),
   };

@@ -128,7 +128,8 @@ function describeHiding(instance: object, path: string): string {
   const cause = hasToJson(instance) ? "has toJSON" : "has decorators, or is a class that the last build has not read";
   return (
     `${path} is an instance of ${nameOfClass(instance)}, which ${cause}. Its copy would show every property, even one ` +
-    "that the class hides. Send a record with only the properties that the receiver may see."
+    "that the class hides. Send a record with only the properties that the receiver may see. If the class hides " +
+    'nothing, export it, load its module from that of the role (import "./dto.js"), and run riven build.'
   );
 }
 

@@ -6,7 +6,7 @@
  *     class Point { x = 0; }                             // is sent, because its record loses nothing
  *     class User { name = ""; @Exclude() password = ""; } // is refused, even behind an interface
  *
- * A legacy decorator leaves no trace on its class, so the schema names the classes that the compiler has read.
+ * A legacy decorator leaves no trace on its class, so the schema lists the classes that the compiler has read.
  */
 import type { ProtocolSchema } from "../../../../decorators/schema.ts";
 import { classNameOf, classOf } from "./plainData.ts";
@@ -48,7 +48,13 @@ export function classTestsOf(schema: ProtocolSchema | undefined): ClassTests {
   const isRead = cached((prototype) => schema === undefined || chainOf(prototype).every(isListedAsPlain));
   const isListedAsInput = (prototype: object): boolean =>
     schema?.inputClasses?.includes(classNameOf(prototype)) ?? true;
-  const isInput = cached((prototype) => !hides(prototype) && chainOf(prototype).every(isListedAsInput));
+  const isImported = (own: object): boolean =>
+    schema?.importedClasses?.().some(({ prototype }) => prototype === own) ?? true;
+  const isInput = cached((prototype) => {
+    const chain = chainOf(prototype);
+    // The identity of a class decides that of its bases, which need not be exported.
+    return !hides(prototype) && chain.every(isListedAsInput) && chain.slice(0, 1).every(isImported);
+  });
   return { isPlain: (prototype) => isRead(prototype) && !hides(prototype), hides, isInput };
 }
 

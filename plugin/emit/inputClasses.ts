@@ -1,0 +1,58 @@
+/**
+ * Chooses the classes that generated modules import under `experimentalDecorators`, so that a sender can tell them from
+ * the application's classes of the same names. An import must not run code that the plain program might not run.
+ *
+ *     import type { Signup } from "./dto.js";     // `service.ts` imports it, if that module has only declarations
+ *     import type { Settings } from "../main.js"; // no module imports it, because main.js starts the application
+ */
+import { ts } from "ts-morph";
+import { evaluationOrder } from "../frontend/desugar/modules.ts";
+import type { OpenProject } from "../frontend/project/project.ts";
+import { inputClassesOf } from "../frontend/read/decoratedClasses.ts";
+import { nodesIn } from "../frontend/syntax/walk.ts";
+import type { ProgramSources } from "./source/sources.ts";
+import type { ValueImports } from "./valueImports.ts";
+
+export interface InputClasses {
+  /** Those that the modules of the roles load, so that any process may import them. */
+  readonly loaded: readonly ts.ClassLikeDeclaration[];
+  /** Further ones that the application may import. A server could lack what their decorators need. */
+  readonly unloaded: readonly ts.ClassLikeDeclaration[];
+}
+
+export function chooseInputClasses(open: OpenProject, roles: readonly ts.ClassDeclaration[]): InputClasses {
+  const loadedWith = (nodes: readonly ts.Node[]): readonly ts.SourceFile[] =>
+    evaluationOrder(
+      open.program,
+      nodes.map((node) => node.getSourceFile()),
+    ).files;
+  const modules = new Set(loadedWith(roles));
+  const isLoaded = (node: ts.Node): boolean => modules.has(node.getSourceFile());
+  const isInert = (file: ts.SourceFile): boolean => modules.has(file) || file.statements.every(isDeclaration);
+  const classes = inputClassesOf(open);
+  return {
+    loaded: classes.filter(isLoaded),
+    unloaded: classes.filter((node) => !isLoaded(node) && loadedWith([node]).every(isInert)),
+  };
+}
+
+function isDeclaration(statement: ts.Statement): boolean {
+  const runsCode = (node: ts.Node): boolean => ts.isCallLikeExpression(node) || ts.isAwaitExpression(node);
+  if (ts.isVariableStatement(statement) || ts.isExportAssignment(statement) || ts.isModuleDeclaration(statement))
+    return !nodesIn(statement).some(runsCode);
+  return ts.isImportDeclaration(statement) || ts.isDeclarationStatement(statement);
+}
+
+/** Imports the exported ones among some classes, and prints the property `importedClasses` of a schema. */
+export function printInputClasses(
+  classes: readonly ts.ClassLikeDeclaration[],
+  imports: ValueImports,
+  sources: ProgramSources,
+): string {
+  const locals = classes.flatMap((node) => {
+    const file = node.getSourceFile();
+    const exported = sources.exportName(sources.checker.getTypeAtLocation(node).symbol, file);
+    return exported === undefined ? [] : [imports.add(sources.pathOf(file), exported, node.name?.text ?? "Input")];
+  });
+  return `importedClasses: () => [${locals.join(", ")}]`;
+}

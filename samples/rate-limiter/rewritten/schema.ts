@@ -4,7 +4,9 @@
  *
  * The types against which the runtime validates messages, configuration and stored state.
  */
+import "../protocol.ts";
 import type { ProtocolSchema } from "riven/runtime";
+import { ConsumeDto } from "../protocol.ts";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
@@ -16,6 +18,7 @@ export const schema: ProtocolSchema = {
       "store.ts": "adc1062d2e565dfc",
     },
   },
+  importedClasses: () => [ConsumeDto],
   "roles": {
     "Gateway": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
     "RateLimiter": {
@@ -90,4 +93,4 @@ export const schema: ProtocolSchema = {
   "plainClasses": ["ConsumeDto"],
   "inputClasses": ["ConsumeDto"]
 };
-// riven checksum da13f9da
+// riven checksum 8e100f2c

@@ -119,12 +119,19 @@ function borrowerOf(
  * collection without a view, so an undo would insert entries again, and the loop would visit them twice.
  */
 function removesUnderLoop({ role }: PartitioningStep, { cell, write }: StateAccess): boolean {
-  if (write !== "delete" && write !== "clear") return false;
-  const depth = write === "delete" ? cell.keys.length - 1 : cell.keys.length;
-  const iterates = ({ cell: { field, keys, aspect } }: StateAccess): boolean =>
-    field === cell.field && keys.length === depth && aspect === "order";
+  const isInner = cell.keys.length > (write === "delete" ? 1 : 0);
+  if (!isInner || (write !== "delete" && write !== "clear")) return false;
   const waiting = role.handlers.filter(({ body }) => body?.defers === true);
-  return depth > 0 && waiting.some((handler) => inferFootprint(role, handler).accesses.some(iterates));
+  return waiting.some((handler) => inferFootprint(role, handler).accesses.some(mayLoopOverInner));
+}
+
+/**
+ * A loop that begins before its collection is stored reads no cell, so a store counts too. The field does not matter,
+ * because another handler may move the collection.
+ */
+function mayLoopOverInner({ cell: { keys, aspect }, write }: StateAccess): boolean {
+  if (write === undefined) return aspect === "order" && keys.length > 0;
+  return ["set", "putIfAbsent", "append"].includes(write);
 }
 
 /** A batch often has one element. Any route is safe, because the ownership check stops a batch that has others. */

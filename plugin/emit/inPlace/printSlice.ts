@@ -32,9 +32,16 @@ function printStatement(slice: PureSlice, statement: ts.Statement): string {
   // A comment on the line of the previous statement belongs to that.
   const head = code.slice(statement.pos, start).replace(statement.pos === 0 ? /^#!.*/ : /^[ \t]*\/\/.*/, "");
   const text = kept.map((part) => code.slice(part.getStart(), part.end)).join(", ");
-  const needsEnd = ts.isVariableStatement(statement) || !/[;}]$/.test(text) || ts.isExportAssignment(statement);
-  // The next statement that is kept may begin with a parenthesis.
-  return `${hasLineBreak(head) ? head : `\n${head}`}${text}${needsEnd && !text.endsWith(";") ? ";" : ""}`;
+  const lineBreak = hasLineBreak(head) ? "" : "\n";
+  return `${lineBreak}${head}${withSemicolon(statement, text)}`;
+}
+
+/** Ends a statement, because the next one that is kept may begin with a parenthesis. */
+function withSemicolon(statement: ts.Statement, text: string): string {
+  if (text.endsWith(";")) return text;
+  const endsInExpression = ts.isVariableStatement(statement) || ts.isExportAssignment(statement);
+  const endsInBlock = text.endsWith("}") && !endsInExpression;
+  return endsInBlock ? text : `${text};`;
 }
 
 function editPart(slice: PureSlice, part: ts.Node, code: MagicString): void {
@@ -86,7 +93,8 @@ function printNamespace(slice: PureSlice, namespace: ts.ModuleDeclaration): stri
 
 function printImport(slice: PureSlice, statement: ts.ImportDeclaration): string {
   const { importClause: clause, attributes } = statement;
-  const from = `${printSpecifier(slice, specifierAround(statement))}${attributes === undefined ? "" : ` ${attributes.getText()}`}`;
+  const specifier = printSpecifier(slice, specifierAround(statement));
+  const from = attributes === undefined ? specifier : `${specifier} ${attributes.getText()}`;
   if (clause === undefined) return `\nimport ${from};`;
   const bindings = [
     slice.parts.has(clause) ? (clause.name?.text ?? "") : "",
@@ -100,9 +108,9 @@ function printExport(slice: PureSlice, statement: ts.ExportDeclaration): string 
   const specifier = specifierAround(statement);
   const star = slice.parts.has(statement) ? "*" : "";
   const list = statement.exportClause === undefined ? star : printBindings(slice, statement.exportClause);
-  return list === ""
-    ? ""
-    : `\nexport ${list}${specifier === undefined ? "" : ` from ${printSpecifier(slice, specifier)}`};`;
+  if (list === "") return "";
+  if (specifier === undefined) return `\nexport ${list};`;
+  return `\nexport ${list} from ${printSpecifier(slice, specifier)};`;
 }
 
 function printBindings(

@@ -26,7 +26,13 @@ import { withinLimits } from "./interpreter/unfinishedInitialisation.ts";
 import { constantsUsed } from "./initialisation/constants.ts";
 import { initializeModules } from "./initialisation/initialHeap.ts";
 import { distrustLateChanges, type Loading } from "./initialisation/loading.ts";
-import { distrustModuleState, dependsOnApplication, freezeForEntry, modifiedAt } from "./initialisation/moduleState.ts";
+import {
+  distrustModuleState,
+  dependsOnApplication,
+  exportedConstants,
+  freezeForEntry,
+  modifiedAt,
+} from "./initialisation/moduleState.ts";
 import type { IrProgram } from "./ir/ir.ts";
 import type { ProgramContext } from "./memory/activation.ts";
 import { effort } from "./memory/precision.ts";
@@ -190,11 +196,12 @@ function moduleChanges(world: ProgramContext): number {
 function queriesOf(
   world: LoadedWorld,
   declarations: Declarations,
-): Pick<Analysis, "loading" | "modifiedAt" | "dependsOnApplication" | "key"> {
+): Pick<Analysis, "loading" | "modifiedAt" | "dependsOnApplication" | "exportedConstants" | "key"> {
   return {
     loading: world.loading,
     modifiedAt: (slot, property) => modifiedAt(world, slot, property),
     dependsOnApplication: (slot) => dependsOnApplication(world, declarations.topLevel, slot),
+    exportedConstants: () => exportedConstants(world, declarations.topLevel),
     key: (code, message) => analyseKey(world, code, message, declarations.definitions()),
   };
 }

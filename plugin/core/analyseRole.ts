@@ -57,8 +57,8 @@ import {
   comparedConstants,
   comparedCopies,
   comparedKeptCollections,
+  fieldsWithEscapedConstants,
   fieldsWithForeignValues,
-  holdsEscapedConstant,
   distinguishedMethods,
   heldClasses,
   objectsByField,
@@ -68,7 +68,7 @@ import {
 } from "./interpreter/instances.ts";
 import { examineCopying } from "./interpreter/lending.ts";
 import { harmfulAliases, initialAliases, type InitialAlias } from "./interpreter/initialAliases.ts";
-import { examineRecovery } from "./interpreter/recovery.ts";
+import { examineRecovery, type Recovery } from "./interpreter/recovery.ts";
 import { LoggedClasses } from "./interpreter/loggedClasses.ts";
 import { distrustSkippedState } from "./interpreter/skippedState.ts";
 import type {
@@ -313,7 +313,6 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     role.fields.map(({ name }) => name),
   );
   const compared = comparedConstants(instance);
-  const isRefused = recovery.unrestored.some(({ comparedAt }) => comparedAt !== undefined);
   const keyProperties = assumedKeyProperties(keyedMaps);
   return {
     ...(keyProperties && { keyProperties }),
@@ -339,13 +338,14 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     ),
     callsWithDurableState: durable.length === 0 ? [] : (instance.started?.calls ?? []),
     initialAliases: harmfulAliases(constructed.aliases),
-    // Opaque code may supply the constant itself, and a generated component has only some of its role's callers.
-    comparedCopies: isOpaque || role.state !== undefined ? [] : comparedCopies(instance),
+    // A generated component has only some of its role's callers.
+    ...(role.state === undefined && { comparedCopies: comparedCopies(instance, isOpaque) }),
+    sentConstants: [...(instance.sentConstants ?? [])].flatMap(({ createdAt }) => createdAt ?? []),
     comparedKeptCollections: comparedKeptCollections(instance),
     fieldsWithForeignValues: fieldsWithForeignValues(instance),
     unrestored: recovery.unrestored,
-    ...(holdsEscapedConstant(instance) && { holdsEscapedConstant: true }),
-    comparedConstants: isRefused ? [] : compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
+    fieldsWithEscapedConstants: fieldsWithEscapedConstants(instance),
+    comparedConstants: comparisonsToWarnOf(compared, recovery),
     ...(mayDiffer.length > 0 && { mayDiffer }),
     ...(recovery.observation && { observesRestart: recovery.observation }),
     properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
@@ -608,6 +608,15 @@ export function analyseKey(
     ];
     return { parts, problems };
   }
+}
+
+/** A warning would add nothing to the refusal of a comparison with a durable field. */
+function comparisonsToWarnOf(
+  compared: ReturnType<typeof comparedConstants>,
+  { unrestored }: Recovery,
+): readonly Span[] {
+  if (unrestored.some(({ comparedAt }) => comparedAt !== undefined)) return [];
+  return compared.filter(({ isUndeclared }) => !isUndeclared).map(({ span }) => span);
 }
 
 export function sharedObjects({ heap }: ProgramContext): readonly HeapObject[] {

@@ -153,14 +153,16 @@ export interface AnalysedRole extends Pick<
   readonly callsWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
-  /** The comparisons of a constant with a received copy that are always false. */
-  readonly comparedCopies?: readonly Span[];
+  /** Undefined for a generated component. */
+  readonly comparedCopies?: readonly ComparedCopy[];
+  /** The code that has created the constants which the role may send, or return to a caller. */
+  readonly sentConstants?: readonly Span[];
   /** The comparisons that may take the view of a Map or a Set for another object, if a fired timer is refreshed. */
   readonly comparedKeptCollections?: readonly Span[];
   /** The fields that may hold a value from unanalysed code or from a `pure` function, such as a constant of a package. */
   readonly fieldsWithForeignValues?: readonly string[];
-  /** The state holds a constant that unanalysed code has received, and may compare with it. */
-  readonly holdsEscapedConstant?: true;
+  /** The fields with a constant that unanalysed code has received, and may compare with it. */
+  readonly fieldsWithEscapedConstants?: readonly string[];
   /**
    * The durable fields that a restart would visibly change. Without `comparedAt`, an array has named properties. `source`
    * names the volatile field whose initial object is compared.
@@ -220,6 +222,17 @@ export interface Analysis extends Coverage {
   modifiedAt(slot: Slot, property?: string): Span | undefined;
   /** Tests whether the application can influence a module variable, through its data or the environment. */
   dependsOnApplication(slot: Slot): boolean;
+  /** Lists the code that has created the constants of which the application can get hold. */
+  exportedConstants(): readonly Span[];
   /** @param code Returns the key function. */
   key(code: IrFunction, message: ActivationInput): AnalysedKey;
+}
+
+/** A comparison by identity of constants with a received object. */
+export interface ComparedCopy {
+  readonly span: Span;
+  /** The code that has created the constants. */
+  readonly constants: readonly Span[];
+  /** The role itself may supply the constant, as in `(m.options ?? DEFAULTS) === DEFAULTS`. */
+  readonly mayMatch: boolean;
 }

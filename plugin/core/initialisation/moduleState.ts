@@ -179,6 +179,15 @@ export function dependsOnApplication(world: ProgramContext, topLevel: TopLevel, 
   return reached.some((object) => parts.has(object) && hasState(object));
 }
 
+/** Lists the code that has created the constants of which the application can get hold. */
+export function exportedConstants(world: ProgramContext, topLevel: TopLevel): readonly Span[] {
+  const exported = exportedObjects(world, topLevel);
+  const reached = reachedThrough(world, exported, functionsBehind(world, exported, topLevel));
+  // Top-level code may have passed a constant on.
+  const escaped = [...world.heap.all()].filter(({ escape }) => escape?.reported === false);
+  return [...reached, ...escaped].filter(hasState).flatMap(({ createdAt }) => createdAt ?? []);
+}
+
 function exportedObjects(world: ProgramContext, topLevel: TopLevel): readonly HeapObject[] {
   const registries = [...world.heap.all()].filter(isRegistry);
   return [...topLevel.exports.flatMap((slot) => objectsIn(world.globals.get(slot))), ...registries];

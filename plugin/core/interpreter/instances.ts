@@ -16,6 +16,7 @@
  */
 import type { HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
+import type { ComparedCopy } from "../declarations.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf, chainOf } from "../domain/classes.ts";
 import { isWritten, mayBeConstant, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { NOTHING } from "../domain/types.ts";
@@ -181,9 +182,17 @@ export function comparedKeptCollections(instance: Instance): readonly Span[] {
     .flatMap(({ witnesses }) => witnesses.comparedAt ?? []);
 }
 
-/** Finds the comparisons of a constant with a received object that no call can make true. */
-export function comparedCopies({ comparisons }: Instance): readonly Span[] {
-  return [...(comparisons?.withCopy ?? [])].filter((span) => comparisons?.matching.has(span) !== true);
+/**
+ * Finds the comparisons of a constant with a received object.
+ *
+ * @param isOpaque Opaque code may supply the constant itself.
+ */
+export function comparedCopies({ comparisons }: Instance, isOpaque: boolean): readonly ComparedCopy[] {
+  return [...(comparisons?.withCopy ?? [])].map(([span, constants]) => ({
+    span,
+    constants: [...constants].flatMap(({ createdAt }) => createdAt ?? []),
+    mayMatch: isOpaque || comparisons?.matching.has(span) === true,
+  }));
 }
 
 export function fieldsWithForeignValues(instance: Instance): readonly string[] {
@@ -192,11 +201,11 @@ export function fieldsWithForeignValues(instance: Instance): readonly string[] {
   );
 }
 
-/** Tests whether the state holds a constant that unanalysed code has received, and may compare with it. */
-export function holdsEscapedConstant(instance: Instance): boolean {
-  return [...objectsByField(instance).values()]
-    .flat()
-    .some((object) => object.origin === "module" && VIEWED_KINDS.has(object.kind) && object.escape !== undefined);
+/** Lists the fields with a constant that unanalysed code has received, and may compare with it. */
+export function fieldsWithEscapedConstants(instance: Instance): readonly string[] {
+  const isEscapedConstant = ({ origin, kind, escape }: HeapObject): boolean =>
+    origin === "module" && VIEWED_KINDS.has(kind) && escape !== undefined;
+  return [...objectsByField(instance)].filter(([, held]) => held.some(isEscapedConstant)).map(([field]) => field);
 }
 
 /**

@@ -147,8 +147,10 @@ export interface Instance {
   precision?: Precision;
   /** The payload of each handler that has one. */
   payloads?: Map<string, Type>;
-  /** The comparisons by identity that some call can make true, and those that give a constant a received object. */
-  comparisons?: { readonly matching: Set<Span>; readonly withCopy: Set<Span> };
+  /** The comparisons by identity that some call can make true, and the constants that meet a received object. */
+  comparisons?: { readonly matching: Set<Span>; readonly withCopy: Map<Span, Set<HeapObject>> };
+  /** The constants that a message or a reply may contain. */
+  sentConstants?: Set<HeapObject>;
   /** The collections that handlers move out of each field; see moves.ts. */
   moved?: Map<string, FieldTransfer>;
   isolation?: Isolation;

@@ -287,15 +287,18 @@ export function noteComparison(run: Activation, sides: readonly (readonly HeapOb
   }
 }
 
-/** Notes whether a comparison can be true, or else whether it may compare a constant with a received copy of it. */
+/** Notes whether a comparison can be true, and the constants that it may compare with a received copy. */
 export function noteComparedCopies(run: Activation, left: readonly HeapObject[], right: readonly HeapObject[]): void {
-  const { matching, withCopy } = (run.instance.comparisons ??= { matching: new Set(), withCopy: new Set() });
-  const hasPair = (test: (a: HeapObject, b: HeapObject) => boolean): boolean =>
-    left.some((a) => right.some((b) => test(a, b) || test(b, a)));
-  const isCopy = (constant: HeapObject, { origin, kind }: HeapObject): boolean =>
-    constant.origin === "module" && origin === "message" && kind === constant.kind;
-  if (hasPair((a, b) => a.kind === "foreign" || mayCoincide(a, b))) matching.add(run.span);
-  else if (hasPair(isCopy)) withCopy.add(run.span);
+  const { matching, withCopy } = (run.instance.comparisons ??= { matching: new Set(), withCopy: new Map() });
+  const mayMatch = (a: HeapObject, b: HeapObject): boolean => [a.kind, b.kind].includes("foreign") || mayCoincide(a, b);
+  if (left.some((a) => right.some((b) => mayMatch(a, b)))) matching.add(run.span);
+  for (const constant of [...constantsWithCopy(left, right), ...constantsWithCopy(right, left)])
+    withCopy.set(run.span, (withCopy.get(run.span) ?? new Set<HeapObject>()).add(constant));
+}
+
+function constantsWithCopy(side: readonly HeapObject[], other: readonly HeapObject[]): readonly HeapObject[] {
+  const received = other.filter(({ origin }) => origin === "message");
+  return side.filter(({ origin, kind }) => origin === "module" && received.some((copy) => copy.kind === kind));
 }
 
 /** Notes that code can tell the instances of a prototype from records. */

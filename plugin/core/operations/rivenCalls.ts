@@ -133,6 +133,8 @@ export function encoded(run: Activation, value: Value): Term {
     const what = isGetter ? "a getter, which the codec would run" : "an instance with a function in a property";
     return unanalysed(run, `a message, a reply or a journal entry that may contain ${what}`, [value]).term;
   }
+  for (const object of contents.objects)
+    if (object.origin === "module") (run.instance.sentConstants ??= new Set()).add(object);
   const failure = encodingFailure(contents);
   if (failure !== undefined)
     run.mayThrow({

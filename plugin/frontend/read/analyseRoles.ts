@@ -80,6 +80,8 @@ export interface ProjectAnalysis extends Coverage {
   constants(compared: readonly Span[]): readonly UsedConstant[];
   /** Tests whether the application can influence a constant, through its data or the environment. */
   dependsOnApplication(constant: UsedConstant): boolean;
+  /** Lists the code that has created the constants of which the application can get hold. */
+  exportedConstants(): readonly Span[];
   readonly loading: Loading;
   /** The plan has functions, which run with the modules, or a handler has variants, among which the plan selects. */
   readonly dependsOnPlan: boolean;
@@ -374,6 +376,7 @@ export function analyseClasses(
     executed: analysis.executed,
     constants: (compared) => topLevel.locate(analysis.constants, compared),
     dependsOnApplication: ({ slot }) => analysis.dependsOnApplication(slot),
+    exportedConstants: () => analysis.exportedConstants(),
     loading: analysis.loading,
     dependsOnPlan: hasFunctions(open.plan) || hasVariants,
     identitiesOf: (node) =>

@@ -32,7 +32,7 @@ export function mayHoldForeignObjects(open: OpenProject, role: Role, declaration
   // A view would not be identical to the constant that it shows.
   const analysed = analyseProject(open).role(declaration.node);
   if (analysed === undefined) return false;
-  if (analysed.comparedConstants.length > 0 || analysed.holdsEscapedConstant === true) return true;
-  const holdsForeignValue = analysed.fieldsWithForeignValues?.[0] !== undefined;
-  return holdsForeignValue && comparisonsWithConstants(find, open.checker).length > 0;
+  const { comparedConstants, fieldsWithEscapedConstants = [], fieldsWithForeignValues = [] } = analysed;
+  if (comparedConstants.length > 0 || fieldsWithEscapedConstants.length > 0) return true;
+  return fieldsWithForeignValues.length > 0 && comparisonsWithConstants(find, open.checker).length > 0;
 }

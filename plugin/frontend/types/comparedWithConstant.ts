@@ -6,20 +6,20 @@
  *     account.currency === USD;           // compares an object
  *     account.currency.code === USD.code; // compares none
  *     isSame(account.currency, USD);      // compares an object, if `isSame` compares two values of that type
+ *     a.currency === b.currency;          // compares an object, if the role stores a `currencyOf(code)`
  */
 import { ts, type Node } from "ts-morph";
 import { isWrapper } from "../syntax/references.ts";
-import { membersOf } from "./typeKinds.ts";
-
-const EQUALITIES: ReadonlySet<ts.SyntaxKind> = new Set([
-  ts.SyntaxKind.EqualsEqualsEqualsToken,
-  ts.SyntaxKind.ExclamationEqualsEqualsToken,
-  ts.SyntaxKind.EqualsEqualsToken,
-  ts.SyntaxKind.ExclamationEqualsToken,
-]);
-
-/** The built-in methods that compare their first argument with the content of their receiver, by their interfaces. */
-const SEARCHES = /^(?:Readonly)?(?:Array\.(?:includes|indexOf|lastIndexOf)|(?:Set|Map)\.(?:has|get))$/;
+import { comparedTypes, comparisonAt, searchOfPackage, sidesOf } from "./identityComparison.ts";
+import {
+  fixedValueOf,
+  isAccess,
+  isConstant,
+  isPassedImport,
+  isPassedLookUp,
+  isUnspecific,
+  objectTypesOf,
+} from "./operandSources.ts";
 
 export interface ConstantComparison {
   readonly node: Node;
@@ -27,35 +27,23 @@ export interface ConstantComparison {
   readonly types: readonly ts.Type[];
 }
 
-/** @param find Searches the code of a role, as `SearchedCode.find` does. */
-export function comparisonsWithConstants(
-  find: (question: string, test: (node: Node) => boolean) => readonly Node[],
-  checker: ts.TypeChecker,
-): readonly ConstantComparison[] {
+/** Searches the code of a role, as `SearchedCode.find` does. */
+type Find = (question: string, test: (node: Node) => boolean) => readonly Node[];
+
+export function comparisonsWithConstants(find: Find, checker: ts.TypeChecker): readonly ConstantComparison[] {
   const passed = find("passes on an object of a package", (node) => isPassedImport(node.compilerNode, checker));
-  const constants = passed.map(({ compilerNode }) => compilerNode);
+  const lookUps = find("passes on the result of a look-up", (node) => isPassedLookUp(node.compilerNode, checker));
+  const constantsFor = ({ compilerNode }: Node): readonly ts.Node[] =>
+    (searchesOwnElement(compilerNode, checker) ? passed : [...passed, ...lookUps]).map((node) => node.compilerNode);
   return find("compares objects by identity", (node) => comparedTypes(node.compilerNode, checker).length > 0)
-    .map((node) => ({ node, types: typesComparedWithConstant(node.compilerNode, constants, checker) }))
+    .map((node) => ({ node, types: typesComparedWithConstant(node.compilerNode, constantsFor(node), checker) }))
     .filter(({ types }) => types.length > 0);
 }
 
-/**
- * Tests for a comparison with which a general function may only save work, so that its result need not depend on it:
- *
- *     function isEqual(a: Tier, b: Tier) { return a === b || a.name === b.name; }
- *     function complete(given = DEFAULTS) { return given === DEFAULTS ? given : { ...DEFAULTS, ...given }; }
- */
-export function mayBeShortcut(node: ts.Node, checker: ts.TypeChecker): boolean {
-  const { operands = [] } = comparisonAt(node, checker) ?? {};
-  const parameters = operands
-    .filter(ts.isIdentifier)
-    .flatMap((name) => checker.getSymbolAtLocation(name)?.valueDeclaration ?? [])
-    .filter(ts.isParameter);
-  const [first, second] = parameters;
-  if (first === undefined || ts.isReturnStatement(node.parent) || ts.isArrowFunction(node.parent)) return false;
-  const fallback = first.initializer && checker.getSymbolAtLocation(first.initializer);
-  const isFallback = (operand: ts.Node): boolean => checker.getSymbolAtLocation(operand) === fallback;
-  return first.parent === second?.parent || (fallback !== undefined && operands.some(isFallback));
+/** Lists the calls in which a package may compare objects by identity. */
+export function searchesOfPackages(find: Find, checker: ts.TypeChecker): readonly ConstantComparison[] {
+  const searches = find("lets a package search", (node) => searchOfPackage(node.compilerNode, checker) !== undefined);
+  return searches.map((node) => ({ node, types: comparedTypes(node.compilerNode, checker) }));
 }
 
 /** @param constants The constants of packages that the role passes on. Each may reach any operand of its type. */
@@ -64,9 +52,8 @@ function typesComparedWithConstant(
   constants: readonly ts.Node[],
   checker: ts.TypeChecker,
 ): readonly ts.Type[] {
-  const { operands = [], searched } = comparisonAt(node, checker) ?? {};
   const types = comparedTypes(node, checker);
-  if ([...operands, searched].some((side) => side !== undefined && isConstant(side, checker))) return types;
+  if (sidesOf(comparisonAt(node, checker)).some((side) => isConstant(side, checker))) return types;
   const known = types.filter((type) => !isUnspecific(type));
   const reached = known.filter((type) =>
     constants.some((constant) => checker.isTypeAssignableTo(checker.getTypeAtLocation(constant), type)),
@@ -80,93 +67,18 @@ function typesComparedWithConstant(
   return [...reached, ...given];
 }
 
-/** Lists the types of the operands, if a node compares values that may all be objects. */
-function comparedTypes(node: ts.Node, checker: ts.TypeChecker): readonly ts.Type[] {
-  const sides = (comparisonAt(node, checker)?.operands ?? []).map((operand) => objectTypesOf(operand, checker));
-  return sides.every(({ length }) => length > 0) ? sides.flat() : [];
+/** Tests for `jobs.indexOf(job)` after `const job = jobs.find(…)`, which finds the restored object itself. */
+function searchesOwnElement(node: ts.Node, checker: ts.TypeChecker): boolean {
+  const { operands: [wanted] = [], searched } = comparisonAt(node, checker) ?? {};
+  const collection = searched && checker.getSymbolAtLocation(searched);
+  const value = wanted && fixedValueOf(wanted, checker);
+  const owner = value && ownerOf(value);
+  return collection !== undefined && owner !== undefined && checker.getSymbolAtLocation(owner) === collection;
 }
 
-function objectTypesOf(node: ts.Node, checker: ts.TypeChecker): readonly ts.Type[] {
-  return membersOf(checker.getTypeAtLocation(node)).filter(
-    (type) => isUnspecific(type) || checker.isTypeAssignableTo(type, checker.getNonPrimitiveType()),
-  );
-}
-
-function isUnspecific({ flags }: ts.Type): boolean {
-  return (flags & (ts.TypeFlags.TypeParameter | ts.TypeFlags.Unknown | ts.TypeFlags.NonPrimitive)) !== 0;
-}
-
-/** Tests for a data object that a package exports, or for a part of one, unless the code only reads or copies it. */
-function isPassedImport(node: ts.Node, checker: ts.TypeChecker): boolean {
-  if (!ts.isIdentifier(node) && !isAccess(node)) return false;
-  const { parent } = node;
-  if (isAccess(parent) || ts.isSpreadAssignment(parent) || ts.isSpreadElement(parent)) return false;
-  let root: ts.Node = node;
-  while (isAccess(root)) root = root.expression;
-  const name = ts.isShorthandPropertyAssignment(parent)
-    ? checker.getShorthandAssignmentValueSymbol(parent)
-    : checker.getSymbolAtLocation(root);
-  if (name === undefined || (name.flags & ts.SymbolFlags.Alias) === 0) return false;
-  const file = checker.getAliasedSymbol(name).valueDeclaration?.getSourceFile();
-  const isData = (type: ts.Type): boolean =>
-    type.getCallSignatures().length + type.getConstructSignatures().length === 0 && !isAny(type);
-  return file?.isDeclarationFile === true && objectTypesOf(node, checker).some(isData);
-}
-
-function isAny({ flags }: ts.Type): boolean {
-  return (flags & ts.TypeFlags.Any) !== 0;
-}
-
-function isAccess(node: ts.Node): node is ts.AccessExpression {
-  return ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node);
-}
-
-interface Comparison {
-  readonly operands: readonly ts.Expression[];
-  /** The collection that is searched for the operand. */
-  readonly searched?: ts.Expression;
-}
-
-function comparisonAt(node: ts.Node, checker: ts.TypeChecker): Comparison | undefined {
-  if (ts.isBinaryExpression(node) && EQUALITIES.has(node.operatorToken.kind))
-    return { operands: [node.left, node.right] };
-  if (ts.isSwitchStatement(node)) {
-    const label = node.caseBlock.clauses
-      .filter(ts.isCaseClause)
-      .find((clause) => isConstant(clause.expression, checker));
-    return label && { operands: [node.expression, label.expression] };
-  }
-  if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return undefined;
-  const [declaration] = checker.getSymbolAtLocation(node.expression.name)?.declarations ?? [];
-  const owner = declaration?.parent;
-  if (owner === undefined || !ts.isInterfaceDeclaration(owner) || ts.isExternalModule(owner.getSourceFile()))
-    return undefined;
-  const method = `${owner.name.text}.${node.expression.name.text}`;
-  if (method === "ObjectConstructor.is") return { operands: node.arguments };
-  return SEARCHES.test(method)
-    ? { operands: node.arguments.slice(0, 1), searched: node.expression.expression }
-    : undefined;
-}
-
-/**
- * Tests for an import or a top-level name, for a part of one, and for a list that holds one. A look-up such as
- * `tierOf("gold")` counts too: without an object among its arguments, it returns a constant, or else matches nothing.
- */
-function isConstant(node: ts.Expression, checker: ts.TypeChecker): boolean {
-  if (isWrapper(node) || isAccess(node)) return isConstant(node.expression, checker);
-  if (ts.isArrayLiteralExpression(node)) return node.elements.some((element) => isConstant(element, checker));
-  if (ts.isCallExpression(node)) return isLookUp(node, checker);
-  const [declaration] = (ts.isIdentifier(node) && checker.getSymbolAtLocation(node)?.declarations) || [];
-  if (declaration === undefined) return false;
-  if (ts.findAncestor(declaration.parent, ts.isFunctionLike) === undefined) return true;
-  const value = ts.isVariableDeclaration(declaration) ? declaration.initializer : undefined;
-  const isFixed = (ts.getCombinedNodeFlags(declaration) & ts.NodeFlags.Const) !== 0;
-  // An initialiser that does not precede the use may be circular.
-  if (value === undefined || value.end > node.pos) return false;
-  return isFixed && isConstant(value, checker);
-}
-
-function isLookUp({ expression, arguments: given }: ts.CallExpression, checker: ts.TypeChecker): boolean {
-  const takesObject = given.some((argument) => objectTypesOf(argument, checker).length > 0);
-  return ts.isIdentifier(expression) && !takesObject && isConstant(expression, checker);
+/** Returns the `jobs` of `jobs[0]` and of `jobs.find(…)`. */
+function ownerOf(element: ts.Expression): ts.Expression | undefined {
+  if (isWrapper(element)) return ownerOf(element.expression);
+  const access = ts.isCallExpression(element) ? element.expression : element;
+  return isAccess(access) ? access.expression : undefined;
 }

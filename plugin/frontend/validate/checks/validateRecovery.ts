@@ -8,14 +8,25 @@
  *     @Ask() isTop(tier: Tier) { return tier === GOLD; }       // refused: an argument is a copy
  */
 import { ts, type Node } from "ts-morph";
+import type { ComparedCopy } from "../../../core/declarations.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
 import { classesOf } from "../../read/classesOf.ts";
 import { durableFields, everyFieldDeclaration } from "../../read/readFields.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
-import { comparisonsWithConstants, mayBeShortcut } from "../../types/comparedWithConstant.ts";
+import {
+  comparesArgumentWithConstant,
+  comparesParameters,
+  comparesWithDefault,
+} from "../../types/comparedWithArgument.ts";
+import {
+  comparisonsWithConstants,
+  searchesOfPackages,
+  type ConstantComparison,
+} from "../../types/comparedWithConstant.ts";
 import { createTypeDescriber } from "../../types/describeType.ts";
 import { memberType } from "../../types/ownClasses.ts";
 import type { Check, LanguageCheck } from "../check.ts";
+import type { RoleCode } from "../roleCode.ts";
 
 interface DurableField {
   readonly name: string;
@@ -26,10 +37,12 @@ interface DurableField {
 
 export const validateRecovery: LanguageCheck = (check) => {
   const { checker, open, analysis } = check;
-  for (const { role, units } of check.roles) {
+  for (const code of check.roles) {
+    const { role, units } = code;
+    const analysed = analysis.role(role.node);
+    if (analysed?.comparedCopies !== undefined) checkReceivedCopies(code, analysed.comparedCopies, check);
     const durable = durableFields(role.node);
-    const { unrestored = [], fieldsWithForeignValues = [], comparedCopies = [] } = analysis.role(role.node) ?? {};
-    for (const comparison of comparedCopies) checkReceivedCopy(comparison, check);
+    const { unrestored = [], fieldsWithForeignValues = [], fieldsWithEscapedConstants = [] } = analysed ?? {};
     for (const node of everyFieldDeclaration(role.node).filter((declared) => durable.has(declared.getName()))) {
       const name = node.getName();
       const { describe, types } = createTypeDescriber(checker, classesOf(open));
@@ -41,15 +54,57 @@ export const validateRecovery: LanguageCheck = (check) => {
         else if (source === undefined) reportComparison(field, comparedAt, check);
         else reportVolatilePart(field, source, comparedAt, check);
       }
-      if (found.length === 0 && fieldsWithForeignValues.includes(name)) checkForeignConstants(field, units, check);
+      const find = searchIn(units, check);
+      const unseen = [
+        ...(fieldsWithForeignValues.includes(name) ? comparisonsWithConstants(find, checker) : []),
+        ...(fieldsWithEscapedConstants.includes(name) ? searchesOfPackages(find, checker) : []),
+      ];
+      if (found.length === 0) checkUnseenComparisons(field, unseen, check);
       checkEnums(field, check);
     }
   }
 };
 
-function checkReceivedCopy(comparison: Span, { find, checker, open, report }: Check): void {
-  const shortcuts = find("may compare only to save work", (node) => mayBeShortcut(node.compilerNode, checker));
-  if (shortcuts.some((node) => isSameSpan(spanOf(node, open.root), comparison))) return;
+/**
+ * Accepts a comparison of a received object with a constant only if no sender can have the constant, and the role
+ * supplies it as a default.
+ */
+function checkReceivedCopies({ units, messages }: RoleCode, copies: readonly ComparedCopy[], check: Check): void {
+  const { checker, open } = check;
+  const find = searchIn(units, check);
+  const spansOf = (question: string, test: (node: ts.Node, checker: ts.TypeChecker) => boolean): readonly Span[] =>
+    find(question, ({ compilerNode }) => test(compilerNode, checker)).map((node) => spanOf(node, open.root));
+  const refused = copies.filter(({ span, constants, mayMatch }) => {
+    if (isAmong(span, spansOf("compares two parameters", comparesParameters))) return false;
+    const passable = passableConstants(check);
+    if (constants.some((constant) => isAmong(constant, passable))) return true;
+    return !mayMatch && !isAmong(span, spansOf("compares with a default", comparesWithDefault));
+  });
+  // The analysis loses an argument that unanalysed code has received, and sees no comparison inside a package.
+  const direct = searchIn(messages, check)("compares an argument with a constant", ({ compilerNode }) =>
+    comparesArgumentWithConstant(compilerNode, checker),
+  ).map((node) => spanOf(node, open.root));
+  const analysed = copies.map(({ span }) => span);
+  for (const { span } of refused) reportReceivedCopy(span, check);
+  for (const span of direct) if (!isAmong(span, analysed)) reportReceivedCopy(span, check);
+}
+
+/** Lists the constants that a sender can have, because a module exports them or a role sends them. */
+function passableConstants({ analysis, roles }: Check): readonly Span[] {
+  const sent = roles.flatMap(({ role }) => analysis.role(role.node)?.sentConstants ?? []);
+  return [...analysis.exportedConstants(), ...sent];
+}
+
+function isAmong(span: Span, spans: readonly Span[]): boolean {
+  return spans.some((other) => isSameSpan(span, other));
+}
+
+function searchIn(units: readonly Node[], { find }: Check): Check["find"] {
+  const isInside = (node: Node): boolean => node.getAncestors().some((ancestor) => units.includes(ancestor));
+  return (question, test) => find(question, test).filter(isInside);
+}
+
+function reportReceivedCopy(comparison: Span, { report }: Check): void {
   report("RVN179", "this compares a received object with a constant by identity", comparison, {
     label: "an argument or a reply arrives as a copy, which is not identical to the constant",
     scenario: ["the comparison would find no match, even if the sender has passed the constant itself."],
@@ -81,11 +136,10 @@ function reportVolatilePart({ name, at }: DurableField, source: string, comparis
   });
 }
 
-function checkForeignConstants(field: DurableField, units: readonly Node[], check: Check): void {
-  const isOfRole = (node: Node): boolean => node.getAncestors().some((ancestor) => units.includes(ancestor));
-  const find: Check["find"] = (question, test) => check.find(question, test).filter(isOfRole);
-  for (const { node, types } of comparisonsWithConstants(find, check.checker))
-    if (types.some((type) => field.types.includes(type))) reportComparison(field, node, check);
+/** Decides by types where the analysis cannot follow the constant or the comparison. */
+function checkUnseenComparisons(field: DurableField, comparisons: readonly ConstantComparison[], check: Check): void {
+  const affected = comparisons.filter(({ types }) => types.some((type) => field.types.includes(type)));
+  for (const node of new Set(affected.map(({ node }) => node))) reportComparison(field, node, check);
 }
 
 /** A start compares the stored numbers of an enum with the current ones, which the build must therefore know. */

@@ -33,7 +33,15 @@ function compileRoles(top: string, roles: readonly string[]): CompileResult {
   const source = [`${IMPORTS} ${top.replaceAll("\n", " ")}`, ...classes].join("\n");
   const currencies = `export interface Currency { readonly code: string }
     export declare const USD: Currency; export declare const ALL: { readonly eur: Currency };
-    export declare function currencyOf(code: string): Currency;`;
+    export declare function currencyOf(code: string): Currency;
+    export declare const registry: { find(code: string): Currency };
+    interface Dictionary<T> { [key: string]: T }
+    export declare function includes<T>(list: Dictionary<T> | ArrayLike<T> | null | undefined, wanted: T): boolean;
+    export declare function without<T>(list: ArrayLike<T> | null | undefined, ...values: T[]): T[];
+    export declare function difference<T>(list: readonly T[], ...others: (readonly T[])[]): T[];
+    export declare function concat<T>(...values: (T | readonly T[])[]): T[];
+    export declare function equals<T>(a: T, b: T): boolean;
+    export declare function audit(value: unknown): void;`;
   return compileProject(openInMemory({ "protocol.ts": source, "currencies.d.ts": currencies }));
 }
 
@@ -185,6 +193,80 @@ it("refuses to compare a received object with a constant, unless the comparison 
     [testing("isSame(m.tier, GOLD) || isSame(GOLD, GOLD)"), ""],
     [testing("isEqual(m.tier, GOLD) && complete(m.tier).name === GOLD.name"), ""],
     [testing("NAMES.includes(m.list)"), ""],
+  ]);
+});
+
+it("refuses to let a package search for a stored or a received constant", () => {
+  const storing = (test: string): string => `@Durable() private tiers: readonly Tier[] = [];
+    @Ask() up(_m: {}): void { this.tiers = [...this.tiers, GOLD]; } @Ask() is(_m: {}): boolean { return ${test}; }`;
+  const receiving = (test: string): string => `@Ask() is(m: { tier: Tier }): boolean { return ${test}; }`;
+  expectErrors(`import { concat, difference, equals, includes, without } from "./currencies.js"; ${TIERS}`, [
+    [storing("includes(this.tiers, GOLD)"), "RVN179"],
+    [storing("includes([BASIC, GOLD], this.tiers[0]!)"), "RVN179"],
+    [storing("without(this.tiers, GOLD).length === 0"), "RVN179"],
+    [storing("difference(this.tiers, [GOLD]).length === 0"), "RVN179"],
+    [receiving("includes([GOLD], m.tier)"), "RVN179"],
+    [storing("equals(this.tiers[0], GOLD) && concat(this.tiers, GOLD).length > 1"), ""],
+    [storing("includes(this.tiers.map(({ name }) => name), GOLD.name) && includes([GOLD], BASIC)"), ""],
+    [receiving("includes([GOLD.name], m.tier.name) && equals(m.tier, GOLD)"), ""],
+  ]);
+});
+
+it("refuses to compare a received object with a constant that a sender may have, also in an opaque role", () => {
+  const top = `import { audit, USD, type Currency } from "./currencies.js"; interface Options { readonly n: number }
+    export const OPEN: Options = { n: 1 }; const SENT: Options = { n: 2 }; const OWN: Options = { n: 3 };
+    const HIDDEN: Options = { n: 4 }; export function hidden(): Options { return HIDDEN; }
+    type Id = string & { readonly brand: true }; export const ROOT = "root" as Id;`;
+  const defaulting = (name: string): string =>
+    `@Ask() is({ options = ${name} }: { options?: Options }): number { return options === ${name} ? 1 : 0; }`;
+  const opaque = "@Ask() other(m: { n: number }): void { audit(m); }";
+  expectErrors(top, [
+    [defaulting("OPEN"), "RVN179"],
+    [defaulting("HIDDEN"), "RVN179"],
+    [defaulting("SENT"), "RVN179"],
+    ["@Ask() get(_m: {}): Options { return SENT; }", ""],
+    [defaulting("OWN"), ""],
+    [`${opaque} ${defaulting("OWN")}`, ""],
+    [
+      `${opaque} isOpen(o: Options): boolean { return o === OPEN; }
+      @Ask() is(m: { o: Options }): boolean { return this.isOpen(m.o); }`,
+      "RVN179",
+    ],
+    ["@Ask() is(m: { o: Options }): boolean { audit(m); const { o } = m; return o === OPEN; }", "RVN179"],
+    ["@Ask() is(m: { o?: Options }): boolean { audit(m); return (m.o ?? OPEN) === OPEN; }", "RVN179"],
+    ["@Ask() is(m: { currency: Currency }): boolean { return m.currency === USD; }", "RVN179"],
+    ["@Ask() is({ currency = USD }: { currency?: Currency }): boolean { return currency === USD; }", "RVN179"],
+    ["@Ask() is(m: { id: Id; o: Options }): boolean { audit(m); return m.id === ROOT && m.o.n === OPEN.n; }", ""],
+  ]);
+});
+
+it("refuses to compare the argument of a service's method with its exported default", () => {
+  const service = (name: string): string => `@Service() export class Notes {
+    private readonly seen = new Map<string, boolean>();
+    @Ask() async note(id: string, options = ${name}): Promise<void> { this.seen.set(id, options === ${name}); } }`;
+  const codesOf = (name: string): readonly string[] => {
+    const source = `import { Ask, Service } from "riven"; export const OPEN = { n: 1 }; const OWN = { n: 2 };
+      ${service(name)}`;
+    const { diagnostics } = compileProject(openInMemory({ "protocol.ts": source }));
+    return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
+  };
+  expect([codesOf("OPEN"), codesOf("OWN")]).toEqual([["RVN179"], []]);
+});
+
+it("refuses to compare two stored results of a look-up", () => {
+  const top = `import { currencyOf, registry, type Currency } from "./currencies.js"; const KNOWN = [{ code: "a" }];
+    const known = pure((code: string): Currency => Reflect.get(KNOWN, code));
+    const parse = pure((code: string): Currency => Reflect.get({ [code]: { code } }, code));`;
+  const storing = (lookUp: string, test: string): string => `
+    @Durable() private readonly paid = new Map<string, Currency>();
+    @Ask() pay(m: { id: string; code: string }): void { this.paid.set(m.id, ${lookUp}(m.code)); }
+    @Ask() is(m: { a: string; b: string }): boolean { const [a, b] = [this.paid.get(m.a), this.paid.get(m.b)]; return ${test}; }`;
+  expectErrors(top, [
+    [storing("currencyOf", "a === b"), "RVN179"],
+    [storing("registry.find", "[a].includes(b)"), "RVN179"],
+    [storing("known", "a === b"), "RVN179"],
+    [storing("currencyOf", "a?.code === b?.code"), ""],
+    [storing("parse", "a === b"), ""],
   ]);
 });
 

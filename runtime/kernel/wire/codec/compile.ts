@@ -1,9 +1,9 @@
 /**
  * Compiles all code that the runtime generates. A stack names such a function by its URL:
  *
- *     at write (riven-generated:writer/17:12:9)
+ *     at write (riven://generated/writer/17:12:9)
  *
- * `generatedSource("riven-generated:writer/17")` returns the text to which the line and the column refer.
+ * `generatedSource("riven://generated/writer/17")` returns the text to which the line and the column refer.
  */
 
 /** Limits the retained text, because a simulation generates code for each of its many deployments. */
@@ -23,7 +23,8 @@ let compiledCount = 0;
  */
 export function compile(name: string, scope: { readonly [name: string]: unknown }, text: string): unknown {
   // The number makes each text unique. V8 would otherwise share the type feedback of equal functions.
-  const url = `riven-generated:${name.replace(/[^\w.-]/g, "_")}/${String(++compiledCount)}`;
+  // Node resolves a URL without `//` against the working directory, which a simulation may not read.
+  const url = `riven://generated/${name.replace(/[^\w.-]/g, "_")}/${String(++compiledCount)}`;
   const body = `"use strict"; return (${text});\n//# sourceURL=${url}`;
   const evaluate = createFunction(Object.keys(scope), body);
   retain(url, String(evaluate));

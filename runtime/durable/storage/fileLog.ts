@@ -40,16 +40,25 @@ interface Waiter {
   readonly done: () => void;
 }
 
-/** The segment being written. `bytes` and `hash` exclude a write whose sync has not finished. */
+/** The segment being written. The manifest must not list it while a sync is running. */
 interface OpenSegment {
   readonly file: number;
   readonly first: number;
   bytes: number;
   readonly hash: Hash;
+  /** The size of the file, with the zeros that follow its records. */
+  fileBytes: number;
 }
 
 /** The longest time the manifest may lag behind acknowledged records. An update per record would triple the syncs. */
 const MANIFEST_LAG_MILLISECONDS = 1000;
+/**
+ * A sync takes nearly twice as long if the file has grown, because the file system must then also commit its size. A
+ * busy segment therefore grows by these zeros, which later records overwrite. Recovery takes them for a torn write.
+ */
+const RESERVE = new Uint8Array(256 * 1024);
+/** A segment gets no reserve below this size, and no write above it does, since few of those would fit. */
+const SMALL_BYTES = 32 * 1024;
 const sync = promisify(fdatasync);
 
 /**
@@ -153,6 +162,7 @@ export class FileLog implements Storage {
     const segment = this.#segment;
     if (segment === undefined) return;
     this.#segment = undefined;
+    if (!this.#failed) await dropReserve(segment).catch((error: unknown) => this.#fail(error));
     closeSync(segment.file);
     this.#updateManifest(segment);
   }
@@ -234,16 +244,19 @@ export class FileLog implements Storage {
     if (kind === "snapshot" || kind === "first piece") this.#snapshotBegun = durable + 1;
     const dropsEarlier = (kind === "snapshot" || kind === "last piece") && options?.keepEarlier === false;
     const open = this.#segment;
-    const isFull = open === undefined || open.bytes >= (this.#options.segmentBytes ?? SEGMENT_BYTES);
+    const { segmentBytes = SEGMENT_BYTES } = this.#options;
+    const isFull = open === undefined || open.bytes >= segmentBytes;
     const begins = isFull || beginsSegment(kind);
     // A crash may have torn the first record of the open segment, which then has the name that a new one would get.
-    const segment = open !== undefined && (!begins || open.first === durable + 1) ? open : this.#begin(durable + 1);
-    writeAll(segment.file, bytes); // reaches only the page cache, so it blocks briefly
+    const continues = open !== undefined && (!begins || open.first === durable + 1);
+    if (open !== undefined && !continues) await dropReserve(open);
+    const segment = continues ? open : this.#begin(durable + 1);
+    extend(segment, bytes, segmentBytes); // reaches only the page cache, so it blocks briefly
     const begun = performance.now();
-    await sync(segment.file);
-    this.#options.onSync?.(performance.now() - begun);
-    segment.bytes += bytes.length;
+    const syncing = sync(segment.file);
     segment.hash.update(bytes);
+    await syncing;
+    this.#options.onSync?.(performance.now() - begun);
     if (dropsEarlier) this.#closed = this.#closed.filter(({ first }) => first >= this.#snapshotBegun);
     // After a crash, the manifest may lack the reopened segment.
     if (begins || this.counters.syncs === 0) {
@@ -275,8 +288,9 @@ export class FileLog implements Storage {
       this.#closed.push(listOpenSegment(previous));
     }
     const file = withSpareDescriptor(() => openSync(join(this.#directory, segmentName(first)), "wx"));
-    writeAll(file, SEGMENT_HEAD);
-    this.#segment = { file, first, bytes: SEGMENT_HEAD.length, hash: hashSegment(SEGMENT_HEAD) };
+    writeAll(file, SEGMENT_HEAD, 0);
+    const bytes = SEGMENT_HEAD.length;
+    this.#segment = { file, first, bytes, fileBytes: bytes, hash: hashSegment(SEGMENT_HEAD) };
     return this.#segment;
   }
 
@@ -286,9 +300,8 @@ export class FileLog implements Storage {
     const file = openSync(path, "r+");
     ftruncateSync(file, end);
     fsyncSync(file);
-    closeSync(file);
     diskFiles.syncDirectory(this.#directory);
-    this.#segment = { file: openSync(path, "a"), first, bytes: end, hash: hashSegment(readFileSync(path)) };
+    this.#segment = { file, first, bytes: end, fileBytes: end, hash: hashSegment(readFileSync(path)) };
   }
 
   #findSegments(test: (first: number) => boolean): readonly string[] {
@@ -307,6 +320,26 @@ function listOpenSegment({ first, bytes, hash }: OpenSegment): ListedSegment {
   return { first, bytes, hash: printHash(hash) };
 }
 
-function writeAll(file: number, bytes: Uint8Array): void {
-  for (let written = 0; written < bytes.length;) written += writeSync(file, bytes, written);
+/** Writes records after those of a segment, and renews its reserve up to `limit` if they have used that up. */
+function extend(segment: OpenSegment, records: Uint8Array, limit: number): void {
+  writeAll(segment.file, records, segment.bytes);
+  segment.bytes += records.length;
+  if (segment.bytes <= segment.fileBytes) return;
+  const isWorthwhile = segment.bytes > SMALL_BYTES && records.length < SMALL_BYTES;
+  const zeros = RESERVE.subarray(0, isWorthwhile ? Math.max(0, limit - segment.bytes) : 0);
+  writeAll(segment.file, zeros, segment.bytes);
+  segment.fileBytes = segment.bytes + zeros.length;
+}
+
+/** Must finish before the next segment begins, whose records would make the zeros look like damage. */
+async function dropReserve(segment: OpenSegment): Promise<void> {
+  if (segment.fileBytes === segment.bytes) return;
+  ftruncateSync(segment.file, segment.bytes);
+  segment.fileBytes = segment.bytes;
+  await sync(segment.file);
+}
+
+function writeAll(file: number, bytes: Uint8Array, position: number): void {
+  for (let written = 0; written < bytes.length;)
+    written += writeSync(file, bytes, written, bytes.length - written, position + written);
 }

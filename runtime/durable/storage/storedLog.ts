@@ -3,7 +3,15 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { listSegment, readManifest, segmentName, type ListedSegment } from "./logManifest.ts";
 import { kindAt, payloadAt, HEADER_BYTES, type RecordKind } from "./logRecord.ts";
-import { checkDurableBytes, DamagedLogError, firstKindOf, readLog, SEGMENT_HEAD, type Segment } from "./readLog.ts";
+import {
+  catchDamage,
+  checkDurableBytes,
+  DamagedLogError,
+  firstKindOf,
+  readLog,
+  SEGMENT_HEAD,
+  type Segment,
+} from "./readLog.ts";
 import { readIntoOneBuffer, type ReadFile } from "./reusedBuffer.ts";
 
 const SEGMENT_NAME = /^(\d{15})\.log$/;
@@ -103,7 +111,10 @@ export class StoredLog implements Iterable<Uint8Array> {
 
 /** Returns undefined for an instance that has no log. See {@link StoredLog}. */
 export function findLog(directory: string): StoredLog | undefined {
-  return existsSync(directory) ? new StoredLog(directory) : undefined;
+  if (!existsSync(directory)) return undefined;
+  // A running log may have overwritten its reserve of zeros during the read, which then looks like damage.
+  const log = catchDamage(() => new StoredLog(directory));
+  return log instanceof DamagedLogError ? new StoredLog(directory) : log;
 }
 
 /** Lists the first sequence number of each segment, in order. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -232,6 +232,57 @@ describe("a log", () => {
     crash();
     rmSync(join(directory, segmentsIn(directory).at(-1) ?? ""));
     expect(() => open(directory).recover()).toThrow(/02\.log is missing/);
+  });
+});
+
+describe("a busy log", () => {
+  const records = Array.from({ length: 12 }, (_, n) => String(n).padEnd(8000));
+  const bytesIn = (directory: string): number => [...sizes(directory).values()].reduce((sum, size) => sum + size);
+
+  async function busy(directory: string, options?: Partial<FileLogOptions>): Promise<FileLog> {
+    const log = open(directory, options);
+    log.recover();
+    for (const record of records) {
+      log.append(bytes(record));
+      await synced(log);
+    }
+    return log;
+  }
+
+  /** Copies the files as a crash would leave them. */
+  function crashed(directory: string): string {
+    const copy = folder();
+    cpSync(directory, copy, { recursive: true });
+    return copy;
+  }
+
+  it("reserves space for further records, and returns it at a clean stop", async () => {
+    const directory = folder();
+    const log = await busy(directory);
+    expect(bytesIn(directory)).toBeGreaterThan(200_000);
+    await log.close();
+    expect(bytesIn(directory)).toBeLessThan(100_000);
+    expect(await recovered(directory)).toEqual(records);
+  });
+
+  it.each([undefined, 50_000])("continues after a crash, with segments of %s bytes", async (segmentBytes) => {
+    const directory = folder();
+    const log = await busy(directory, segmentBytes === undefined ? {} : { segmentBytes });
+    const copy = crashed(directory);
+    await log.close();
+    await write(copy, "more");
+    expect(await recovered(copy)).toEqual([...records, "more"]);
+  });
+
+  it("recovers the records before an unfinished snapshot", async () => {
+    const directory = folder();
+    const log = await busy(directory);
+    log.piece(bytes("A"), "first piece", { keepEarlier: false });
+    log.append(bytes("after"));
+    await synced(log);
+    const copy = crashed(directory);
+    await log.close();
+    expect(await recovered(copy)).toEqual([...records, "after"]);
   });
 });
 

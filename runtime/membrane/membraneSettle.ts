@@ -1,5 +1,4 @@
 /** Incorporates the containers that an activation created into the state. */
-import { lastRead } from "../kernel/wire/codec/lastRead.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
 import { isBound } from "../../decorators/binding.ts";
 import { isMap, isSet, VIEWED, isObject } from "../kernel/wire/codec/plainData.ts";
@@ -18,7 +17,7 @@ export interface Settler {
  * Replaces the views inside new containers with their raw containers, at any depth. This runs only at commit, so that
  * accesses through a new container are tracked during the activation.
  */
-export function settle(roots: Iterable<object>, state: Settler): void {
+export function settle(roots: readonly object[], state: Settler): void {
   // The walk is iterative because it must not fail after the activation has succeeded, and new state may be deep or
   // cyclic.
   const pending: object[] = [];
@@ -38,7 +37,7 @@ const FEW_ENTRIES = 128;
 
 /** Returns the number of entries that it has inspected. */
 function settleOne(container: object, state: Settler, pending: object[]): number {
-  if (lastRead.indexOf(container) >= 0 || ArrayBuffer.isView(container) || Object.isFrozen(container)) return 0;
+  if (ArrayBuffer.isView(container) || Object.isFrozen(container)) return 0;
   // A cycle may have led to the instance, and anchored it, since it was stored.
   if (VIEWED in container || isBound(container) || isEntry(container)) return 0;
   if (isMap(container)) {

@@ -359,7 +359,7 @@ export class StateTracker implements TrackedState {
     for (const collection of this.overlaid) collection.applyOverlay();
     if (this.fresh.size !== 0) {
       this.noteNestedAliases();
-      settle(this.fresh, this);
+      settle(this.fresh.members, this);
     }
     if (this.storedInstances.length !== 0) this.anchorStored();
     if (this.observer !== undefined) this.noteChangedBytes();

@@ -1,35 +1,44 @@
 /** Above this size, a Set is faster than a linear search. */
 const MAX_LINEAR_SEARCH = 12;
 
+const NO_MEMBERS: readonly never[] = [];
+
 /**
  * A set optimized for the one or two members that an activation typically has, where an array is much cheaper than a
  * Set. Equality and iteration order are those of a Set.
  */
 export class SmallSet<T> implements Iterable<T> {
-  #few: T[] = [];
-  #many: Set<T> | undefined;
+  #members: T[] | undefined;
+  #index: Set<T> | undefined;
 
   get size(): number {
-    return this.#many?.size ?? this.#few.length;
+    return this.#members === undefined ? 0 : this.#members.length;
+  }
+
+  /** A loop over this array is faster than one over the set. */
+  get members(): readonly T[] {
+    return this.#members ?? NO_MEMBERS;
   }
 
   has(member: T): boolean {
-    return this.#many?.has(member) ?? this.#few.includes(member);
+    if (this.#index !== undefined) return this.#index.has(member);
+    return this.#members !== undefined && this.#members.includes(member);
   }
 
   add(member: T): void {
-    if (this.#many !== undefined) this.#many.add(member);
-    else if (this.#few.includes(member)) return;
-    else if (this.#few.length < MAX_LINEAR_SEARCH) this.#few.push(member);
-    else this.#many = new Set(this.#few).add(member);
+    if (this.#members === undefined) this.#members = [member];
+    else if (!this.has(member)) {
+      this.#members.push(member);
+      if (this.#index !== undefined) this.#index.add(member);
+      else if (this.#members.length > MAX_LINEAR_SEARCH) this.#index = new Set(this.#members);
+    }
   }
 
   clear(): void {
-    this.#few = [];
-    this.#many = undefined;
+    this.#members = this.#index = undefined;
   }
 
   [Symbol.iterator](): IterableIterator<T> {
-    return (this.#many ?? this.#few)[Symbol.iterator]();
+    return this.members[Symbol.iterator]();
   }
 }

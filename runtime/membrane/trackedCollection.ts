@@ -139,7 +139,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     const { overlay } = this;
     if (overlay === undefined) return;
     this.#overlay = undefined;
-    for (const key of overlay.removed) this.raw.delete(key);
+    for (const key of overlay.removed.members) this.raw.delete(key);
     if (overlay.tail !== NO_TAIL) this.moveTail(overlay.tail);
     if (overlay.iterators !== undefined)
       for (const iterator of overlay.iterators) CollectionIterator.leaveTail(iterator);

@@ -9,7 +9,6 @@ import { TrackedMap } from "../../membrane/trackedMap.ts";
 import { isOwnAccessor } from "../../kernel/state/walkReferences.ts";
 import { TrackedSet } from "../../membrane/trackedSet.ts";
 import { isDate } from "../../kernel/wire/codec/dates.ts";
-import { lastRead } from "../../kernel/wire/codec/lastRead.ts";
 import { encodeItems, items } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../../kernel/wire/codec/payloadError.ts";
 import {
@@ -245,7 +244,8 @@ export class RecordWriter implements ChangeListener {
   #overlay({ raw, overlay }: OverlaidCollection): void {
     const number = this.#changed(raw);
     if (number === undefined || overlay === undefined) return;
-    for (const key of overlay.removed) this.#keyed(number, OPERATION.remove, key);
+    for (const key of overlay.removed.members) this.#keyed(number, OPERATION.remove, key);
+    if (overlay.tail.size === 0) return;
     if (overlay.tail instanceof Map) for (const [key, value] of overlay.tail) this.#set(number, key, value);
     else for (const member of overlay.tail) this.#keyed(number, OPERATION.add, member);
   }
@@ -461,22 +461,9 @@ export class RecordWriter implements ChangeListener {
 
   #array(array: readonly unknown[]): boolean {
     const isDeferred = this.#isDeferred(array.length);
-    if (array === lastRead.batch && !isDeferred && !this.#keepsAliases) return this.#batch(array.length);
     if (isDeferred || isDense(array))
       return this.#list(CONTAINER.array, isDeferred ? undefined : array, (element) => this.#single(element));
     return this.#list(CONTAINER.sparse, indexesOf(array), (index) => this.#pair(index, array[index]), array.length);
-  }
-
-  /** Writes the array of small records that has just arrived, without inspecting or encoding them again. */
-  #batch(length: number): true {
-    items.value(CONTAINER.array);
-    items.array(length);
-    for (let index = 0; index < length; index++) {
-      items.array(2);
-      items.value(CONTAINER.unchanging);
-      items.encoded(lastRead.elements(index, index + 1));
-    }
-    return true;
   }
 
   #record(record: object): boolean {

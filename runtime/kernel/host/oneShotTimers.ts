@@ -67,7 +67,7 @@ export class OneShotTimers {
   }
 
   #keepCause({ handler, key, cause }: Change): void {
-    this.takeCause(handler, key)?.release();
+    if (this.#causes.size > 0) this.takeCause(handler, key)?.release();
     if (cause === undefined) return;
     const causes = this.#causes.get(handler) ?? new Map<string | undefined, Cause>();
     this.#causes.set(handler, causes.set(key, cause));
@@ -85,7 +85,10 @@ export class OneShotTimers {
       this.#onChange(timer, key);
       if (handler === undefined) fail(`${name} belongs to another component of the node.`);
       const cause = milliseconds === undefined ? undefined : this.#scope.cause?.hold();
-      (this.#changes ??= []).push({ handler, key, milliseconds, cause });
+      const made: Change = { handler, key, milliseconds, cause };
+      // A push would allocate room for 17 changes, and most activations make one or two.
+      if (this.#changes === undefined) this.#changes = [made];
+      else this.#changes.push(made);
     };
     return Object.freeze({
       set: (milliseconds: number, key?: string) => {

@@ -257,7 +257,7 @@ export class OwnershipCheck implements StateGuard {
   }
 
   exempts(field: string): boolean {
-    return this.isIdle || this.scope.unchecked.includes(field);
+    return this.isIdle || lists(this.scope.unchecked, field);
   }
 
   /** Builds the place of a field or of a property below it. A rule also covers what lies below its path. */
@@ -494,7 +494,7 @@ class KeyedPlace implements RestrictedLocation {
   }
 
   permitsAll(): boolean {
-    return this.check.scope.iterates.includes(this.field) || this.check.exempts(this.field);
+    return lists(this.check.scope.iterates, this.field) || this.check.exempts(this.field);
   }
 
   whole(): void {
@@ -592,6 +592,11 @@ function isSameKey(a: unknown, b: unknown): boolean {
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((segment, index) => isSameKey(segment, b[index]));
   return a === b || Object.is(a, b);
+}
+
+/** Most lists of exemptions are empty, and `includes` is a call into the engine. */
+function lists(fields: readonly string[], field: string): boolean {
+  return fields.length > 0 && fields.includes(field);
 }
 
 function printEntry(field: string, keys: readonly unknown[]): string {

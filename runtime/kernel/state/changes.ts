@@ -78,7 +78,8 @@ export const NO_ACTIVITY: StateActivity = { changes: [], overlaid: [], bytes: ne
 /** The view of a Map or a Set, which defers removals until the commit. */
 export interface OverlaidCollection {
   readonly raw: RawCollection;
-  readonly overlay: { readonly removed: Iterable<unknown>; readonly tail: RawCollection } | undefined;
+  readonly overlay:
+    { readonly removed: { readonly members: readonly unknown[] }; readonly tail: RawCollection } | undefined;
   currentEntries(): (readonly [unknown, unknown])[];
   applyOverlay(): void;
   dropOverlay(): void;

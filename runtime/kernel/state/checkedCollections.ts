@@ -24,7 +24,11 @@ interface Check {
    * `for (const key of this.rows.keys()) this.rows.get(key)` costs what it does in a plain class.
    */
   areKeysApproved: boolean;
+  /** The last key that a read has found among those. A `set` of the same key often follows. */
+  found: unknown;
 }
+
+const NO_KEY = Symbol("no key");
 
 /** Stores the check in a private field of the collection. */
 class Checked extends Existing {
@@ -57,7 +61,7 @@ export function checkCollection(value: unknown, location: RestrictedLocation): v
   if (!isCheckable(value)) return;
   const collection = containerOf(value) as RawCollection;
   const isChecked = CHECKED in collection;
-  Checked.set(collection, { location, areKeysApproved: !isChecked && collection.size === 0 });
+  Checked.set(collection, { location, areKeysApproved: !isChecked && collection.size === 0, found: NO_KEY });
   if (!isChecked) Object.setPrototypeOf(collection, CHECKED_PROTOTYPES.get(Object.getPrototypeOf(collection)) ?? null);
 }
 
@@ -69,9 +73,12 @@ export function releaseCollection(value: unknown, location: RestrictedLocation):
 
 /** @param value The entry, which needs a check of its own if the routing key is an inner one. */
 function checkRead(collection: object, key: unknown, isPresent: boolean, value?: unknown): void {
-  const { location, areKeysApproved } = Checked.get(collection);
-  if (isPresent && areKeysApproved) return;
-  const inner = location.entry(key, false);
+  const check = Checked.get(collection);
+  if (isPresent && check.areKeysApproved) {
+    check.found = key;
+    return;
+  }
+  const inner = check.location.entry(key, false);
   if (inner?.restricts === "uses") checkCollection(value, inner);
 }
 
@@ -103,13 +110,16 @@ class CheckedMap extends Map<unknown, unknown> {
   }
 
   override set(key: unknown, value: unknown): this {
+    const { areKeysApproved, found } = Checked.get(this);
+    if (areKeysApproved && key === found) return super.set(key, value);
     const previous = super.get(key);
     checkWrite(this, key, previous !== undefined, previous, value);
     return super.set(key, value);
   }
 
   override delete(key: unknown): boolean {
-    checkWrite(this, key, super.has(key));
+    if (Checked.get(this).areKeysApproved && super.delete(key)) return true;
+    checkWrite(this, key, false);
     return super.delete(key);
   }
 
@@ -132,7 +142,8 @@ class CheckedSet extends Set<unknown> {
   }
 
   override delete(member: unknown): boolean {
-    checkWrite(this, member, super.has(member));
+    if (Checked.get(this).areKeysApproved && super.delete(member)) return true;
+    checkWrite(this, member, false);
     return super.delete(member);
   }
 

@@ -41,8 +41,9 @@ function checkProperty(holder: object, name: string, location: RestrictedLocatio
   const slot = { value: property.value };
   if (!isOrdinaryProperty(holder, name)) return void checkValue(slot.value, location);
   let view = checkValue(slot.value, location);
+  const restricted = location.read === undefined ? undefined : location;
   const get = (): unknown => {
-    location.read?.(slot.value);
+    restricted?.read?.(slot.value);
     return view === undefined || location.permitsAll?.() === true ? slot.value : view;
   };
   function set(this: object, next: unknown): void {

@@ -8,7 +8,6 @@
  * A small, deeply frozen record, such as one from a message, cannot change, and needs no view.
  */
 import { BOUND } from "../../../decorators/binding.ts";
-import { FEW_PROPERTIES, lastRead } from "../wire/codec/lastRead.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
 
 /** Makes its argument the `this` of a subclass, which then adds its private fields to that object. */
@@ -144,6 +143,9 @@ export class TemporaryViews {
   }
 }
 
+/** The most properties that a small record can have, counting those of nested records. */
+const FEW_PROPERTIES = 24;
+
 /** The number of properties that may still be inspected. The budget is small because the test runs on every access. */
 let budget = 0;
 
@@ -152,7 +154,6 @@ let budget = 0;
  * Collections and bytes never qualify.
  */
 export function isImmutable(value: object): boolean {
-  if (lastRead.indexOf(value) >= 0) return true;
   if (Object.getPrototypeOf(value) !== Object.prototype) return false;
   budget = FEW_PROPERTIES;
   return isFrozenThroughout(value);

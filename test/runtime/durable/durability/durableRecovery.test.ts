@@ -134,3 +134,14 @@ it("fails only the activation that would store more than can be read back", () =
   put(2, 400)();
   expect([...recovered(incarnation).keys()]).toEqual([1, 2]);
 });
+
+it("refuses a frozen record with a getter, also after many records of the same shape", () => {
+  const learned = Array.from({ length: 40 }, (_, n) => Object.freeze({ n }));
+  const computed = Object.freeze({
+    get n() {
+      return 1;
+    },
+  });
+  const store = (): void => begin<unknown>(undefined).activate((object) => (object.value = [...learned, computed]));
+  expect(store).toThrow("is an accessor");
+});

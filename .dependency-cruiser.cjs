@@ -91,7 +91,7 @@ const layers = {
     "network",
     "threads",
   ],
-  "runtime/kernel": ["routing", "wire", "constants", "state", "schema", "system", "scope", "parts", "host", "client"],
+  "runtime/kernel": ["routing", "wire", "constants", "state", "schema", "system", "batches", "scope", "parts", "host", "client"],
   "runtime/coordination": ["ahead", "loans", "barriers", "channels"],
   "runtime/durable": ["storage", "durability"],
   "runtime/network": ["cluster", "transport", "relay", "process"],

@@ -156,13 +156,14 @@ export {
   type SnapshotInvariant,
 } from "./kernel/system/system.ts";
 export { type ClusterAccess, type AccessOptions, openAccess } from "./network/transport/clusterAccess.ts";
-export { MemoryTransport } from "./kernel/wire/memoryTransport.ts";
+export { directTransport } from "./kernel/wire/transport.ts";
+export { type Arrival, MessageList } from "./kernel/wire/arrival.ts";
 export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./network/transport/security.ts";
 export { type Connection, listen } from "./network/transport/connection.ts";
 export { readGreeting, RefusedError, type Endpoint } from "./network/transport/handshake.ts";
-export type { Peer } from "./network/transport/linkCodec.ts";
+export type { Peer } from "./kernel/batches/peerAddresses.ts";
 export { TcpTransport, type TcpTransportOptions } from "./network/transport/tcpTransport.ts";
-export type { Backlog, ChannelEvents, Delivery, Log } from "./kernel/wire/transport.ts";
+export type { Backlog, Log, Receive } from "./kernel/wire/transport.ts";
 export {
   type DeployedInstance,
   type DeployedNode,
@@ -170,23 +171,31 @@ export {
   type LogicalAddress,
   printInstance,
   printLogical,
+  unlistedInstance,
 } from "./kernel/wire/address.ts";
 export type { HandlerOf, PayloadOf, ReplyOf } from "./kernel/client/client.ts";
-export { nextTurn } from "./kernel/host/mailbox.ts";
+export { nextTurn } from "./kernel/host/inbox.ts";
 export { decodePayload } from "./kernel/wire/codec/payloadDecoder.ts";
 export { resetEncoder } from "./kernel/wire/codec/payloadEncoder.ts";
+export { Block } from "./kernel/wire/codec/block.ts";
 export { findNaN } from "./kernel/wire/codec/findNaN.ts";
 export { classOf, kindOf } from "./kernel/wire/codec/plainData.ts";
 export { printInOrder, printPayload } from "./kernel/wire/codec/printPayload.ts";
-export type { Incoming, Outgoing, ReplyAddress } from "./kernel/wire/message.ts";
+export {
+  createMessage,
+  type Extensions,
+  Message,
+  type MessageParts,
+  type ReplyAddress,
+} from "./kernel/wire/message.ts";
 export {
   coordinationKind,
+  isChannelControl,
   resumptionOf,
   deadlineHandler,
   replyHandler,
   timerHandler,
 } from "./kernel/wire/reservedHandlers.ts";
-export type { Acknowledgement } from "./kernel/wire/stamp.ts";
 export { messageOf } from "./kernel/routing/variants.ts";
 
 export { isDate } from "./kernel/wire/codec/dates.ts";

@@ -4,11 +4,11 @@
  */
 import { availableCores } from "../kernel/host/availableCores.ts";
 import type { Lookahead, LookaheadHost } from "../kernel/parts/lookahead.ts";
-import type { Delivery } from "../kernel/wire/transport.ts";
 import type { AnyFunction } from "./callQueue.ts";
 import { HandlerHistory } from "./handlerHistory.ts";
 import { countMisses } from "./inPlace.ts";
 import { CallPrediction } from "./prediction.ts";
+import type { Message } from "../kernel/wire/message.ts";
 
 type Predictors = { readonly [method: string]: AnyFunction };
 
@@ -35,8 +35,8 @@ export class ServiceLookahead implements Lookahead {
   readonly #history = new HandlerHistory();
   #misses = 0;
   /** The later calls, oldest last, and those that have arrived since. Neither list is ever shifted. */
-  #next: Delivery[] = [];
-  #arrived: Delivery[] = [];
+  #next: Message[] = [];
+  #arrived: Message[] = [];
 
   /** @param methods Those whose predictors the compiler has prepared. */
   constructor(written: WrittenPredictors, methods: readonly string[], host: LookaheadHost) {
@@ -46,7 +46,7 @@ export class ServiceLookahead implements Lookahead {
     this.#mostCalls = CALLS_PER_THREAD * (host.threads ?? availableCores());
   }
 
-  push(delivery: Delivery): void {
+  push(delivery: Message): void {
     this.#arrived.push(delivery);
   }
 
@@ -77,7 +77,7 @@ export class ServiceLookahead implements Lookahead {
     this.#arrived = [];
   }
 
-  #predict(delivery: Delivery): CallPrediction | undefined {
+  #predict(delivery: Message): CallPrediction | undefined {
     const host = this.#host;
     const predictor = this.#predictors.get(host.methodOf(delivery));
     const args = predictor && host.argumentsOf(delivery);

@@ -3,7 +3,7 @@ import type { AsyncPart, AwaitedEvent, ContinuationScheduler } from "../kernel/p
 import type { DeployedAsk } from "../kernel/system/deployment.ts";
 import { OutcomeUnknown, readReply, type Outcome } from "../kernel/system/replies.ts";
 import { printLogical, type LogicalAddress } from "../kernel/wire/address.ts";
-import type { Incoming, Outgoing } from "../kernel/wire/message.ts";
+import type { Message } from "../kernel/wire/message.ts";
 import { deadlineHandler } from "../kernel/wire/reservedHandlers.ts";
 import { Continuations, type Alarm } from "./continuations.ts";
 import { HostedPromise } from "./hostedPromise.ts";
@@ -46,7 +46,7 @@ class HostScheduler extends Continuations implements ContinuationScheduler {
   beginRequest(
     ask: DeployedAsk,
     asked: LogicalAddress,
-    request?: Outgoing,
+    request?: Message,
   ): readonly [id: string, reply: HostedPromise] {
     const { promise, resolve, reject } = HostedPromise.withResolvers();
     const { deadline: milliseconds, message } = ask;
@@ -76,14 +76,15 @@ class HostScheduler extends Continuations implements ContinuationScheduler {
     return [key, promise];
   }
 
-  receiveReply(message: string, { from, payload, ask }: Incoming): void {
+  receiveReply(message: string, reply: Message): void {
+    const { from, ask } = reply;
     if (ask === undefined) return;
     const pending = this.find(ask.id) as Partial<Pending> | undefined;
     const isAsked =
       pending?.ask?.message === message && pending.asked?.role === from.role && pending.asked.id === from.id;
     if (pending !== undefined && !isAsked) return;
     this.disarm({ handler: deadlineHandler(message), key: ask.id });
-    if (pending?.ask !== undefined) pending.settle?.(readReply(pending.ask, from, payload, pending.ask.findProblem));
+    if (pending?.ask !== undefined) pending.settle?.(readReply(pending.ask, from, reply, pending.ask.findProblem));
   }
 }
 

@@ -363,15 +363,13 @@ export class Continuations {
       this.#alarms.set(key, added);
     };
     this.isUsed = true;
-    this.#options.onContinue();
     put(previous, alarm);
     this.onRollback(() => put(alarm, previous));
   }
 
   #report(origin: OriginActivation): void {
-    const { observer, onContinue } = this.#options;
+    const { observer } = this.#options;
     this.isUsed = true;
-    onContinue();
     if (observer === undefined) return;
     const path = {
       field: origin.name === origin.handler ? INITIAL_PROMISES : CONTINUATIONS,

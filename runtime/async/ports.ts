@@ -6,7 +6,7 @@ import { BOUND } from "../../decorators/binding.ts";
 import type { PortCalls, PortCallsOptions } from "../kernel/parts/asyncPart.ts";
 import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
 import type { DeployedAsk, DeployedRole, Deployment } from "../kernel/system/deployment.ts";
-import { payloadOf, targetOf, type Outbox } from "../kernel/system/references.ts";
+import { targetOf, type Sender } from "../kernel/system/references.ts";
 import { describeError } from "../kernel/system/errors.ts";
 import { rejectionTo } from "../kernel/system/rejectionTo.ts";
 import { replyTo, type Request } from "../kernel/system/replies.ts";
@@ -15,7 +15,8 @@ import { printLogical, type DeployedInstance, type DeployedNode } from "../kerne
 import { inContextOf, inEmptyContext } from "../kernel/wire/asyncContext.ts";
 import { copyPayload } from "../kernel/wire/codec/messageShapes.ts";
 import { decodePayload } from "../kernel/wire/codec/payloadDecoder.ts";
-import type { Outgoing } from "../kernel/wire/message.ts";
+import type { Message } from "../kernel/wire/message.ts";
+import { argumentListOf } from "../kernel/system/argumentLists.ts";
 
 /** The longest wait for disposal. A pool that waits for a hanging query must not block the next incarnation. */
 const DISPOSAL_MILLISECONDS = 1000;
@@ -25,7 +26,7 @@ export function isPort({ schema }: Deployment, role: string): boolean {
 }
 
 /** Creates the object that `port()` returns. */
-export function bindPort(deployment: Deployment, outbox: Outbox, name: string, deadline: number): object {
+export function bindPort(deployment: Deployment, outbox: Sender, name: string, deadline: number): object {
   const role = deployment.roles.get(name);
   if (role === undefined || !isPort(deployment, name))
     throw new Error(`The system's schema has no port ${name}. Run riven build, and pass its output as rewritten.`);
@@ -33,8 +34,8 @@ export function bindPort(deployment: Deployment, outbox: Outbox, name: string, d
   const port = { [BOUND]: true, id: PORT_NODE };
   for (const [method, route] of role.handlers) {
     const handler = { ...route, ask: route.ask && { ...route.ask, deadline } };
-    const parameters = parametersOf(deployment, name, method);
-    const call = (...values: unknown[]): unknown => outbox.send(target, handler, payloadOf(parameters, values));
+    const { pack } = argumentListOf(parametersOf(deployment, name, method));
+    const call = (...values: unknown[]): unknown => outbox.send(target, handler, pack(...values));
     Object.defineProperty(port, method, { value: call });
   }
   return Object.freeze(port);
@@ -89,8 +90,8 @@ class OpenPorts implements PortCalls {
     this.#options = options;
   }
 
-  take(asker: DeployedInstance, messages: readonly Outgoing[]): readonly Outgoing[] {
-    const others: Outgoing[] = [];
+  take(asker: DeployedInstance, messages: readonly Message[]): readonly Message[] {
+    const others: Message[] = [];
     for (const message of messages) {
       if (!isPort(this.#options.deployment, message.destination.role)) others.push(message);
       else if (!this.#isClosed) void inContextOf(message.cause, () => this.#answer(asker, message));
@@ -109,12 +110,12 @@ class OpenPorts implements PortCalls {
     await Promise.all(disposals);
   }
 
-  async #answer(asker: DeployedInstance, { destination, handler, payload, ask: address }: Outgoing): Promise<void> {
+  async #answer(asker: DeployedInstance, { destination, handler, payload, ask: address }: Message): Promise<void> {
     const { deployment, send } = this.#options;
     const { role: port, node } = destination;
     const ask = deployment.roles.get(port)?.handlers.get(handler)?.ask as DeployedAsk;
     const request = { ask, asker: targetOf(deployment.roles.get(asker.role) as DeployedRole, asker.id), address };
-    let reply: Outgoing | undefined;
+    let reply: Message | undefined;
     try {
       const service = await this.#serviceOf(asker, port);
       const value = await callPort(deployment, port, service, handler, decodePayload(payload));
@@ -145,7 +146,7 @@ class OpenPorts implements PortCalls {
 }
 
 /** Words the error for a result that is not data like the error for one of the wrong type. */
-function replyWith(value: unknown, request: Request, port: DeployedNode): Outgoing | undefined {
+function replyWith(value: unknown, request: Request, port: DeployedNode): Message | undefined {
   try {
     return replyTo(request, port, { value });
   } catch (cause) {

@@ -11,10 +11,11 @@ import { declaredMembership, deployMembership, type Membership, type Program } f
 import { requireCurrent } from "../kernel/system/requireCurrent.ts";
 import { defaultIds, type Ports } from "../kernel/system/system.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../kernel/wire/address.ts";
-import type { Outgoing } from "../kernel/wire/message.ts";
-import { reportAbsentClient, type Delivery, type Log, type Transport } from "../kernel/wire/transport.ts";
+import type { Message } from "../kernel/wire/message.ts";
+import { reportAbsentClient, type Log, type Transport, type Receive } from "../kernel/wire/transport.ts";
 import { loadParts, PART_MODULES } from "./loadParts.ts";
 import { standardLog } from "./logStream.ts";
+import { MessageList } from "../kernel/wire/arrival.ts";
 
 /** The options of {@link start}. */
 export interface StartOptions extends Program {
@@ -62,9 +63,9 @@ export interface EmbeddedSystem {
 /** The instances of all roles that are not external. */
 export interface Servers {
   /** Creates the transport of one client. It calls `onAdmitted` when a message can no longer be withdrawn. */
-  createTransport(onAdmitted: (message: Outgoing) => void): Transport;
+  createTransport(onAdmitted: (message: Message) => void): Transport;
   /** Removes a message that has not been admitted. Returns false if it has. */
-  withdraw(message: Outgoing): boolean;
+  withdraw(message: Message): boolean;
   /** Is told when a client begins to have pending calls, and when it has none left. */
   onBusy?(isBusy: boolean): void;
   /** Waits, for a limited time, until no request is open. */
@@ -79,7 +80,7 @@ export interface ServersOptions {
   readonly parts: Parts;
   readonly data: DataDirectory | undefined;
   readonly log: Log;
-  readonly toClient: (client: LogicalAddress, delivery: Delivery) => void;
+  readonly toClients: (messages: readonly Message[]) => void;
   /** Ends the system, because its servers have failed. */
   readonly onFailure: (error: Error) => void;
 }
@@ -126,13 +127,15 @@ export async function embedSystem(options: Omit<StartOptions, "threads">, hostin
 
 interface Connected {
   readonly client: Pick<ApplicationClient<object>, "close" | "abort">;
-  readonly receive: (delivery: Delivery) => void;
+  /** The client's instance in its own deployment. */
+  readonly instance: DeployedInstance;
+  readonly receive: Receive;
 }
 
 class Embedded {
   readonly stopped: Promise<void>;
   readonly #program: Program;
-  readonly #context: Omit<ServersOptions, "toClient" | "onFailure">;
+  readonly #context: Omit<ServersOptions, "toClients" | "onFailure">;
   /** By printed address. */
   readonly #clients = new Map<string, Connected>();
   #latest: { readonly address?: LogicalAddress; readonly key: string } = { key: "" };
@@ -142,7 +145,7 @@ class Embedded {
   #failure: Error | undefined;
   #endWith!: (ending: Promise<void>) => void;
 
-  constructor(program: Program, context: Omit<ServersOptions, "toClient" | "onFailure">) {
+  constructor(program: Program, context: Omit<ServersOptions, "toClients" | "onFailure">) {
     this.#program = program;
     this.#context = context;
     this.stopped = new Promise<void>((resolve) => (this.#endWith = resolve)).then(() => {
@@ -155,11 +158,7 @@ class Embedded {
   async open(hosting: Hosting): Promise<void> {
     this.#servers = await hosting.open({
       ...this.#context,
-      toClient: (address, delivery) => {
-        const connected = this.#clientAt(address);
-        if (connected === undefined) reportAbsentClient(address, delivery, this.#context.log);
-        else connected.receive(delivery);
-      },
+      toClients: (messages) => this.#deliver(messages),
       onFailure: (error) => this.#fail(error),
     });
   }
@@ -176,7 +175,7 @@ class Embedded {
     const own = deployMembership(this.#program, membership, [self]);
     const instances = own.roles.get(name)?.instances.get(self.id)?.flat() ?? [];
     const instance = instances[0] as DeployedInstance;
-    let toMailbox: (delivery: Delivery) => void;
+    let toInbox: Receive;
     const client = new ApplicationClient<C>(own, instance, (hooks) => {
       const runtime = new NodeRuntime({
         parts,
@@ -187,7 +186,7 @@ class Embedded {
         // A client only hands its messages to the application, which costs less than reading a clock of CPU time.
         turnLimit: () => () => false,
         transport: (receive) => {
-          toMailbox = receive;
+          toInbox = receive;
           return servers.createTransport(hooks.onAdmitted);
         },
       });
@@ -202,7 +201,7 @@ class Embedded {
         },
       };
     });
-    this.#clients.set(key, { client, receive: (delivery) => toMailbox({ ...delivery, to: instance.number }) });
+    this.#clients.set(key, { client, instance, receive: (arrival) => toInbox(arrival) });
     return client;
   }
 
@@ -228,6 +227,22 @@ class Embedded {
     this.#context.data?.release();
     for (const { client } of this.#clients.values()) void client.abort(error);
     void this.stop(false);
+  }
+
+  #deliver(messages: readonly Message[]): void {
+    const batches = new Map<Connected, Message[]>();
+    for (const message of messages) {
+      const connected = this.#clientAt(message.destination);
+      if (connected === undefined) {
+        reportAbsentClient(message, this.#context.log);
+        continue;
+      }
+      message.destination = connected.instance;
+      const batch = batches.get(connected);
+      if (batch === undefined) batches.set(connected, [message]);
+      else batch.push(message);
+    }
+    for (const [{ receive }, batch] of batches) receive(new MessageList(batch));
   }
 
   /** Most systems have one client, whose address need not be printed again for each reply. */

@@ -2,18 +2,20 @@
 import { serverInstances } from "../kernel/system/membership.ts";
 import type { OpenLog } from "../kernel/parts/durablePart.ts";
 import { NodeRuntime } from "../kernel/host/nodeRuntime.ts";
-import { MemoryTransport } from "../kernel/wire/memoryTransport.ts";
-import { deliveryOf, type Delivery } from "../kernel/wire/transport.ts";
+import { type Receive, directTransport } from "../kernel/wire/transport.ts";
 import { embedSystem, type EmbeddedSystem, type Servers, type ServersOptions, type StartOptions } from "./embed.ts";
+import type { Message } from "../kernel/wire/message.ts";
+import { MessageList } from "../kernel/wire/arrival.ts";
 
 /** Implements `start` of `riven/runtime` without the option `threads`. */
 export function start(options: Omit<StartOptions, "threads">): Promise<EmbeddedSystem> {
   return embedSystem(options, { open: openServers, opensLogs: true });
 }
 
-async function openServers({ deployment, parts, data, log, toClient }: ServersOptions): Promise<Servers> {
+async function openServers({ deployment, parts, data, log, toClients }: ServersOptions): Promise<Servers> {
+  const isForClient = ({ destination }: Message): boolean => deployment.roles.get(destination.role)?.external === true;
   const logs: OpenLog[] = [];
-  let receive: (delivery: Delivery) => void;
+  let receive: Receive;
   let runtime: NodeRuntime;
   try {
     runtime = new NodeRuntime({
@@ -23,12 +25,11 @@ async function openServers({ deployment, parts, data, log, toClient }: ServersOp
       data: data?.path,
       onLogOpened: (opened) => logs.push(opened),
       log,
-      transport: (toServers, events) => {
+      transport: (toServers) => {
         receive = toServers;
-        return new MemoryTransport(toServers, events, (message) => {
-          const isForClient = deployment.roles.get(message.destination.role)?.external === true;
-          if (isForClient) toClient(message.destination, deliveryOf(message));
-          return isForClient;
+        return directTransport((messages) => {
+          toClients(messages.filter(isForClient));
+          receive(new MessageList(messages.filter((message) => !isForClient(message))));
         });
       },
     });
@@ -40,7 +41,11 @@ async function openServers({ deployment, parts, data, log, toClient }: ServersOp
   }
   runtime.start();
   return {
-    createTransport: (onAdmitted) => new MemoryTransport(receive, undefined, (message) => (onAdmitted(message), false)),
+    createTransport: (onAdmitted) =>
+      directTransport((messages) => {
+        for (const message of messages) onAdmitted(message);
+        receive(new MessageList(messages));
+      }),
     withdraw: () => false,
     finish: () => runtime.finish(),
     async stop() {

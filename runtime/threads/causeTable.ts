@@ -6,14 +6,7 @@
 import { setTimeout } from "node:timers";
 import { inEmptyContext } from "../kernel/wire/asyncContext.ts";
 import type { Cause } from "../kernel/wire/cause.ts";
-
-/** One thread's view of the slots. */
-export interface CauseSlots {
-  /** Passes the hold of a message that leaves this thread to a slot. */
-  toSlot(cause: Cause): number | undefined;
-  /** Takes over the hold of a message that has arrived. */
-  fromSlot(slot: number): Cause | undefined;
-}
+import type { CauseSlots } from "../kernel/batches/numbering.ts";
 
 const FIRST_SLOTS = 1024;
 /** This many reserve only addresses. Their contexts would fill the heap long before the slots run out. */

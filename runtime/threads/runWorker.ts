@@ -61,7 +61,7 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
     turnLimit: (batchSize, left) => transport.turnLimit(batchSize, left),
     sendsPortCalls: true,
     threads,
-    transport: (receive, events) =>
+    transport: (receive) =>
       (transport = new ThreadTransport({
         deployment,
         thread,
@@ -69,8 +69,6 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
         backlogs: new Backlogs(ports.length, backlogs),
         causes: causes && new RemoteCauses(causes),
         receive,
-        events,
-        wake: () => runtime.wake(),
         suspend: (isSuspended) => runtime.suspend(isSuspended),
       })),
   });

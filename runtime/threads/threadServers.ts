@@ -2,20 +2,19 @@
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
 import { DRAIN_MILLISECONDS } from "../kernel/host/openRequests.ts";
 import type { PortCalls } from "../kernel/parts/asyncPart.ts";
-import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
 import { serverInstances } from "../kernel/system/membership.ts";
-import type { DeployedInstance, DeployedNode } from "../kernel/wire/address.ts";
-import type { Outgoing } from "../kernel/wire/message.ts";
+import type { Message } from "../kernel/wire/message.ts";
 import { resumptionOf } from "../kernel/wire/reservedHandlers.ts";
-import type { Delivery, Transport } from "../kernel/wire/transport.ts";
-import { nextTurn } from "../kernel/host/mailbox.ts";
+import type { Transport } from "../kernel/wire/transport.ts";
 import type { Servers, ServersOptions } from "../loading/embed.ts";
 import { LIMIT_BYTES, RECHECK_MILLISECONDS, type Backlogs } from "./backlogs.ts";
 import type { CauseTable } from "./causeTable.ts";
 import { ThreadLinks } from "./threadLinks.ts";
 import type { Workers } from "./workers.ts";
+import { takeMessages } from "../kernel/wire/arrival.ts";
+import { nextTurn } from "../kernel/host/inbox.ts";
 
-type OnAdmitted = (message: Outgoing) => void;
+type OnAdmitted = (message: Message) => void;
 
 /** A producer that fills a batch of this size posts it at once, so that the backlogs show it, and workers can begin. */
 const BATCH_BYTES = LIMIT_BYTES / 64;
@@ -32,7 +31,7 @@ export class ThreadServers implements Servers {
   readonly #links: ThreadLinks;
   readonly #ports: PortCalls | undefined;
   /** The messages that wait for room, in their order. */
-  readonly #withheld = new Map<Outgoing, OnAdmitted>();
+  readonly #withheld = new Map<Message, OnAdmitted>();
   /** Defined while messages have to wait. */
   #recheck: NodeJS.Timeout | undefined;
   #isFlushDue = false;
@@ -54,10 +53,11 @@ export class ThreadServers implements Servers {
       ports: workers.ports,
       backlogs,
       causes,
-      onMessage: (delivery, destination) => this.#receive(delivery, destination),
-      onAcknowledgement: () => undefined, // only the instances of one node have channels
-      // The clients handle the messages in the next turn, and the workers may send more once they have.
-      onBatch: (bytes) => nextTurn(() => backlogs.discharge(thread, bytes)),
+      onBatch: (batch, bytes) => {
+        this.#receive(takeMessages(batch));
+        // The clients handle the messages in the next turn, and the workers may send more once they have.
+        nextTurn(() => backlogs.discharge(thread, bytes));
+      },
     });
     // The workers decide whether the process stays alive.
     for (const port of workers.ports) port?.unref();
@@ -70,7 +70,6 @@ export class ThreadServers implements Servers {
       send: (messages) => {
         for (const message of messages) this.#send(message, onAdmitted);
       },
-      acknowledge: () => undefined,
       flush: () => this.#flush(),
       close: () => {
         this.#flush();
@@ -79,7 +78,7 @@ export class ThreadServers implements Servers {
     };
   }
 
-  withdraw(message: Outgoing): boolean {
+  withdraw(message: Message): boolean {
     return this.#withheld.delete(message);
   }
 
@@ -143,17 +142,21 @@ export class ThreadServers implements Servers {
     this.#workers.command("prepareExit").then(onAnswers, () => undefined);
   };
 
-  #receive(delivery: Delivery, destination: DeployedInstance): void {
-    const { deployment, toClient } = this.#options;
-    if (roleSchemaOf(deployment.schema, destination.role)?.isPort !== true) return toClient(destination, delivery);
-    const { from, ask } = delivery;
-    const asker = ask && deployment.roles.get(from.role)?.instances.get(from.id)?.[ask.component]?.[ask.partition];
-    if (asker !== undefined)
-      this.#ports?.take(asker, [{ ...delivery, destination, from: from as DeployedNode, internal: false }]);
+  #receive(messages: readonly Message[]): void {
+    const ports = this.#ports;
+    this.#options.toClients(ports === undefined ? messages : messages.flatMap((one) => this.#callPort(ports, one)));
+  }
+
+  /** Returns the message unless it calls a port. */
+  #callPort(ports: PortCalls, message: Message): readonly Message[] {
+    const { from, ask } = message;
+    const instances = this.#options.deployment.roles.get(from.role)?.instances.get(from.id);
+    const asker = ask && instances?.[ask.component]?.[ask.partition];
+    return asker === undefined ? [message] : ports.take(asker, [message]);
   }
 
   /** A reply never waits, because the overloaded worker may hold its messages until that very reply arrives. */
-  #send(message: Outgoing, onAdmitted: OnAdmitted): void {
+  #send(message: Message, onAdmitted: OnAdmitted): void {
     const mustWait = this.#recheck !== undefined && resumptionOf(message.handler) === undefined;
     if (mustWait) return void this.#withheld.set(message, onAdmitted);
     this.#links.append(message);
@@ -162,7 +165,7 @@ export class ThreadServers implements Servers {
   }
 
   /** Sends the reply of a port, which has no client whose turn would end with a flush. */
-  #append(reply: Outgoing): void {
+  #append(reply: Message): void {
     this.#links.append(reply);
     if (this.#isFlushDue) return;
     this.#isFlushDue = true;

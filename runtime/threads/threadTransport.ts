@@ -2,33 +2,23 @@
 import { withDeadline } from "../kernel/host/openRequests.ts";
 import type { TurnLimit } from "../kernel/host/turnLimit.ts";
 import type { LogicalAddress } from "../kernel/wire/address.ts";
-import type { Outgoing } from "../kernel/wire/message.ts";
-import type { Acknowledgement } from "../kernel/wire/stamp.ts";
-import {
-  deliveryOf,
-  type Backlog,
-  type ChannelEvents,
-  type Delivery,
-  type Transport,
-  type TransportCounters,
-} from "../kernel/wire/transport.ts";
+import type { Message } from "../kernel/wire/message.ts";
+import type { Backlog, Transport, TransportCounters, Receive } from "../kernel/wire/transport.ts";
 import { LIMIT_BYTES, RECHECK_MILLISECONDS } from "./backlogs.ts";
 import { ThreadLinks, type ThreadLinksOptions } from "./threadLinks.ts";
+import { type Arrival, MessageList } from "../kernel/wire/arrival.ts";
 
 export interface ThreadTransportOptions extends Pick<
   ThreadLinksOptions,
   "deployment" | "thread" | "ports" | "backlogs" | "causes"
 > {
-  readonly receive: (delivery: Delivery) => void;
-  readonly events: ChannelEvents;
-  /** Schedules a turn, which ends with a flush. */
-  readonly wake: () => void;
+  readonly receive: Receive;
   /** Stops or resumes all activations. */
   readonly suspend: (isSuspended: boolean) => void;
 }
 
-/** A batch whose messages are in the mailbox. */
-interface Arrival {
+/** A batch whose messages are in the inbox. */
+interface Charge {
   readonly bytes: number;
   /** The number of deliveries that the thread had received, including those of this batch. */
   readonly deliveries: number;
@@ -47,7 +37,7 @@ export class ThreadTransport implements Transport {
   readonly counters: TransportCounters = { dropped: 0, messages: 0, writes: 0 };
   readonly #options: ThreadTransportOptions;
   readonly #links: ThreadLinks;
-  readonly #arrivals: Arrival[] = [];
+  readonly #charges: Charge[] = [];
   #deliveries = 0;
   /** Defined while the thread is paused for the sake of a slower one. */
   #recheck: NodeJS.Timeout | undefined;
@@ -56,11 +46,9 @@ export class ThreadTransport implements Transport {
     this.#options = options;
     this.#links = new ThreadLinks({
       ...options,
-      onMessage: (delivery) => this.#receive(delivery),
-      onAcknowledgement: (acknowledgement) => options.events.onAcknowledgement(acknowledgement),
-      onBatch: (bytes) => {
-        this.#arrivals.push({ bytes, deliveries: this.#deliveries });
-        options.wake();
+      onBatch: (batch, bytes) => {
+        this.#receive(batch);
+        this.#charges.push({ bytes, deliveries: this.#deliveries });
       },
     });
   }
@@ -75,18 +63,15 @@ export class ThreadTransport implements Transport {
     };
   };
 
-  send(messages: readonly Outgoing[]): void {
+  send(messages: readonly Message[]): void {
     this.counters.messages += messages.length;
+    const local: Message[] = [];
     for (const given of messages) {
       const message = withDeadline(this.#options.deployment, given);
-      if (this.#isLocal(message.destination.number)) this.#receive(deliveryOf(message));
+      if (this.#isLocal(message.destination.number)) local.push(message);
       else this.#links.append(message);
     }
-  }
-
-  acknowledge(acknowledgement: Acknowledgement): void {
-    if (this.#isLocal(acknowledgement.sender)) this.#options.events.onAcknowledgement(acknowledgement);
-    else this.#links.appendAcknowledgement(acknowledgement);
+    if (local.length > 0) this.#receive(new MessageList(local));
   }
 
   /**
@@ -102,8 +87,8 @@ export class ThreadTransport implements Transport {
     // The output is charged first, so that no observer sees all threads idle in between.
     this.counters.writes += this.#links.flush();
     const handled = this.#deliveries - depth;
-    const unhandled = this.#arrivals.findIndex(({ deliveries }) => deliveries > handled);
-    const finished = this.#arrivals.splice(0, unhandled < 0 ? Infinity : unhandled);
+    const unhandled = this.#charges.findIndex(({ deliveries }) => deliveries > handled);
+    const finished = this.#charges.splice(0, unhandled < 0 ? Infinity : unhandled);
     for (const { bytes } of finished) backlogs.discharge(thread, bytes);
     backlogs.setHeld(thread, held);
     if (this.#recheck === undefined && backlogs.mustPause(thread)) this.#pause();
@@ -120,9 +105,9 @@ export class ThreadTransport implements Transport {
     return this.#links.threadOf(instance) === this.#options.thread;
   }
 
-  #receive(delivery: Delivery): void {
-    this.#deliveries++;
-    this.#options.receive(delivery);
+  #receive(arrival: Arrival): void {
+    this.#deliveries += arrival.size;
+    this.#options.receive(arrival);
   }
 
   #pause(): void {

@@ -4,12 +4,12 @@ import {
   type Deployment,
   mergePayloads,
   messageOf,
-  type Outgoing,
+  type Message,
   printInstance,
   type MergedColumn,
 } from "../../runtime/index.ts";
 import type { Activations } from "./activations.ts";
-import type { Forwards } from "./forwards.ts";
+import { isForward, type Forwards } from "./forwards.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
 import type { Network, Packet } from "./network.ts";
 import type { Activation, LogicalMessage } from "./trace/run.ts";
@@ -36,19 +36,19 @@ export class Departures {
 
   /** Transmits `sent`, and returns the messages to other nodes that are now complete. */
   send(
-    sent: readonly Outgoing[],
+    sent: readonly Message[],
     origin: DeployedInstance,
     sender: Activation | undefined,
     now: number,
   ): readonly LogicalMessage[] {
     const messages: LogicalMessage[] = [];
-    const dispatch = (outgoing: Outgoing): void => {
+    const dispatch = (outgoing: Message): void => {
       const create = (payload: Uint8Array): LogicalMessage => {
         const message = this.#createMessage(outgoing, payload, origin, sender, now);
         messages.push(message);
         return message;
       };
-      if (outgoing.internal) {
+      if (isForward(this.#options.deployment, outgoing)) {
         if (sender === undefined) throw new Error(`${printInstance(origin)} cannot forward ${outgoing.handler}.`);
         this.transmit(outgoing, origin, { kind: "forward", outgoing, activation: sender });
       } else if (outgoing.fragment === undefined) {
@@ -65,7 +65,7 @@ export class Departures {
   }
 
   /** Predicts the payload that the receiver will merge from the fragments. */
-  #merge(fragments: readonly Outgoing[], origin: DeployedInstance): Uint8Array {
+  #merge(fragments: readonly Message[], origin: DeployedInstance): Uint8Array {
     const [first] = fragments;
     if (first === undefined) throw new Error("A message has no fragments.");
     try {
@@ -83,7 +83,7 @@ export class Departures {
   }
 
   #createMessage(
-    { from, destination, handler, ask }: Outgoing,
+    { from, destination, handler, ask }: Message,
     payload: Uint8Array,
     origin: DeployedInstance,
     sender: Activation | undefined,
@@ -102,7 +102,7 @@ export class Departures {
     };
   }
 
-  transmit(outgoing: Outgoing, origin: DeployedInstance, content: Packet["content"]): void {
+  transmit(outgoing: Message, origin: DeployedInstance, content: Packet["content"]): void {
     const { forwards, network, incarnations } = this.#options;
     const { destination } = outgoing;
     const packet = { destination, origin, incarnation: incarnations.incarnationOf(origin.node), content };
@@ -115,7 +115,7 @@ export class Departures {
 function columnsOf(
   { table }: Deployment,
   { role }: DeployedInstance,
-  { destination, handler, fragment, ask }: Outgoing,
+  { destination, handler, fragment, ask }: Message,
 ): readonly MergedColumn[] {
   const routes = table.roles[role];
   const by = fragment?.by ?? "";

@@ -1,12 +1,5 @@
 /** Runs the external nodes of a simulation, and records the history that they observe. */
-import {
-  type Choose,
-  type DeployedInstance,
-  type Incoming,
-  OutcomeUnknown,
-  type Outgoing,
-  resumptionOf,
-} from "../../runtime/index.ts";
+import { type Choose, type DeployedInstance, type Message, OutcomeUnknown, resumptionOf } from "../../runtime/index.ts";
 import { total } from "../collections.ts";
 import { type ExternalStep, type LogicalMessage, type OperationCounts, type Step, eventOf } from "./trace/run.ts";
 import type { SimulatedClient } from "./simulatedClient.ts";
@@ -17,7 +10,7 @@ export interface ExternalNodesOptions {
   readonly clients: readonly SimulatedClient[];
   readonly perform: (instance: DeployedInstance, handler: string, command: Command) => Step;
   /** Transmits messages, and returns their logical counterparts. */
-  readonly send: (sent: readonly Outgoing[], origin: DeployedInstance) => readonly LogicalMessage[];
+  readonly send: (sent: readonly Message[], origin: DeployedInstance) => readonly LogicalMessage[];
   readonly choose: Choose;
   /** Returns the number of the current step. */
   readonly now: () => number;
@@ -53,7 +46,7 @@ export class ExternalNodes {
     this.#send(step.sent, client);
   }
 
-  receive(client: SimulatedClient, incoming: Incoming, message: LogicalMessage): void {
+  receive(client: SimulatedClient, incoming: Message, message: LogicalMessage): void {
     this.#note("received", message);
     const step = this.#perform(client, message.handler, { kind: "deliver", incoming });
     client.complete(step.returned);
@@ -78,7 +71,7 @@ export class ExternalNodes {
     return step;
   }
 
-  #send(sent: readonly Outgoing[], client: SimulatedClient): void {
+  #send(sent: readonly Message[], client: SimulatedClient): void {
     for (const message of this.#options.send(sent, client.instance)) this.#note("sent", message);
   }
 

@@ -1,30 +1,29 @@
-/**
- * Tracks the forwards and acknowledgements of a run: which need retransmission, which are duplicated, and which a
- * restart has discarded.
- */
-import type { DeployedNode, Deployment, Incoming, Outgoing } from "../../runtime/index.ts";
+/** Tracks the forwards of a run: which wait for their link to resume, which are duplicated, and which a restart discards. */
+import type { DeployedNode, Deployment, Message, MessageParts } from "../../runtime/index.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
-import type { PacketContent, Packet } from "./network.ts";
+import type { Arrival, PacketContent, Packet } from "./network.ts";
 import { pick } from "./schedulers/streams.ts";
 import type { ChannelCounts } from "./trace/run.ts";
 
-/** One in this many packets on reliable channels is duplicated; 0 means none. Each run draws its own value. */
+/** One in this many repeatable forwards is duplicated; 0 means none. Each run draws its own value. */
 const DUPLICATION_RATES = [0, 5, 2] as const;
 
 export class Forwards {
+  readonly #deployment: Deployment;
   readonly #scheduler: Scheduler;
   readonly #incarnations: Incarnations;
   readonly #duplication: number;
   /** Maps each sent message to its packet's content, because a host may hold a message and release it later. */
-  readonly #contents = new Map<Incoming, PacketContent>();
+  readonly #contents = new Map<Message, PacketContent>();
   /** Forwards on reliable channels that have not been applied. */
-  readonly #outstanding = new Map<Outgoing, Packet>();
-  /** Lost packets that await retransmission. */
-  #lost: Packet[] = [];
+  readonly #outstanding = new Map<Message, Packet>();
+  /** Lost packets that their links will send again. */
+  #lost: Arrival[] = [];
   readonly #counts = { once: 0, repeatable: 0, ordered: 0, acknowledged: 0, stalled: 0, repeated: 0 };
 
   constructor(deployment: Deployment, scheduler: Scheduler, incarnations: Incarnations) {
+    this.#deployment = deployment;
     this.#scheduler = scheduler;
     this.#incarnations = incarnations;
     this.#duplication = hasChannels(deployment) ? pick((n) => scheduler.choose(n, "network"), DUPLICATION_RATES) : 0;
@@ -36,68 +35,72 @@ export class Forwards {
 
   noteSent(packet: Packet): void {
     const { content } = packet;
-    if (content.kind === "acknowledgement") return;
     this.#contents.set(content.outgoing, content);
-    if (!content.outgoing.internal) return;
-    const { stamp } = content.outgoing;
-    this.#counts[stamp?.channel ?? "once"]++;
-    if (stamp !== undefined) this.#outstanding.set(content.outgoing, packet);
+    if (content.kind === "report" || !isForward(this.#deployment, content.outgoing)) return;
+    const { stream } = content.outgoing;
+    this.#counts[stream?.channel ?? "once"]++;
+    if (stream !== undefined) this.#outstanding.set(content.outgoing, packet);
   }
 
   /** Returns the content of the packet that carried `incoming`, or that carried its first fragment. */
-  contentOf(incoming: Incoming): PacketContent {
+  contentOf(incoming: Message): PacketContent {
     const content = this.#contents.get(incoming.fragmentsOf?.[0] ?? incoming);
     if (content === undefined) throw new Error(`A host accepted a ${incoming.handler} message that was never sent.`);
     return content;
   }
 
   /** Returns a modified copy of a sent message, which counts as the same send. */
-  derive<Message extends Incoming>(message: Message, changes: Partial<Message>): Message {
-    const copy = { ...message, ...changes };
+  derive(message: Message, changes: Partial<MessageParts>): Message {
+    const copy = message.with(changes);
     this.#contents.set(copy, this.contentOf(message));
     return copy;
   }
 
-  noteHandled(incoming: Incoming): void {
+  noteHandled(incoming: Message): void {
     const content = this.#contents.get(incoming);
-    if (content?.kind !== "forward" || content.outgoing.stamp === undefined) return;
+    if (content?.kind !== "forward" || content.outgoing.stream === undefined) return;
     if (!this.#outstanding.delete(content.outgoing)) this.#counts.repeated++;
   }
 
-  /** Counts a forward that waits at its destination for an earlier one. */
-  noteStalled(outgoing: Outgoing): void {
+  /** Counts a forward that waits at its destination for the end of a barrier. */
+  noteStalled(outgoing: Message): void {
     if (this.#outstanding.has(outgoing)) this.#counts.stalled++;
   }
 
   /** Decides whether an arriving packet will arrive again. */
   isDuplicated({ content }: Packet): boolean {
-    if (this.#duplication === 0 || !isReliable(content)) return false;
+    if (this.#duplication === 0 || content.kind !== "forward" || content.outgoing.stream?.channel !== "repeatable")
+      return false;
     return this.#scheduler.choose(this.#duplication, "network") === this.#duplication - 1;
   }
 
-  /** Queues a lost packet for retransmission if its channel is reliable. Any other loss is an omission failure. */
-  noteLost(packet: Packet): void {
+  /** Returns true if the link will send a lost packet again. Any other loss is an omission failure. */
+  noteLost(arrival: Arrival): boolean {
+    const { packet } = arrival;
     const { content } = packet;
-    if (!isReliable(content)) {
-      if (content.kind === "forward") content.activation.lostForwards++;
-    } else if (this.#isOfCurrentIncarnation(packet)) this.#lost.push(packet);
+    if (!isReliable(content) && content.kind === "forward") content.activation.lostForwards++;
+    const isKept = isReliable(content) && this.#isOfCurrentIncarnation(packet);
+    if (isKept) this.#lost.push(arrival);
+    return isKept;
   }
 
   /** The lost packets whose sender and receiver are both up. */
-  get resendable(): readonly Packet[] {
+  get resendable(): readonly Arrival[] {
     if (this.#lost.length === 0) return this.#lost;
     return this.#lost.filter(
-      ({ origin, destination }) => this.#incarnations.isUp(origin) && this.#incarnations.isUp(destination),
+      ({ packet }) => this.#incarnations.isUp(packet.origin) && this.#incarnations.isUp(packet.destination),
     );
   }
 
-  noteResent(packet: Packet): void {
-    this.#lost = this.#lost.filter((lost) => lost !== packet);
+  resend(arrival: Arrival): void {
+    arrival.isInterrupted = false;
+    this.#lost = this.#lost.filter((lost) => lost !== arrival);
   }
 
   /** Discards everything that was in flight inside a node that has restarted. */
   noteRestart(node: DeployedNode): void {
-    this.#lost = this.#lost.filter((packet) => this.#isOfCurrentIncarnation(packet));
+    // Their receivers will refuse them.
+    for (const lost of this.#lost) if (!this.#isOfCurrentIncarnation(lost.packet)) this.resend(lost);
     for (const [outgoing, { content, origin }] of this.#outstanding) {
       if (origin.node !== node) continue;
       this.#outstanding.delete(outgoing);
@@ -113,9 +116,14 @@ export class Forwards {
   }
 }
 
-/** Tests whether a packet is retransmitted until it arrives. */
+/** Tests whether a message continues an activation, or leaves a front, instead of starting one at another node. */
+export function isForward({ roles }: Deployment, { stream, destination, handler }: Message): boolean {
+  return stream !== undefined || roles.get(destination.role)?.handlers.get(handler)?.internal === true;
+}
+
+/** Tests whether a packet's link sends it until it arrives. */
 export function isReliable(content: PacketContent): boolean {
-  return content.kind === "acknowledgement" || (content.kind === "forward" && content.outgoing.stamp !== undefined);
+  return content.kind === "report" || (content.kind === "forward" && content.outgoing.stream !== undefined);
 }
 
 function hasChannels({ table }: Deployment): boolean {

@@ -1,11 +1,10 @@
 import type {
-  Acknowledgement,
   ComponentHost,
   DeployedInstance,
   DeployedNode,
   Deployment,
-  Incoming,
-  Outgoing,
+  Message,
+  MessageParts,
 } from "../../runtime/index.ts";
 import type { SimulatedClock } from "./host/simulatedClock.ts";
 import type { SimulatedStorage } from "./host/simulatedStorage.ts";
@@ -24,15 +23,15 @@ export interface Interceptor {
   /** A running process crashes. `next` discards the log records that do not survive. */
   crash(process: SimulatedProcess, next: () => void): void;
   /** An instance releases a message or a forward. */
-  send(outgoing: Outgoing, origin: DeployedInstance, next: (outgoing: Outgoing) => void): void;
-  /** A packet enters the network. This includes acknowledgements, duplicates and retransmissions. */
+  send(outgoing: Message, origin: DeployedInstance, next: (outgoing: Message) => void): void;
+  /** A packet enters the network. This includes acknowledgements and duplicates. */
   transmit(arrival: Arrival, next: (arrival: Arrival) => void): void;
   /** A packet reaches its destination. `next` either delivers it or loses it. */
   arrive(packet: Packet, next: (packet: Packet) => void): void;
-  /** A packet is lost. `next` schedules a retransmission if the packet's channel is reliable. */
+  /** A packet is lost. `next` lets its link send it again, if that is reliable. */
   lose(packet: Packet, next: () => void): void;
   /** A message is offered to its destination's channels. `next` returns the messages to handle now, in order. */
-  accept(packet: Packet, message: Outgoing, next: () => readonly Incoming[]): readonly Incoming[];
+  accept(packet: Packet, message: Message, next: () => readonly Message[]): readonly Message[];
 }
 
 /** An instance and its write-ahead log, which outlives its processes. */
@@ -57,10 +56,8 @@ export interface InterceptorContext {
   incarnationOf(node: DeployedNode): number;
   /** Puts a packet on the network. */
   transmit(packet: Packet): void;
-  /** Delivers an acknowledgement to `instance` immediately, bypassing the network. */
-  acknowledge(instance: DeployedInstance, acknowledgement: Acknowledgement): void;
   /** Returns a modified copy of a sent message. The run attributes the copy to the original's sender. */
-  derive<Message extends Incoming>(message: Message, changes: Partial<Message>): Message;
+  derive(message: Message, changes: Partial<MessageParts>): Message;
 }
 
 /**

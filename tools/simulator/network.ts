@@ -1,11 +1,5 @@
 /** The simulated network, which holds all packets in flight. */
-import {
-  type Acknowledgement,
-  type DeployedInstance,
-  type Deployment,
-  type Outgoing,
-  triggersOf,
-} from "../../runtime/index.ts";
+import { type DeployedInstance, type Deployment, type Message, triggersOf } from "../../runtime/index.ts";
 import type { Alternative } from "./schedulers/scheduler.ts";
 import type { Activation, LogicalMessage } from "./trace/run.ts";
 import type { SealedSend } from "./trace/sealedSends.ts";
@@ -16,17 +10,19 @@ export interface Packet {
   /** The incarnation of the sending node. */
   readonly incarnation: number;
   readonly content: PacketContent;
+  /** True for the copy of a repeatable forward. */
+  readonly isDuplicate?: true;
 }
 
 export type PacketContent =
   /** Its delivery is a fragment of the activation that forwarded it. */
-  | { readonly kind: "forward"; readonly outgoing: Outgoing; readonly activation: Activation }
+  | { readonly kind: "forward"; readonly outgoing: Message; readonly activation: Activation }
   /** Its delivery starts an activation. */
-  | { readonly kind: "message"; readonly outgoing: Outgoing; readonly message: LogicalMessage }
+  | { readonly kind: "message"; readonly outgoing: Message; readonly message: LogicalMessage }
   /** Its delivery starts an activation when all other fragments have arrived. */
-  | { readonly kind: "fragment"; readonly outgoing: Outgoing; readonly send: SealedSend }
-  /** Only the runtime's channels see it. */
-  | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement };
+  | { readonly kind: "fragment"; readonly outgoing: Message; readonly send: SealedSend }
+  /** An acknowledgement or a watermark, which only the runtime's channels see. */
+  | { readonly kind: "report"; readonly outgoing: Message };
 
 export interface Link {
   readonly origin: DeployedInstance;
@@ -47,7 +43,12 @@ export function matches({ origins, destinations }: Clog, { origin, destination }
 export interface Arrival extends Alternative {
   readonly kind: "arrival";
   readonly packet: Packet;
+  /** Names the packets among which this one has its place, if there are any. */
+  readonly stream: string | undefined;
+  /** True if it waits for the earlier packets of that stream. */
   readonly fifo: boolean;
+  /** True from the loss of a reliable packet until its link resumes. */
+  isInterrupted: boolean;
   /** The earliest step in which the packet may arrive. */
   due: number;
 }
@@ -59,17 +60,15 @@ type TransmitHook = (arrival: Arrival, next: (arrival: Arrival) => void) => void
 
 export class Network {
   readonly #intercept: TransmitHook;
-  readonly #fifo: (packet: Packet) => boolean;
+  readonly #fifoHandlers: ReadonlyMap<string, ReadonlySet<string>>;
   #clogs: readonly Clog[] = [];
-  #hasFifoTraffic = false;
+  #hasOrder = false;
   readonly #inFlight: Arrival[] = [];
   #delay: Delay | undefined;
   #now = 0;
 
   constructor(deployment: Deployment, intercept: TransmitHook) {
-    const ordered = fifoHandlers(deployment);
-    this.#fifo = ({ destination, content }) =>
-      content.kind !== "acknowledgement" && ordered.get(destination.role)?.has(content.outgoing.handler) === true;
+    this.#fifoHandlers = fifoHandlers(deployment);
     this.#intercept = intercept;
   }
 
@@ -99,28 +98,41 @@ export class Network {
 
   send(packet: Packet): void {
     const { origin, destination, content } = packet;
+    const { handler, stream: forwards } = content.outgoing;
+    const isFifo = this.#fifoHandlers.get(destination.role)?.has(handler) === true;
+    const order = isFifo && forwards === undefined ? "fifo" : forwards?.channel;
+    // A link keeps the order of repeatable forwards too, but the rule that chooses that channel must not rely on it.
+    const isUnordered = order === "repeatable" && content.kind === "forward" && !isFifo;
     const arrival: Arrival = {
       kind: "arrival",
       isForward: content.kind !== "message" && origin.node === destination.node,
       packet,
-      fifo: this.#fifo(packet),
+      stream: order && `${String(origin.number)} ${String(destination.number)} ${order}`,
+      fifo: order !== undefined && !isUnordered,
+      isInterrupted: false,
       due: this.#delay?.(packet, this.#now) ?? 0,
     };
     this.#intercept(arrival, (queued) => {
-      this.#hasFifoTraffic ||= queued.fifo;
+      this.#hasOrder ||= queued.fifo;
       this.#inFlight.push(queued);
     });
   }
 
-  /** Returns the packets that may arrive now, oldest first. Only messages to `@Fifo` handlers are ordered. */
+  /** Puts a lost packet back before the others of its stream, where it stays until its link resumes. */
+  interrupt(arrival: Arrival): void {
+    this.#hasOrder = arrival.isInterrupted = true;
+    this.#inFlight.unshift(arrival);
+  }
+
+  /** Returns the packets that may arrive now. Only forwards on channels and messages to `@Fifo` handlers are ordered. */
   arrivals(): Arrival[] {
-    if (this.#clogs.length === 0 && !this.#hasFifoTraffic && this.#delay === undefined) return [...this.#inFlight];
-    return this.#inFlight.filter(
-      (arrival, index) =>
-        arrival.due <= this.#now &&
-        !this.#isClogged(arrival.packet) &&
-        !(arrival.fifo && this.#isHeldBack(arrival, index)),
-    );
+    if (this.#clogs.length === 0 && !this.#hasOrder && this.#delay === undefined) return [...this.#inFlight];
+    const begun = new Set<string | undefined>();
+    return this.#inFlight.filter(({ stream, fifo, isInterrupted, due, packet }) => {
+      const isHeldBack = fifo && begun.has(stream);
+      begun.add(stream);
+      return !isHeldBack && !isInterrupted && due <= this.#now && !this.#isClogged(packet);
+    });
   }
 
   take(arrival: Arrival): Packet {
@@ -130,14 +142,6 @@ export class Network {
 
   #isClogged(packet: Packet): boolean {
     return this.#clogs.some((clog) => matches(clog, packet));
-  }
-
-  /** Tests whether an earlier FIFO packet is in flight. Like a real connection, order holds per pair of instances. */
-  #isHeldBack(arrival: Arrival, index: number): boolean {
-    const { origin, destination } = arrival.packet;
-    return this.#inFlight
-      .slice(0, index)
-      .some(({ fifo, packet }) => fifo && packet.origin === origin && packet.destination === destination);
   }
 }
 

@@ -1,5 +1,4 @@
 import {
-  type Acknowledgement,
   type Choose,
   ComponentHost,
   type DeadLetter,
@@ -7,11 +6,11 @@ import {
   type DeployedInstance,
   type Deployment,
   replayFields,
-  type Incoming,
-  type Outgoing,
+  type Message,
   type OwnershipError,
   resumptionOf,
   ALL_PARTS,
+  isChannelControl,
 } from "../../runtime/index.ts";
 import { changesOf, withoutIdleWrites, type Access } from "./trace/access.ts";
 import { permutableOrders } from "./keyOrders.ts";
@@ -32,7 +31,7 @@ type Counted = (typeof COUNTED)[number];
 
 /** One step for an instance: handle a message, fire a timer or start handler, or issue a client operation. */
 export type Command =
-  | { readonly kind: "deliver"; readonly incoming: Incoming }
+  | { readonly kind: "deliver"; readonly incoming: Message }
   | { readonly kind: "fire"; readonly handler: string }
   /** A coordinator repeats a round that an earlier incarnation decided. */
   | { readonly kind: "repeat"; readonly round: number }
@@ -44,7 +43,7 @@ export type Command =
 /** Messages of an earlier step that a sync or an acknowledgement has released. */
 export interface Release<Owner> {
   readonly owner: Owner;
-  readonly sent: readonly Outgoing[];
+  readonly sent: readonly Message[];
 }
 
 /** An activation that the watchdog ended may have made millions of accesses; the first ones place it in the run. */
@@ -77,6 +76,7 @@ interface RunningProcess<Owner> {
   readonly clock: SimulatedClock;
   /** The owner of each activation of the host, by ordinal. */
   readonly owners: Map<number, Owner>;
+  readonly reports: Message[];
   /** The log position after a coordinator's latest decision. A loan that logs nothing may have read its changes. */
   lastDecision?: number;
 }
@@ -206,11 +206,20 @@ export class SimulatedCluster<Owner> {
     return { held: sum("held"), parked: sum("parked"), predicted: sum("predicted"), unpredicted: sum("unpredicted") };
   }
 
-  /** Delivers an acknowledgement, and returns the messages that it releases. */
-  acknowledge(instance: DeployedInstance, acknowledgement: Acknowledgement): readonly Release<Owner>[] {
+  /** Offers a message to the channels of an instance. Returns it if it may be handled now, and what it has released. */
+  offer(instance: DeployedInstance, arrived: Message): { accepted?: Message; releases: readonly Release<Owner>[] } {
+    const { channels, turns } = this.hostOf(instance);
     this.#released = [];
-    this.#slotOf(instance).current.host.channels?.acknowledge(acknowledgement);
-    return this.#released;
+    const accepted = channels === undefined ? arrived : turns.within(() => channels.accept(arrived));
+    return { ...(accepted && { accepted }), releases: this.#released };
+  }
+
+  /** Removes the acknowledgements and watermarks that an instance has sent. */
+  takeReports(instance: DeployedInstance): readonly Message[] {
+    const { host, reports } = this.#slotOf(instance).current;
+    // Parking a message that a barrier has queued takes no activation.
+    if (host.channels !== undefined && host.channels.parked.length > 0) host.turns.end();
+    return reports.splice(0);
   }
 
   /** Makes an instance's log stable up to `position`, and returns the messages that this releases. */
@@ -289,6 +298,7 @@ export class SimulatedCluster<Owner> {
     incarnation: number,
   ): RunningProcess<Owner> {
     const owners = new Map<number, Owner>();
+    const reports: Message[] = [];
     const clock = new SimulatedClock((timer, change) => {
       if (resumptionOf(timer.handler) !== undefined) this.continuing.add(instance);
       this.#recorder.timer(instance, timer, "write", change);
@@ -305,7 +315,11 @@ export class SimulatedCluster<Owner> {
         clock,
         incarnation,
         guard: currentGuard(() => this.#command && identify(this.#deployment, instance, this.#command)),
-        emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
+        emit: (batch, activation) => {
+          const sent = batch.filter(({ handler }) => !isChannelControl(handler));
+          reports.push(...batch.filter(({ handler }) => isChannelControl(handler)));
+          if (sent.length > 0) this.#release(owners.get(activation) ?? this.#running, sent);
+        },
         onFailure: ({ error, isRolledBack, isAnswered, handler }) =>
           (this.#failure ??= { error, isRolledBack, ...(isAnswered && !isRolledBack && { request: handler }) }),
         comparesRoutingKeys: true,
@@ -325,7 +339,7 @@ export class SimulatedCluster<Owner> {
     );
     this.#noteDeferred(instance, "constructor", undefined);
     host.startTimers();
-    return { host, clock, owners };
+    return { host, clock, owners, reports };
   }
 
   #noteDeferred({ role }: DeployedInstance, handler: string, accesses: readonly Access[] | undefined): void {
@@ -334,7 +348,7 @@ export class SimulatedCluster<Owner> {
     this.deferred.push({ role, handler, call, fields: accesses?.map(({ cell }) => cell.field) });
   }
 
-  #release(owner: Owner | undefined, sent: readonly Outgoing[]): void {
+  #release(owner: Owner | undefined, sent: readonly Message[]): void {
     if (owner === undefined) throw new Error("Messages were released without an owner.");
     this.#released.push({ owner, sent });
   }

@@ -1,13 +1,12 @@
 /** The deterministic simulator's event loop. */
 import {
-  type Acknowledgement,
   coordinationKind,
   type DeployedInstance,
   type DeployedNode,
   type Deployment,
-  type Incoming,
-  type Outgoing,
+  type Message,
   printLogical,
+  isChannelControl,
 } from "../../runtime/index.ts";
 import { Activations } from "./activations.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
@@ -18,7 +17,7 @@ import { Forwards } from "./forwards.ts";
 import { Ledger } from "./faults/ledger.ts";
 import { Incarnations } from "./faults/incarnations.ts";
 import { Moves, type Move } from "./moves.ts";
-import { Network, type Packet } from "./network.ts";
+import { Network, type Arrival, type Packet } from "./network.ts";
 import { OneShots } from "./host/oneShots.ts";
 import { ExternalNodes } from "./externalNodes.ts";
 import { Rounds } from "./rounds.ts";
@@ -89,7 +88,7 @@ class Simulation {
   readonly #rounds: Rounds;
   readonly #problems: string[] = [];
   /** The step in which each message arrived that could not be handled at once. */
-  readonly #arrivals = new Map<Incoming, number>();
+  readonly #arrivals = new Map<Message, number>();
   #now = 0;
 
   constructor(options: SimulationOptions) {
@@ -103,7 +102,6 @@ class Simulation {
       scheduler,
       incarnationOf: (node) => this.#incarnations.incarnationOf(node),
       transmit: (packet) => this.#network.send(packet),
-      acknowledge: (instance, acknowledgement) => this.#acknowledge(instance, acknowledgement),
       derive: (message, changes) => this.#forwards.derive(message, changes),
     });
     const interceptor = { ...PASS_THROUGH, ...hooks };
@@ -225,7 +223,7 @@ class Simulation {
   #applyMove(move: Move): void {
     switch (move.kind) {
       case "arrival":
-        return this.#interceptor.arrive(this.#network.take(move), (packet) => this.#arrive(packet));
+        return this.#interceptor.arrive(this.#network.take(move), (packet) => this.#arrive({ ...move, packet }));
       case "resend":
         return this.#resend();
       case "heal":
@@ -246,58 +244,62 @@ class Simulation {
     }
   }
 
-  #arrive(packet: Packet): void {
-    const { content, destination } = packet;
+  #arrive(arrival: Arrival): void {
+    const { packet } = arrival;
+    const { content, destination, isDuplicate } = packet;
     if (this.#injector?.losesMessage(packet, this.#isStale(packet)) === true) {
-      this.#interceptor.lose(packet, () => this.#forwards.noteLost(packet));
+      this.#interceptor.lose(packet, () => this.#forwards.noteLost(arrival) && this.#network.interrupt(arrival));
       return;
     }
-    if (content.kind === "acknowledgement") return this.#acknowledge(destination, content.acknowledgement);
-    this.#ensureStarted(destination);
-    if (this.#forwards.isDuplicated(packet)) this.#network.send(packet);
-    const accepted = this.#interceptor.accept(packet, content.outgoing, () =>
-      this.#offer(destination, content.outgoing),
-    );
+    if (content.kind !== "report") this.#ensureStarted(destination);
+    if (this.#forwards.isDuplicated(packet)) this.#network.send({ ...packet, isDuplicate: true });
+    // The receiver counts the forwards of a stream, and a real link repeats none.
+    const message = isDuplicate ? this.#forwards.derive(content.outgoing, { stream: undefined }) : content.outgoing;
+    const accepted = this.#interceptor.accept(packet, message, () => this.#offer(destination, message));
     for (const incoming of accepted) this.#handle(destination, incoming);
-    this.#sendAcknowledgements(destination);
+    this.#sendReports(destination);
   }
 
-  /** Passes a message through the channels of its destination, and returns the messages to handle now, in order. */
-  #offer(destination: DeployedInstance, outgoing: Outgoing): readonly Incoming[] {
+  /** Passes a message through the channels of its destination, and returns the messages to handle now. */
+  #offer(destination: DeployedInstance, message: Message): readonly Message[] {
     const wasStopped = this.#cluster.isStopped(destination);
-    const accepted = this.#cluster.hostOf(destination).channels?.accept(outgoing) ?? [outgoing];
-    if (accepted.length > 0) return accepted;
-    this.#arrivals.set(outgoing, this.#now);
-    if (outgoing.stamp !== undefined) this.#forwards.noteStalled(outgoing);
+    try {
+      const { accepted, releases } = this.#cluster.offer(destination, message);
+      this.#releaseAll(destination, releases);
+      if (accepted !== undefined) return [accepted];
+    } catch (error) {
+      if (!isChannelControl(message.handler)) throw error;
+      // A sender that restarts alone under a forced plan has forgotten the forward. A real process would stop here.
+      this.#problems.push(`${destination.id} failed on an acknowledgement: ${String(error)}`);
+    }
+    if (isChannelControl(message.handler)) return [];
+    this.#arrivals.set(message, this.#now);
+    if (message.stream !== undefined) this.#forwards.noteStalled(message);
     else if (wasStopped) this.#rounds.counts.stopped++;
-    return accepted;
+    return [];
   }
 
-  /** Sends the acknowledgements that `origin` owes for the forwards that it has applied. */
-  #sendAcknowledgements(origin: DeployedInstance): void {
-    for (const acknowledgement of this.#cluster.hostOf(origin).channels?.takeAcknowledgements() ?? []) {
-      const destination = this.#deployment.instances[acknowledgement.sender];
-      if (destination === undefined) throw new Error(`There is no instance ${String(acknowledgement.sender)}.`);
-      const incarnation = this.#incarnations.incarnationOf(origin.node);
-      this.#network.send({ destination, origin, incarnation, content: { kind: "acknowledgement", acknowledgement } });
-    }
+  #sendReports(origin: DeployedInstance): void {
+    for (const outgoing of this.#cluster.takeReports(origin))
+      this.#departures.transmit(outgoing, origin, { kind: "report", outgoing });
   }
 
   /**
    * Tests whether a packet is internal to a node and was sent by an earlier incarnation, so that it must be refused.
    */
   #isStale({ content, origin, incarnation }: Packet): boolean {
-    const isInternal = content.kind === "forward" || content.kind === "acknowledgement";
+    const isInternal = content.kind === "forward" || content.kind === "report";
     return isInternal && incarnation !== this.#incarnations.incarnationOf(origin.node);
   }
 
   /** Handles `incoming`, then the parked messages that it unblocks. */
-  #handle(instance: DeployedInstance, incoming: Incoming): void {
+  #handle(instance: DeployedInstance, incoming: Message): void {
     const content = this.#forwards.contentOf(incoming);
     const message = this.#messageOf(incoming);
     if (content.kind === "fragment") this.#rounds.counts.merged++;
     const client = this.#external.clientAt(instance);
-    if (client !== undefined && message !== undefined) this.#external.receive(client, incoming, message);
+    if (content.kind === "report") this.#cluster.hostOf(instance).deliver(incoming);
+    else if (client !== undefined && message !== undefined) this.#external.receive(client, incoming, message);
     else if (content.kind === "forward") this.#deliver(content.activation, instance, incoming);
     else if (message !== undefined) this.#receive(instance, incoming, message);
     this.#ensureStarted(instance); // The instance may have been stopped until now.
@@ -321,7 +323,7 @@ class Simulation {
    * Begins the activation of a message, unless it has only reached a front. That counts as a part of the network, so the
    * replay finds a front that changes, repeats or reorders a message, or that supplies a wrong result.
    */
-  #receive(instance: DeployedInstance, incoming: Incoming, message: LogicalMessage): void {
+  #receive(instance: DeployedInstance, incoming: Message, message: LogicalMessage): void {
     const route = this.#deployment.roles.get(instance.role)?.handlers.get(incoming.handler);
     if (route?.onward === undefined) {
       const handler = route?.carries ?? incoming.handler;
@@ -334,40 +336,27 @@ class Simulation {
     for (const outgoing of sent) this.#departures.transmit(outgoing, instance, { kind: "message", outgoing, message });
   }
 
-  #deliver(activation: Activation, instance: DeployedInstance, incoming: Incoming, handler = incoming.handler): void {
+  #deliver(activation: Activation, instance: DeployedInstance, incoming: Message, handler = incoming.handler): void {
     this.#runFragment(activation, instance, handler, { kind: "deliver", incoming });
     this.#forwards.noteHandled(incoming);
   }
 
   /** Returns the logical message behind `incoming`, or undefined for a forward. */
-  #messageOf(incoming: Incoming): LogicalMessage | undefined {
+  #messageOf(incoming: Message): LogicalMessage | undefined {
     const content = this.#forwards.contentOf(incoming);
     if (content.kind === "message") return content.message;
     if (content.kind !== "fragment") return undefined;
     const { message } = content.send;
     if (message === undefined)
       this.#problems.push(`${content.outgoing.handler} was merged before all of its fragments were sent.`);
-    else if (message.payload !== incoming.payload) message.payload = incoming.payload;
+    else message.payload = incoming.payload;
     return message;
-  }
-
-  #acknowledge(instance: DeployedInstance, acknowledgement: Acknowledgement): void {
-    try {
-      this.#releaseAll(instance, this.#cluster.acknowledge(instance, acknowledgement));
-    } catch (error) {
-      // A sender that restarts alone under a forced plan has forgotten the forward. A real process would stop here.
-      this.#problems.push(`${instance.id} failed on an acknowledgement: ${String(error)}`);
-    }
-    if (typeof acknowledgement.watermark === "number") this.#handleWoken(instance);
-    this.#sendAcknowledgements(instance);
   }
 
   #resend(): void {
     const { resendable } = this.#forwards;
     const chosen = resendable[this.#scheduler.choose(resendable.length, "network")];
-    if (chosen === undefined) return;
-    this.#forwards.noteResent(chosen);
-    this.#network.send(chosen);
+    if (chosen !== undefined) this.#forwards.resend(chosen);
   }
 
   #fire(instance: DeployedInstance, handler: string, cause: Cause): void {
@@ -451,6 +440,7 @@ class Simulation {
     activation.fragments.push(fragment);
     this.#rounds.noteFragment(instance, activation, progress);
     this.#release(work, instance, step.sent);
+    this.#sendReports(instance);
     this.#ledger.watch(fragment, this.#cluster.storageOf(instance).stable, this.#now);
   }
 
@@ -461,7 +451,7 @@ class Simulation {
     const releases = this.#cluster.sync(instance, point);
     this.#ledger.settle(instance, this.#cluster.storageOf(instance).stable, this.#now);
     this.#releaseAll(instance, releases);
-    this.#sendAcknowledgements(instance);
+    this.#sendReports(instance);
   }
 
   /** Sends the messages that earlier fragments had to hold. */
@@ -472,7 +462,7 @@ class Simulation {
     }
   }
 
-  #release({ activation, fragment }: Work, instance: DeployedInstance, sent: readonly Outgoing[]): void {
+  #release({ activation, fragment }: Work, instance: DeployedInstance, sent: readonly Message[]): void {
     if (sent.length === 0 || fragment === undefined) return;
     fragment.durability.hasSent = true;
     this.#injector?.noteSent(instance, `${instance.role}.${fragment.handler}`);

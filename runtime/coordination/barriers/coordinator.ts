@@ -6,7 +6,7 @@
  * the coordinator's commit arrives. Once all have voted, all are frozen, and the input is decided. Partitions receive
  * rounds and vote in order, so inputs are decided in round order although many may be in flight.
  */
-import { Queue } from "./queue.ts";
+import { Queue } from "../../kernel/wire/queue.ts";
 
 export interface DecidedRound<Input> {
   readonly round: number;

@@ -1,13 +1,13 @@
 /** Connects a {@link Coordinator} to its host: handles inputs and votes, sends forwards, and logs decisions. */
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import type { Method } from "../../kernel/system/componentObject.ts";
-import type { Incoming, Outgoing, ReplyAddress } from "../../kernel/wire/message.ts";
+import type { Message, ReplyAddress } from "../../kernel/wire/message.ts";
 import type { Cause } from "../../kernel/wire/cause.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { NodeReference } from "../../kernel/system/references.ts";
 import { printInstance, type DeployedInstance, type DeployedNode } from "../../kernel/wire/address.ts";
 import type { BorrowingHost, CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
-import type { Stage } from "../../kernel/parts/step.ts";
+import type { InstanceEvent } from "../../kernel/parts/step.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { Borrower } from "../loans/borrower.ts";
 import type { Loan } from "../loans/loanRound.ts";
@@ -15,7 +15,7 @@ import { splitIntoPieces } from "../loans/pieces.ts";
 import type { Escalation, LoanVote } from "../loans/messages.ts";
 import { Coordinator, type DecidedRound } from "./coordinator.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
-import { Queue } from "./queue.ts";
+import { Queue } from "../../kernel/wire/queue.ts";
 import { WrittenEntries } from "./writtenEntries.ts";
 
 /** A message, the firing of a timer, whose payload is `undefined`, or the commits of a loan. */
@@ -155,7 +155,7 @@ export class CoordinatorParticipant implements Participant {
     this.#context.run(input.handler, () => this.#commit({ round, input }));
   }
 
-  acknowledged({ handler, round, destination }: Outgoing): void {
+  acknowledged({ handler, round, destination }: Message): void {
     const isCommit = (coordinationKind(handler) ?? "commit") === "commit";
     if (round === undefined || this.own.length === 0 || !isCommit) return;
     this.#stable[destination.partition] = Math.max(round, this.#stable[destination.partition] ?? 0);
@@ -185,11 +185,11 @@ export class CoordinatorParticipant implements Participant {
   }
 
   /** An input takes the address of its reply and its cause along, so that the partitions can answer it. */
-  standBefore(next: Stage): Stage {
-    return (message, event) => next(message, { ...event, method: this.#methodFor(message, event.method) });
+  begin(message: Message, event: InstanceEvent): void {
+    event.method = this.#methodFor(message, event.method);
   }
 
-  #methodFor(message: Incoming, method: Method): Method {
+  #methodFor(message: Message, method: Method): Method {
     const { handler, ask, cause } = message;
     if (coordinationKind(handler) === "escalate") return this.#escalated(message);
     const isBare = ask === undefined && cause === undefined;
@@ -212,7 +212,7 @@ export class CoordinatorParticipant implements Participant {
       const input: Input = {
         handler,
         from: sender ?? this.#context.instance.node,
-        payload: payload instanceof Uint8Array ? payload.slice() : encodePayload(undefined),
+        payload: payload instanceof Uint8Array ? new Uint8Array(payload) : encodePayload(undefined),
         ask,
         cause: cause?.hold(),
       };
@@ -278,7 +278,7 @@ export class CoordinatorParticipant implements Participant {
       const pieces = splitIntoPieces(commits[destination.partition] ?? new Uint8Array());
       for (const [index, piece] of pieces.entries()) {
         const handler = coordinationHandler(index === pieces.length - 1 ? "commit" : "piece", this.#component);
-        forward({ destination, handler, from: instance.node, payload: encodePayload(piece), internal: true, round });
+        forward({ destination, handler, from: instance.node, payload: encodePayload(piece), round });
       }
     }
   }
@@ -292,7 +292,7 @@ export class CoordinatorParticipant implements Participant {
   ): void {
     for (const destination of this.voters) {
       const call = { ...(ask && { ask }), ...(cause && { cause: cause.hold() }) };
-      this.#context.forward({ destination, handler, from, payload, internal: true, round, ...call });
+      this.#context.forward({ destination, handler, from, payload, round, ...call });
     }
   }
 }

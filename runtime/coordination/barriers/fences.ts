@@ -15,12 +15,11 @@ import type { Fences, FencesOptions } from "../../kernel/parts/coordinationPart.
 import type { HostCoordination, ConfirmedLevel } from "../../kernel/parts/participant.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import { targetOf } from "../../kernel/system/references.ts";
-import { printInstance, printLogical, type DeployedInstance } from "../../kernel/wire/address.ts";
+import { printInstance, printLogical, type DeployedInstance, UNLISTED } from "../../kernel/wire/address.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
-import type { Incoming, Outgoing } from "../../kernel/wire/message.ts";
-import { FENCE, FENCE_PASSED, resumptionOf } from "../../kernel/wire/reservedHandlers.ts";
-import type { Delivery } from "../../kernel/wire/transport.ts";
+import { type Message, createMessage } from "../../kernel/wire/message.ts";
+import { FENCE, FENCE_PASSED, resumptionOf, isChannelControl } from "../../kernel/wire/reservedHandlers.ts";
 import { Lane, type RoundMembers } from "./lane.ts";
 import { PATIENCE_SECONDS } from "./partitionGate.ts";
 
@@ -44,7 +43,7 @@ class ProcessFences implements Fences {
   /** By the instance number of the sender. */
   readonly #lanes = new Map<number, Map<RoundMembers, Lane>>();
   readonly #blocked = new Set<Lane>();
-  #returning: { readonly isDue: () => boolean; readonly message: Outgoing }[] = [];
+  #returning: { readonly isDue: () => boolean; readonly message: Message }[] = [];
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: FencesOptions, groups: readonly RoundMembers[]) {
@@ -59,9 +58,32 @@ class ProcessFences implements Fences {
     return held;
   }
 
-  pass(sender: DeployedInstance, message: Outgoing): boolean {
-    const group = this.#groups[message.destination.number];
-    if (group === undefined || message.stamp !== undefined) return true;
+  send(sender: DeployedInstance, messages: readonly Message[]): void {
+    const { transport } = this.#options;
+    let leaving: Message[] = [];
+    for (const message of messages) {
+      const group = message.stream === undefined ? this.#groupOf(message.destination) : undefined;
+      // Whether a message that may escalate is wide depends on what its link holds already.
+      if (group !== undefined && group.escalating.size > 0 && leaving.length > 0) {
+        transport.send(leaving);
+        leaving = [];
+      }
+      if (group === undefined || isChannelControl(message.handler) || this.#pass(sender, group, message))
+        leaving.push(message);
+    }
+    if (leaving.length > 0) transport.send(leaving);
+  }
+
+  #groupOf({ number }: DeployedInstance): RoundMembers | undefined {
+    return number === UNLISTED ? undefined : this.#groups[number];
+  }
+
+  #isClient({ role }: DeployedInstance): boolean {
+    return this.#options.deployment.roles.get(role)?.external === true;
+  }
+
+  /** Returns true if a message may leave. Otherwise it waits in its lane. */
+  #pass(sender: DeployedInstance, group: RoundMembers, message: Message): boolean {
     const lane = this.#laneOf(sender, group);
     if (lane.waiting.size === 0 && this.#tryToLeave(lane, message)) return true;
     if (lane.waiting.bytes >= MAX_WAITING_BYTES && this.#hasFailed(lane))
@@ -72,22 +94,23 @@ class ProcessFences implements Fences {
     return false;
   }
 
-  withdraw(message: Outgoing): boolean {
+  withdraw(message: Message): boolean {
     this.#options.wake();
     return [...this.#blocked].some(({ waiting }) => waiting.delete(message));
   }
 
-  withdrawAll(): readonly Outgoing[] {
+  withdrawAll(): readonly Message[] {
     return [...this.#blocked].flatMap(({ waiting }) => waiting.toArray().filter((message) => waiting.delete(message)));
   }
 
-  receive({ to, from, handler, ask, payload }: Delivery): boolean {
+  receive(message: Message): boolean {
+    const { destination, from, handler, ask } = message;
     const isFence = handler === FENCE_PASSED;
     const request = ask && resumptionOf(handler) && ask.id;
     if (!isFence && request === undefined) return false;
-    for (const [{ coordinator }, lane] of this.#lanes.get(to) ?? []) {
+    for (const [{ coordinator }, lane] of this.#lanes.get(destination.number) ?? []) {
       if (coordinator.id !== from.id || coordinator.role !== from.role) continue;
-      const passed = isFence ? readPassed(payload) : undefined;
+      const passed = isFence ? readPassed(message.payload) : undefined;
       if (passed !== undefined) lane.learn(passed.id, passed.marks);
       const id = passed?.id ?? request;
       if (id !== undefined) lane.confirm(id);
@@ -102,14 +125,14 @@ class ProcessFences implements Fences {
     }
   }
 
-  answer({ node }: DeployedInstance, coordination: HostCoordination | undefined, { from, payload }: Incoming): void {
+  answer({ node }: DeployedInstance, coordination: HostCoordination | undefined, { from, payload }: Message): void {
     const id = idOf(payload);
     const role = this.#options.deployment.roles.get(from.role);
     const destination = role && targetOf(role, from.id).instances.flat()[Number.parseInt(id)];
     if (destination === undefined || coordination === undefined) return;
     const { begun = 0 } = coordination;
     const passed = encodePayload({ id, marks: coordination.marksFor?.(from) ?? [] } satisfies Passed);
-    const message = { destination, handler: FENCE_PASSED, from: node, payload: passed, internal: false };
+    const message = createMessage({ destination, handler: FENCE_PASSED, from: node, payload: passed });
     this.#returning.push({ isDue: () => (coordination.decided ?? 0) >= begun, message });
   }
 
@@ -135,7 +158,7 @@ class ProcessFences implements Fences {
     return lane;
   }
 
-  #tryToLeave(lane: Lane, message: Outgoing): boolean {
+  #tryToLeave(lane: Lane, message: Message): boolean {
     const isWide = this.#isWide(lane, message);
     if (lane.awaitedBy(message, isWide).length > 0) return false;
     if (isWide && this.#wouldStrand(lane, message)) return false;
@@ -143,7 +166,7 @@ class ProcessFences implements Fences {
     return true;
   }
 
-  #isWide(lane: Lane, message: Outgoing): boolean {
+  #isWide(lane: Lane, message: Message): boolean {
     const { coordinator, escalating } = lane.group;
     if (!escalating.has(message.handler)) return message.destination.number === coordinator.number;
     return !lane.isCovered(message) || this.#options.transport.wouldHold?.(message) === true;
@@ -153,9 +176,8 @@ class ProcessFences implements Fences {
    * Tests whether a wide message needs a missing process. While it stays here, it can expire or be withdrawn, and
    * its sender then reaches the other partitions again.
    */
-  #wouldStrand(lane: Lane, message: Outgoing): boolean {
-    const isClient = this.#options.deployment.roles.get(lane.sender.role)?.external === true;
-    if (!isClient && message.ask === undefined) return false;
+  #wouldStrand(lane: Lane, message: Message): boolean {
+    if (!this.#isClient(lane.sender) && message.ask === undefined) return false;
     const { escalating, members } = lane.group;
     return (escalating.has(message.handler) ? [message.destination] : members).some(this.#isDisconnected);
   }
@@ -184,7 +206,7 @@ class ProcessFences implements Fences {
       if ((fence !== undefined && !repeats) || this.#isDisconnected(destination)) continue;
       const id = fence ?? this.#createId(sender);
       if (fence === undefined) lane.recordFence(awaited, id);
-      transport.send([{ destination, handler: FENCE, from: sender.node, payload: Buffer.from(id), internal: false }]);
+      transport.send([createMessage({ destination, handler: FENCE, from: sender.node, payload: Buffer.from(id) })]);
     }
   }
 

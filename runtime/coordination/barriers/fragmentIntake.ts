@@ -2,7 +2,7 @@
 import type { ChannelCounters, ChannelsOptions } from "../../kernel/parts/coordinationPart.ts";
 import { encodeLostReply, encodeOversizedReply } from "../../kernel/system/replies.ts";
 import { PayloadTooLarge } from "../../kernel/wire/codec/payloadError.ts";
-import type { Incoming } from "../../kernel/wire/message.ts";
+import type { Message } from "../../kernel/wire/message.ts";
 import { printInstance, printLogical } from "../../kernel/wire/address.ts";
 import type { MergedColumn } from "../../kernel/routing/routingTable.ts";
 import { Fragments } from "./fragments.ts";
@@ -17,14 +17,14 @@ export interface FragmentIntakeOptions extends Pick<
 
 export class FragmentIntake {
   readonly #options: FragmentIntakeOptions;
-  readonly #fragments = new Fragments<Incoming>();
+  readonly #fragments = new Fragments<Message>();
 
   constructor(options: FragmentIntakeOptions) {
     this.#options = options;
   }
 
   /** The fragments of incomplete messages. */
-  get waiting(): readonly Incoming[] {
+  get waiting(): readonly Message[] {
     return this.#fragments.waiting;
   }
 
@@ -32,7 +32,7 @@ export class FragmentIntake {
    * Returns an ordinary message unchanged. For a fragment, returns the merged message (with `fragmentsOf`) if the
    * fragment completes it, and otherwise undefined. A reply that cannot be merged becomes a rejection.
    */
-  accept(message: Incoming): Incoming | undefined {
+  accept(message: Message): Message | undefined {
     const { fragment } = message;
     if (fragment === undefined) return message;
     const { counters, role, replies, keep } = this.#options;
@@ -46,18 +46,14 @@ export class FragmentIntake {
   }
 
   /** Counts one second, and returns a rejection for each reply that it has given up. */
-  tick(): readonly Incoming[] {
+  tick(): readonly Message[] {
     return this.#fragments.tick().flatMap((evicted) => this.#drop(evicted, "the others have not arrived") ?? []);
   }
 
-  #merge(message: Incoming, fragments: readonly Incoming[], columns: readonly MergedColumn[]): Incoming | undefined {
+  #merge(message: Message, fragments: readonly Message[], columns: readonly MergedColumn[]): Message | undefined {
     const isReply = message.ask !== undefined;
-    const whole = (payload: Uint8Array): Incoming => ({
-      ...message,
-      payload,
-      fragment: undefined,
-      fragmentsOf: fragments,
-    });
+    const whole = (payload: Uint8Array): Message =>
+      message.with({ payload, fragment: undefined, fragmentsOf: fragments });
     const payloads = fragments.map((fragment) => fragment.payload);
     try {
       return whole(mergePayloads(payloads, columns, isReply));
@@ -68,7 +64,7 @@ export class FragmentIntake {
   }
 
   /** For the fragments of a reply, returns a rejection. The request may have no deadline that would end its wait. */
-  #drop(fragments: readonly Incoming[], reason: string): Incoming | undefined {
+  #drop(fragments: readonly Message[], reason: string): Message | undefined {
     const { counters, instance, onDrop } = this.#options;
     counters.fragmentsDropped += fragments.length;
     const [first] = fragments;
@@ -78,7 +74,7 @@ export class FragmentIntake {
       first,
     );
     if (first.ask === undefined) return undefined;
-    const { handler, from, ask } = first;
-    return { handler, from, ask, payload: encodeLostReply(`its fragments could not be merged (${reason})`) };
+    const payload = encodeLostReply(`its fragments could not be merged (${reason})`);
+    return first.with({ payload, fragment: undefined });
   }
 }

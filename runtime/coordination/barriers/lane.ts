@@ -7,12 +7,11 @@
  */
 import type { ConfirmedLevel } from "../../kernel/parts/participant.ts";
 import type { DeployedHandler } from "../../kernel/system/deployment.ts";
-import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import type { DeployedInstance } from "../../kernel/wire/address.ts";
-import type { Outgoing } from "../../kernel/wire/message.ts";
+import type { Message } from "../../kernel/wire/message.ts";
 import { resumptionOf } from "../../kernel/wire/reservedHandlers.ts";
 import { levelOf } from "./levels.ts";
-import { Queue } from "./queue.ts";
+import { Queue } from "../../kernel/wire/queue.ts";
 
 /** The instances of one node that take part in the same rounds. */
 export interface RoundMembers {
@@ -44,7 +43,7 @@ interface Marks {
 const HEADER_BYTES = 64;
 
 export class Lane {
-  readonly waiting = new Queue<Outgoing>(({ payload }) => HEADER_BYTES + payload.length);
+  readonly waiting = new Queue<Message>(({ size }) => HEADER_BYTES + size);
   /** The time for which messages have waited without any confirmation. */
   stalledSeconds = 0;
   readonly #unconfirmed = new Map<number, Unconfirmed>();
@@ -53,7 +52,7 @@ export class Lane {
   /** By the instance number of the member. */
   readonly #marks = new Map<number, Marks>();
   /** The message that is next to leave, which is considered again in every turn. */
-  #next: Outgoing | undefined;
+  #next: Message | undefined;
   #levelOfNext = Infinity;
 
   constructor(
@@ -62,29 +61,34 @@ export class Lane {
   ) {}
 
   /** Tests whether the present incarnation of a message's partition will handle it without escalating. */
-  isCovered(message: Outgoing): boolean {
+  isCovered(message: Message): boolean {
     const mark = this.#marks.get(message.destination.number)?.levels.get(message.handler);
     const handler = this.group.escalating.get(message.handler);
     // A fragment is only a part of the payload.
     if (mark === undefined || handler?.level === undefined || message.fragment !== undefined) return false;
     if (message !== this.#next) {
       this.#next = message;
-      this.#levelOfNext = levelOf(handler.level, decodePayload(message.payload, handler.shapes.reading));
+      this.#levelOfNext = levelOf(handler.level, handler.shapes.read(message));
     }
     return this.#levelOfNext <= mark;
   }
 
   /** Lists the members that must confirm before a message may leave. */
-  awaitedBy(message: Outgoing, isWide: boolean): readonly Unconfirmed[] {
+  awaitedBy(message: Message, isWide: boolean): readonly Unconfirmed[] {
     if (!this.#isAfterWide && !isWide) return NONE;
     return [...this.#unconfirmed.values()].filter(({ member }) => member.number !== message.destination.number);
   }
 
   /** Records that a message leaves. */
-  record(message: Outgoing, isWide: boolean): void {
+  record(message: Message, isWide: boolean): void {
     const { destination: member, ask, handler } = message;
     const request = ask !== undefined && resumptionOf(handler) === undefined ? ask.id : undefined;
-    this.#unconfirmed.set(member.number, { member, request, fence: undefined });
+    const unconfirmed = this.#unconfirmed.get(member.number);
+    if (unconfirmed === undefined) this.#unconfirmed.set(member.number, { member, request, fence: undefined });
+    else {
+      unconfirmed.request = request;
+      unconfirmed.fence = undefined;
+    }
     this.#isAfterWide ||= isWide;
     this.#next = undefined;
     this.stalledSeconds = 0;

@@ -12,7 +12,7 @@
  * The queue drops nothing. Its weight exerts back-pressure on clients, and never on the messages of a round.
  */
 
-import { Queue } from "./queue.ts";
+import { Queue } from "../../kernel/wire/queue.ts";
 
 /** A process for which others have waited this long, without any progress, has failed. Only then do queues drop. */
 export const PATIENCE_SECONDS = 30;

@@ -3,11 +3,11 @@ import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import type { DeployedComponent, DeployedHandler } from "../../kernel/system/deployment.ts";
 import type { Method } from "../../kernel/system/componentObject.ts";
 import { type ChangeListener, FieldSlot } from "../../kernel/state/changes.ts";
-import type { Incoming } from "../../kernel/wire/message.ts";
+import type { Message } from "../../kernel/wire/message.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { printInstance, type DeployedInstance, type LogicalAddress } from "../../kernel/wire/address.ts";
 import type { CoordinationContext, ConfirmedLevel, Participant } from "../../kernel/parts/participant.ts";
-import { hasFailed, type InstanceEvent, type Stage } from "../../kernel/parts/step.ts";
+import type { InstanceEvent, StepOutcome } from "../../kernel/parts/step.ts";
 import { createSendPolicy } from "./sendPolicy.ts";
 import type { Release, Vote } from "./coordinatorParticipant.ts";
 import { Lender } from "../loans/lender.ts";
@@ -21,7 +21,7 @@ import { containerOf } from "../../../decorators/lattice.ts";
 const nothing: Method = () => undefined;
 
 export class PartitionParticipant implements Participant {
-  readonly gate: PartitionGate<Incoming>;
+  readonly gate: PartitionGate<Message>;
   readonly methods: ReadonlyMap<string, Method>;
   readonly own: readonly RuntimeState[];
   readonly #context: CoordinationContext;
@@ -52,7 +52,7 @@ export class PartitionParticipant implements Participant {
       kindOf: arrivalOf,
       stopped: isDurable,
       escalates: loans.size > 0,
-      bytesOf: ({ payload }) => payload.length,
+      bytesOf: ({ size }) => size,
     });
     this.own = isDurable ? [this.#ownRound] : [];
     this.methods = new Map<string, Method>([
@@ -76,41 +76,34 @@ export class PartitionParticipant implements Participant {
     return this.#levels.marksFor(sender);
   }
 
-  refusalOf(message: Incoming): string | undefined {
+  refusalOf(message: Message): string | undefined {
     const { instance } = this.#context;
     const isDirect = message.round === undefined && this.#replicatedHandler(message) !== undefined;
     return isDirect ? `${printInstance(instance)} accepts it only from its coordinator` : undefined;
   }
 
-  standBefore(next: Stage): Stage {
-    return (message, event) => {
-      const effects = next(message, this.begin(message, event));
-      if (effects.outcome === "stopped") return effects;
-      if (effects.outcome === "abandoned") this.#escalate(message);
-      this.#end(message, hasFailed(effects));
-      return effects;
-    };
-  }
-
   /**
-   * Returns the event to run for a message. It skips a commit that an earlier incarnation has applied. A handler that
+   * Skips a commit that an earlier incarnation has applied. A handler that
    * fails does so on every partition, so its round still counts as applied, and is logged.
    */
-  begin(message: Incoming, event: InstanceEvent): InstanceEvent {
-    const handler = this.#replicatedHandler(message);
+  begin(message: Message, event: InstanceEvent): void {
     const { round } = message;
+    const handler = round === undefined ? undefined : this.#replicatedHandler(message);
     if (handler === undefined || round === undefined) {
-      const method = this.#levels.observe(message.handler, event.method);
-      return method === event.method ? event : { ...event, method };
+      event.method = this.#levels.observe(message.handler, event.method);
+      return;
     }
     const clock = this.#clock;
     this.#clock = undefined;
     // A log that lacks earlier rounds must stay behind, so that the release exposes it.
     const lacksEarlierRounds = this.own.length > 0 && round > this.#last + 1;
-    if (round <= this.#last || lacksEarlierRounds) return { ...event, method: nothing };
+    if (round <= this.#last || lacksEarlierRounds) {
+      event.method = nothing;
+      return;
+    }
     this.#round.value = round;
-    const sendPolicy = createSendPolicy(this.#context, this.#partitions, handler, round);
-    return { ...event, method: this.#commitMethod(handler, event.method, clock), sendPolicy };
+    event.sendPolicy = createSendPolicy(this.#context, this.#partitions, handler, round);
+    event.method = this.#commitMethod(handler, event.method, clock);
   }
 
   /** @param clock The coordinator's reading of `Date.now()`, if the handler uses one. */
@@ -132,7 +125,9 @@ export class PartitionParticipant implements Participant {
     };
   }
 
-  #end(message: Incoming, isFailure: boolean): void {
+  end(message: Message, outcome: StepOutcome): void {
+    const isFailure = outcome === "threw" || outcome === "undone";
+    if (outcome === "abandoned") this.#escalate(message);
     if (message.round === undefined) {
       if (!isFailure) this.#levels.record(message.from, message.handler);
       return;
@@ -149,7 +144,7 @@ export class PartitionParticipant implements Participant {
   }
 
   /** Passes on a message whose activation this partition has abandoned. */
-  #escalate({ handler, from: sender, payload, ask, cause }: Incoming): void {
+  #escalate({ handler, from: sender, payload, ask, cause }: Message): void {
     const { instance, find, forward, run } = this.#context;
     if (this.#levels.isCovered(handler))
       return this.#stop(`${handler} has escalated, although its level rules that out`);
@@ -158,7 +153,6 @@ export class PartitionParticipant implements Participant {
       handler: coordinationHandler("escalate", instance.component),
       from: find(sender) ?? instance.node,
       payload: encodePayload({ handler, payload, partition: instance.partition } satisfies Escalation),
-      internal: true,
       ...(ask && { ask }),
       ...(cause && { cause: cause.hold() }),
     };
@@ -176,7 +170,7 @@ export class PartitionParticipant implements Participant {
     done();
   }
 
-  #replicatedHandler({ handler }: Incoming): DeployedHandler | undefined {
+  #replicatedHandler({ handler }: Message): DeployedHandler | undefined {
     const deployed = this.#context.role.handlers.get(handler);
     return deployed?.replicated === undefined ? undefined : deployed;
   }
@@ -211,13 +205,12 @@ export class PartitionParticipant implements Participant {
   }
 
   #vote(round: number, copies?: Pick<LoanVote, "lent" | "isLast">): void {
-    const { instance, forward, awaitLog } = this.#context;
+    const { instance, forward } = this.#context;
     const [destination, handler] = [this.#coordinator, coordinationHandler("vote", instance.component)];
-    // A round that is repeated after a crash must find the entries that it found the first time. A loan that only reads
-    // is not logged, so nothing else keeps it from revealing an entry that a crash could undo.
-    awaitLog();
+    // The vote passes the gate. A round that is repeated after a crash thus finds the entries that it found the first time,
+    // and a loan reveals no entry that a crash could undo.
     const vote: Vote | LoanVote = { round, partition: instance.partition, ...copies };
-    forward({ destination, handler, from: instance.node, payload: encodePayload(vote), internal: true, round });
+    forward({ destination, handler, from: instance.node, payload: encodePayload(vote), round });
   }
 
   /**
@@ -255,7 +248,7 @@ function empty(instance: object, field: string): void {
   else for (const name of Object.keys(collection)) Reflect.deleteProperty(collection, name);
 }
 
-function arrivalOf({ handler, round }: Incoming): Arrival {
+function arrivalOf({ handler, round }: Message): Arrival {
   const kind = coordinationKind(handler);
   if (kind === "prepare") return "prepare";
   if (kind === "lend") return "loan";

@@ -3,11 +3,12 @@
  * incarnation in one order, so counting them gives each the same number everywhere.
  */
 import type { CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
-import type { Stage } from "../../kernel/parts/step.ts";
+import type { InstanceEvent } from "../../kernel/parts/step.ts";
 import { ownerOf } from "../../kernel/routing/ownerOf.ts";
 import { partitionOf } from "../../kernel/routing/partitionOf.ts";
 import { entriesOf, isContainer, removeEntry } from "../../kernel/system/ownership.ts";
 import { createSendPolicy } from "../barriers/sendPolicy.ts";
+import type { Message } from "../../kernel/wire/message.ts";
 
 export class BroadcastReceiver implements Participant {
   readonly isStopped = false;
@@ -20,15 +21,14 @@ export class BroadcastReceiver implements Participant {
     this.#partitions = partitions;
   }
 
-  standBefore(next: Stage): Stage {
-    return (message, event) => {
-      const handler = this.#context.role.handlers.get(message.handler);
-      if (handler?.broadcast === undefined) return next(message, event);
-      const sendPolicy = createSendPolicy(this.#context, this.#partitions, handler, ++this.#broadcasts);
-      const effects = next(message, { ...event, sendPolicy });
-      if (effects.outcome !== "stopped") this.#keepOwnEntries(handler.broadcast.replaces ?? []);
-      return effects;
-    };
+  begin(message: Message, event: InstanceEvent): void {
+    const handler = this.#context.role.handlers.get(message.handler);
+    if (handler?.broadcast !== undefined)
+      event.sendPolicy = createSendPolicy(this.#context, this.#partitions, handler, ++this.#broadcasts);
+  }
+
+  end({ handler }: Message): void {
+    this.#keepOwnEntries(this.#context.role.handlers.get(handler)?.broadcast?.replaces ?? []);
   }
 
   /** After `this.table = new Map(m.entries)`, every partition has all entries, and must keep only its share. */

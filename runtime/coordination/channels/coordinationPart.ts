@@ -18,7 +18,6 @@ export const coordinationPart: CoordinationPart = {
 function openChannels(options: ChannelsOptions, participant: Participant | undefined): HostChannels {
   return new HostChannels({
     ...options,
-    isCoordinated: participant !== undefined,
     gate: participant instanceof PartitionParticipant ? participant.gate : undefined,
     waiting: participant instanceof CoordinatorParticipant ? () => participant.backlog : undefined,
     onAcknowledged: (forward) => participant?.acknowledged?.(forward),

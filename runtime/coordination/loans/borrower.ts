@@ -128,7 +128,6 @@ export class Borrower {
     // After a fault, the activation has decided nothing.
     if (round.loans[0] === loan)
       this.#context.run(loan.input.handler, () => this.#finish(round, loan, undefined, round.continues(false)));
-    this.#context.awaitDecision();
     return true;
   }
 

@@ -1,6 +1,6 @@
 /**
  * Makes a component survive crashes. Each activation that changes durable fields or journals appends one record to the
- * write-ahead log, and its messages wait until the records that they depend on are stable. Activations continue during
+ * write-ahead log, and the messages of a turn wait until all records so far are stable. Activations continue during
  * a sync, and their records share the next one (group commit).
  */
 import type { Storage, ActivationLog, LogWrite } from "../../kernel/parts/durablePart.ts";
@@ -8,9 +8,6 @@ import { journalEntriesOf } from "./durableRecord.ts";
 import { DurableState, SIZE_LIMITS, type SizeLimits } from "./durableState.ts";
 import { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
 import type { Journals } from "../../kernel/state/journals.ts";
-import { FieldSlot } from "../../kernel/state/changes.ts";
-import type { Outgoing, Emit } from "../../kernel/wire/message.ts";
-import { OutputGate } from "./outputGate.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 
 /** A snapshot advances by at least this multiple of the changes, so that no load keeps it from ending. */
@@ -28,7 +25,9 @@ export class Durability implements ActivationLog {
   readonly dependencies = new FieldDependencies();
   readonly #storage: Storage;
   readonly #journals: Journals;
-  readonly #gate: OutputGate;
+  /** The turns whose records are not stable yet, oldest first. */
+  readonly #waiting: { readonly position: number; readonly release: () => void }[] = [];
+  #stable = 0;
   /** The number of records that this incarnation has appended. */
   #position = 0;
   #snapshotBytes = 0;
@@ -39,21 +38,13 @@ export class Durability implements ActivationLog {
   #unsyncedPieces = 0;
   /** False if the latest activation has not committed. After a violation, the runtime's entries are ahead of the log. */
   #hasCommitted = false;
-  #wrote = false;
   #logsLoan = false;
   #keepsEarlier = false;
-  /** The last record that the latest activation depends on, whether it succeeded or failed. */
-  #dependsOn = 0;
-  /** The last record that every further activation depends on. */
-  #floor = FIRST;
-  /** Pending timers count as state: a timer's activation depends on the activation that set it. */
-  readonly #timers = new FieldSlot("timers", undefined);
 
   constructor(
     fields: readonly string[],
     storage: Storage,
     journals: Journals,
-    emit: Emit,
     own: readonly RuntimeState[] = [],
     limits = SIZE_LIMITS,
   ) {
@@ -61,11 +52,6 @@ export class Durability implements ActivationLog {
     this.#limits = limits;
     this.#storage = storage;
     this.#journals = journals;
-    this.#gate = new OutputGate(emit);
-  }
-
-  get held(): number {
-    return this.#gate.bytes;
   }
 
   recover(trim?: (field: string, initial: unknown) => boolean, thaws = false): boolean {
@@ -87,26 +73,11 @@ export class Durability implements ActivationLog {
     this.#hasCommitted = false;
     this.#journals.begin();
     this.dependencies.begin();
-    this.#wrote = false;
     this.#logsLoan = false;
   }
 
   logsLoan(): void {
     this.#logsLoan = true;
-  }
-
-  timerFired(): void {
-    this.dependencies.touch(this.#timers);
-  }
-
-  timerChanged(): void {
-    this.dependencies.touch(this.#timers);
-    this.#wrote = true;
-  }
-
-  continued(): void {
-    this.dependencies.shared = true;
-    this.timerChanged();
   }
 
   rollback(): LogWrite {
@@ -117,33 +88,24 @@ export class Durability implements ActivationLog {
   prepare(): LogWrite {
     const limit = this.#logsLoan ? LOAN_RECORD_BYTES : this.#limits.recordBytes;
     const record = this.state.encodeChanges(this.#journals.end(), limit);
-    if (this.state.wrote) this.#wrote = true;
     return { record, isCommitted: true };
   }
 
-  store({ record, isCommitted }: LogWrite, messages: readonly Outgoing[], activation: number): void {
-    let position = Math.max(this.#floor, this.dependencies.position);
+  store({ record, isCommitted }: LogWrite): void {
     if (record !== undefined) {
       if (isCommitted) this.state.freezeStored();
-      position = this.#append(record);
+      this.#append(record);
     }
-    this.#dependsOn = position;
-    if (!isCommitted) return this.#gate.pass(position, messages, activation);
-    if (this.#wrote) this.dependencies.advance(position);
-    if (this.dependencies.areUnknown) this.fence();
-    this.#gate.pass(position, messages, activation);
+    if (!isCommitted) return;
     this.#hasCommitted = true;
     const bytes = this.#bytesSince + HELD_BYTES * this.state.charged;
     if (this.state.isDrafting) this.#continueSnapshot();
     else if (bytes > Math.max(this.#limits.dueBytes, this.#snapshotBytes)) this.#beginSnapshot();
   }
 
-  whenStable(call: () => void): void {
-    this.#gate.whenDurable(this.#dependsOn, call);
-  }
-
-  fence(): void {
-    this.#floor = Math.max(this.#floor, this.#dependsOn);
+  endTurn(release: () => void): void {
+    if (this.#stable === this.#position && this.#waiting.length === 0) release();
+    else this.#waiting.push({ position: this.#position, release });
   }
 
   #beginSnapshot(): void {
@@ -178,7 +140,7 @@ export class Durability implements ActivationLog {
     this.#advance();
   }
 
-  #append(record: Uint8Array): number {
+  #append(record: Uint8Array): void {
     this.#storage.append(record);
     this.#bytesSince += record.length;
     if (this.state.isDrafting) this.#owedBytes += PACE * record.length;
@@ -187,16 +149,16 @@ export class Durability implements ActivationLog {
       this.#storage.piece?.(draftChanges, "piece", { keepEarlier: this.#keepsEarlier });
       this.#snapshotBytes += draftChanges.length;
     }
-    return this.#advance();
+    this.#advance();
   }
 
-  /** Counts an appended record, requests a sync for it, and returns its position. */
-  #advance(): number {
+  /** Counts an appended record, and requests a sync for it. */
+  #advance(): void {
     const position = ++this.#position;
     this.#storage.sync(() => {
-      this.#gate.advance(position);
+      this.#stable = position;
+      while ((this.#waiting[0]?.position ?? Infinity) <= position) this.#waiting.shift()?.release();
     });
-    return position;
   }
 }
 
@@ -204,6 +166,3 @@ function hasJournalEntries(records: Iterable<Uint8Array>): boolean {
   for (const record of records) if (journalEntriesOf(record).length > 0) return true;
   return false;
 }
-
-/** The position of the record with which each incarnation begins. */
-const FIRST = 1;

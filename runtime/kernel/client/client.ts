@@ -21,15 +21,16 @@ import { rejectionTo } from "../system/rejectionTo.ts";
 import { printInstance, printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { CallerContext, inContextOf, inEmptyContext } from "../wire/asyncContext.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
-import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { Message } from "../wire/message.ts";
 import { describeReset, type Reset } from "../wire/transport.ts";
 import { ClientOutbox } from "./clientOutbox.ts";
 import { PendingCall, type Completion } from "./pendingCall.ts";
 import { deployProxies } from "./proxyDriver.ts";
 import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../system/replies.ts";
-import { payloadOf, targetOf } from "../system/references.ts";
+import { targetOf } from "../system/references.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { resumptionOf } from "../wire/reservedHandlers.ts";
+import { argumentListOf } from "../system/argumentLists.ts";
 
 /**
  * The message did not leave the client, so it had no effect and is safe to send again. It was invalid, or its
@@ -192,7 +193,7 @@ type NoInference<T> = [T][T extends unknown ? 0 : never];
 export interface Carrier {
   readonly runtime: NodeRuntime;
   /** Removes a message that has not received credit. Returns false if it has. */
-  withdraw(message: Outgoing): boolean;
+  withdraw(message: Message): boolean;
   /** Returns the reason why there is no connection to an instance. */
   explain?(instance: DeployedInstance): string | undefined;
   /** Is told when the client begins to have pending calls, and when it has none left. */
@@ -207,9 +208,9 @@ export interface CarrierHooks {
   /** The deployment with which the runtime must be created. */
   readonly deployment: Deployment;
   /** Must be called when a message will never be sent. */
-  readonly onRefused: (message: Outgoing, reason: string) => void;
+  readonly onRefused: (message: Message, reason: string) => void;
   /** Must be called when a message can no longer be withdrawn. */
-  readonly onAdmitted: (message: Outgoing) => void;
+  readonly onAdmitted: (message: Message) => void;
   readonly onReset: (reset: Reset) => void;
   /** Must be called when messages to or from a node have arrived, and were not handled. */
   readonly onDropped: (node: LogicalAddress) => void;
@@ -296,7 +297,7 @@ export class ApplicationClient<C> implements Client<C> {
       else this.#receiveReply(message);
     };
     for (const call of this.#pending.values()) {
-      const payload = decodePayload(call.payload, call.route.shapes.reading);
+      const payload = call.route.shapes.read(call);
       const routed = this.#outbox.route(call.destination, call.route.message, payload);
       if (typeof routed === "string") this.#refuse(call, routed);
       else if (call.reroute(self.node, routed).awaitsCredit) this.#send(call);
@@ -419,7 +420,9 @@ export class ApplicationClient<C> implements Client<C> {
   #payloadOf(role: string, handler: string, given: unknown): unknown {
     const parameters = this.#deployment.roles.get(role)?.handlers.get(handler)?.parameters;
     if (parameters === undefined) return given;
-    return payloadOf(parameters, takesSeveral(parameters) && Array.isArray(given) ? given : [given]);
+    return argumentListOf(parameters).pack(
+      ...(takesSeveral(parameters) && Array.isArray(given) ? (given as unknown[]) : [given]),
+    );
   }
 
   #findProblem({ deadline, resend }: AnyOptions): string | undefined {
@@ -452,7 +455,7 @@ export class ApplicationClient<C> implements Client<C> {
     this.#send(call);
   }
 
-  #send(message: Outgoing): void {
+  #send(message: Message): void {
     this.#carrier.runtime.send(this.#self, [message]);
   }
 
@@ -478,13 +481,14 @@ export class ApplicationClient<C> implements Client<C> {
   }
 
   /** Ignores a late reply, and one from a node that was not asked. */
-  #receiveReply({ ask: address, from, payload }: Incoming): void {
+  #receiveReply(reply: Message): void {
+    const { ask: address, from } = reply;
     const call = this.#pending.get(address?.id ?? "");
     if (call?.completion !== "reply" || call.route.ask === undefined) return;
     if (from.role !== call.destination.role || from.id !== call.destination.id) return;
     // No analysis relies on the types in an application, so it receives what a direct call would return, such as a
     // missing entry.
-    this.#settle(call, readReply(call.route.ask, from, payload));
+    this.#settle(call, readReply(call.route.ask, from, reply));
   }
 
   #settle(call: PendingCall, outcome: Outcome): void {
@@ -514,13 +518,13 @@ export class ApplicationClient<C> implements Client<C> {
     return this.#deployment.roles.get(role)?.handlers.get(handler)?.ask;
   }
 
-  async #reply({ handler, from, payload, ask: address }: Incoming): Promise<void> {
+  async #reply({ handler, from, payload, ask: address }: Message): Promise<void> {
     const ask = this.#askOf(this.#self.role, handler);
     const role = this.#deployment.roles.get(from.role);
     const self = this.#self.node;
     if (ask === undefined || address === undefined || role === undefined) return;
     const request = { ask, asker: targetOf(role, from.id), address };
-    let reply: Outgoing | undefined;
+    let reply: Message | undefined;
     try {
       const replier = this.#repliers.get(handler);
       if (replier === undefined) throw new Error(`${printLogical(self)} does not answer ${handler}.`);

@@ -5,13 +5,12 @@
  *     await client.ask(Counters, "counters", "increment", { name: "a" });    // goes to the partition that owns "a"
  *     await client.ask(Counters, "counters", "increment", JSON.parse("{}")); // not sent, because `name` is missing
  */
-import { encodedOf } from "../wire/codec/block.ts";
+import type { Encoded } from "../wire/codec/block.ts";
 import { printRejection } from "../schema/inputRules.ts";
 import { type DeployedHandler, type Deployment, receives } from "../system/deployment.ts";
-import { References, sendToOutbox, type Outbox, type ReferencedNode } from "../system/references.ts";
+import { References, sendToOutbox, type Sender, type ReferencedNode } from "../system/references.ts";
 import { findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
-import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { PayloadTooLarge } from "../wire/codec/payloadError.ts";
 
 /** A message that is ready to leave. */
@@ -19,10 +18,11 @@ export interface Routed {
   readonly destination: DeployedInstance;
   /** For a message with variants, the handler of the payload's variant. */
   readonly handler: DeployedHandler;
-  readonly payload: Uint8Array;
+  /** Valid until the next message is encoded. */
+  readonly encoded: Encoded;
 }
 
-export class ClientOutbox implements Outbox {
+export class ClientOutbox implements Sender {
   readonly #deployment: Deployment;
   readonly #self: DeployedInstance;
   readonly #references: References;
@@ -53,13 +53,21 @@ export class ClientOutbox implements Outbox {
 
   send(target: ReferencedNode, handler: DeployedHandler, written: unknown): Routed | string {
     const { input, shapes } = handler;
-    const payload = encodePayload(written, shapes.writing, this.#deployment.rules.external);
-    const read = input?.read(this.#self.role, encodedOf(payload));
+    const { external } = this.#deployment.rules;
+    const result = input?.write(this.#self.role, written, external) ?? {
+      encoded: shapes.write(written, external),
+      payload: written,
+    };
+    if (result.problem !== undefined) return this.#reject(target, handler, result.problem);
     // A getter may give another result each time, and the route must fit the result that was encoded.
-    const sent = read !== undefined && "payload" in read ? read.payload : written;
-    const problem = read?.problem ?? findVariantProblem(handler, sent);
-    if (problem !== undefined) return printRejection(printLogical(this.#self), target.role, handler.message, problem);
+    const { encoded, payload: sent } = result;
+    const problem = findVariantProblem(handler, sent);
+    if (problem !== undefined) return this.#reject(target, handler, problem);
     const destination = this.#router.destinationOf(target, handler, sent, this.#self.node);
-    return destination === undefined ? `there is no ${printLogical(target)}` : { destination, handler, payload };
+    return destination === undefined ? `there is no ${printLogical(target)}` : { destination, handler, encoded };
+  }
+
+  #reject({ role }: ReferencedNode, { message }: DeployedHandler, problem: string): string {
+    return printRejection(printLogical(this.#self), role, message, problem);
   }
 }

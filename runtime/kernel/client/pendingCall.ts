@@ -10,9 +10,8 @@ import { remoteFrames } from "../system/errors.ts";
 import type { Outcome } from "../system/replies.ts";
 import { traceOf } from "../host/fragmentSpans.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
-import type { DeployedInstance, DeployedNode } from "../wire/address.ts";
-import type { Cause } from "../wire/cause.ts";
-import type { Outgoing, ReplyAddress } from "../wire/message.ts";
+import type { DeployedNode } from "../wire/address.ts";
+import { ExtendedMessage } from "../wire/message.ts";
 import type { Routed } from "./clientOutbox.ts";
 
 /** The event that resolves a call: the credit for its message, the reply of an `@Ask` handler, or another message. */
@@ -22,16 +21,7 @@ export type Completion = "credit" | "reply" | "answer";
  * A call or a send that has not settled. It is also the message that the transport carries, so the client needs no
  * table to find the call when the message receives credit.
  */
-export class PendingCall implements Outgoing {
-  destination: DeployedInstance;
-  handler: string;
-  readonly payload: Uint8Array;
-  readonly internal = false;
-  readonly ask: ReplyAddress | undefined;
-  readonly trace: string | undefined;
-  readonly expires: number | undefined;
-
-  cause: Cause | undefined;
+export class PendingCall extends ExtendedMessage {
   route: DeployedHandler;
   /** True while the transport holds the message back. */
   awaitsCredit = false;
@@ -48,16 +38,14 @@ export class PendingCall implements Outgoing {
   /** @param deadline In milliseconds. */
   constructor(
     readonly id: string,
-    public from: DeployedNode,
-    { destination, handler, payload }: Routed,
+    from: DeployedNode,
+    { destination, handler, encoded: { block, start, end } }: Routed,
     readonly completion: Completion,
     readonly deadline: number,
     private readonly resolve: (value: unknown) => void,
     private readonly reject: (error: unknown) => void,
   ) {
-    this.destination = destination;
-    this.handler = handler.name;
-    this.payload = payload;
+    super(destination, handler.name, from, block, start, end);
     this.route = handler;
     this.ask = completion === "reply" ? { component: 0, partition: 0, id } : undefined;
     this.expires = completion === "credit" || handler.isOrdered === true ? undefined : performance.now() + deadline;

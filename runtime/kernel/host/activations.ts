@@ -1,7 +1,7 @@
 /**
  * Runs the activations of one instance: each is a handler with the promise callbacks (*reactions*) that follow it.
- * {@link Activations.step} changes only the state in memory, and returns the log record, the messages and the timers
- * for the caller to carry out. It decides between four outcomes:
+ * {@link Activations.step} hands the writes to the log, sets the timers, and leaves the messages in the batch of the turn.
+ * It decides between four outcomes:
  *
  * - *Committed.* `this.count++; throw new Error("no");` keeps its write, as in the plain class.
  * - *Undone.* After `this.durable.set(key, () => 1)`, the log cannot store the function. The membrane, which records
@@ -14,15 +14,8 @@
  */
 import { NATIVE_PROMISE, type ContinuationScheduler, type Thenable, type TimerChange } from "../parts/asyncPart.ts";
 import type { ActivationLog, LogWrite } from "../parts/durablePart.ts";
-import type {
-  ActivationFailure,
-  Effects,
-  EntryPoint,
-  InstanceEvent,
-  PendingSend,
-  StepOutcome,
-  StepProblems,
-} from "../parts/step.ts";
+import type { EntryPoint, InstanceEvent, StepOutcome } from "../parts/step.ts";
+import type { Failure, Problems } from "./problems.ts";
 import type { HostScope } from "../scope/hostScope.ts";
 import { OutcomeUnknown, type Outcome, type Request } from "../system/replies.ts";
 import { InputError } from "../schema/inputRules.ts";
@@ -31,23 +24,24 @@ import { printableError, isStackOverflow } from "./thrownErrors.ts";
 import { isPromise } from "../system/componentObject.ts";
 import { printInstance } from "../wire/address.ts";
 import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
-import type { ComponentHostOptions, HostCounters } from "./hostOptions.ts";
-import type { HostOutbox } from "./hostOutbox.ts";
+import type { ComponentHostOptions, HostCounters, Watchdog } from "./hostOptions.ts";
+import type { Outbox } from "./outbox.ts";
 import type { OneShotTimers } from "./oneShotTimers.ts";
 import type { OwnershipCheck } from "./ownershipCheck.ts";
 
 /** The parts of a host that an activation commits or rolls back. */
 export interface ActivationParts {
-  readonly options: Pick<ComponentHostOptions, "instance" | "guard">;
+  readonly options: Pick<ComponentHostOptions, "instance" | "guard" | "clock">;
   readonly isServer: boolean;
-  readonly counters: Pick<HostCounters, "activations">;
+  readonly counters: Pick<HostCounters, "activations" | "sent" | "abandoned">;
+  readonly problems: Problems;
   readonly membrane: StateMembrane;
-  readonly outbox: HostOutbox;
+  readonly outbox: Outbox;
   readonly scope: HostScope;
   readonly continuations: ContinuationScheduler | undefined;
   readonly ownership: OwnershipCheck | undefined;
   readonly oneShots: OneShotTimers | undefined;
-  readonly durability: Omit<ActivationLog, "store"> | undefined;
+  readonly durability: ActivationLog | undefined;
 }
 
 /** Ends an activation whose message must run again with a loan, or a wider one. */
@@ -62,9 +56,9 @@ const STRAY_WRITE =
 
 const CHANGED_BUILT_IN = "The handler changed a built-in object, perhaps through a key such as `constructor`.";
 
-type Failure = Pick<ActivationFailure, "handler" | "error"> & { readonly isAnswered: boolean };
-
 export class Activations {
+  /** The result of the latest handler, which for the client of a test is the id of a completed operation. */
+  result: unknown;
   readonly #parts: ActivationParts;
   /** The operations of a driver whose promises have settled, and that no activation has returned yet. */
   readonly #completed: string[] = [];
@@ -76,10 +70,11 @@ export class Activations {
     this.#parts = parts;
   }
 
-  /** Runs an event and the reactions that follow it as one activation. Its effects must be carried out next. */
-  step(event: InstanceEvent): Effects {
+  /** Runs an event and the reactions that follow it as one activation. */
+  step(event: InstanceEvent): StepOutcome {
     const { options, isServer, scope, continuations, ownership } = this.#parts;
-    if (this.#hasCrashed || ownership?.violation !== undefined) return this.#withoutCommit("stopped");
+    this.result = undefined;
+    if (this.#hasCrashed || ownership?.violation !== undefined) return "stopped";
     const { entry } = event;
     const { guard } = options;
     this.#begin(event);
@@ -89,7 +84,7 @@ export class Activations {
     scope.enter(entry, event.cause);
     try {
       entry.loan?.prepare();
-      result = guard === undefined ? this.#start(event) : guard(() => this.#start(event));
+      result = guard === undefined ? this.#start(event) : this.#startGuarded(event, guard);
       if (continuations?.isUsed === true && !this.#isAbandoned(entry)) this.#drain(continuations);
       hasEnded = true;
       if (isServer && restoreBuiltIns()) this.#refuseReplacedBuiltIn(entry);
@@ -107,22 +102,28 @@ export class Activations {
   /**
    * Undoes the writes since the last activation if the log would miss one of them. Untracked state may keep the other
    * half of what that code did, such as the eviction from a cache whose `dispose` has written, so it stops the node.
-   *
-   * @returns undefined if there were none.
    */
-  undoStrayWrites(): Effects | undefined {
-    const { membrane, durability } = this.#parts;
-    if (durability === undefined || this.#hasCrashed) return undefined;
+  undoStrayWrites(): void {
+    const { membrane, durability, problems } = this.#parts;
+    if (durability === undefined || this.#hasCrashed) return;
     membrane.closeRecords();
-    if (!durability.state.isChangedFromOutside) return undefined;
+    if (!durability.state.isChangedFromOutside) return;
     membrane.rollback();
     const handler = "code outside an activation";
     const error = new TypeError(STRAY_WRITE);
-    // A node that is stopping anyway would not report its crash, so the failure is reported too.
-    const failures = [this.describeFailure({ handler, error, isAnswered: false }, true)];
     const stop = membrane.canUndo ? undefined : this.#crash(handler, error);
-    const problems = { deadLetters: NONE, rejections: NONE, failures, stop };
-    return this.#withoutCommit(stop === undefined ? "undone" : "stopped", problems);
+    // A node that is stopping anyway would not report its crash, so the failure is reported too.
+    problems.reportFailure({ handler, error, isAnswered: false }, true);
+    if (stop !== undefined) problems.reportStop(stop);
+  }
+
+  setTimers(changes: readonly TimerChange[]): void {
+    const { clock } = this.#parts.options;
+    for (const { handler, key, milliseconds } of changes) {
+      if (clock === undefined) throw new Error("A handler set a timer, but this host has no clock.");
+      if (milliseconds === undefined) clock.clear(handler, key);
+      else clock.set(handler, key, milliseconds);
+    }
   }
 
   /** Gives the operation of a driver the id `id`, which an activation will return once its promise has settled. */
@@ -130,11 +131,6 @@ export class Activations {
     // A rejection is an answer, but a deadline is a lost message.
     const complete = (outcome: unknown): unknown => outcome instanceof OutcomeUnknown || this.#completed.push(id);
     promise.then(complete, complete);
-  }
-
-  describeFailure({ handler, error, isAnswered }: Failure, isRolledBack: boolean): ActivationFailure {
-    const { instance } = this.#parts.options;
-    return { instance, handler, error: printableError(error), isRolledBack, ...(isAnswered && { isAnswered }) };
   }
 
   #begin(event: InstanceEvent): void {
@@ -145,7 +141,6 @@ export class Activations {
     membrane.begin();
     oneShots?.begin();
     durability?.begin();
-    if (event.entry.isOneShot === true) durability?.timerFired();
   }
 
   /**
@@ -158,39 +153,52 @@ export class Activations {
     membrane.conclude();
     // The handler may have caught these two.
     if (ownership?.violation !== undefined) throw ownership.violation;
-    if (outbox.fault !== undefined) throw outbox.fault;
+    if (outbox.unsent.report?.fault !== undefined) throw outbox.unsent.report.fault;
     if (loan?.isAbandoned() === true) throw ABANDONED;
     loan?.conclude(continuations?.isSuspended === true);
     outbox.close();
     return durability?.prepare();
   }
 
-  #commit({ name }: EntryPoint, returned: unknown, write: LogWrite | undefined): Effects {
-    const { counters, membrane, outbox, continuations, oneShots } = this.#parts;
+  #commit({ name }: EntryPoint, returned: unknown, write: LogWrite | undefined): StepOutcome {
+    const { counters, membrane, outbox, continuations, oneShots, durability } = this.#parts;
     let result = returned;
-    let timers: readonly TimerChange[] = oneShots?.takeChanges() ?? NONE;
     let unhandled: readonly unknown[] = NONE;
     if (continuations?.isUsed === true) {
-      timers = [...continuations.takeTimerChanges(), ...timers];
+      this.setTimers(continuations.takeTimerChanges());
       unhandled = continuations.commit();
       result ??= this.#completed.shift();
     }
+    const timers = oneShots?.takeChanges();
+    if (timers !== undefined) this.setTimers(timers);
     membrane.commit();
-    const hasProblems = outbox.hasProblems || this.#failures.length > 0 || unhandled.length > 0;
-    const problems = hasProblems ? this.#takeProblems(name, unhandled) : undefined;
-    const activation = counters.activations;
-    return { outcome: "committed", activation, result, write, sends: outbox.sends, timers, problems };
+    if (write !== undefined) durability?.store(write);
+    counters.sent += outbox.sent;
+    this.result = result;
+    const hasProblems = outbox.unsent.report !== undefined || this.#failures.length > 0 || unhandled.length > 0;
+    return hasProblems ? this.#reportProblems(name, unhandled) : "committed";
   }
 
   /** @param unhandled The errors of promises that no code has handled. */
-  #takeProblems(handler: string, unhandled: readonly unknown[]): StepProblems {
+  #reportProblems(handler: string, unhandled: readonly unknown[]): StepOutcome {
+    const { outbox, problems } = this.#parts;
     const exceptions = this.#failures.splice(0);
-    const { deadLetters, rejections, unsent } = this.#parts.outbox.takeProblems(exceptions.map(({ error }) => error));
-    const others = unsent === undefined ? unhandled : [unsent, ...unhandled];
-    const failures = [...exceptions, ...others.map((error) => ({ handler, error, isAnswered: false }))]
-      .filter(({ error }) => !(error instanceof InputError)) // which is among the rejections
-      .map((failure) => this.describeFailure(failure, false));
-    return { deadLetters, rejections, failures };
+    const { deadLetters = [], rejections = [], failure, unencoded } = outbox.unsent.take() ?? {};
+    if (unencoded !== undefined && !exceptions.some(({ error }) => error === unencoded.error))
+      rejections.push(unencoded.text);
+    const others = failure === undefined ? unhandled : [failure, ...unhandled];
+    const failures = [...exceptions, ...others.map((error) => ({ handler, error, isAnswered: false }))].filter(
+      ({ error }) => !(error instanceof InputError), // which is among the rejections
+    );
+    for (const letter of deadLetters) problems.reportDeadLetter(letter);
+    for (const rejection of rejections) problems.reportRejection(rejection);
+    for (const one of failures) problems.reportFailure(one, false);
+    return failures.length > 0 ? "threw" : "committed";
+  }
+
+  /** A closure in `step` would make every activation allocate its context. */
+  #startGuarded(event: InstanceEvent, guard: Watchdog): unknown {
+    return guard(() => this.#start(event));
   }
 
   /** Answers a request whose handler has returned. A value that cannot be sent rejects it. */
@@ -209,16 +217,16 @@ export class Activations {
    *
    * @returns the handler's result, unless that is a promise or a reply.
    */
-  #start({ entry, method, from, argument, request }: InstanceEvent): unknown {
+  #start({ entry, method, from, payload: encoded, argument, request }: InstanceEvent): unknown {
     const { membrane, outbox, ownership, isServer } = this.#parts;
     try {
-      const payload = argument instanceof Uint8Array ? entry.decode(argument) : argument;
+      const payload = encoded === undefined ? argument : entry.decode(encoded);
       if (entry.scope !== undefined) ownership?.begin(entry.scope, payload, from);
       const result: unknown = method.call(membrane.view, payload, from);
       if (request === undefined && typeof result !== "object") return result;
       if (this.#parts.continuations?.isHosted(result) === true) {
         if (request !== undefined) this.#replyLater(request, result);
-        else if (!isServer) result.then((id: unknown) => typeof id === "string" && this.#completed.push(id));
+        else if (!isServer) this.#completeLater(result);
         if (from !== undefined) this.#parts.continuations.follow(result);
         return undefined;
       }
@@ -243,6 +251,10 @@ export class Activations {
     if (options.guard === undefined) continuations.drain();
     else options.guard(() => continuations.drain());
     continuations.conclude();
+  }
+
+  #completeLater(result: Thenable): void {
+    result.then((id: unknown) => typeof id === "string" && this.#completed.push(id));
   }
 
   #replyLater(request: Request, result: Thenable): void {
@@ -284,22 +296,21 @@ export class Activations {
    * @param isFatal True if the activation has used untracked state or an isolated entry, or has run continuations. None
    * of these can be undone.
    */
-  #abort({ entry, request }: InstanceEvent, fault: unknown, isFatal: boolean): Effects {
-    const { isServer, outbox, durability, ownership } = this.#parts;
+  #abort({ entry, request }: InstanceEvent, fault: unknown, isFatal: boolean): StepOutcome {
+    const { isServer, counters, outbox, ownership, problems } = this.#parts;
     const violation = ownership?.violation;
     if (isServer) restoreBuiltIns();
     const rejection = request && violation === undefined ? outbox.shareOfReply(request, { error: fault }) : undefined;
-    const undone = this.#undo();
-    // The log is left alone, because it would record a replicated round as applied.
-    if (violation !== undefined) return this.#withoutCommit("stopped", { ...undone, stop: violation });
-    const write = durability?.rollback();
-    if (isFatal) {
-      const stop = this.#crash(entry.name, printableError(fault));
-      return this.#withoutCommit("stopped", { ...undone, stop }, write);
+    // After a violation the log is left alone, because it would record a replicated round as applied.
+    this.#undo(violation === undefined);
+    if (violation !== undefined || isFatal) {
+      problems.reportStop(violation ?? this.#crash(entry.name, printableError(fault)));
+      return "stopped";
     }
-    const failure = { handler: entry.name, error: fault, isAnswered: request?.address !== undefined };
-    const problems = { ...undone, failures: [this.describeFailure(failure, true)] };
-    return this.#withoutCommit("undone", problems, write, rejection === undefined ? NONE : [rejection]);
+    if (rejection !== undefined) outbox.add(rejection);
+    counters.sent += outbox.sent;
+    problems.reportFailure({ handler: entry.name, error: fault, isAnswered: request?.address !== undefined }, true);
+    return "undone";
   }
 
   /** A continuation of an earlier activation cannot be undone, so a violation stays one once that has run. */
@@ -310,34 +321,27 @@ export class Activations {
     return field !== undefined && scope?.escalatesAt.includes(field) === true && continuations?.hasResumed !== true;
   }
 
-  #abandon(): Effects {
-    const { ownership, durability } = this.#parts;
+  #abandon(): StepOutcome {
+    const { counters, ownership } = this.#parts;
     restoreBuiltIns();
-    const problems = this.#undo();
-    const write = durability?.rollback();
+    this.#undo(true);
     if (ownership !== undefined) ownership.violation = undefined;
-    return this.#withoutCommit("abandoned", problems, write);
+    counters.abandoned++;
+    return "abandoned";
   }
 
-  /** Returns the problems that are reported although the activation is undone. */
-  #undo(): StepProblems {
-    const { membrane, outbox, continuations, oneShots } = this.#parts;
+  /** @param logs Stores the changes of the runtime's own entries, which stand. */
+  #undo(logs: boolean): void {
+    const { membrane, outbox, continuations, oneShots, durability, problems } = this.#parts;
     this.#failures.length = 0;
-    const rejections = outbox.rollback();
+    outbox.close();
+    outbox.discard();
     continuations?.rollback();
     membrane.rollback();
     oneShots?.rollback();
-    return { deadLetters: NONE, rejections, failures: NONE };
-  }
-
-  #withoutCommit(
-    outcome: Exclude<StepOutcome, "committed">,
-    problems?: StepProblems,
-    write?: LogWrite,
-    sends: readonly PendingSend[] = NONE,
-  ): Effects {
-    const activation = this.#parts.counters.activations;
-    return { outcome, activation, result: undefined, write, sends, timers: NONE, problems };
+    if (logs) durability?.store(durability.rollback());
+    // These may explain why the activation is undone.
+    for (const rejection of outbox.unsent.take()?.rejections ?? []) problems.reportRejection(rejection);
   }
 
   /** Refuses all further events, and returns the error that says why. */

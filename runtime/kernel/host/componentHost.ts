@@ -3,14 +3,16 @@
  * uses no network and no clock, so real processes and the simulator run the same code.
  *
  * Coordination stands in front of the instance, and only where the plan needs it. The message `p2a` of an unchanged
- * acceptor is run at once. At a partition of that acceptor, it first passes the stage of the channels, which
- * acknowledges forwards, and that of the rounds, which replicates `p1a`.
+ * acceptor is run at once. At a partition of that acceptor, it is also shown to the rounds, which replicate
+ * `p1a`, and to the channels, which acknowledge forwards.
+ *
+ * A driver may group activations with {@link ComponentHost.turns}. Any other call is a turn of its own.
  */
 import type { AwaitedEvent } from "../parts/asyncPart.ts";
-import type { Channels, Front } from "../parts/coordinationPart.ts";
-import type { EntryPoint, InstanceEvent, Stage } from "../parts/step.ts";
+import type { Channels, Front, Precomputed } from "../parts/coordinationPart.ts";
+import { type EntryPoint, InstanceEvent } from "../parts/step.ts";
 import type { Participant } from "../parts/participant.ts";
-import { resumptionOf } from "../wire/reservedHandlers.ts";
+import { resumptionOf, WATERMARK_PASSED } from "../wire/reservedHandlers.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
 import { printInstance, printLogical, type DeployedInstance } from "../wire/address.ts";
 import { requestMethodOf } from "../routing/roleHandlers.ts";
@@ -18,12 +20,14 @@ import type { Choose, ClientDriver } from "../system/system.ts";
 import { takingPayload, type Method } from "../system/componentObject.ts";
 import type { ComponentHostOptions, HostCounters, HostTimer } from "./hostOptions.ts";
 import type { FieldSlot } from "../state/changes.ts";
-import type { Incoming } from "../wire/message.ts";
+import type { Message } from "../wire/message.ts";
 import { handlersFor } from "./instanceRoutes.ts";
 import type { OwnershipError } from "./ownershipError.ts";
 import { NodeReference } from "../system/references.ts";
 import { requestIn } from "../system/replies.ts";
-import { HostAssembly, type HostedHandler, undecoded } from "./hostAssembly.ts";
+import { HostAssembly, type HostedHandler, entryNamed } from "./hostAssembly.ts";
+import type { Turns } from "./turns.ts";
+import { ClientInput } from "./clientInput.ts";
 
 export class ComponentHost {
   readonly instance: DeployedInstance;
@@ -34,7 +38,7 @@ export class ComponentHost {
   readonly counters: HostCounters;
   /**
    * Present if the instance uses stateful channels, parks messages or merges fragments. The caller must then pass each
-   * arrival to `accept`, {@link deliver} the results, and after each delivery also deliver the results of `takeWoken`.
+   * arrival to `accept` within a turn, {@link deliver} the result, and after each delivery also deliver the results of `takeWoken`.
    */
   readonly channels: Channels | undefined;
   /** Present on a coordinator and on the partitions that it coordinates. */
@@ -49,8 +53,11 @@ export class ComponentHost {
    */
   readonly hasVolatileState: boolean;
 
+  readonly turns: Turns;
   readonly #assembly: HostAssembly;
-  readonly #firstStage: Stage;
+  readonly #clientInput: ClientInput;
+  /** Describes the events that resume continuations, by name. */
+  readonly #resumptions = new Map<string, EntryPoint>();
   /**
    * Starts the timers of the constructor. {@link start} calls it; a caller that fires the start handlers itself must do
    * so.
@@ -75,64 +82,102 @@ export class ComponentHost {
     this.recovered = assembly.recovered;
     this.hasVolatileState = assembly.hasVolatileState;
     this.startTimers = assembly.startTimers;
-    const instance: Stage = (_message, event) => assembly.run(event);
-    const rounds = assembly.coordination?.standBefore(instance) ?? instance;
-    this.#firstStage = assembly.channels?.standBefore(rounds, assembly.durability) ?? rounds;
+    this.turns = assembly.turns;
+    this.#clientInput = new ClientInput(options.deployment, assembly.routes.role, options.instance);
   }
 
   /**
-   * Runs one activation, from decoding the payload to emitting the messages.
+   * Runs one activation, from decoding the payload to adding its messages to the batch.
    *
    * @returns the handler's result, which for a driver is the id of a completed operation; undefined if it failed.
    */
-  deliver(arrival: Incoming): unknown {
-    const { precomputed, routes, scope } = this.#assembly;
-    const handler = precomputed && routes.role.handlers.get(arrival.handler)?.carries;
-    if (precomputed === undefined || handler === undefined) return this.#deliver(arrival);
+  deliver(message: Message): unknown {
+    if (!this.turns.isOpen) return this.#deliverAsTurn(message);
+    const { precomputed } = this.#assembly;
+    return precomputed === undefined ? this.#deliver(message) : this.#deliverBehindFront(message, precomputed);
+  }
+
+  #deliverAsTurn(message: Message): unknown {
+    return this.turns.within(() => this.deliver(message));
+  }
+
+  #deliverBehindFront(message: Message, precomputed: Precomputed): unknown {
+    const { routes, scope } = this.#assembly;
+    const handler = routes.role.handlers.get(message.handler)?.carries;
+    if (handler === undefined) return this.#deliver(message);
     // A front has forwarded the message with its results.
-    const { payload, callPure } = precomputed.unpack(arrival.payload);
+    const { payload, callPure } = precomputed.unpack(message.payload);
     scope.callPure = callPure;
     try {
-      return this.#deliver({ ...arrival, handler, payload });
+      return this.#deliver(message.with({ handler, payload }));
     } finally {
       scope.callPure = precomputed.callPure;
     }
   }
 
-  #deliver(message: Incoming): unknown {
-    const { references, front, routes, handlers } = this.#assembly;
-    const from = references.find(message.from);
-    const onward = front && routes.role.handlers.get(message.handler)?.onward;
-    if (front && onward && from) return this.#computeAhead(front, onward, message, from);
-    const handler = handlers.get(message.handler);
-    const resumption = handler === undefined && message.ask !== undefined ? resumptionOf(message.handler) : undefined;
-    if (resumption?.kind === "reply") {
-      const method = (): void => this.#assembly.continuations?.receiveReply(resumption.handler, message);
-      return this.#assembly.run({ entry: this.#resumption(message.handler), method }).result;
-    }
+  #deliver(message: Message): unknown {
+    const assembly = this.#assembly;
+    const { coordination } = this;
+    const from = assembly.references.find(message.from);
+    const handler = assembly.handlers.get(message.handler);
+    const refusal = coordination?.refusalOf?.(message);
+    if (from === undefined || handler === undefined || refusal !== undefined)
+      return this.#deliverWithoutHandler(message, from, refusal);
 
-    const refusal = this.coordination?.refusalOf?.(message);
-    if (from === undefined || handler === undefined || refusal !== undefined) {
-      const stranger = `it comes from ${printLogical(message.from)}, which is not part of this system`;
-      const reason = from === undefined ? stranger : (refusal ?? `${printInstance(this.instance)} does not handle it`);
-      const { instance } = this;
-      this.#assembly.effects.reportDeadLetter({ instance, to: instance.node, handler: message.handler, reason });
-      return undefined;
-    }
-
-    const { outcome, result } = this.#firstStage(message, this.#eventOf(message, handler, from));
-    if (outcome !== "stopped") this.#advanceRounds();
+    const event = this.#eventOf(message, handler, from);
+    coordination?.begin(message, event);
+    const outcome = assembly.run(event);
+    const { result } = assembly.activations;
+    if (outcome === "stopped") return undefined; // The sender must not learn that its forward was applied.
+    coordination?.end?.(message, outcome);
+    this.channels?.noteHandled(message);
+    this.#advanceRounds();
     return result;
   }
 
-  #eventOf({ payload, ask: address, cause }: Incoming, handler: HostedHandler, from: NodeReference): InstanceEvent {
+  /** Takes the messages of a front, replies, watermarks, and what cannot be delivered. */
+  #deliverWithoutHandler(message: Message, from: NodeReference | undefined, refusal: string | undefined): unknown {
+    const { front, routes, continuations, problems } = this.#assembly;
+    const { instance } = this;
+    const onward = front && routes.role.handlers.get(message.handler)?.onward;
+    if (front && onward && from) return this.#computeAhead(front, onward, message, from);
+    if (message.handler === WATERMARK_PASSED) return this.channels?.noteHandled(message);
+    const resumption = message.ask === undefined ? undefined : resumptionOf(message.handler);
+    if (resumption?.kind === "reply")
+      return this.#resume(message.handler, () => continuations?.receiveReply(resumption.handler, message));
+    const stranger = `it comes from ${printLogical(message.from)}, which is not part of this system`;
+    const reason = from === undefined ? stranger : (refusal ?? `${printInstance(instance)} does not handle it`);
+    problems.reportDeadLetter({ instance, to: instance.node, handler: message.handler, reason });
+    // Otherwise every later acknowledgement would count one forward too few.
+    this.channels?.noteHandled(message);
+    return undefined;
+  }
+
+  #eventOf(message: Message, handler: HostedHandler, from: NodeReference): InstanceEvent {
     const { options, routes } = this.#assembly;
-    const { ask, method } = handler;
+    const { decoded } = message;
+    const event = new InstanceEvent(handler, handler.method);
+    event.from = from;
+    event.cause = message.cause;
+    if (decoded === undefined || handler.isRelayed) event.payload = message;
+    else event.argument = decoded;
+    // The handler may change its payload, and the message may run again.
+    message.decoded = undefined;
     // The payload of a forward that yields a result names the request which that result answers.
-    const request = handler.yields
-      ? requestIn(handler.decode(payload), options.deployment, routes.role)
-      : ask && { ask, asker: NodeReference.targetOf(from), address };
-    return { entry: handler, method, from, argument: payload, request, sendPolicy: undefined, cause };
+    if (handler.yields) event.request = requestIn(handler.decode(message), options.deployment, routes.role);
+    else if (handler.ask !== undefined)
+      event.request = { ask: handler.ask, asker: NodeReference.targetOf(from), address: message.ask };
+    return event;
+  }
+
+  /** See {@link ClientInput.findProblem}. */
+  findInputProblem(message: Message): string | undefined {
+    return this.#clientInput.findProblem(message);
+  }
+
+  /** Gives the messages of the next activations the context of a span, until it is called with undefined. */
+  traceAs(context: string | undefined): void {
+    this.#assembly.outbox.trace = context;
   }
 
   #advanceRounds(): void {
@@ -141,7 +186,7 @@ export class ComponentHost {
   }
 
   /** A message that only passes through the front, to stay in order, has no method there. */
-  #computeAhead(front: Front, onward: DeployedHandler, incoming: Incoming, from: NodeReference): unknown {
+  #computeAhead(front: Front, onward: DeployedHandler, incoming: Message, from: NodeReference): unknown {
     const { membrane, outbox } = this.#assembly;
     const { view } = membrane;
     const { message, parameters } = onward;
@@ -150,7 +195,7 @@ export class ComponentHost {
     const predict = (payload: unknown): unknown =>
       method && takingPayload(method, parameters).call(view, payload, from);
     const passOn = (): void => outbox.passOn(incoming, onward, front.pack(incoming.payload, predict));
-    return this.#assembly.run({ entry: this.#resumption(message), method: passOn, from }).result;
+    return this.#resume(message, passOn, from);
   }
 
   /** The violation of ownership that has stopped this instance. A stopped instance runs no handler. */
@@ -174,10 +219,15 @@ export class ComponentHost {
   }
 
   /** Decodes the arguments that the method of a valid message will get. */
-  argumentsOf({ handler, payload, from }: Incoming): readonly unknown[] {
-    const { outbox, routes, references } = this.#assembly;
+  argumentsOf(message: Message): readonly unknown[] {
+    const { handler, from } = message;
+    const { routes, references } = this.#assembly;
     const list = takingPayload((...values) => values, routes.role.handlers.get(handler)?.parameters);
-    return list.call(this.view, outbox.decoderOf(handler)(payload), references.find(from)) as readonly unknown[];
+    return list.call(
+      this.view,
+      this.#assembly.decoderOf(handler)(message),
+      references.find(from),
+    ) as readonly unknown[];
   }
 
   /** The live state fields of the object. Callers must not modify them. */
@@ -193,11 +243,6 @@ export class ComponentHost {
   /** See {@link Scheduler.hasUnfinishedWork}. */
   get hasUnfinishedWork(): boolean {
     return this.#assembly.continuations?.hasUnfinishedWork() === true;
-  }
-
-  /** The bytes of the messages that wait for a sync. */
-  get held(): number {
-    return this.#assembly.durability?.held ?? 0;
   }
 
   /** The start or recovery handlers, which must be fired in this order before any other activation. */
@@ -219,16 +264,7 @@ export class ComponentHost {
   /** Runs a periodic, start or recovery handler. */
   fire(handler: string): void {
     this.#run(handler);
-    if (!this.timers.some((timer) => timer.handler === handler)) this.#fence();
     this.#advanceRounds();
-  }
-
-  /**
-   * Holds all later output until the records of a start handler are stable. A sibling may have revealed its own part of
-   * that handler, and a later output could show which writes this one skipped. Rounds are repeated instead.
-   */
-  #fence(): void {
-    if (this.channels !== undefined && this.coordination === undefined) this.#assembly.durability?.fence();
   }
 
   /**
@@ -239,7 +275,7 @@ export class ComponentHost {
   expire(handler: string, key: string | undefined): unknown {
     const { continuations } = this.#assembly;
     if (key === undefined || resumptionOf(handler) === undefined) return this.#run(handler, key);
-    return this.#assembly.run({ entry: this.#resumption(handler), method: () => continuations?.ring(key) }).result;
+    return this.#resume(handler, () => continuations?.ring(key));
   }
 
   /** Makes a driver issue its n-th operation. Returns the operation's id, or undefined if the request failed. */
@@ -254,27 +290,34 @@ export class ComponentHost {
       activations.followOperation(returned, promised);
       return undefined;
     };
-    const { result } = this.#assembly.run({ entry, method, argument: n });
+    const result = this.#resultOf(new InstanceEvent(entry, method));
     if (promised !== undefined) return result === promised ? undefined : promised;
     return typeof result === "string" ? result : undefined;
   }
 
   /** Reports durable writes since the last activation, which no log has. Call it before the instance ends. */
   undoStrayWrites(): void {
-    this.#assembly.undoStrayWrites();
+    this.#assembly.activations.undoStrayWrites();
   }
 
   /** Counts and reports a message that its handler does not accept. */
   reportRejection(rejection: string): void {
-    this.#assembly.effects.reportRejection(rejection);
+    this.#assembly.problems.reportRejection(rejection);
   }
 
   #run(name: string, argument?: string): unknown {
     const handler = this.#require(name);
-    const cause = this.#assembly.takeCauseOfTimer(name, argument);
-    const { result } = this.#assembly.run({ entry: handler, method: handler.method, argument, cause });
-    cause?.release();
+    const event = new InstanceEvent(handler, handler.method);
+    event.argument = argument;
+    event.cause = this.#assembly.takeCauseOfTimer(name, argument);
+    const result = this.#resultOf(event);
+    event.cause?.release();
     return result;
+  }
+
+  #resultOf(event: InstanceEvent): unknown {
+    this.#assembly.run(event);
+    return this.#assembly.activations.result;
   }
 
   #require(name: string): HostedHandler {
@@ -283,9 +326,14 @@ export class ComponentHost {
     return handler;
   }
 
-  /** Describes an event that resumes a continuation. Its origin supplies the scope. */
-  #resumption(name: string): EntryPoint {
-    return { name, message: name, decode: undecoded, scope: this.#assembly.ownership?.scopeOf(name) };
+  /** Runs an event that resumes a continuation. Its origin supplies the scope. */
+  #resume(name: string, method: Method, from?: NodeReference): unknown {
+    let entry = this.#resumptions.get(name);
+    if (entry === undefined)
+      this.#resumptions.set(name, (entry = entryNamed(name, this.#assembly.ownership?.scopeOf(name))));
+    const event = new InstanceEvent(entry, method);
+    event.from = from;
+    return this.#resultOf(event);
   }
 
   #startHandlers(recovers: boolean): readonly string[] {

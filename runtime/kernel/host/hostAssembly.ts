@@ -23,12 +23,18 @@ import { missingPart, requirePart } from "../parts/parts.ts";
 import { HostScope } from "../scope/hostScope.ts";
 import { KERNEL_GLOBALS } from "../scope/hostedGlobals.ts";
 import { requireSameInitialState } from "../system/initialState.ts";
-import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { Activations } from "./activations.ts";
-import { EffectRunner } from "./effectRunner.ts";
-import { HostOutbox } from "./hostOutbox.ts";
+import { Problems } from "./problems.ts";
+import { Turns } from "./turns.ts";
+import { Outbox } from "./outbox.ts";
 import type { LenderStorage, LoanInput, Participant, CoordinationContext } from "../parts/participant.ts";
-import type { Effects, EntryPoint, InstanceEvent, LoanSteps } from "../parts/step.ts";
+import {
+  type EntryPoint,
+  InstanceEvent,
+  type LoanSteps,
+  type StepOutcome,
+  type HandlerPermissions,
+} from "../parts/step.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import type { DeployedAsk, DeployedComponent } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
@@ -49,7 +55,6 @@ import { Journals } from "../state/journals.ts";
 import { plainState, stateOf } from "./plainState.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import type { Cause } from "../wire/cause.ts";
-import type { Emit } from "../wire/message.ts";
 import {
   handlersFor,
   hasOrderedFront,
@@ -73,6 +78,8 @@ import { freezeRoles } from "../constants/freezeRoles.ts";
 import { requireLoader } from "../scope/requireLoader.ts";
 import { drawTestsOf } from "../scope/drawnKeys.ts";
 import { requirePrivateFields } from "../state/hiddenProperties.ts";
+import { encodedOf, bytesOf } from "../wire/codec/block.ts";
+import { MessageShapes } from "../wire/codec/messageShapes.ts";
 
 /**
  * Creates a membrane that does nothing, for clients, fronts and coordinators. It claims that it can undo, because they
@@ -96,12 +103,17 @@ function unwatched(instance: object): StateMembrane {
 
 const noop = (): void => undefined;
 
-export const undecoded = (payload: Uint8Array): unknown => payload;
+/** Describes the start of an activation that no handler of the routing table stands for. */
+export function entryNamed(name: string, scope?: HandlerPermissions): EntryPoint {
+  return { name, message: name, decode: bytesOf, scope, drawTest: undefined, loan: undefined };
+}
 
 /** A handler of the component, or a coordination method that replaces it. */
 export interface HostedHandler extends EntryPoint {
   readonly ask: DeployedAsk | undefined;
   readonly yields: boolean;
+  /** True if a coordinator passes the payload on as bytes. */
+  readonly isRelayed: boolean;
   readonly method: Method;
 }
 
@@ -122,9 +134,10 @@ export class HostAssembly {
   readonly membrane: StateMembrane;
   readonly handlers: ReadonlyMap<string, HostedHandler>;
   readonly routes: InstanceRoutes;
-  readonly outbox: HostOutbox;
+  readonly outbox: Outbox;
   readonly activations: Activations;
-  readonly effects: EffectRunner;
+  readonly problems: Problems;
+  readonly turns: Turns;
   readonly durability: ActivationLog | undefined;
   readonly ownership: OwnershipCheck | undefined;
   readonly front: Front | undefined;
@@ -139,10 +152,11 @@ export class HostAssembly {
   constructor(options: ComponentHostOptions) {
     const { deployment, instance } = options;
     const routes = routesOf(deployment, instance);
-    const { role, component } = routes;
+    const { role } = routes;
     this.options = options;
     this.routes = routes;
     this.instance = instance;
+    this.problems = new Problems(options, this.counters);
 
     // The component's constructor uses these.
     const { inputs = machineInputs(), parts } = options;
@@ -155,7 +169,7 @@ export class HostAssembly {
     scope.callPure = (this.front ?? this.precomputed ?? options).callPure;
     const continuations = this.#createScheduler();
     this.continuations = continuations;
-    this.outbox = new HostOutbox(options, role, component, scope, () => continuations ?? this.#refuseScheduling());
+    this.outbox = new Outbox(deployment, instance, routes, scope, () => continuations ?? this.#refuseScheduling());
     this.references = new References(deployment, instance.node, this.outbox);
     this.coordination = this.#coordinate();
     this.ownership = this.#createOwnershipCheck();
@@ -168,7 +182,7 @@ export class HostAssembly {
     this.timers = this.#listPeriodicTimers(initial);
     const initialTimers = [...(continuations?.takeTimerChanges() ?? [])];
     // A front may construct the role to read its configuration, but that object never acts.
-    this.startTimers = isFront ? noop : () => this.effects.setTimers(initialTimers.splice(0));
+    this.startTimers = isFront ? noop : () => this.activations.setTimers(initialTimers.splice(0));
     for (const error of continuations?.commit() ?? []) throw error;
 
     // These depend on what the constructor has created.
@@ -177,13 +191,14 @@ export class HostAssembly {
     if (isFront) this.hasVolatileState = hasOrderedFront(role);
     else this.hasVolatileState = !role.external && (hasPendingWork || losesStateInCrash(routes, object));
     this.channels = isFront ? undefined : this.#openChannels(hasChannels, role.external || continues);
-    const emit = this.channels?.pass ?? options.emit;
-    this.durability = isFront ? undefined : this.#openStorage(emit);
+    this.outbox.channels = this.channels;
+    this.durability = isFront ? undefined : this.#openStorage();
     this.membrane = this.#wrapState(object);
     this.activations = new Activations({
       options,
       isServer: !role.external,
       counters: this.counters,
+      problems: this.problems,
       membrane: this.membrane,
       outbox: this.outbox,
       scope,
@@ -192,28 +207,36 @@ export class HostAssembly {
       oneShots: this.#oneShots,
       durability: this.durability,
     });
-    const { counters, channels, durability } = this;
-    this.effects = new EffectRunner({ options, counters, channels, log: durability, emit });
+    const { outbox, counters, channels, durability } = this;
+    this.turns = new Turns({ outbox, counters, channels, log: durability, emit: options.emit });
     this.recovered = this.#recover();
     this.handlers = this.#findHandlers(object, initial);
   }
 
-  /** Runs an event, and carries out its effects. Every activation of the instance passes through here. */
-  run(event: InstanceEvent): Effects {
-    if (this.ownership?.violation === undefined) this.undoStrayWrites();
-    const effects = this.activations.step(event);
-    this.effects.carryOut(effects);
-    return effects;
+  /** Runs an event. Every activation of the instance passes through here. */
+  run(event: InstanceEvent): StepOutcome {
+    if (!this.turns.isOpen) return this.#runAsTurn(event);
+    if (this.durability !== undefined && this.ownership?.violation === undefined) this.activations.undoStrayWrites();
+    return this.activations.step(event);
+  }
+
+  #runAsTurn(event: InstanceEvent): StepOutcome {
+    return this.turns.within(() => this.run(event));
+  }
+
+  /**
+   * Selects a decoder. Nothing is rejected at external roles, or in what the node has computed itself: forwards, and
+   * the commits of loans, which carry any value that the state can hold.
+   */
+  decoderOf(name: string): EntryPoint["decode"] {
+    const { external, handlers } = this.routes.role;
+    const { shapes = new MessageShapes(), internal = false } = handlers.get(name) ?? {};
+    return external || internal ? (payload) => shapes.read(payload) : (payload) => shapes.readMessage(payload);
   }
 
   /** See {@link OneShotTimers.takeCause}. */
   takeCauseOfTimer(handler: string, key: string | undefined): Cause | undefined {
     return this.#oneShots?.takeCause(handler, key);
-  }
-
-  undoStrayWrites(): void {
-    const effects = this.activations.undoStrayWrites();
-    if (effects !== undefined) this.effects.carryOut(effects);
   }
 
   /** Stops the process too, because a `catch` in the handler would hide the error. */
@@ -255,21 +278,17 @@ export class HostAssembly {
       scope: this.scope,
       observer: this.routes.role.external ? undefined : observer,
       save: () => {
-        const { sender, request } = this.outbox;
+        const { caller, request } = this.outbox;
         const restoreOwnership = this.ownership?.save();
         return () => {
-          this.outbox.sender = sender;
+          this.outbox.caller = caller;
           this.outbox.request = request;
           restoreOwnership?.();
         };
       },
-      onContinue: () => this.durability?.continued(),
       onSlow: this.options.onSlow,
       open: this.options.open,
-      onStray: (error) => {
-        const failure = { handler: "a continuation", error, isAnswered: false };
-        this.effects.reportFailure(this.activations.describeFailure(failure, false));
-      },
+      onStray: (error) => this.problems.reportFailure({ handler: "a continuation", error, isAnswered: false }, false),
     });
   }
 
@@ -284,10 +303,7 @@ export class HostAssembly {
       },
       journal: () => this.#journals.create(),
       timers: () => {
-        this.#oneShots ??= new OneShotTimers(this.scope, (timer, key) => {
-          this.ownership?.timer(timer, key);
-          this.durability?.timerChanged();
-        });
+        this.#oneShots ??= new OneShotTimers(this.scope, (timer, key) => this.ownership?.timer(timer, key));
         return this.#oneShots.bind(role.name, handlersOfTimers(role, deployed.name));
       },
     });
@@ -380,9 +396,9 @@ export class HostAssembly {
     const route = this.routes.role.handlers.get(name);
     const from = route && this.references.find(sender);
     const request = route?.ask && from && { ask: route.ask, asker: NodeReference.targetOf(from), address };
-    const decode = this.outbox.decoderOf(name);
-    const entry = { name, message: route?.message ?? name, decode, scope: undefined, loan };
-    this.run({ entry, method: takingPayload(method, route?.parameters), from, argument: payload, request, cause });
+    const entry = { ...entryNamed(name), message: route?.message ?? name, decode: this.decoderOf(name), loan };
+    const event = new InstanceEvent(entry, takingPayload(method, route?.parameters));
+    this.run(Object.assign(event, { from, payload: encodedOf(payload), request, cause }));
   }
 
   #findMethods(object: object, names: readonly string[], initial: InitialTimers): (readonly [string, Method])[] {
@@ -462,13 +478,14 @@ export class HostAssembly {
       return {
         name,
         message: table.roles[role.name]?.handlers[name]?.cutFrom ?? messageOf(table, role.name, name),
-        ask: route?.ask,
-        yields: route?.yields === true,
-        method: takingPayload(method, route?.parameters),
-        decode: isRelayed ? undecoded : this.outbox.decoderOf(name),
+        decode: isRelayed ? bytesOf : this.decoderOf(name),
         scope: this.ownership?.scopeOf(name),
         drawTest: drawTests.get(name),
-        isOneShot: handlersFor(this.routes, "after").includes(name),
+        loan: undefined,
+        ask: route?.ask,
+        yields: route?.yields === true,
+        isRelayed,
+        method: takingPayload(method, route?.parameters),
       };
     });
     return new Map(hosted.map((handler) => [handler.name, handler]));
@@ -490,10 +507,7 @@ export class HostAssembly {
         return reference && NodeReference.targetOf(reference).node;
       },
       forward: (message) => this.outbox.forward(message),
-      run: (name, method) =>
-        this.run({ entry: { name, message: name, decode: decodePayload, scope: undefined }, method }),
-      awaitLog: () => this.durability?.dependencies.touchAll(),
-      awaitDecision: () => this.durability?.fence(),
+      run: (name, method) => void this.run(new InstanceEvent(entryNamed(name), method)),
       logsLoan: () => this.durability?.logsLoan(),
       recoveries: () => ((this.hasNodeRunBefore ?? this.recovered) ? handlersFor(this.routes, "recover") : []),
       dropTimers: () => {
@@ -522,12 +536,12 @@ export class HostAssembly {
     if (!hasChannels && !waits && replies === undefined) return undefined;
     const peek = (field: string): unknown => this.membrane.peek(field);
     return requirePart(parts, "coordination", instance).openChannels(
-      { instance, role, replies, counters: this.counters, emit, peek, onDue: noop, onDrop: noop, ...channels },
+      { instance, role, replies, counters: this.counters, emit, peek, onDrop: noop, ...channels },
       this.coordination,
     );
   }
 
-  #openStorage(emit: Emit): ActivationLog | undefined {
+  #openStorage(): ActivationLog | undefined {
     const { parts, instance, storage } = this.options;
     const { role, deployed } = this.routes;
     const own = this.coordination?.own ?? [];
@@ -537,6 +551,6 @@ export class HostAssembly {
     const { Durability } = requirePart(parts, "durable", instance);
     if (storage === undefined)
       throw new Error(`${printInstance(instance)} has durable state, and was given no storage.`);
-    return new Durability(deployed.durable, storage(), this.#journals, emit, own);
+    return new Durability(deployed.durable, storage(), this.#journals, own);
   }
 }

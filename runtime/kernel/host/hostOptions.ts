@@ -24,9 +24,8 @@ export interface ComponentHostOptions {
   /** One of `deployment.instances`. */
   readonly instance: DeployedInstance;
   /**
-   * Receives the messages of an activation in send order, with the activation's ordinal in this host. It is called
-   * after the handler returns, once the state that the messages depend on is on stable storage, and never with an empty
-   * list.
+   * Receives the messages of a turn in send order, once all records up to its end are on stable storage. It never gets an
+   * empty list.
    */
   readonly emit: Emit;
   readonly onFailure: (failure: ActivationFailure) => void;
@@ -77,7 +76,7 @@ export interface ComponentHostOptions {
   readonly storage?: (() => Storage) | undefined;
   /** Fires one-shot timers. Required if a handler sets one. */
   readonly clock?: TimerClock | undefined;
-  readonly channels?: Partial<Pick<ChannelsOptions, "onDue" | "onDrop" | "keep">> | undefined;
+  readonly channels?: Partial<Pick<ChannelsOptions, "onDrop" | "keep">> | undefined;
   /**
    * The node incarnation, which increases whenever the node loses its volatile state. Only activations read it.
    *

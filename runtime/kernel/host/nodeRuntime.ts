@@ -10,47 +10,45 @@ import type { Fences } from "../parts/coordinationPart.ts";
 import type { OpenLog } from "../parts/durablePart.ts";
 import { requirePart, type Parts } from "../parts/parts.ts";
 import { machineInputs, type Clocks, type InputSource } from "../scope/inputs.ts";
-import { FENCE } from "../wire/reservedHandlers.ts";
+import { FENCE, WATERMARK_PASSED, isChannelControl } from "../wire/reservedHandlers.ts";
 import { setTimeout as elapse } from "node:timers/promises";
-import { detach, ProcessChannels } from "./processChannels.ts";
 import type { Deployment } from "../system/deployment.ts";
-import { printInstance, printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
+import { printInstance, printLogical, type DeployedInstance, type LogicalAddress, UNLISTED } from "../wire/address.ts";
 import { inEmptyContext } from "../wire/asyncContext.ts";
 import { printRejection } from "../schema/inputRules.ts";
 import {
   describeReset,
   type Backlog,
-  type ChannelEvents,
-  type Delivery,
   type Log,
   type Reset,
   type Transport,
   rateLimited,
+  type Receive,
 } from "../wire/transport.ts";
 import { ComponentHost } from "./componentHost.ts";
-import { findArrivalProblem } from "./validateArrival.ts";
 import { createCounters, type HostCounters } from "./hostOptions.ts";
-import { FragmentSpans } from "./fragmentSpans.ts";
-import { Mailbox } from "./mailbox.ts";
+import { deliverInSpan } from "./fragmentSpans.ts";
+import { Inbox, type Recipient } from "./inbox.ts";
 import { openLookahead } from "./openLookahead.ts";
 import type { TurnLimit } from "./turnLimit.ts";
 import { DRAIN_MILLISECONDS, isAbandoned, OpenRequests } from "./openRequests.ts";
-import type { Incoming, Outgoing } from "../wire/message.ts";
+import { type Message, detach } from "../wire/message.ts";
 import { ProcessClock, setLongInterval } from "./processClock.ts";
 import { isRefusal, describeFailure, describeDeadLetter } from "./thrownErrors.ts";
+import { type Arrival, MessageList } from "../wire/arrival.ts";
 
 export interface NodeRuntimeOptions {
   readonly deployment: Deployment;
   readonly parts: Parts;
   /** The instances that this process hosts. */
   readonly instances: readonly DeployedInstance[];
-  /** Creates the transport, which passes arrivals to `receive` and channel events to `events`. */
-  readonly transport: (receive: (delivery: Delivery) => void, events: ChannelEvents) => Transport;
+  /** Creates the transport, which passes its arrivals to `receive`. */
+  readonly transport: (receive: Receive) => Transport;
   readonly log: Log;
   /** Receives a handler's return value. A driver returns the id of the operation that the message completes. */
   readonly onResult?: (host: ComponentHost, result: unknown) => void;
   /** Called when a message will never leave this process. */
-  readonly onRefused?: ((message: Outgoing, reason: string) => void) | undefined;
+  readonly onRefused?: ((message: Message, reason: string) => void) | undefined;
   /** The clock that the process shares with its siblings. @defaultValue that of the machine */
   readonly nodeClock?: Clocks | undefined;
   /** The directory for durable state. Required if an instance has any. */
@@ -82,8 +80,9 @@ export class NodeRuntime implements Backlog {
   readonly hosts: readonly ComponentHost[];
   readonly fences: Fences | undefined;
   readonly #byNumber: (ComponentHost | undefined)[] = [];
-  readonly #mailbox: Mailbox;
-  readonly #channels: ProcessChannels;
+  readonly #inbox: Inbox;
+  /** The hosts that have begun a turn since the last one of the inbox ended. */
+  #inTurn: ComponentHost[] = [];
   readonly #ports: PortCalls | undefined;
   readonly #options: NodeRuntimeOptions;
   readonly #timers: NodeJS.Timeout[] = [];
@@ -92,18 +91,19 @@ export class NodeRuntime implements Backlog {
   /** Hosts whose start handlers have not run. */
   readonly #unstarted = new Set<ComponentHost>();
   readonly #externalRoles: ReadonlySet<string>;
+  /** The nodes of servers have the numbers below this one. */
+  readonly #serverNodes: number;
   /** The runtime validates the messages of all other external nodes on arrival. */
   readonly #localNodes: ReadonlySet<LogicalAddress>;
   /** The messages for coordinators that wait for a connection to every partition. */
-  readonly #deferred = new Map<ComponentHost, Delivery[]>();
-  readonly #spans = new FragmentSpans();
+  readonly #deferred = new Map<ComponentHost, Message[]>();
   readonly open = new OpenRequests();
   /** The number of requests that were skipped, because no caller waited for them any more. */
   expired = 0;
   /** The activations and failures of each handler. Start and recovery handlers count only when they fail. */
   readonly handled = new Map<string, { activations: number; failures: number }>();
   /** Takes the requests and replies for a client that handles them itself. */
-  onAsk: ((message: Incoming) => void) | undefined;
+  onAsk: ((message: Message) => void) | undefined;
   /** The time at which each frozen partition stopped, and the milliseconds of all earlier stops. */
   readonly #frozenSince = new Map<ComponentHost, number>();
   #frozenBefore = 0;
@@ -125,39 +125,22 @@ export class NodeRuntime implements Backlog {
     const roles = [...options.deployment.roles.values()];
     this.#externalRoles = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
     this.#localNodes = new Set(options.instances.map(({ node }) => node));
-    const handle = (delivery: Delivery): void => this.#handle(delivery);
-    this.#mailbox = new Mailbox(
-      (delivery) => {
-        if (this.transport.postpones?.(delivery, this) !== true) handle(delivery);
-      },
-      () => {
-        this.transport.resume?.(handle, this);
-        this.#retryDeferred();
-        this.#channels.acknowledge();
-        this.fences?.flush();
-        this.transport.flush(this);
-      },
-      options.turnLimit,
-    );
-    this.#channels = new ProcessChannels({
-      transport: () => this.transport,
-      wake: () => this.#mailbox.wake(),
-      deliver: (host, message) => this.#deliver(host, message),
-      receive: handle,
-      log: options.log,
-    });
+    this.#serverNodes = options.deployment.nodes.filter(({ role }) => !this.#externalRoles.has(role)).length;
+    const recipient: Recipient = {
+      handle: (message) => this.#handle(message),
+      postpones: (arrival) => this.transport.postpones?.(arrival, this) === true,
+      endTurn: () => this.#endTurn(),
+    };
+    this.#inbox = new Inbox(recipient, options.turnLimit);
     // A recording contains the replies of ports.
     this.#ports = options.replayed === undefined && options.sendsPortCalls !== true ? this.#openPorts() : undefined;
-    this.transport = options.transport((delivery) => this.#mailbox.push(delivery), this.#channels);
+    this.transport = options.transport((arrival) => this.#inbox.push(arrival));
     // The peers of a replay only repeat their recorded messages, and would return no fence.
     this.fences = options.replayed === undefined ? this.#createFences() : undefined;
     this.hosts = options.instances.map((instance) => this.#createHost(instance));
-    for (const host of this.hosts) {
-      this.#byNumber[host.instance.number] = host;
-      this.#channels.add(host);
-    }
+    for (const host of this.hosts) this.#byNumber[host.instance.number] = host;
     const { deployment, threads, log } = options;
-    this.#mailbox.lookahead = openLookahead(deployment, this.hosts, { threads, log, wake: () => this.wake() });
+    this.#inbox.lookahead = openLookahead(deployment, this.hosts, { threads, log, wake: () => this.wake() });
   }
 
   /** Waits for the first record of each log, by which the next incarnation will know that it is not the first. */
@@ -191,21 +174,21 @@ export class NodeRuntime implements Backlog {
         this.#timers.push(setLongInterval(tick, milliseconds));
       }
     }
-    this.#channels.start();
-    this.#mailbox.open();
+    // The client of a service with `borrows` has channels too, and must let an idle script end.
+    if (this.hosts.some(({ channels }) => channels !== undefined))
+      this.#timers.push(setInterval(() => this.#tickChannels(), 1000).unref());
+    this.#inbox.open();
   }
 
   /** Stops or resumes all activations. As after a pause of the process, each overdue timer then fires once. */
   suspend(isSuspended: boolean): void {
     this.#isSuspended = isSuspended;
-    this.#channels.stop();
-    if (isSuspended) return this.#mailbox.pause();
+    if (isSuspended) return this.#inbox.pause();
     for (const clock of this.#clocks.values()) clock.catchUp();
     const overdue = [...this.#overdue];
     this.#overdue.clear();
     for (const tick of overdue) tick();
-    this.#channels.start();
-    this.#mailbox.open();
+    this.#inbox.open();
   }
 
   /** Fires a periodic timer, unless its instance cannot run now. */
@@ -239,20 +222,20 @@ export class NodeRuntime implements Backlog {
   /** Stops the timers, the transport, the ports and the storage, and discards queued messages. */
   async stop(): Promise<void> {
     for (const host of this.hosts) host.undoStrayWrites();
+    this.#endHostTurns();
     for (const timer of this.#timers) clearInterval(timer);
     for (const clock of this.#clocks.values()) clock.stop();
-    this.#channels.stop();
     this.fences?.stop();
-    this.#mailbox.close();
+    this.#inbox.close();
     await Promise.all([this.transport.close(), this.#ports?.close(), ...this.logs.map((log) => log.close())]);
   }
 
   /** Sends the messages of a local instance, in their order. */
-  send(sender: DeployedInstance, messages: readonly Outgoing[]): void {
+  send(sender: DeployedInstance, messages: readonly Message[]): void {
     const { fences } = this;
     if (fences === undefined) this.transport.send(messages);
-    else for (const message of messages) if (fences.pass(sender, message)) this.transport.send([message]);
-    this.#mailbox.wake();
+    else fences.send(sender, messages);
+    this.#inbox.wake();
   }
 
   /**
@@ -293,7 +276,7 @@ export class NodeRuntime implements Backlog {
 
   /** Schedules a turn, which ends by flushing the transport. */
   wake(): void {
-    this.#mailbox.wake();
+    this.#inbox.wake();
   }
 
   /** The counters summed over all instances. */
@@ -312,19 +295,19 @@ export class NodeRuntime implements Backlog {
 
   /** The number of queued messages. */
   get depth(): number {
-    return this.#mailbox.depth;
+    return this.#inbox.depth;
   }
 
   /** See {@link Backlog.held}. */
   get held(): number {
     let held = this.fences?.held ?? 0;
-    for (const host of this.hosts) held += host.held + (host.channels?.backlog ?? 0);
+    for (const host of this.hosts) held += host.turns.unsynced + (host.channels?.backlog ?? 0);
     return held;
   }
 
   /** See {@link Backlog.unsynced}. */
   get unsynced(): number {
-    return this.hosts.reduce((sum, host) => sum + host.held, 0);
+    return this.hosts.reduce((sum, host) => sum + host.turns.unsynced, 0);
   }
 
   /** A node that asks gets no stack, so the errors of a system with several nodes are always logged. */
@@ -360,10 +343,7 @@ export class NodeRuntime implements Backlog {
       get incarnation() {
         return incarnation();
       },
-      emit: (messages, activation) => {
-        const tagged = this.#spans.tag(host, activation, messages);
-        this.send(instance, this.#ports?.take(instance, tagged) ?? tagged);
-      },
+      emit: (messages) => this.send(instance, this.#ports?.take(instance, messages) ?? messages),
       onFailure: (failure) => {
         this.#countsOf(failure.handler).failures++;
         if (failure.isAnswered === true && this.#callerSeesStack) return;
@@ -379,7 +359,6 @@ export class NodeRuntime implements Backlog {
       inputs: replayed?.inputs ?? machineInputs(this.#options.nodeClock),
       open: this.open,
       channels: {
-        onDue: () => this.#mailbox.wake(),
         onDrop: (line, lost) => {
           this.#logProblem(line);
           if (lost !== undefined) this.transport.reject?.(lost.from, line);
@@ -393,7 +372,7 @@ export class NodeRuntime implements Backlog {
 
   #createFences(): Fences | undefined {
     const { parts, deployment, log } = this.#options;
-    const onDrop = (sender: DeployedInstance, message: Outgoing, reason: string): void => {
+    const onDrop = (sender: DeployedInstance, message: Message, reason: string): void => {
       (this.#byNumber[sender.number] as ComponentHost).counters.shed++;
       this.#logProblem(`${printInstance(sender)}: dropped message ${message.handler}, because ${reason}.`);
       this.#options.onRefused?.(message, reason);
@@ -433,21 +412,75 @@ export class NodeRuntime implements Backlog {
     return log;
   }
 
-  #handle(delivery: Delivery): void {
-    const host = this.#byNumber[delivery.to];
-    if (host === undefined) throw new Error(`Instance ${String(delivery.to)} is not hosted by this process.`);
-    if (this.fences?.receive(delivery) === true) return;
-    const { from, stamp } = delivery;
-    if (delivery.ask !== undefined && this.onAsk !== undefined)
-      return (host.channels?.accept(delivery) ?? [delivery]).forEach(this.onAsk);
-    const isUntrusted = stamp === undefined && this.#externalRoles.has(from.role) && !this.#localNodes.has(from);
-    if (isUntrusted && this.#rejects(host, delivery)) return;
-    if (host.channels === undefined) this.#deliverTo(host, delivery);
-    else if (stamp !== undefined || !this.#defers(host, delivery)) this.#accept(host, delivery);
+  #endTurn(): void {
+    this.transport.resume?.((arrival) => this.#handleSome(arrival), this);
+    this.#retryDeferred();
+    this.#endHostTurns();
+    this.fences?.flush();
+    this.transport.flush(this);
   }
 
-  #accept(host: ComponentHost, delivery: Delivery): void {
-    for (const message of host.channels?.accept(delivery) ?? []) this.#deliver(host, message);
+  #beginTurnOf(host: ComponentHost): void {
+    host.turns.begin();
+    this.#inTurn.push(host);
+  }
+
+  #endHostTurns(): void {
+    const hosts = this.#inTurn;
+    if (hosts.length === 0) return;
+    this.#inTurn = [];
+    for (const { turns } of hosts) turns.end();
+  }
+
+  /** Handles the messages of a postponed batch until output has left. */
+  #handleSome(arrival: Arrival): void {
+    for (let message = arrival.next(); message !== undefined; message = arrival.next())
+      if (this.#handle(message)) return;
+    this.#endHostTurns();
+  }
+
+  /** Returns true if the message has filled a batch, which has then left. */
+  #handle(message: Message): boolean {
+    const host = this.#byNumber[message.destination.number];
+    if (host === undefined) throw new Error(`${printInstance(message.destination)} is not hosted by this process.`);
+    const { turns } = host;
+    if (!turns.isOpen) this.#beginTurnOf(host);
+    this.#dispatch(host, message);
+    if (!turns.isFull) return false;
+    this.#endHostTurns();
+    return true;
+  }
+
+  #dispatch(host: ComponentHost, message: Message): void {
+    if (this.fences?.receive(message) === true) return;
+    if (this.onAsk !== undefined && message.ask !== undefined) {
+      const whole = host.channels === undefined ? message : host.channels.accept(message);
+      return whole && this.onAsk(whole);
+    }
+    if (this.#isUntrusted(message) && this.#rejects(host, message)) return;
+    if (host.channels === undefined) this.#deliverTo(host, message);
+    else if (!this.#defers(host, message)) this.#accept(host, message);
+  }
+
+  #isUntrusted({ from, stream }: Message): boolean {
+    const isFromServer = from.number !== UNLISTED && from.number < this.#serverNodes;
+    return !isFromServer && stream === undefined && !this.#localNodes.has(from);
+  }
+
+  #accept(host: ComponentHost, arrived: Message): void {
+    const message = host.channels?.accept(arrived);
+    if (message !== undefined) this.#deliver(host, message);
+  }
+
+  /** Rejects the requests whose replies stay incomplete, and lets the channels notice stalls. */
+  #tickChannels(): void {
+    if (this.#isSuspended) return;
+    for (const { channels, turns } of this.hosts) {
+      if (channels === undefined) continue;
+      // The turn sends the acknowledgements that an instance has withheld while it was full.
+      const rejections = turns.within(() => channels.tick());
+      if (rejections.length > 0) this.#inbox.push(new MessageList(rejections));
+    }
   }
 
   /** A round that begins while a partition is down would freeze all the others until that partition returns. */
@@ -455,11 +488,12 @@ export class NodeRuntime implements Backlog {
     return host.coordination?.voters?.some((voter) => this.transport.isDisconnected?.(voter) === true) === true;
   }
 
-  #defers(host: ComponentHost, delivery: Delivery): boolean {
-    if (!this.#lacksVoter(host) && !this.#deferred.has(host)) return false;
-    if (delivery.handler === FENCE) return this.#deferred.has(host); // its sender repeats it
+  #defers(host: ComponentHost, message: Message): boolean {
+    if (host.coordination?.voters === undefined || (!this.#lacksVoter(host) && !this.#deferred.has(host))) return false;
+    if (message.stream !== undefined || isChannelControl(message.handler)) return false;
+    if (message.handler === FENCE) return this.#deferred.has(host); // its sender repeats it
     const waiting = this.#deferred.get(host) ?? [];
-    waiting.push(detach(delivery));
+    waiting.push(detach(message));
     this.#deferred.set(host, waiting);
     return true;
   }
@@ -468,13 +502,14 @@ export class NodeRuntime implements Backlog {
     for (const [host, waiting] of this.#deferred) {
       if (this.#lacksVoter(host) && waiting.length <= MAX_DEFERRED) continue;
       this.#deferred.delete(host);
-      for (const delivery of waiting) this.#accept(host, delivery);
+      if (!host.turns.isOpen) this.#beginTurnOf(host);
+      for (const message of waiting) this.#accept(host, message);
     }
   }
 
   /** Validates a message before any channel, coordinator or activation sees it. Reports a rejection to the sender. */
-  #rejects(host: ComponentHost, message: Incoming): boolean {
-    const problem = findArrivalProblem(this.#options.deployment, host.instance, message);
+  #rejects(host: ComponentHost, message: Message): boolean {
+    const problem = host.findInputProblem(message);
     if (problem === undefined) return false;
     const rejection = printRejection(printLogical(message.from), host.instance.role, message.handler, problem);
     host.reportRejection(rejection);
@@ -482,7 +517,7 @@ export class NodeRuntime implements Backlog {
     return true;
   }
 
-  #deliverTo(host: ComponentHost, message: Incoming): void {
+  #deliverTo(host: ComponentHost, message: Message): void {
     if (message.handler === FENCE) return this.fences?.answer(host.instance, host.coordination, message);
     if (isAbandoned(message) && this.#options.replayed === undefined) {
       this.expired++;
@@ -490,17 +525,16 @@ export class NodeRuntime implements Backlog {
       return this.#logProblem(`${subject}, because ${printLogical(message.from)} no longer waits.`, "expired requests");
     }
     this.open.current = message;
-    this.#countsOf(message.handler).activations++;
-    const result =
-      message.trace === undefined ? host.deliver(message) : this.#spans.deliver(host, message, message.trace);
+    if (message.handler !== WATERMARK_PASSED) this.#countsOf(message.handler).activations++;
+    const result = message.trace === undefined ? host.deliver(message) : deliverInSpan(host, message, message.trace);
     message.cause?.release();
     if (result !== undefined) this.#options.onResult?.(host, result);
   }
 
-  /** Delivers `message`, then the messages it unblocks, depth first, before the next mailbox entry. */
-  #deliver(host: ComponentHost, message: Incoming): void {
-    let waiting: Incoming[] | undefined;
-    for (let next: Incoming | undefined = message; next !== undefined; next = waiting?.pop()) {
+  /** Delivers `message`, then the messages it unblocks, depth first, before the next one of the inbox. */
+  #deliver(host: ComponentHost, message: Message): void {
+    let waiting: Message[] | undefined;
+    for (let next: Message | undefined = message; next !== undefined; next = waiting?.pop()) {
       this.#noteFreeze(host);
       this.#deliverTo(host, next);
       this.#noteFreeze(host);

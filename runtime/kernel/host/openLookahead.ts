@@ -3,7 +3,6 @@ import { lookaheadSourceOf, OPEN_LOOKAHEAD, type Lookahead, type LookaheadHost }
 import type { Deployment } from "../system/deployment.ts";
 import type { ComponentHost } from "./componentHost.ts";
 import { isAbandoned } from "./openRequests.ts";
-import { findArrivalProblem } from "./validateArrival.ts";
 
 /** Returns undefined unless one of the hosts runs a service whose predictors the compiler has prepared. */
 export function openLookahead(
@@ -20,9 +19,10 @@ export function openLookahead(
       ...surroundings,
       state: host.view,
       configuration: role.configurations.get(instance.id) ?? [],
-      methodOf: ({ to, handler }) => (to === instance.number ? role.handlers.get(handler)?.message : undefined),
+      methodOf: ({ destination, handler }) =>
+        destination.number === instance.number ? role.handlers.get(handler)?.message : undefined,
       argumentsOf(delivery) {
-        const isRefused = isAbandoned(delivery) || findArrivalProblem(deployment, instance, delivery) !== undefined;
+        const isRefused = isAbandoned(delivery) || host.findInputProblem(delivery.extend()) !== undefined;
         return isRefused ? undefined : host.argumentsOf(delivery);
       },
     });

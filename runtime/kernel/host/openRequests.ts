@@ -8,9 +8,9 @@
  */
 import { DEFAULT_DEADLINE } from "../../../decorators/markers.ts";
 import type { Deployment } from "../system/deployment.ts";
-import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { Extensions, Message } from "../wire/message.ts";
 
-type Lifetime = Pick<Incoming, "expires" | "caller">;
+type Lifetime = Pick<Extensions, "expires" | "caller">;
 
 /** Tests whether a request has passed its deadline, or the incarnation that has sent it has ended. */
 export function isAbandoned({ expires, caller }: Lifetime): boolean {
@@ -18,11 +18,13 @@ export function isAbandoned({ expires, caller }: Lifetime): boolean {
 }
 
 /** Adds the deadline to the request of a host, which reads no clock. */
-export function withDeadline({ roles }: Deployment, message: Outgoing): Outgoing {
-  if (message.ask === undefined || message.internal || message.expires !== undefined) return message;
+export function withDeadline({ roles }: Deployment, message: Message): Message {
+  if (message.ask === undefined || message.stream !== undefined || message.expires !== undefined) return message;
   const route = roles.get(message.destination.role)?.handlers.get(message.handler);
-  if (route?.ask === undefined || route.isOrdered === true) return message;
-  return { ...message, expires: performance.now() + route.ask.deadline };
+  if (route?.ask === undefined || route.internal || route.isOrdered === true) return message;
+  const limited = message.extend();
+  limited.expires = performance.now() + route.ask.deadline;
+  return limited;
 }
 
 /** The longest that a clean stop waits for open requests. Kubernetes kills a process after thirty seconds. */
@@ -32,7 +34,7 @@ const LEAST_SWEEP = 1024;
 /** The messages whose handlers have suspended, and not ended. */
 export class OpenRequests {
   /** The message that is being delivered. */
-  current: Incoming | undefined;
+  current: Message | undefined;
   /** The names of the handlers that have ever suspended. */
   readonly names = new Set<string>();
   /** The number of suspended handlers, including those for which no caller waits. */

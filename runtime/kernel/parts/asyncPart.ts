@@ -8,29 +8,29 @@ import type { HostScope } from "../scope/hostScope.ts";
 import type { InitialTimers } from "../scope/initialTimers.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 import type { DeployedAsk, Deployment } from "../system/deployment.ts";
-import type { Outbox } from "../system/references.ts";
+import type { Sender } from "../system/references.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
-import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { Message } from "../wire/message.ts";
 
 export interface AsyncPart {
   /** The replacements for all globals that loaders bind, including `Promise` and the timers. */
   readonly globals: object;
   readonly Scheduler: new (options: SchedulerOptions) => ContinuationScheduler;
-  bindPort(deployment: Deployment, outbox: Outbox, name: string, deadline: number): object;
+  bindPort(deployment: Deployment, outbox: Sender, name: string, deadline: number): object;
   openPorts(options: PortCallsOptions): PortCalls | undefined;
 }
 
 export interface PortCallsOptions {
   readonly deployment: Deployment;
   readonly instances: readonly DeployedInstance[];
-  readonly send: (reply: Outgoing) => void;
+  readonly send: (reply: Message) => void;
   readonly log: (line: string) => void;
 }
 
 /** Answers the requests that the instances of one process incarnation make to ports. */
 export interface PortCalls {
   /** Starts the calls among some messages, and returns the other messages. */
-  take(asker: DeployedInstance, messages: readonly Outgoing[]): readonly Outgoing[];
+  take(asker: DeployedInstance, messages: readonly Message[]): readonly Message[];
   /** Disposes of the implementations, and drops later results. */
   close(): Promise<void>;
 }
@@ -116,13 +116,13 @@ export interface ContinuationScheduler {
   /** Tests for an unanswered request, or for a timer that would keep a plain process alive. */
   hasUnfinishedWork(): boolean;
   /** Registers a request of the running activation, and returns its id with the promise of its reply. */
-  beginRequest(ask: DeployedAsk, asked: LogicalAddress, request?: Outgoing): readonly [id: string, reply: Thenable];
+  beginRequest(ask: DeployedAsk, asked: LogicalAddress, request?: Message): readonly [id: string, reply: Thenable];
   /**
    * Settles the promise that waits for a reply. A late reply is dropped, as is one from a node that was not asked.
    *
    * @param message The name of the handler that replied.
    */
-  receiveReply(message: string, reply: Incoming): void;
+  receiveReply(message: string, reply: Message): void;
 }
 
 export interface SchedulerOptions {
@@ -131,8 +131,6 @@ export interface SchedulerOptions {
   readonly open?: OpenHandlers | undefined;
   /** Returns a function that makes the host treat the running code as that of the current activation again. */
   readonly save: () => () => void;
-  /** Called when an activation leaves a continuation behind, or touches one. */
-  readonly onContinue: () => void;
   /** Receives a misuse that happened outside any activation. */
   readonly onStray: (error: Error) => void;
   /** Receives a warning, at most once for each handler. */

@@ -5,16 +5,13 @@
  * ordered channel, and `@On() p1a(m) { this.ballot = m.ballot; }` beside a partitioned log needs a barrier. The kernel
  * has only these types.
  */
-import type { InternalChannel } from "../routing/routingTable.ts";
+import type { Bound } from "../routing/routingTable.ts";
 import type { SealedColumns } from "../system/coordinationLayout.ts";
 import type { DeployedRole, Deployment } from "../system/deployment.ts";
 import type { DeployedInstance } from "../wire/address.ts";
-import type { Incoming, Outgoing, Emit } from "../wire/message.ts";
-import type { Acknowledgement } from "../wire/stamp.ts";
-import type { Delivery, Log, Transport } from "../wire/transport.ts";
+import type { Message, Emit } from "../wire/message.ts";
+import type { Log, Transport } from "../wire/transport.ts";
 import type { CoordinationContext, HostCoordination, Participant } from "./participant.ts";
-import type { ActivationLog } from "./durablePart.ts";
-import type { PendingSend, Stage } from "./step.ts";
 import type { CallPure } from "../../../decorators/ambient.ts";
 
 export interface CoordinationPart {
@@ -35,16 +32,16 @@ export interface CoordinationPart {
 export interface Fences {
   /** The weight, in bytes, of the messages that wait for a receiver which makes progress. */
   readonly held: number;
-  /** Returns true if a message may leave, which it must do before the next call. Otherwise {@link flush} sends it. */
-  pass(sender: DeployedInstance, message: Outgoing): boolean;
+  /** Sends the messages that may leave now. {@link flush} sends the others. */
+  send(sender: DeployedInstance, messages: readonly Message[]): void;
   /** Removes a message that still waits. Returns false if it does not. */
-  withdraw(message: Outgoing): boolean;
+  withdraw(message: Message): boolean;
   /** Removes and returns all messages that wait. */
-  withdrawAll(): readonly Outgoing[];
+  withdrawAll(): readonly Message[];
   /** Must see every arrival. Returns true for a returning fence, which no host handles. */
-  receive(delivery: Delivery): boolean;
+  receive(message: Message): boolean;
   /** Takes a fence in place of its delivery to a host. */
-  answer(receiver: DeployedInstance, coordination: HostCoordination | undefined, fence: Incoming): void;
+  answer(receiver: DeployedInstance, coordination: HostCoordination | undefined, fence: Message): void;
   /** Must be called when the link to these instances is reset, before anything is sent on the next one. */
   forget(instances: readonly DeployedInstance[]): void;
   /** Must be called at the end of every turn, before the transport flushes. */
@@ -58,7 +55,7 @@ export interface FencesOptions {
   /** Schedules a turn. */
   readonly wake: () => void;
   readonly log: Log;
-  readonly onDrop: (sender: DeployedInstance, message: Outgoing, reason: string) => void;
+  readonly onDrop: (sender: DeployedInstance, message: Message, reason: string) => void;
 }
 
 /** Records the pure calls of the component that computes ahead. */
@@ -84,59 +81,42 @@ export interface AheadCounters {
 
 /** The ends of one instance's stateful channels, and the messages that wait there. */
 export interface Channels {
-  /** The number of messages held until forwards are applied. */
-  readonly held: number;
-  readonly unacknowledged: number;
   /** The weight, in bytes, of the unacknowledged forwards, the held output, and the parked or stopped messages. */
   readonly backlog: number;
   /** True if a large backlog waits for a failed sibling. The instance then sheds messages, and fires no timers. */
   readonly isFull: boolean;
-  /** The number of forwards that wait for an earlier one. */
-  readonly stashed: number;
   /** The parked messages, in arrival order. */
-  readonly parked: readonly Incoming[];
+  readonly parked: readonly Message[];
   /** The messages queued at a barrier, in arrival order. */
-  readonly stopped: readonly Incoming[];
+  readonly stopped: readonly Message[];
   /** The fragments of incomplete messages. */
-  readonly fragments: readonly Incoming[];
+  readonly fragments: readonly Message[];
   /**
-   * Accepts an arrival and returns the messages to deliver now, in order. The result is empty if the arrival is out of
-   * order, a duplicate, an incomplete fragment, parked, queued at a barrier or shed. It has several elements if the
-   * arrival fills a gap.
+   * Accepts an arrival and returns the message to deliver now. The result is undefined if the channel
+   * itself takes the arrival, or it is an incomplete fragment, parked, queued at a barrier or shed.
    *
-   * The results are the original objects or their `keep` copies. Only a merged message is new, and its `fragmentsOf`
+   * Messages are delivered as the original objects or as their `keep` copies. Only a merged message is new, and its `fragmentsOf`
    * lists the originals.
    */
-  accept(message: Incoming): readonly Incoming[];
+  accept(message: Message): Message | undefined;
   /**
-   * Returns the messages unblocked by a new entry, a watermark or the end of a barrier. Call it after every delivery
-   * and watermark, and deliver the results immediately, in order.
+   * Returns the messages unblocked by a new entry, a watermark or the end of a barrier. Call it after every delivery,
+   * and deliver the results immediately, in order.
    */
-  takeWoken(): readonly Incoming[];
-  /** Returns the acknowledgements that are due. Call it once per mailbox turn. */
-  takeAcknowledgements(): readonly Acknowledgement[];
-  /** @throws Error when the receiver acknowledges a forward that was never sent. */
-  acknowledge(acknowledgement: Acknowledgement): void;
-  /** Returns the sent but unacknowledged forwards. */
-  inFlight(): readonly Outgoing[];
-  /** Returns the streams that made no progress since the last call. Call it once per second. */
-  takeOverdue(): readonly Overdue[];
-  /** Drops the fragments that have waited too long, and returns a rejection for each reply. Call it once per second. */
-  takeLostReplies(): readonly Incoming[];
+  takeWoken(): readonly Message[];
+  /** Counts one second. Returns a rejection for each reply whose fragments have waited too long. */
+  tick(): readonly Message[];
+  /** Tests whether a forward with this bound would have no effect at its receiver. */
+  isCovered(destination: DeployedInstance, handler: string, bound: Bound): boolean;
   /**
-   * Gives the forwards of a committed activation their sequence numbers, and retains them. Returns all messages but the
-   * suppressed forwards, in their order.
+   * Follows the delivery of a message, unless the instance has stopped. It counts a forward as applied, and unparks the
+   * messages whose entries the activation has created, even if it then threw.
    */
-  number(sends: readonly PendingSend[], activation: number): readonly Outgoing[];
-  /** Sends or holds the messages of an activation whose records are on stable storage. */
+  noteHandled(message: Message): void;
+  /** Returns the acknowledgements and the other reports that end the batch of a turn. */
+  takeReports(): readonly Message[];
+  /** Sends or holds the batch of a turn whose records are on stable storage. */
   readonly pass: Emit;
-  /**
-   * Returns the stage that acknowledges each forward once `next` has applied it, and unparks the messages whose entries
-   * an activation has created, even if it then threw.
-   *
-   * @param log Absent if the instance has no durable state.
-   */
-  standBefore(next: Stage, log: Pick<ActivationLog, "fence" | "whenStable"> | undefined): Stage;
 }
 
 /** Message counts since the host was created. */
@@ -148,7 +128,7 @@ export interface ChannelCounters {
    * failure.
    */
   fragmentsDropped: number;
-  /** Outgoing messages held until forwards were applied. */
+  /** Message messages held until forwards were applied. */
   held: number;
   /** Messages parked until an entry existed. */
   parked: number;
@@ -169,20 +149,8 @@ export interface ChannelsOptions {
   readonly emit: Emit;
   /** Reads a field without recording the access. */
   readonly peek: (field: string) => unknown;
-  /** Called when acknowledgements are due. The caller should schedule `takeAcknowledgements`. */
-  readonly onDue: () => void;
-  /** Receives a log line for each dropped message, and the message unless its sender will repeat it. */
-  readonly onDrop: (line: string, lost?: Incoming) => void;
+  /** Receives a log line for each stall and each dropped message, and that message. */
+  readonly onDrop: (line: string, lost?: Message) => void;
   /** Copies a message that will be retained. By default the message itself is retained. */
-  readonly keep?: ((message: Incoming) => Incoming) | undefined;
-}
-
-/** A stream that made no progress during a retransmission interval. */
-export interface Overdue {
-  readonly channel: InternalChannel;
-  readonly receiver: number;
-  /** The number of consecutive intervals without progress. */
-  readonly times: number;
-  /** The forwards to retransmit, oldest first. */
-  readonly messages: readonly Outgoing[];
+  readonly keep?: ((message: Message) => Message) | undefined;
 }

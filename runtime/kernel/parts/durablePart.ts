@@ -10,7 +10,6 @@ import type { FieldSlot } from "../state/changes.ts";
 import type { TrackedState } from "../state/membrane.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import type { InstanceAddress } from "../wire/address.ts";
-import type { Emit, Outgoing } from "../wire/message.ts";
 
 export interface DurablePart {
   /**
@@ -21,7 +20,6 @@ export interface DurablePart {
     fields: readonly string[],
     storage: Storage,
     journals: Journals,
-    emit: Emit,
     own: readonly RuntimeState[],
   ) => ActivationLog;
   /**
@@ -40,12 +38,10 @@ export interface DurablePart {
   describeDisagreement(instance: InstanceAddress, problem: string): string;
 }
 
-/** Logs the activations of one instance, and holds their messages until the records that they depend on are stable. */
+/** Logs the activations of one instance, and tells when their records are stable. */
 export interface ActivationLog {
   readonly state: DurableFields;
   readonly dependencies: FieldDependencies;
-  /** The bytes of the messages that are held back. */
-  readonly held: number;
   /**
    * Restores the fields from the log, and appends the first record of this incarnation. Every output waits for that
    * record, because the recovered ones may never have been synced.
@@ -57,15 +53,6 @@ export interface ActivationLog {
    */
   recover(trim?: (field: string, initial: unknown) => boolean, thaws?: boolean): boolean;
   begin(): void;
-  /** Records that the running activation handles a one-shot timer. */
-  timerFired(): void;
-  /** Records that the running activation sets or clears a one-shot timer. */
-  timerChanged(): void;
-  /**
-   * Records that the running activation leaves a continuation behind, or resumes one. Its locals may refer to any
-   * field, and carry what its earlier activations read, so it depends on all of them.
-   */
-  continued(): void;
   /**
    * Encodes the changes of a handler that has returned.
    *
@@ -74,15 +61,12 @@ export interface ActivationLog {
   prepare(): LogWrite;
   /** Discards the changes of a failed activation, and encodes those of the runtime's own entries, which stand. */
   rollback(): LogWrite;
+  /** Adds the write of the latest activation to the log. */
+  store(write: LogWrite): void;
   /**
-   * Appends the write of the latest activation, and releases its messages once the records that it has written or read
-   * are stable.
+   * Ends a turn, and calls `release` once all writes so far are stable, which may be at once. The calls keep their order.
    */
-  store(write: LogWrite, messages: readonly Outgoing[], activation: number): void;
-  /** Calls `call` once every record that the latest activation depends on is stable. */
-  whenStable(call: () => void): void;
-  /** Makes all later activations wait for the records that the latest one depends on, whatever they read. */
-  fence(): void;
+  endTurn(release: () => void): void;
   /** Raises the limit on the record of the running activation. See `SizeLimits`. */
   logsLoan(): void;
 }

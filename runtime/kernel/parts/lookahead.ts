@@ -9,11 +9,12 @@
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { describeRole } from "../../../decorators/markers.ts";
 import { isObject } from "../wire/codec/plainData.ts";
-import type { Delivery, Log } from "../wire/transport.ts";
+import type { Log } from "../wire/transport.ts";
+import type { Message } from "../wire/message.ts";
 
 /** Follows the queue of a mailbox, whose oldest message is its *head*. */
 export interface Lookahead {
-  push(delivery: Delivery): void;
+  push(delivery: Message): void;
   /** Runs the predictors that are due, and tests whether the results for the head have arrived. */
   prepareHead(): boolean;
   /** Discards the head, once it has been handled. */
@@ -31,9 +32,9 @@ export interface LookaheadHost {
   readonly threads: number | undefined;
   readonly log: Log;
   /** Returns the name of the method that a message calls. */
-  methodOf(delivery: Delivery): string | undefined;
+  methodOf(delivery: Message): string | undefined;
   /** Returns a copy of the arguments, or undefined if the message will be rejected or skipped. */
-  argumentsOf(delivery: Delivery): readonly unknown[] | undefined;
+  argumentsOf(delivery: Message): readonly unknown[] | undefined;
   /** Schedules a turn of the mailbox. */
   wake(): void;
 }

@@ -8,12 +8,12 @@
 import type { DeployedRole } from "../system/deployment.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { Cause } from "../wire/cause.ts";
-import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
+import type { Message, ReplyAddress, MessageParts } from "../wire/message.ts";
 import type { LoanViews } from "./membranePart.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/address.ts";
 import type { NodeReference } from "../system/references.ts";
-import type { LoanSteps, Stage } from "./step.ts";
+import type { LoanSteps, InstanceEvent, StepOutcome } from "./step.ts";
 import type { ComponentRoute } from "../routing/routingTable.ts";
 
 /** The services that a host provides to its {@link Participant}. */
@@ -29,13 +29,9 @@ export interface CoordinationContext {
   readonly find: (address: LogicalAddress) => DeployedNode | undefined;
   readonly refer: (address: LogicalAddress) => NodeReference | undefined;
   /** Sends a forward from the running activation, on an ordered channel. */
-  readonly forward: (message: Outgoing) => void;
+  readonly forward: (message: MessageParts) => void;
   /** Runs `method` as an activation. */
   readonly run: (handler: string, method: Method) => void;
-  /** Holds the messages of the running activation until all earlier writes of the instance are stable. */
-  readonly awaitLog: () => void;
-  /** Holds all later messages until the record of the latest activation is stable. */
-  readonly awaitDecision: () => void;
   /** Says that the record of the running activation holds the changes of a loan, which may exceed the usual limit. */
   readonly logsLoan: () => void;
   /** Lists the recovery handlers that the instance runs in this incarnation. */
@@ -143,14 +139,16 @@ export interface Participant extends HostCoordination {
   /** Resumes from the recovered values in {@link own}. */
   recover?(): void;
   /** Returns the reason why this instance must not handle a message, if there is one. */
-  refusalOf?(message: Incoming): string | undefined;
-  /** Returns the stage that takes the messages of rounds and broadcasts, and passes each event on to `next`. */
-  standBefore(next: Stage): Stage;
+  refusalOf?(message: Message): string | undefined;
+  /** Adapts the event of a message to its round or broadcast, before it runs. */
+  begin(message: Message, event: InstanceEvent): void;
+  /** Follows the step of a message, unless the instance has stopped. */
+  end?(message: Message, outcome: StepOutcome): void;
   /**
    * Drops all further inputs, and calls `done` once every partition has applied and stored every decision. Without
    * durable state, it calls `done` immediately.
    */
   settle(done: () => void): void;
   /** Is called when the receiver of a forward has applied it, and its writes are on stable storage. */
-  acknowledged?(forward: Outgoing): void;
+  acknowledged?(forward: Message): void;
 }

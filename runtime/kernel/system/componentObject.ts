@@ -14,6 +14,7 @@ import type { RoleClass } from "../../../decorators/binding.ts";
 import { describeDurable } from "../../../decorators/markers.ts";
 import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { typedArrayTag } from "../wire/codec/typedArrays.ts";
+import { argumentListOf } from "./argumentLists.ts";
 import type { DeployedComponent, DeployedRole } from "./deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import type { NodeReference } from "./references.ts";
@@ -58,11 +59,7 @@ export function findMethods(
 
 /** Adapts a method that takes the properties of its payload as separate arguments, if its decorator lists them. */
 export function takingPayload(method: Method, parameters: readonly string[] | undefined): Method {
-  if (parameters === undefined) return method;
-  return function (payload) {
-    const values = parameters.map((name): unknown => Reflect.get(payload as object, name));
-    return Reflect.apply(method, this, values) as unknown;
-  };
+  return parameters === undefined ? method : argumentListOf(parameters).spread(method as () => unknown);
 }
 
 interface Copying {

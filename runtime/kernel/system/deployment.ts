@@ -57,7 +57,7 @@ import {
 } from "./system.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
 import { printMismatch } from "../schema/printMismatch.ts";
-import { FENCE, FENCE_PASSED, replyHandler } from "../wire/reservedHandlers.ts";
+import { CHANNEL_CONTROLS, FENCE, FENCE_PASSED, replyHandler } from "../wire/reservedHandlers.ts";
 
 export interface DeploymentOptions {
   /** Without it, the system runs as written. */
@@ -283,7 +283,9 @@ export function receives({ handlers }: DeployedRole, message: string): boolean {
 
 function namesOnTheWire({ handlers, components }: DeployedRole): readonly string[] {
   const names = [...handlers.values()].flatMap(({ name, ask }) => [name, ask?.reply ?? name]);
-  return components.some(({ coordinator }) => coordinator !== undefined) ? [...names, FENCE, FENCE_PASSED] : names;
+  if (components.some(({ coordinator }) => coordinator !== undefined)) names.push(FENCE, FENCE_PASSED);
+  if ([...handlers.values()].some(({ channel }) => channel !== undefined)) names.push(...CHANNEL_CONTROLS);
+  return names;
 }
 
 /** Lists the external instances that issue operations. */

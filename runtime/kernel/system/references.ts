@@ -10,15 +10,22 @@
  * Counting or iterating is refused for a role that any client may join, because no process knows all of its nodes.
  */
 import { BOUND, type RoleClass } from "../../../decorators/binding.ts";
+import { argumentListOf } from "./argumentLists.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
-import { unlistedInstance, type DeployedInstance, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
+import {
+  unlistedInstance,
+  type DeployedInstance,
+  type DeployedNode,
+  type LogicalAddress,
+  UNLISTED,
+} from "../wire/address.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
 import { rememberView } from "../state/membraneViews.ts";
 import { howToAddClients } from "./system.ts";
 import { followPath } from "../routing/fieldPaths.ts";
 
 /** Collects the messages of the running activation. */
-export interface Outbox {
+export interface Sender {
   /** @returns the promise of the reply, if the handler has one. */
   send(target: ReferencedNode, handler: DeployedHandler, payload: unknown): unknown;
 }
@@ -36,9 +43,9 @@ export interface ReferencedNode {
 export class NodeReference {
   readonly id: string;
   readonly #target: ReferencedNode;
-  readonly #outbox: Outbox;
+  readonly #outbox: Sender;
 
-  constructor(target: ReferencedNode, outbox: Outbox) {
+  constructor(target: ReferencedNode, outbox: Sender) {
     this.id = target.id;
     this.#target = target;
     this.#outbox = outbox;
@@ -63,12 +70,12 @@ export class NodeReference {
 export class References {
   readonly #deployment: Deployment;
   readonly #self: DeployedNode;
-  readonly #outbox: Outbox;
+  readonly #outbox: Sender;
   readonly #roles = new Map<string, RoleReferences>();
   /** Caches the results of {@link find}, by node number. */
   readonly #found: (NodeReference | undefined)[] = [];
 
-  constructor(deployment: Deployment, self: DeployedNode, outbox: Outbox) {
+  constructor(deployment: Deployment, self: DeployedNode, outbox: Sender) {
     this.#deployment = deployment;
     this.#self = self;
     this.#outbox = outbox;
@@ -76,9 +83,8 @@ export class References {
 
   /** Returns the reference to a node, or undefined if the deployment has no such node. */
   find(address: LogicalAddress | DeployedNode): NodeReference | undefined {
-    const number =
-      "number" in address && this.#deployment.nodes[address.number] === address ? address.number : undefined;
-    if (number === undefined) return this.#lookUp(address);
+    const { number = UNLISTED } = address as Partial<DeployedNode>;
+    if (number === UNLISTED || this.#deployment.nodes[number] !== address) return this.#lookUp(address);
     return (this.#found[number] ??= this.#lookUp(address));
   }
 
@@ -143,7 +149,7 @@ class RoleReferences {
   readonly #unlisted = new Map<string, NodeReference>();
   readonly #refer: (id: string) => NodeReference;
 
-  constructor(role: DeployedRole, outbox: Outbox) {
+  constructor(role: DeployedRole, outbox: Sender) {
     const Reference = referenceClass(role);
     this.#refer = (id) => new Reference(targetOf(role, id), outbox);
     this.#role = role;
@@ -221,7 +227,7 @@ function openMembership(role: string, at: (id: string) => NodeReference): Member
   return membership;
 }
 
-type ReferenceClass = new (target: ReferencedNode, outbox: Outbox) => NodeReference;
+type ReferenceClass = new (target: ReferencedNode, outbox: Sender) => NodeReference;
 
 /**
  * Caches one class per role. A simulation creates thousands of hosts, and a shared class keeps call sites monomorphic.
@@ -256,19 +262,12 @@ type Send = (this: NodeReference, ...values: unknown[]) => unknown;
 const payloadSenders = new WeakMap<Send, Send>();
 
 function takingArguments(send: Send, parameters: readonly string[]): Send {
+  const { pack } = argumentListOf(parameters);
   const method: Send = function (...values) {
-    return send.call(this, payloadOf(parameters, values));
+    return send.call(this, pack(...values));
   };
   payloadSenders.set(method, send);
   return method;
-}
-
-/** Builds the payload for a handler that lists its parameters. It ignores surplus arguments, as a direct call does. */
-export function payloadOf(parameters: readonly string[], values: readonly unknown[]): object {
-  const payload: { [parameter: string]: unknown } = {};
-  // An older receiver may not declare an optional parameter that the caller omits.
-  for (let i = 0; i < parameters.length; i++) if (values[i] !== undefined) payload[parameters[i] as string] = values[i];
-  return payload;
 }
 
 /** Sends a whole payload through a reference, whether or not the handler lists its parameters. */
@@ -276,7 +275,7 @@ export function sendPayload(reference: object, message: string, payload: unknown
   return sendToOutbox(reference, message, payload) as Promise<unknown> | undefined;
 }
 
-/** Does the same for a reference whose outbox is not that of a host, and returns the result of {@link Outbox.send}. */
+/** Does the same for a reference whose outbox is not that of a host, and returns the result of {@link Sender.send}. */
 export function sendToOutbox(reference: object, message: string, payload: unknown): unknown {
   const method = Reflect.get(reference, message) as Send;
   return (payloadSenders.get(method) ?? method).call(reference as NodeReference, payload);

@@ -1,10 +1,10 @@
 import type { DeployedNode } from "../wire/address.ts";
-import type { Outgoing } from "../wire/message.ts";
+import type { Message } from "../wire/message.ts";
 import { describeError } from "./errors.ts";
 import { replyTo, type Request } from "./replies.ts";
 
 /** Creates the reply for an error of the application's code. It never throws, because no caller could catch that. */
-export function rejectionTo(request: Request, from: DeployedNode, error: unknown): Outgoing | undefined {
+export function rejectionTo(request: Request, from: DeployedNode, error: unknown): Message | undefined {
   try {
     return replyTo(request, from, { error });
   } catch {

@@ -12,10 +12,11 @@ import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "./d
 import { targetOf, type ReferencedNode } from "./references.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
-import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { decodeMessage } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { PayloadTooLarge } from "../wire/codec/payloadError.ts";
-import { type Outgoing, type ReplyAddress, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
+import { type Message, type ReplyAddress, MAX_PAYLOAD_BYTES, ExtendedMessage } from "../wire/message.ts";
+import { type Encoded, encodedOf, bytesOf } from "../wire/codec/block.ts";
 
 /**
  * The message left its sender, but no answer arrived. It may have taken effect, or may still do so.
@@ -53,12 +54,12 @@ type CarriedRequest = [message: string, role: string, node: string, address: Rep
 
 /** Adds a request to an encoded forward. The header cannot hold it, because the asker need not be the forward's sender. */
 export function withRequest(
-  forward: Uint8Array,
+  forward: Encoded,
   { shapes }: DeployedHandler,
   { ask, asker, address }: Request,
 ): Uint8Array {
   const carried: CarriedRequest = [ask.message, asker.role, asker.id, address];
-  return encodePayload({ ...(decodePayload(forward, shapes.reading) as object), [REQUEST]: carried }, shapes.writing);
+  return encodePayload({ ...(shapes.read(forward) as object), [REQUEST]: carried });
 }
 
 /** Returns the request that {@link withRequest} has added to a forward, if it has. */
@@ -78,15 +79,15 @@ export function requestIn(forward: unknown, { roles }: Deployment, { handlers }:
 export function readReply(
   { message, shapes, errors }: DeployedAsk,
   from: LogicalAddress,
-  payload: Uint8Array,
+  payload: Encoded,
   findProblem?: DeployedAsk["findProblem"],
 ): Outcome {
   let problem: string | undefined;
   try {
     const reply =
       findProblem === undefined
-        ? decodePayload(payload, shapes.reading)
-        : decodeMessage(payload, shapes.reading, HEADROOM, true);
+        ? shapes.read(payload)
+        : decodeMessage(bytesOf(payload), shapes.reading, HEADROOM, true);
     const parts = reply as { readonly [property: string]: unknown };
     const { value, error, lost } = parts;
     if (typeof lost === "string")
@@ -105,10 +106,14 @@ export function readReply(
  *
  * @throws Error when the value is not plain data, or is too large.
  */
-export function replyTo({ ask, asker, address }: Request, from: DeployedNode, outcome: Outcome): Outgoing | undefined {
-  const payload = "error" in outcome ? encodeRejection(ask, outcome.error, outcome.frames) : encodeValue(ask, outcome);
+export function replyTo({ ask, asker, address }: Request, from: DeployedNode, outcome: Outcome): Message | undefined {
+  const { block, start, end } =
+    "error" in outcome ? encodedOf(encodeRejection(ask, outcome.error, outcome.frames)) : encodeValue(ask, outcome);
   const destination = address && asker.instances[address.component]?.[address.partition];
-  return destination && { destination, handler: ask.reply, from, payload, internal: false, ask: address };
+  if (destination === undefined) return undefined;
+  const reply = new ExtendedMessage(destination, ask.reply, from, block, start, end);
+  reply.ask = address;
+  return reply;
 }
 
 function encodeRejection(ask: DeployedAsk, error: unknown, frames: string | undefined): Uint8Array {
@@ -118,9 +123,9 @@ function encodeRejection(ask: DeployedAsk, error: unknown, frames: string | unde
   });
 }
 
-function encodeValue({ shapes, rules }: DeployedAsk, outcome: Outcome): Uint8Array {
+function encodeValue({ shapes, rules }: DeployedAsk, outcome: Outcome): Encoded {
   try {
-    return encodePayload(outcome, shapes.writing, rules);
+    return shapes.write(outcome, rules);
   } catch (error) {
     throw error instanceof PayloadTooLarge ? oversizedReply() : error;
   }

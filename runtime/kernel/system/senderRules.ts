@@ -21,7 +21,7 @@ export function senderRulesOf({ isPlain, hides, isInput }: ClassTests): SenderRu
   };
 }
 
-export function findSizeProblem({ length }: Uint8Array, kind: keyof typeof SIZE_LIMITS): string | undefined {
+export function findSizeProblem(length: number, kind: keyof typeof SIZE_LIMITS): string | undefined {
   if (length <= SIZE_LIMITS.external) return undefined; // the smallest limit, which spares nearly all a lookup by name
   const limit = SIZE_LIMITS[kind];
   return length <= limit ? undefined : `it has ${String(length)} bytes, and the limit is ${String(limit)}`;

@@ -30,6 +30,19 @@ export type CoordinationKind =
 export const FENCE = "(fence)";
 export const FENCE_PASSED = "(fence passed)";
 
+/**
+ * The messages by which the ends of a stateful channel report to each other: the number of forwards that are applied and
+ * stable, a question whether all earlier forwards have been sent, and the answer, which follows them in their stream.
+ */
+export const ACKNOWLEDGEMENT = "(acknowledgement)";
+export const WATERMARK = "(watermark)";
+export const WATERMARK_PASSED = "(watermark passed)";
+export const CHANNEL_CONTROLS = [ACKNOWLEDGEMENT, WATERMARK, WATERMARK_PASSED];
+
+export function isChannelControl(handler: string): boolean {
+  return handler === ACKNOWLEDGEMENT || handler === WATERMARK || handler === WATERMARK_PASSED;
+}
+
 const PREFIX = "#";
 
 /** @param component The partitioned component, not its coordinator. */

@@ -4,32 +4,16 @@
  *
  *     for (const participant of this.participants) participant.vote(m);
  *
- * When this activation has committed, its messages are queued with `send`. At the end of the event loop's turn, `flush`
- * writes them, together with those of other activations, once to each peer.
+ * An instance passes the messages of a whole turn to `send`, once they may leave. At the end of the event loop's turn,
+ * `flush` writes them, once to each peer.
  */
-import type { Acknowledgement } from "./stamp.ts";
-import type { Incoming, Outgoing } from "./message.ts";
+import type { Arrival } from "./arrival.ts";
+import type { Message } from "./message.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "./address.ts";
 import { resumptionOf } from "./reservedHandlers.ts";
 
-/** A message that has arrived for one of the instances of this process. */
-export interface Delivery extends Incoming {
-  /** The destination's instance number. */
-  readonly to: number;
-}
-
-/** Converts an outgoing message for delivery within the same process. */
-export function deliveryOf(message: Outgoing): Delivery {
-  const { destination, handler, from, payload, stamp, round, fragment, trace, ask, expires, cause } = message;
-  return { to: destination.number, handler, from, payload, stamp, round, fragment, trace, ask, expires, cause };
-}
-
 /** Logs a request to a client that is not connected. Other messages to a client that has left are routine. */
-export function reportAbsentClient(
-  destination: LogicalAddress,
-  { handler, ask }: Pick<Incoming, "handler" | "ask">,
-  log: Log,
-): void {
+export function reportAbsentClient({ destination, handler, ask }: Message, log: Log): void {
   if (ask === undefined || resumptionOf(handler) !== undefined) return;
   log(
     `The request ${handler} is dropped, because ${printLogical(destination)} is not connected. ` +
@@ -43,12 +27,6 @@ export interface TransportCounters {
   /** Messages that were sent, and the writes that carried them: their ratio is the batch size. */
   messages: number;
   writes: number;
-}
-
-/** The transport events that stateful channels need. */
-export interface ChannelEvents {
-  /** Called when an acknowledgement arrives for a local instance. */
-  onAcknowledgement(acknowledgement: Acknowledgement): void;
 }
 
 /** The work that a process has accepted and not finished. */
@@ -79,21 +57,37 @@ export function describeReset({ reason }: Reset): string {
 export interface Transport {
   readonly counters: Readonly<TransportCounters>;
   /** Queues messages for the next {@link flush}. */
-  send(messages: readonly Outgoing[]): void;
-  /** Queues an acknowledgement for the next {@link flush}. */
-  acknowledge(acknowledgement: Acknowledgement): void;
+  send(messages: readonly Message[]): void;
   /** Tells a node in another process that its message was rejected or dropped, at the next {@link flush}. */
   reject?(sender: LogicalAddress, rejection: string): void;
   /** Tests whether an instance is in another process that is not connected, or whose disk is stalled. */
   isDisconnected?(instance: DeployedInstance): boolean;
   /** Tests whether a message that is sent now would wait outside its link's stream, and so outlast a {@link Reset}. */
-  wouldHold?(message: Outgoing): boolean;
-  /** Takes a message back if the process has no room for its output now. {@link resume} returns it. */
-  postpones?(delivery: Delivery, backlog: Backlog): boolean;
-  resume?(handle: (delivery: Delivery) => void, backlog: Backlog): void;
+  wouldHold?(message: Message): boolean;
+  /** Takes the rest of a batch back if the process has no room for its output now. {@link resume} returns it. */
+  postpones?(arrival: Arrival, backlog: Backlog): boolean;
+  /** @param handleSome Handles the messages of a batch until it is exhausted, or output has left. */
+  resume?(handleSome: (arrival: Arrival) => void, backlog: Backlog): void;
   /** Sends the queued frames, with one write per peer. It is called once per turn of the event loop. */
   flush(backlog: Backlog): void;
   close(): Promise<void>;
+}
+
+/** Passes a batch to the runtime of its receivers. */
+export type Receive = (arrival: Arrival) => void;
+
+/** Creates a transport within one thread, which hands messages over as they are. Their payloads are still encoded. */
+export function directTransport(deliver: (messages: readonly Message[]) => void): Transport {
+  const counters = { dropped: 0, messages: 0, writes: 0 };
+  return {
+    counters,
+    send(messages) {
+      counters.messages += messages.length;
+      deliver(messages);
+    },
+    flush: () => void counters.writes++,
+    close: () => Promise.resolve(),
+  };
 }
 
 /** Receives one line about a non-fatal problem or, with the level `info`, about a normal event. */

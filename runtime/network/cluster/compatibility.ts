@@ -5,7 +5,7 @@
 import type { ObjectSchema, Schema } from "../../../decorators/schema.ts";
 import { isWidening } from "../../durable/durability/isWidening.ts";
 import type { LogicalAddress } from "../../kernel/wire/address.ts";
-import type { Outgoing } from "../../kernel/wire/message.ts";
+import type { Message } from "../../kernel/wire/message.ts";
 import type { Contract, HandlerContract, MessageContract } from "./contract.ts";
 
 /** The roles of a process, and its version. */
@@ -36,7 +36,7 @@ export function partyOf(contract: Contract, nodes: readonly LogicalAddress[]): P
 
 export function conflictOf(
   conflicts: readonly VersionConflict[],
-  { from, destination, handler }: Outgoing,
+  { from, destination, handler }: Message,
 ): VersionConflict | undefined {
   return conflicts.find(
     (conflict) => conflict.handler === handler && conflict.from === from.role && conflict.to === destination.role,

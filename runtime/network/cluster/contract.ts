@@ -8,7 +8,7 @@ import type { DeployedHandler, DeployedRole, Deployment } from "../../kernel/sys
 import { sampleOwners } from "../../kernel/system/placement.ts";
 
 /** Incremented when the format of frames or payloads changes. */
-export const WIRE_VERSION = 11;
+export const WIRE_VERSION = 12;
 
 /** It includes no placement, and nothing about arguments, because clients receive it. */
 export interface Contract {

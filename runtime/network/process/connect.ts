@@ -14,7 +14,7 @@ import { permitsClient } from "../transport/security.ts";
 import type { Neighbour } from "../transport/tcpTransport.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../../kernel/wire/address.ts";
-import type { Outgoing } from "../../kernel/wire/message.ts";
+import type { Message } from "../../kernel/wire/message.ts";
 import { ApplicationClient, type Client, type CreateCarrier } from "../../kernel/client/client.ts";
 
 /** The options of {@link connect}. */
@@ -86,7 +86,7 @@ type Hooks = Pick<
 >;
 
 /** @param unsent The messages that had not left. */
-type Reopen = (unsent: readonly Outgoing[]) => void;
+type Reopen = (unsent: readonly Message[]) => void;
 
 /** The clients of one process, for an application or a relay. */
 export class Clients {
@@ -180,7 +180,7 @@ export class Clients {
   }
 
   /** Removes and returns the messages that wait for credit or at a fence. */
-  withdrawAll(): readonly Outgoing[] {
+  withdrawAll(): readonly Message[] {
     if (this.#opened === undefined) return [];
     const { runtime, transport } = this.#opened;
     const awaitingCredit = [...transport.links].flatMap((link) => link.withdrawAll());

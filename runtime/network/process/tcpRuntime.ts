@@ -7,10 +7,7 @@ export interface TcpRuntime {
   readonly transport: TcpTransport;
 }
 
-export type TcpRuntimeOptions = Omit<
-  NodeRuntimeOptions & TcpTransportOptions,
-  "transport" | "receive" | "events" | "wake"
->;
+export type TcpRuntimeOptions = Omit<NodeRuntimeOptions & TcpTransportOptions, "transport" | "receive" | "wake">;
 
 /**
  * Constructs the hosts of a process on a TCP transport, and restores their durable state.
@@ -26,8 +23,8 @@ export function createTcpRuntime(options: TcpRuntimeOptions): TcpRuntime {
     };
     const runtime: NodeRuntime = new NodeRuntime({
       ...options,
-      transport: (receive, events) =>
-        (created[0] = new TcpTransport({ ...options, receive, events, onReset, wake: () => runtime.wake() })),
+      transport: (receive) =>
+        (created[0] = new TcpTransport({ ...options, receive, onReset, wake: () => runtime.wake() })),
     });
     return { runtime, transport: runtime.transport as TcpTransport };
   } catch (error) {

@@ -6,7 +6,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import type { ComponentHost } from "../../kernel/host/componentHost.ts";
 import { printLogical, type LogicalAddress } from "../../kernel/wire/address.ts";
-import { MAX_FRAME_BYTES, type Outgoing } from "../../kernel/wire/message.ts";
+import { MAX_FRAME_BYTES, type Message } from "../../kernel/wire/message.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import type { Reset } from "../../kernel/wire/transport.ts";
 import type { BackPressure } from "./backPressure.ts";
@@ -45,7 +45,7 @@ export class Relay {
    *
    * @param unsent The messages that had not left the old hosts.
    */
-  move(deployment: Deployment, unsent: readonly Outgoing[], open: () => readonly ComponentHost[]): void {
+  move(deployment: Deployment, unsent: readonly Message[], open: () => readonly ComponentHost[]): void {
     for (const message of unsent) this.onRefused(message, "the partitions of the cluster have changed");
     // The old hosts have stopped, so the deadlines of their requests would never come.
     for (const host of this.#hosts.values())
@@ -55,7 +55,7 @@ export class Relay {
   }
 
   /** Returns a message that will never be sent to its client, in the form in which the client can send it again. */
-  readonly onRefused = ({ from, destination: { role, id }, handler, payload }: Outgoing, reason: string): void => {
+  readonly onRefused = ({ from, destination: { role, id }, handler, payload }: Message, reason: string): void => {
     const route = this.deployment.roles.get(role)?.handlers.get(handler);
     // Replies and fences have no route, and no client has written them.
     if (route === undefined) return;

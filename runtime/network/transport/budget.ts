@@ -2,8 +2,11 @@
  * The budget of a process for queued input and output. Credit alone cannot keep it, because 400 tiny requests may each
  * have a reply of 2 MB. Input that would cause more output is therefore postponed, in the order of its peer.
  */
-import type { Backlog, Delivery } from "../../kernel/wire/transport.ts";
-import { ACKNOWLEDGE_BYTES, type Link, type Streams } from "./link.ts";
+import { Queue } from "../../kernel/wire/queue.ts";
+import type { Backlog } from "../../kernel/wire/transport.ts";
+import { ACKNOWLEDGE_BYTES, type Link } from "./link.ts";
+import type { Arrival } from "../../kernel/wire/arrival.ts";
+import type { Streams } from "./streams.ts";
 
 /** The input of a client waits while this part of the budget is queued for that client. */
 const CLIENT_PART = 1 / 16;
@@ -12,12 +15,6 @@ const SLOW_TICKS = 8;
 /** The longest that one turn spends on postponed input. */
 const RESUME_MILLISECONDS = 5;
 
-/** A message, or the acknowledgement of those before it. */
-interface Postponed {
-  readonly item: Delivery | (() => void);
-  next: Postponed | undefined;
-}
-
 export class Budget {
   readonly limit: number;
   #input = 0;
@@ -25,7 +22,7 @@ export class Budget {
   #held = 0;
   #wasExceeded = false;
   /** By the name of the peer, which outlasts a link. The messages of this process itself have none. */
-  readonly #postponed = new Map<string | undefined, { first: Postponed; last: Postponed }>();
+  readonly #postponed = new Map<string | undefined, Queue<Arrival>>();
 
   constructor(limit: number) {
     this.limit = limit;
@@ -63,30 +60,30 @@ export class Budget {
     return Math.max(2 * ACKNOWLEDGE_BYTES, Math.floor(this.limit / 4 / clients));
   }
 
-  /** Keeps a message for {@link resume} if it must wait. */
-  postpones(delivery: Delivery, backlog: Backlog): boolean {
-    const name = sourceOf(delivery)?.peer.name;
-    const waits = (this.hasPostponed && this.#postponed.has(name)) || this.#mustWait(delivery, backlog);
-    if (waits) this.#add(name, delivery);
-    return waits;
-  }
-
-  /** Calls `acknowledge` once the messages of a peer that are postponed now have been handled. */
-  afterPostponed({ peer }: Streams, acknowledge: () => void): void {
-    if (this.#postponed.has(peer.name)) this.#add(peer.name, acknowledge);
-    else acknowledge();
+  /** Keeps the rest of a batch for {@link resume} if it must wait. */
+  postpones(arrival: Arrival, backlog: Backlog): boolean {
+    const name = sourceOf(arrival)?.peer.name;
+    let queue = this.#postponed.get(name);
+    if (queue === undefined && !this.#mustWait(arrival, backlog)) return false;
+    if (queue === undefined) this.#postponed.set(name, (queue = new Queue<Arrival>()));
+    queue.push(arrival);
+    return true;
   }
 
   /** Handles postponed messages, with the peers taking turns. Returns true if the time ran out before the budget. */
-  resume(handle: (delivery: Delivery) => void, backlog: Backlog): boolean {
+  resume(handleSome: (arrival: Arrival) => void, backlog: Backlog): boolean {
     const end = performance.now() + RESUME_MILLISECONDS;
     for (const [name, queue] of this.#postponed) {
-      const { item, next } = queue.first;
-      if (typeof item !== "function" && this.#mustWait(item, backlog)) continue;
+      const arrival = queue.at(0) as Arrival;
+      if (arrival.size > 0 && this.#mustWait(arrival, backlog)) continue;
+      handleSome(arrival);
+      if (arrival.size === 0) {
+        queue.delete(arrival);
+        arrival.finish();
+      }
+      // The loop reaches a peer again, after all others.
       this.#postponed.delete(name);
-      if (next !== undefined) this.#postponed.set(name, { first: next, last: queue.last });
-      if (typeof item === "function") item();
-      else handle(item);
+      if (queue.size > 0) this.#postponed.set(name, queue);
       if (performance.now() > end) return true;
     }
     return false;
@@ -100,7 +97,7 @@ export class Budget {
     // The input of a slow client is postponed, so it too stays for as long as the client does.
     const bytesOf = ({ charged }: Link): number => charged.input + charged.output;
     return [...links]
-      .filter(({ peer, streams }) => peer.kind === "client" && streams.queue.lagTicks >= SLOW_TICKS)
+      .filter(({ peer, streams }) => peer.kind === "client" && streams.lagTicks >= SLOW_TICKS)
       .sort((a, b) => bytesOf(a) - bytesOf(b))
       .filter((link) => (kept += bytesOf(link)) > this.limit / 2);
   }
@@ -109,22 +106,14 @@ export class Budget {
    * Input from a server waits only for links and syncs, because other held output may need that very input, such as a
    * vote. Two servers that wait for each other make no progress, which frees both after a second.
    */
-  #mustWait(delivery: Delivery, backlog: Backlog): boolean {
-    const source = sourceOf(delivery);
-    if (source?.peer.kind !== "client")
-      return (delivery.ask ?? delivery.expires) !== undefined && this.#output + backlog.unsynced > this.limit;
+  #mustWait(arrival: Arrival, backlog: Backlog): boolean {
+    const source = sourceOf(arrival);
+    if (source?.peer.kind !== "client") return this.#output + backlog.unsynced > this.limit && arrival.hasRequests;
     const isClientBehind = !source.hasEnded && source.queue.bytes > this.limit * CLIENT_PART;
     return isClientBehind || this.#output + backlog.held > this.limit;
   }
-
-  #add(name: string | undefined, item: Postponed["item"]): void {
-    const last = { item, next: undefined };
-    const queue = this.#postponed.get(name);
-    if (queue === undefined) this.#postponed.set(name, { first: last, last });
-    else queue.last = queue.last.next = last;
-  }
 }
 
-function sourceOf({ caller }: Delivery): Streams | undefined {
+function sourceOf({ caller }: Arrival): Streams | undefined {
   return caller as Streams | undefined;
 }

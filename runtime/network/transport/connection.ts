@@ -3,11 +3,13 @@ import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { connect as connectTls, createServer as createTlsServer, Server as TlsServer, type TLSSocket } from "node:tls";
 import { isLoopback } from "../cluster/clusterFile.ts";
 import { MAX_FRAME_BYTES, MAX_SIBLING_FRAME_BYTES } from "../../kernel/wire/message.ts";
-import { FrameBuffer, FrameError, FrameReader, type OnBody } from "./frame.ts";
 import { chooseDisplaced, type Contender } from "./displacement.ts";
 import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "./freeDescriptors.ts";
 import { expiryOfPeer, identitiesOf, type Credentials } from "./security.ts";
 import { type Log, rateLimited } from "../../kernel/wire/transport.ts";
+import { Block } from "../../kernel/wire/codec/block.ts";
+import { FrameError } from "../../kernel/batches/batchFormat.ts";
+import { frameOf, FrameReader, type OnBody } from "./frames.ts";
 
 /** The limits of a connection until its peer has been admitted. */
 export const HANDSHAKE_LIMITS = { bytes: 4096, milliseconds: 5000, connections: 512 } as const;
@@ -35,7 +37,7 @@ export class Connection {
   wasHeard = true;
   readonly #reader: FrameReader;
   #early: Uint8Array[] = [];
-  #onFrame: OnBody = (bytes, start, end) => {
+  #onFrame: OnBody = ({ bytes }, start, end) => {
     // Admitted peers send only two frames of handshake and then their status before they hear an answer.
     if (this.#early.push(bytes.subarray(start, end)) > 64) throw new FrameError("too many frames in its handshake");
     if (this.identities?.length !== 0) this.#reader.maxBytes = MAX_FRAME_BYTES;
@@ -48,8 +50,8 @@ export class Connection {
   constructor(socket: Socket, identities: readonly string[] | undefined) {
     this.socket = socket;
     this.identities = identities;
-    this.#reader = new FrameReader(HANDSHAKE_LIMITS.bytes, (bytes, start, end) => {
-      if (this.#reason === undefined) this.#onFrame(bytes, start, end);
+    this.#reader = new FrameReader(HANDSHAKE_LIMITS.bytes, (block, start, end) => {
+      if (this.#reason === undefined) this.#onFrame(block, start, end);
     });
     socket.on("error", (error) => this.close(describeError(error)));
     socket.on("data", (bytes: Buffer) => this.#read(() => this.#reader.push(bytes)));
@@ -86,16 +88,14 @@ export class Connection {
   }
 
   writeJson(...values: readonly object[]): void {
-    const frames = new FrameBuffer(HANDSHAKE_LIMITS.bytes);
-    for (const value of values) frames.appendBody(Buffer.from(JSON.stringify(value)));
-    this.socket.write(frames.contents());
+    this.socket.write(Buffer.concat(values.map((value) => frameOf(Buffer.from(JSON.stringify(value))))));
   }
 
   /** Ends the handshake. `onFrame` receives all later frames, and `onRead` is called after each read of the socket. */
   attach(onFrame: OnBody, onRead: () => void): void {
     [this.#onFrame, this.#onRead] = [onFrame, onRead];
     this.#read(() => {
-      for (const body of this.#early.splice(0)) if (this.isOpen) onFrame(body, 0, body.length);
+      for (const body of this.#early.splice(0)) if (this.isOpen) onFrame(new Block(body), 0, body.length);
     });
   }
 

@@ -3,8 +3,10 @@ import type { SiblingReport } from "../cluster/agreement.ts";
 import { objectOf, STRING, NUMBER, BOOLEAN, listOf } from "../cluster/clusterFile.ts";
 import type { ClockReading } from "../cluster/nodeClock.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
-import { FrameError } from "./frame.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
+import { FrameError, CONTROL_FRAME } from "../../kernel/batches/batchFormat.ts";
+import { frameOf } from "./frames.ts";
 
 /** The work that a draining process has left: open requests, or else only messages on their way. */
 export type RemainingWork = "requests" | "traffic" | "none";
@@ -44,10 +46,6 @@ export type ControlMessage =
   | Status
   /** Precedes a write to a sibling. Like a status, it is not part of the stream. */
   | ClockReading
-  /** Assigns a number on this link to an external node. Clients come and go, so they have no global numbers. */
-  | { readonly kind: "name"; readonly slot: number; readonly role: string; readonly id: string }
-  /** The trace context of the next message. */
-  | { readonly kind: "trace"; readonly trace: string }
   /** The reason why a message of a client was not accepted. */
   | { readonly kind: "rejection"; readonly reason: string }
   /** The process is stopping, and this incarnation will not reconnect. */
@@ -88,12 +86,14 @@ const CONTROL = {
         "misses?": STRING,
       }),
     }),
-    objectOf({ kind: kind("name"), slot: NUMBER, role: STRING, id: STRING }),
-    objectOf({ kind: kind("trace"), trace: STRING }),
     objectOf({ kind: kind("rejection"), reason: STRING }),
     objectOf({ kind: kind("goodbye") }),
   ],
 } as const;
+
+export function controlFrame(control: ControlMessage): Uint8Array {
+  return frameOf(Uint8Array.of(CONTROL_FRAME), encodePayload(control));
+}
 
 /** @throws FrameError when the content is malformed. */
 export function readControl(content: Uint8Array): ControlMessage {

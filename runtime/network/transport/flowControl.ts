@@ -4,7 +4,7 @@ import type { SiblingReport } from "../cluster/agreement.ts";
 import { Admission } from "./admission.ts";
 import { Budget } from "./budget.ts";
 import type { Draining } from "./control.ts";
-import { type Link, MAX_QUEUE_BYTES, type LinkOwner, type Streams } from "./link.ts";
+import { type Link, MAX_QUEUE_BYTES, type LinkOwner } from "./link.ts";
 import type { Backlog } from "../../kernel/wire/transport.ts";
 
 export interface FlowOptions extends Pick<LinkOwner, "isClient" | "slowdown"> {
@@ -16,12 +16,8 @@ export interface FlowOptions extends Pick<LinkOwner, "isClient" | "slowdown"> {
   readonly report: () => SiblingReport | undefined;
 }
 
-/** A read whose messages are in the mailbox. */
-interface Arrival {
-  readonly link: Link;
-  readonly streams: Streams;
-  readonly offset: number;
-  readonly messages: number;
+/** A read whose messages are in the inbox. */
+interface Read {
   /** The number of deliveries that the process had received, including those of this read. */
   readonly deliveries: number;
   readonly time: number;
@@ -38,7 +34,7 @@ export class FlowControl {
   readonly budget: Budget;
   /** The time that the messages of the latest turn waited, in milliseconds. */
   delay = 0;
-  /** The transport counts the messages that it has put in the mailbox, and its links to clients. */
+  /** The transport counts the messages that it has put in the inbox, and its links to clients. */
   deliveries = 0;
   clientLinks = 0;
   readonly #options: FlowOptions;
@@ -46,7 +42,7 @@ export class FlowControl {
   /** The links that the end of this turn visits, and those that exert pressure. A tick visits all. */
   #working: Link[] = [];
   readonly #pressing = new Set<Link>();
-  readonly #arrivals: Arrival[] = [];
+  readonly #reads: Read[] = [];
   #held = 0;
   #recheck: NodeJS.Timeout | undefined;
   #draining: Draining | undefined;
@@ -89,16 +85,10 @@ export class FlowControl {
   }
 
   endTurn({ depth, held }: Backlog): void {
-    const arrivals = this.#arrivals;
-    this.delay = arrivals[0] === undefined ? 0 : performance.now() - arrivals[0].time;
-    let handled = 0;
-    for (const arrival of arrivals) {
-      if (arrival.deliveries > this.deliveries - depth) break;
-      if (this.budget.hasPostponed) this.budget.afterPostponed(arrival.streams, () => this.#noteHandled(arrival));
-      else this.#noteHandled(arrival);
-      handled++;
-    }
-    arrivals.splice(0, handled);
+    const reads = this.#reads;
+    this.delay = reads[0] === undefined ? 0 : performance.now() - reads[0].time;
+    const unhandled = reads.findIndex(({ deliveries }) => deliveries > this.deliveries - depth);
+    reads.splice(0, unhandled < 0 ? Infinity : unhandled);
     this.#held = held;
     const working = this.#working;
     this.#working = [];
@@ -114,10 +104,8 @@ export class FlowControl {
   }
 
   noteArrival(link: Link): void {
-    const { streams } = link;
     this.noteWork(link);
-    const { received: offset, receivedMessages: messages } = streams;
-    this.#arrivals.push({ link, streams, offset, messages, deliveries: this.deliveries, time: performance.now() });
+    this.#reads.push({ deliveries: this.deliveries, time: performance.now() });
     this.#options.wake();
   }
 
@@ -157,12 +145,6 @@ export class FlowControl {
     const room = isClient ? this.budget.roomFor(this.clientLinks) : undefined;
     const flow = { credit, room, pressure, drain: this.#draining, heedsDrain: link.heedsDrain };
     link.flush({ kind: "status", received, handled, serving, ...flow, report });
-  }
-
-  #noteHandled({ link, streams, offset, messages }: Arrival): void {
-    streams.handled = offset;
-    streams.handledMessages = messages;
-    this.noteWork(link);
   }
 
   /** Returns true if the credit or the pressure of other links than `changed` may have changed too. */

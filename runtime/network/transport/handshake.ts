@@ -13,11 +13,12 @@ import type { Connection, Security } from "./connection.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
 import type { LinkOwner, Link } from "./link.ts";
-import { type Peer, findClient } from "./linkCodec.ts";
 import { ComparisonLimit } from "./comparisonLimit.ts";
 import { findLayoutDifference, findIncompatibility, partyOf } from "../cluster/compatibility.ts";
 import { keyedValues, findSiblingDifference } from "../cluster/siblings.ts";
 import { permitsClient, identityOf } from "./security.ts";
+import { findClient } from "../../kernel/batches/numbering.ts";
+import type { Peer } from "../../kernel/batches/peerAddresses.ts";
 
 /** The first frame, which must fit the limit of an unadmitted connection. */
 export interface Greeting {

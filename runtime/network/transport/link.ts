@@ -4,18 +4,20 @@
  */
 import { randomUUID } from "node:crypto";
 import type { Socket } from "node:net";
-import { FrameBuffer, FrameError, LENGTH_BYTES, readFrame } from "./frame.ts";
-import type { Outgoing } from "../../kernel/wire/message.ts";
+import type { Message } from "../../kernel/wire/message.ts";
 import { resumptionOf } from "../../kernel/wire/reservedHandlers.ts";
-import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 import type { NodeClock } from "../cluster/nodeClock.ts";
 import type { VersionConflict } from "../cluster/compatibility.ts";
 import type { Connection } from "./connection.ts";
-import { readControl, type ControlMessage, type Status } from "./control.ts";
-import { appendControl, LinkDecoder, LinkEncoder, type Numbering, type Peer } from "./linkCodec.ts";
-import { SendQueue } from "./sendQueue.ts";
-import type { Delivery, Log, TransportCounters } from "../../kernel/wire/transport.ts";
+import { readControl, type Status, controlFrame } from "./control.ts";
+import type { Log, TransportCounters } from "../../kernel/wire/transport.ts";
 import { FairQueue } from "./fairQueue.ts";
+import type { Arrival } from "../../kernel/wire/arrival.ts";
+import type { Block } from "../../kernel/wire/codec/block.ts";
+import { FrameError, BATCH_FRAME, CONTROL_FRAME } from "../../kernel/batches/batchFormat.ts";
+import type { Numbering } from "../../kernel/batches/numbering.ts";
+import type { Peer } from "../../kernel/batches/peerAddresses.ts";
+import { Streams } from "./streams.ts";
 
 /**
  * Timeouts count ticks instead of reading a clock, so a process that was paused itself does not blame its peers.
@@ -60,47 +62,19 @@ export interface LinkOwner {
   countersOf(peer: Peer): PeerCounters;
   /** Tests whether the restart agreement permits messages on a link between siblings. */
   runsWith(sibling: string): boolean;
-  receive(delivery: Delivery, peer: Peer): void;
-  onAcknowledgement(acknowledgement: Acknowledgement): void;
-  /** Called when the link has something to write. */
+  receive(arrival: Arrival, peer: Peer): void;
+  /** Called when the link has something to write, other than messages that it was just given. */
   onWork(link: Link): void;
   /** Called after a read that advanced the incoming stream. */
   onArrival(link: Link): void;
   onStatus(link: Link, status: Status): void;
   /** Called when a message of an application has received credit. It can no longer be withdrawn. */
-  readonly onAdmitted: ((message: Outgoing) => void) | undefined;
+  readonly onAdmitted: ((message: Message) => void) | undefined;
   onDisconnected(link: Link, reason: string | undefined): void;
   /** Called when a message will never be sent. */
-  readonly onRefused?: ((message: Outgoing, reason: string) => void) | undefined;
+  readonly onRefused?: ((message: Message, reason: string) => void) | undefined;
   /** Called at most once in a tick, if the peer has rejected or dropped messages of this process. */
   readonly onDropped?: ((peer: Peer) => void) | undefined;
-}
-
-/** The state that a new incarnation at either end discards. */
-export class Streams {
-  readonly queue = new SendQueue();
-  readonly encoder: LinkEncoder;
-  readonly decoder: LinkDecoder;
-  /** The offsets in the incoming stream, as in {@link Status}. */
-  received = 0;
-  handled = 0;
-  /** Messages of a client: the number sent, received and handled, and the credit that this end has granted. */
-  sentMessages = 0;
-  receivedMessages = 0;
-  handledMessages = 0;
-  granted = 0;
-  /** The furthest offset that any connection has been given. */
-  furthest = 0;
-  /** True once the peer has lost these streams. A sibling only passes on the requests of others, who may still wait. */
-  hasEnded = false;
-
-  constructor(
-    numbering: Numbering,
-    readonly peer: Peer,
-  ) {
-    this.encoder = new LinkEncoder(numbering);
-    this.decoder = new LinkDecoder(numbering, peer);
-  }
 }
 
 /**
@@ -133,6 +107,8 @@ export class Link {
   readonly charged = { input: 0, output: 0 };
   /** True while the transport lists this link for the end of the turn. */
   hasWork = false;
+  /** True from a message until the transport has charged the budget for it. */
+  isUncharged = false;
   /** See `Hello.token`. */
   token: string = randomUUID();
   peerToken: string | undefined;
@@ -168,7 +144,7 @@ export class Link {
     this.peer = peer;
     this.#owner = owner;
     this.counters = owner.countersOf(peer);
-    this.streams = new Streams(owner.numbering, peer);
+    this.streams = this.#createStreams();
   }
 
   get isConnected(): boolean {
@@ -207,7 +183,7 @@ export class Link {
   }
 
   /** The messages that have not entered the stream, and so outlast a reset. */
-  get unsent(): readonly Outgoing[] {
+  get unsent(): readonly Message[] {
     return this.#awaitingCredit.messages;
   }
 
@@ -216,7 +192,7 @@ export class Link {
     return this.status?.drain !== undefined && this.streams.queue.written === this.streams.queue.end;
   }
 
-  send(message: Outgoing): void {
+  send(message: Message): void {
     if (this.#isFull()) this.#drop(message);
     else if (this.mustWait(message)) this.#awaitingCredit.add(message);
     else {
@@ -226,37 +202,40 @@ export class Link {
   }
 
   /** Removes a message that still waits for credit. Returns false if it does not. */
-  withdraw(message: Outgoing): boolean {
+  withdraw(message: Message): boolean {
     return this.#awaitingCredit.delete(message);
   }
 
   /** Removes and returns all messages that wait for credit. */
-  withdrawAll(): readonly Outgoing[] {
+  withdrawAll(): readonly Message[] {
     return this.#awaitingCredit.take();
   }
 
-  /** Ignores the limit, because an acknowledgement is small and the peer may be blocked on it. */
-  acknowledge(acknowledgement: Acknowledgement): void {
-    this.streams.queue.tail.appendAcknowledgement(acknowledgement);
-    this.#owner.onWork(this);
-  }
-
   reject(reason: string): void {
-    appendControl(this.streams.queue.tail, { kind: "rejection", reason });
+    this.streams.queue.appendFrame(controlFrame({ kind: "rejection", reason }));
     this.#owner.onWork(this);
   }
 
   /** Discards both streams, because the peer has lost its end of them. */
   reset(reason: string): void {
-    const lost = this.streams.queue.countFrames();
-    this.streams.queue.acknowledge(this.streams.queue.end); // a queued message may still refer to the streams
+    const lost = this.streams.queue.discard(); // a queued message may still refer to the streams
     this.streams.hasEnded = this.peer.kind !== "sibling";
-    this.streams = new Streams(this.#owner.numbering, this.peer);
+    this.streams = this.#createStreams();
     this.#ticksWithoutProgress = 0;
     if (lost === 0 || (this.hasLeft && this.peer.kind === "client")) return;
     this.counters.dropped += lost;
     this.#owner.counters.dropped += lost;
     this.#owner.log(`${this.peer.name} ${reason}; up to ${String(lost)} messages to it are lost.`);
+  }
+
+  #createStreams(): Streams {
+    const streams: Streams = new Streams(this.#owner.numbering, this.peer, {
+      onHandled: () => this.#owner.onWork(this),
+      onMalformed: ({ message }) => {
+        if (this.streams === streams) this.disconnect(`it sent ${message}`);
+      },
+    });
+    return streams;
   }
 
   /** Replaces the connection. Nothing is written until the peer's first status tells where to resume. */
@@ -271,7 +250,7 @@ export class Link {
     connection.socket.on("drain", () => this.flush(undefined));
     if (this.peer.kind === "sibling") connection.admitSibling();
     connection.attach(
-      (bytes, start, end) => this.#read(bytes, start, end),
+      (block, start, end) => this.#read(block, start, end),
       () => {
         if (this.#connection !== connection || received === this.streams.received) return;
         received = this.streams.received;
@@ -302,7 +281,7 @@ export class Link {
     if (connection === undefined) return;
     this.flush(undefined);
     this.#enter(this.hasLeft ? "peerLeft" : "stopped", undefined);
-    connection.socket.write(frameOf({ kind: "goodbye" }));
+    connection.socket.write(controlFrame({ kind: "goodbye" }));
     connection.end("this process is stopping");
     await connection.closed;
   }
@@ -320,7 +299,8 @@ export class Link {
     this.#assert(this.isConnected === STATES_WITH_CONNECTION.includes(state), "its connection does not fit its state");
     if (state === "connected") this.#assert(this.status !== undefined, "it has no status");
     if (state === "disconnected") this.#assert((this.status ?? this.#sent) === undefined, "it has kept a status");
-    const { queue, furthest, handled, received } = this.streams;
+    const { queue, handled, received } = this.streams;
+    const { furthest } = queue;
     this.#assert(queue.acknowledged <= queue.written, "it has released data that it has not written");
     this.#assert(queue.written <= furthest && furthest <= queue.end, "it has written beyond its stream");
     this.#assert(handled <= received, "it has handled data that it has not received");
@@ -349,7 +329,7 @@ export class Link {
     if (this.#hasPeerDropped) this.#owner.onDropped?.(this.peer);
     this.#hasPeerDropped = false;
     this.idleTicks++;
-    queue.tick();
+    this.streams.tick();
     const step = 1 / (this.#owner.slowdown ?? 1);
     this.#ticksSinceStatus += step;
     this.#ticksWithoutProgress = queue.end > queue.acknowledged || !connection ? this.#ticksWithoutProgress + 1 : 0;
@@ -373,7 +353,7 @@ export class Link {
     if (!hasData && !hasStatus) return;
     const clock = this.#clockToTell(socket, hasStatus);
     // Corking has a cost, and most turns write only one piece.
-    const hasSeveralPieces = hasData && (hasStatus || !queue.isInOnePiece);
+    const hasSeveralPieces = hasData && (queue.seal() > 1 || hasStatus);
     const isCorked = clock !== undefined || hasSeveralPieces;
     if (isCorked) socket.cork();
     if (clock !== undefined) this.#writeClock(socket, clock);
@@ -391,13 +371,13 @@ export class Link {
   }
 
   #writeClock(socket: Socket, clock: NodeClock): void {
-    socket.write(frameOf(clock.read()));
+    socket.write(controlFrame(clock.read()));
   }
 
   #writeStatus(socket: Socket, status: Status): void {
     // A peer that does not read must not make statuses accumulate.
     if (socket.writableLength >= MAX_QUEUE_BYTES) return;
-    socket.write(frameOf(status));
+    socket.write(controlFrame(status));
     this.#sent = status;
     this.#ticksSinceSent = 0;
     this.#hasServed ||= status.serving;
@@ -406,11 +386,12 @@ export class Link {
   /** Writes as much of the stream as the socket has room for. Its `drain` event brings the rest. */
   #writeData(socket: Socket): void {
     if (socket.writableLength >= MAX_UNSENT_BYTES) return;
-    const { streams } = this;
-    const { queue } = streams;
+    const { queue } = this.streams;
     this.#owner.counters.writes++;
-    while (queue.written < queue.end && socket.writableLength < MAX_UNSENT_BYTES) socket.write(queue.take());
-    streams.furthest = Math.max(streams.furthest, queue.written);
+    for (let frame = queue.take(); frame !== undefined; frame = queue.take()) {
+      socket.write(frame);
+      if (socket.writableLength >= MAX_UNSENT_BYTES) return;
+    }
   }
 
   #mayTransmit(): boolean {
@@ -418,7 +399,7 @@ export class Link {
   }
 
   /** A server keeps a request, and all that follows it, from a process that may end before it answers. */
-  mustWait(message: Outgoing): boolean {
+  mustWait(message: Message): boolean {
     const { isClient } = this.#owner;
     if (this.peer.kind === "client") return false;
     if (this.#isPeerDraining() && isReply(message)) return !this.#hasCredit();
@@ -442,7 +423,7 @@ export class Link {
   }
 
   /** Removes the waiting messages that a status admits. */
-  #takeAdmitted({ credit, room = Infinity }: Status): readonly Outgoing[] {
+  #takeAdmitted({ credit, room = Infinity }: Status): readonly Message[] {
     const waiting = this.#awaitingCredit;
     if (waiting.size === 0 || !this.#hasCredit()) return [];
     const limit = this.#owner.isClient ? credit - this.streams.sentMessages : Infinity;
@@ -452,12 +433,11 @@ export class Link {
     return replies;
   }
 
-  #append(message: Outgoing): void {
+  #append(message: Message): void {
     const { streams } = this;
     streams.sentMessages++;
     this.#owner.counters.messages++;
-    streams.encoder.append(streams.queue.tail, message);
-    this.#owner.onWork(this);
+    streams.queue.append(message);
   }
 
   /**
@@ -473,7 +453,7 @@ export class Link {
     return !isHealthy && this.queuedBytes >= maxQueueBytes;
   }
 
-  #drop(message: Outgoing): void {
+  #drop(message: Message): void {
     this.#owner.onRefused?.(message, `the queue to ${this.peer.name} is full`);
     this.counters.dropped++;
     this.#owner.counters.dropped++;
@@ -484,34 +464,39 @@ export class Link {
     );
   }
 
-  #read(bytes: Uint8Array, start: number, end: number): void {
-    const { streams } = this;
-    const frame = readFrame(bytes, start, end);
-    const control = frame.kind === "control" ? readControl(frame.content) : undefined;
-    if (control?.kind === "status") {
-      this.#readStatus(control);
-      return;
+  #read(block: Block, start: number, end: number): void {
+    const kind = start < end ? block.bytes[start] : undefined;
+    if (kind === BATCH_FRAME) return this.#readBatch(block, start, end);
+    if (kind !== CONTROL_FRAME) throw new FrameError("a frame of an unknown kind");
+    const control = readControl(block.bytes.subarray(start + 1, end));
+    switch (control.kind) {
+      case "status":
+        return this.#readStatus(control);
+      case "clock":
+        if (this.peer.kind !== "sibling") throw new FrameError("a clock reading, which only siblings exchange");
+        return this.#owner.nodeClock?.hear(this.peer.name, control);
+      case "goodbye":
+        if (this.#state !== "peerLeaving") this.#enter("peerLeaving", this.#connection);
+        return;
+      case "rejection":
+        this.#requireInvited();
+        this.#readRejection(control.reason);
+        return this.streams.noteControl(end - start);
     }
-    if (control?.kind === "clock") {
-      if (this.peer.kind !== "sibling") throw new FrameError("a clock reading, which only siblings exchange");
-      return this.#owner.nodeClock?.hear(this.peer.name, control);
-    }
-    if (control?.kind === "goodbye") {
-      if (this.#state !== "peerLeaving") this.#enter("peerLeaving", this.#connection);
-      return;
-    }
+  }
+
+  #readBatch(block: Block, start: number, end: number): void {
+    this.#requireInvited();
+    const batch = this.streams.openBatch(block, start, end);
+    if (this.peer.kind === "client" && this.#exceedsCredit(batch.size))
+      throw new FrameError("a message without credit");
+    this.streams.noteBatch(end - start, batch.size);
+    this.#owner.receive(batch, this.peer);
+  }
+
+  #requireInvited(): void {
     const isAllowed = this.peer.kind !== "sibling" || this.#owner.runsWith(this.peer.name);
     if (!this.#hasServed || !isAllowed) throw new FrameError("a message before this process could accept it");
-    if (frame.kind === "message") {
-      if (this.peer.kind === "client" && this.#hasUsedItsCredit()) throw new FrameError("a message without credit");
-      this.#owner.receive(streams.decoder.message(frame, streams), this.peer);
-      streams.receivedMessages++;
-    } else if (frame.kind === "acknowledgement") {
-      this.#owner.onAcknowledgement(streams.decoder.acknowledgement(frame.acknowledgement));
-    } else if (control?.kind === "name") streams.decoder.name(control.slot, control);
-    else if (control?.kind === "trace") streams.decoder.trace(control.trace);
-    else this.#readRejection(control?.reason ?? "");
-    streams.received += LENGTH_BYTES + end - start;
   }
 
   #readRejection(reason: string): void {
@@ -521,23 +506,23 @@ export class Link {
   }
 
   /** The limit in bytes is well above any room that a client is given, because that room may have shrunk since. */
-  #hasUsedItsCredit(): boolean {
+  #exceedsCredit(messages: number): boolean {
     const { receivedMessages, granted, received, handled } = this.streams;
-    return receivedMessages >= granted || received - handled > this.#owner.maxQueueBytes / 2 + CONGESTED_BYTES;
+    return (
+      receivedMessages + messages > granted || received - handled > this.#owner.maxQueueBytes / 2 + CONGESTED_BYTES
+    );
   }
 
   #readStatus(status: Status): void {
-    const { queue, furthest } = this.streams;
+    const { queue } = this.streams;
+    const { acknowledged, furthest } = queue;
     const { received, handled } = status;
-    const isOrdered = queue.acknowledged <= handled && handled <= received && received <= furthest;
-    if (!isOrdered || !Number.isInteger(handled) || !Number.isInteger(received))
+    const isFirst = this.status === undefined;
+    const isOrdered = handled <= received && received <= furthest;
+    if (!isOrdered || (isFirst && !queue.resume(received)) || !queue.acknowledge(handled))
       throw new FrameError("an acknowledgement of data that was not sent");
-    if (this.status === undefined) {
-      this.counters.retransmittedBytes += furthest - received;
-      queue.written = received;
-    } else if (handled > queue.written) throw new FrameError("an acknowledgement of data that was not sent");
-    if (handled > queue.acknowledged || this.status === undefined) this.#ticksWithoutProgress = 0;
-    if (handled > queue.acknowledged) queue.acknowledge(handled);
+    if (isFirst) this.counters.retransmittedBytes += furthest - received;
+    if (isFirst || handled > acknowledged) this.#ticksWithoutProgress = 0;
     if (this.queuedBytes < CONGESTED_BYTES) this.#isDropping = false;
     [this.status, this.#ticksSinceStatus] = [status, 0];
     if (this.#state === "resuming") this.#enter("connected", this.#connection);
@@ -550,12 +535,6 @@ export class Link {
   }
 }
 
-function isReply({ ask, handler }: Outgoing): boolean {
+function isReply({ ask, handler }: Message): boolean {
   return ask !== undefined && resumptionOf(handler) !== undefined;
-}
-
-function frameOf(control: ControlMessage): Uint8Array {
-  const frames = new FrameBuffer(128);
-  appendControl(frames, control);
-  return frames.contents();
 }

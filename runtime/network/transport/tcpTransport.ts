@@ -7,8 +7,7 @@ import type { SiblingReport } from "../cluster/agreement.ts";
 import { conflictOf, findConflicts, partyOf, type VersionConflict } from "../cluster/compatibility.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import type { DeployedInstance, LogicalAddress } from "../../kernel/wire/address.ts";
-import type { Outgoing } from "../../kernel/wire/message.ts";
-import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
+import type { Message } from "../../kernel/wire/message.ts";
 import { withDeadline } from "../../kernel/host/openRequests.ts";
 import { dial, type Connection, CONNECTION_PROBLEMS } from "./connection.ts";
 import {
@@ -23,13 +22,9 @@ import {
   hasInstances,
 } from "./handshake.ts";
 import { Link, TICK_MILLISECONDS, type LinkOwner, type PeerCounters } from "./link.ts";
-import { numberingOf, type Peer } from "./linkCodec.ts";
 import {
-  deliveryOf,
   reportAbsentClient,
   type Backlog,
-  type ChannelEvents,
-  type Delivery,
   type Log,
   type Reset,
   type Transport,
@@ -38,6 +33,9 @@ import {
 } from "../../kernel/wire/transport.ts";
 import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "./freeDescriptors.ts";
 import { FlowControl, type FlowOptions } from "./flowControl.ts";
+import { type Arrival, MessageList } from "../../kernel/wire/arrival.ts";
+import { numberingOf } from "../../kernel/batches/numbering.ts";
+import type { Peer } from "../../kernel/batches/peerAddresses.ts";
 
 /** Connects the transport to the restart agreement. */
 export interface Siblings {
@@ -51,18 +49,16 @@ export interface Siblings {
 
 export interface TcpTransportOptions
   extends HandshakeOptions, Pick<FlowOptions, "wake" | "maxQueueBytes">, Pick<LinkOwner, "nodeClock"> {
-  /** `peer` is undefined for a message from this process. */
-  readonly receive: (delivery: Delivery, peer?: Peer) => void;
-  /** Required if the system has stateful channels. */
-  readonly events?: ChannelEvents | undefined;
+  /** `peer` is undefined for messages from this process. */
+  readonly receive: (arrival: Arrival, peer?: Peer) => void;
   /** Without it, siblings exchange messages as soon as both serve. */
   readonly siblings?: Siblings | undefined;
   /** Receives the answer of a dialled process, before it is checked. */
   readonly onHello?: ((dialled: string, hello: Hello) => void) | undefined;
   /** Called when a message is not sent, because its receiver's version cannot take it or its queue is full. */
-  readonly onRefused?: ((message: Outgoing, reason: string) => void) | undefined;
+  readonly onRefused?: ((message: Message, reason: string) => void) | undefined;
   /** Called when a message of a local client has received credit. */
-  readonly onAdmitted?: ((message: Outgoing) => void) | undefined;
+  readonly onAdmitted?: ((message: Message) => void) | undefined;
   /** Called when a link's connection, credit or progress may have changed. */
   readonly onChange?: (() => void) | undefined;
   readonly onReset?: ((reset: Reset) => void) | undefined;
@@ -128,8 +124,7 @@ export class TcpTransport implements Transport {
       nodeClock: options.nodeClock,
       countersOf: (peer) => this.#countersOf(peer),
       runsWith: (sibling) => siblings?.runsWith(sibling) ?? true,
-      receive: (delivery, peer) => this.#deliver(delivery, peer),
-      onAcknowledgement: (acknowledgement) => options.events?.onAcknowledgement(acknowledgement),
+      receive: (arrival, peer) => this.#deliver(arrival, peer),
       onAdmitted: options.onAdmitted,
       onRefused: options.onRefused,
       onDropped: ({ instances: [first] }) => first && options.onDropped?.({ role: first.role, id: first.id }),
@@ -165,7 +160,7 @@ export class TcpTransport implements Transport {
     return link?.isConnected === false || link?.status?.report?.isStalled === true;
   }
 
-  wouldHold(message: Outgoing): boolean {
+  wouldHold(message: Message): boolean {
     return this.#linkTo(message.destination)?.mustWait(message) === true;
   }
 
@@ -180,7 +175,7 @@ export class TcpTransport implements Transport {
   place(placements: readonly Placement[]): void {
     const { name: self, deployment, instances } = this.#options;
     const wanted = placements.filter((peer) => peer.name !== self && mayTalk(deployment, instances, peer.instances));
-    const unsent: (readonly Outgoing[])[] = [];
+    const unsent: (readonly Message[])[] = [];
     for (const [name, { placement, link, dialling }] of this.#neighbours) {
       if (wanted.some((peer) => peer.name === name && hasInstances(placement, numbersOf(peer)))) continue;
       dialling.abort();
@@ -221,29 +216,32 @@ export class TcpTransport implements Transport {
     this.#attach(link, connection);
   }
 
-  send(messages: readonly Outgoing[]): void {
+  send(messages: readonly Message[]): void {
+    const used: Link[] = [];
+    const local: Message[] = [];
     for (const given of messages) {
-      const message = withDeadline(this.#options.deployment, given);
-      const { destination } = message;
-      const link = this.#linkTo(destination);
-      if (link !== undefined) this.#sendOn(link, message);
-      else if (this.#owner.numbering.local.has(destination.number)) this.#deliver(deliveryOf(message));
+      const message = given.ask === undefined ? given : withDeadline(this.#options.deployment, given);
+      const link = this.#linkTo(message.destination);
+      if (link !== undefined) {
+        if (!link.isUncharged) used.push(link);
+        link.isUncharged = true;
+        this.#sendOn(link, message);
+      } else if (this.#owner.numbering.local.has(message.destination.number)) local.push(message);
       else {
         this.counters.dropped++;
-        reportAbsentClient(message.destination, message, this.#log);
+        reportAbsentClient(message, this.#log);
       }
     }
+    for (const link of used) {
+      link.isUncharged = false;
+      this.flow.noteWork(link);
+    }
+    if (local.length > 0) this.#deliver(new MessageList(local));
   }
 
   /** Removes a message of a local client that still waits for credit. Returns false if it does not. */
-  withdraw(message: Outgoing): boolean {
+  withdraw(message: Message): boolean {
     return this.#linkTo(message.destination)?.withdraw(message) ?? false;
-  }
-
-  acknowledge(acknowledgement: Acknowledgement): void {
-    const link = this.#routes[acknowledgement.sender];
-    if (link === undefined) this.#options.events?.onAcknowledgement(acknowledgement);
-    else link.acknowledge(acknowledgement);
   }
 
   reject({ role, id }: LogicalAddress, rejection: string): void {
@@ -254,12 +252,12 @@ export class TcpTransport implements Transport {
     link?.reject(rejection);
   }
 
-  postpones(delivery: Delivery, backlog: Backlog): boolean {
-    return !this.#owner.isClient && this.flow.budget.postpones(delivery, backlog);
+  postpones(arrival: Arrival, backlog: Backlog): boolean {
+    return !this.#owner.isClient && this.flow.budget.postpones(arrival, backlog);
   }
 
-  resume(handle: (delivery: Delivery) => void, backlog: Backlog): void {
-    if (this.flow.budget.hasPostponed && this.flow.budget.resume(handle, backlog)) this.#options.wake();
+  resume(handleSome: (arrival: Arrival) => void, backlog: Backlog): void {
+    if (this.flow.budget.hasPostponed && this.flow.budget.resume(handleSome, backlog)) this.#options.wake();
   }
 
   flush(backlog: Backlog): void {
@@ -284,7 +282,7 @@ export class TcpTransport implements Transport {
     for (const { dialling } of this.#neighbours.values()) dialling.abort();
   }
 
-  #sendOn(link: Link, message: Outgoing): void {
+  #sendOn(link: Link, message: Message): void {
     const conflict = link.conflicts.length === 0 ? undefined : conflictOf(link.conflicts, message);
     if (conflict === undefined) return link.send(message);
     const reason = conflict.reason + SEE_DIFF;
@@ -299,9 +297,9 @@ export class TcpTransport implements Transport {
     return isServer ? this.#routes[number] : this.#clients.get(role)?.get(id);
   }
 
-  #deliver(delivery: Delivery, peer?: Peer): void {
-    this.flow.deliveries++;
-    this.#options.receive(delivery, peer);
+  #deliver(arrival: Arrival, peer?: Peer): void {
+    this.flow.deliveries += arrival.size;
+    this.#options.receive(arrival, peer);
   }
 
   #tick(): void {
@@ -409,7 +407,7 @@ export class TcpTransport implements Transport {
       this.#reset(link, "has discarded the link", "disconnected");
     } else if (isReplaced) this.#reset(link, "has restarted", "restarted");
     [link.peerToken, link.incarnation] = [token, incarnation];
-    link.streams.decoder.numberHandlers(contract.handlers);
+    link.streams.addresses.numberHandlers(contract.handlers);
     const own = partyOf(this.#options.contract, this.#options.instances);
     link.conflicts = findConflicts(own, partyOf(contract, link.peer.instances));
     if (link.conflicts.length > 0) this.send(link.withdrawAll());

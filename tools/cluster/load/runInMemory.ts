@@ -7,13 +7,14 @@ import {
   type DeploymentOptions,
   issuingInstances,
   type Log,
-  MemoryTransport,
   NodeRuntime,
   type SystemDefinition,
   requireCurrent,
   takeDataDirectory,
   ALL_PARTS,
   usageOf,
+  MessageList,
+  directTransport,
 } from "../../../runtime/index.ts";
 import { HeldSignals } from "../heldSignals.ts";
 import { measureProcess, summariseRun, type Load, type RunResult } from "./runResult.ts";
@@ -102,7 +103,7 @@ async function runDeployment(
     parts: ALL_PARTS,
     deployment,
     instances: deployment.instances,
-    transport: (receive, events) => new MemoryTransport(receive, events),
+    transport: (receive) => directTransport((messages) => receive(new MessageList(messages))),
     log: options.log ?? logToStandardError,
     data: data.path,
     onResult: (host, result) => {

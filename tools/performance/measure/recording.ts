@@ -1,17 +1,24 @@
 /**
  * The inputs of one instance during a run of the whole system. They determine its behaviour, so a replay needs none of
  * its peers' handlers. A recording has two files: the script for the measured process, and the traffic for the
- * stand-ins of its peers. Each turn stays serialized until it is replayed, so that it does not burden the garbage
+ * stand-ins of its peers. The traffic stays serialized until it is replayed, so that it does not burden the garbage
  * collector.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
-import type { Acknowledgement, DeployedInstance, DeployedNode, Deployment, Outgoing } from "../../../runtime/index.ts";
+import {
+  Block,
+  Message,
+  serverInstances,
+  type DeployedInstance,
+  type DeployedNode,
+  type Deployment,
+} from "../../../runtime/index.ts";
 import type { Input, Timer } from "./station.ts";
 
 export interface Script {
   readonly instance: number;
-  readonly turns: readonly Uint8Array[];
+  readonly turns: readonly ScriptTurn[];
   /** For each window, the number of turns up to its end, and the commands that the whole system completed in it. */
   readonly windows: readonly { readonly end: number; readonly commands: number }[];
   /** The counters of the host at the end. A replay with others has taken other paths. */
@@ -22,8 +29,8 @@ export interface Script {
 export interface ScriptTurn {
   /** The virtual time, in milliseconds. */
   readonly now: number;
-  /** The number of the instance from which each acknowledgement and message comes, in the order of handling. */
-  readonly senders: Uint32Array;
+  /** The messages in the order of handling, as pairs of a sending instance and a number of its messages. */
+  readonly runs: Uint32Array;
   /** The timers that fire after the messages. */
   readonly timers: readonly Timer[];
 }
@@ -39,14 +46,15 @@ export interface TrafficTurn {
   readonly packed: Uint8Array;
 }
 
-/** A message or an acknowledgement from a peer. */
-export type Transmission = { readonly sender: number } & (
-  { readonly message: Outgoing } | { readonly acknowledgement: Acknowledgement }
-);
+/** A message, with the number of the instance that has sent it. */
+export interface Transmission {
+  readonly sender: number;
+  readonly message: Message;
+}
 
-type Header = Pick<Outgoing, "stamp" | "round" | "fragment" | "ask">;
+type Header = Pick<Message, "stream" | "round" | "fragment" | "ask">;
 /** A message has the numbers of its handler and its logical sender, and the length of its payload. */
-type Packed = Acknowledgement | readonly [sender: number, handler: number, from: number, length: number, Header?];
+type Packed = readonly [sender: number, handler: number, from: number, length: number, Header?];
 
 interface PackedTurn {
   readonly items: readonly Packed[];
@@ -56,8 +64,9 @@ interface PackedTurn {
 /** Collects the turns of one instance. */
 export class Recorder {
   readonly #instance: number;
+  readonly #firstClient: number;
   readonly #handlers: ReadonlyMap<string, number>;
-  readonly #script: Uint8Array[] = [];
+  readonly #script: ScriptTurn[] = [];
   readonly #traffic: TrafficTurn[] = [];
   readonly #windows: Script["windows"][number][] = [];
   readonly #inputs: Input[] = [];
@@ -65,7 +74,9 @@ export class Recorder {
   /** The value of `sent` at the ends of the last two rounds. An answer arrives two rounds after its cause. */
   #sentBefore: readonly [older: number, newer: number] = [0, 0];
 
-  constructor({ handlers }: Deployment, instance: number) {
+  constructor(deployment: Deployment, instance: number) {
+    const { handlers } = deployment;
+    this.#firstClient = serverInstances(deployment).length;
     this.#instance = instance;
     this.#handlers = new Map(handlers.map((name, number) => [name, number]));
   }
@@ -74,7 +85,7 @@ export class Recorder {
     this.#inputs.push(input);
   }
 
-  sent(messages: readonly Outgoing[]): void {
+  sent(messages: readonly Message[]): void {
     for (const { destination } of messages) if (destination.number !== this.#instance) this.#sent++;
   }
 
@@ -84,10 +95,9 @@ export class Recorder {
     const [after, newer] = this.#sentBefore;
     this.#sentBefore = [newer, this.#sent];
     if (inputs.length === 0) return;
-    const arrivals = inputs.filter((input) => input.kind === "message" || input.kind === "acknowledgement");
+    const arrivals = inputs.filter((input) => input.kind === "message");
     const timers = inputs.filter((input) => input.kind === "tick" || input.kind === "expiry");
-    const senders = Uint32Array.from(arrivals, ({ sender }) => sender);
-    this.#script.push(serialize({ now, senders, timers } satisfies ScriptTurn));
+    this.#script.push({ now, runs: this.#runsOf(arrivals), timers });
     const remote = arrivals.filter(({ sender }) => sender !== this.#instance);
     if (remote.length > 0) this.#traffic.push({ after, packed: serialize(this.#pack(remote)) });
   }
@@ -103,15 +113,26 @@ export class Recorder {
     writeFileSync(`${file}.traffic`, serialize({ instance, turns: this.#traffic } satisfies Traffic));
   }
 
-  #pack(arrivals: readonly Extract<Input, { readonly sender: number }>[]): PackedTurn {
+  #runsOf(arrivals: readonly Transmission[]): Uint32Array {
+    const runs: { readonly sender: number; count: number }[] = [];
+    for (const arrival of arrivals) {
+      // One link carries the messages of all clients.
+      const sender = Math.min(arrival.sender, this.#firstClient);
+      const last = runs.at(-1);
+      if (last?.sender === sender) last.count++;
+      else runs.push({ sender, count: 1 });
+    }
+    return Uint32Array.from(runs.flatMap(({ sender, count }) => [sender, count]));
+  }
+
+  #pack(arrivals: readonly Transmission[]): PackedTurn {
     const payloads: Uint8Array[] = [];
     const items = arrivals.map((input): Packed => {
-      if (input.kind === "acknowledgement") return input.acknowledgement;
-      const { handler, from, payload, stamp, round, fragment, ask } = input.message;
+      const { handler, from, payload, stream, round, fragment, ask } = input.message;
       payloads.push(payload);
       const numbers = [input.sender, this.#handlers.get(handler) ?? 0, from.number, payload.length] as const;
-      const hasHeader = (stamp ?? round ?? fragment ?? ask) !== undefined;
-      return hasHeader ? [...numbers, { stamp, round, fragment, ask }] : numbers;
+      const hasHeader = (stream ?? round ?? fragment ?? ask) !== undefined;
+      return hasHeader ? [...numbers, { stream, round, fragment, ask }] : numbers;
     });
     return { items, payloads: Buffer.concat(payloads) };
   }
@@ -119,10 +140,6 @@ export class Recorder {
 
 export function readScript(file: string): Script {
   return deserialize(readFileSync(`${file}.script`)) as Script;
-}
-
-export function readScriptTurn(turn: Uint8Array): ScriptTurn {
-  return deserialize(turn) as ScriptTurn;
 }
 
 export function readTraffic(file: string): Traffic {
@@ -135,14 +152,14 @@ export function readTrafficTurn(
   destination: DeployedInstance,
 ): readonly Transmission[] {
   const { items, payloads } = deserialize(packed) as PackedTurn;
-  const { buffer } = payloads;
-  let offset = payloads.byteOffset;
+  const block = new Block(payloads);
+  let offset = 0;
   return items.map((item): Transmission => {
-    if ("receiver" in item) return { sender: item.receiver, acknowledgement: item };
     const [sender, number, node, length, header] = item;
-    const payload = new Uint8Array(buffer, offset, length);
+    const start = offset;
     offset += length;
     const [handler, from] = [handlers[number] as string, nodes[node] as DeployedNode];
-    return { sender, message: { destination, handler, from, payload, internal: false, ...header } };
+    const message = new Message(destination, handler, from, block, start, offset);
+    return { sender, message: header === undefined ? message : message.with(header) };
   });
 }

@@ -105,8 +105,8 @@ class Subject {
       ...process,
       data,
       replayed: { inputs: seededInputs(instance.number, () => player.now) },
-      transport: (receive, events) => {
-        const advance = (): void => this.#advance({ runtime: this.#runtime, receive, events });
+      transport: (receive) => {
+        const advance = (): void => this.#advance({ runtime: this.#runtime, receive });
         return new PlayedTransport({ ...process, wake }, player, advance);
       },
     });
@@ -186,11 +186,7 @@ class PlayedTransport extends TcpTransport {
   readonly #advance: () => void;
 
   constructor(options: Omit<TcpTransportOptions, "receive">, player: ScriptPlayer, advance: () => void) {
-    super({
-      ...options,
-      receive: (delivery, peer) => player.receive(delivery, peer),
-      events: { onAcknowledgement: (acknowledgement) => player.acknowledge(acknowledgement) },
-    });
+    super({ ...options, receive: (arrival, peer) => player.receive(arrival, peer) });
     this.#player = player;
     this.#advance = advance;
   }

@@ -2,25 +2,51 @@
  * Gives a real runtime its inputs in the recorded order. Messages arrive over many sockets, so their order would
  * otherwise vary, and the recorded answers would no longer fit the questions.
  */
-import type {
-  Acknowledgement,
-  ChannelEvents,
-  ComponentHost,
-  DeployedInstance,
-  Delivery,
-  Deployment,
-  NodeRuntime,
-  Peer,
+import {
+  serverInstances,
+  type Arrival,
+  type ComponentHost,
+  type DeployedInstance,
+  type Deployment,
+  type Message,
+  type NodeRuntime,
+  type Peer,
+  type Receive,
 } from "../../../runtime/index.ts";
-import { readScriptTurn, type Script, type ScriptTurn } from "./recording.ts";
+import type { Script, ScriptTurn } from "./recording.ts";
 
-type Arrival = Delivery | Acknowledgement;
+/** A batch that has arrived, and the number of its messages that the script has yet to reach. */
+interface Queued {
+  readonly arrival: Arrival;
+  unreleased: number;
+}
+
+/** The next few messages of a batch. */
+class PartOfBatch implements Arrival {
+  readonly hasRequests = false;
+  readonly caller = undefined;
+
+  constructor(
+    private readonly whole: Arrival,
+    public size: number,
+    private readonly isLast: boolean,
+  ) {}
+
+  next(): Message | undefined {
+    if (this.size === 0) return undefined;
+    this.size--;
+    return this.whole.next();
+  }
+
+  finish(): void {
+    if (this.isLast) this.whole.finish();
+  }
+}
 
 /** The parts of a runtime that a player drives. */
 export interface Stage {
   readonly runtime: NodeRuntime;
-  readonly receive: (delivery: Delivery) => void;
-  readonly events: ChannelEvents;
+  readonly receive: Receive;
 }
 
 export class ScriptPlayer {
@@ -30,21 +56,23 @@ export class ScriptPlayer {
   limit = 0;
   readonly #script: Script;
   /** The arrivals that wait for their place in the script, by the number of the sending instance. */
-  readonly #queues: Arrival[][];
-  /** One link carries the messages of all clients, so their queues are found by node. */
-  readonly #clientQueues: ReadonlyMap<object, Arrival[] | undefined>;
+  readonly #queues: Queued[][];
+  /** One link carries the messages of all clients, which therefore share the queue with this number. */
+  readonly #firstClient: number;
   #queued = 0;
   #isStarved = false;
   /** The number of turns that have been played to their end. */
   #played = 0;
   #turn: ScriptTurn | undefined;
+  /** The index of the current run, and the number of its messages that have been released. */
   #position = 0;
+  #released = 0;
 
-  constructor({ instances }: Deployment, script: Script) {
+  constructor(deployment: Deployment, script: Script) {
     this.#script = script;
-    this.#queues = instances.map(() => []);
-    this.#clientQueues = new Map(instances.map(({ node, number }) => [node, this.#queues[number]]));
-    this.#turn = script.turns[0] && readScriptTurn(script.turns[0]);
+    this.#queues = deployment.instances.map(() => []);
+    this.#firstClient = serverInstances(deployment).length;
+    this.#turn = script.turns[0];
   }
 
   /** The virtual time, in milliseconds. */
@@ -65,16 +93,10 @@ export class ScriptPlayer {
   }
 
   /** @param peer Undefined for a message from the instance to itself. */
-  receive(delivery: Delivery, peer: Peer | undefined): void {
+  receive(arrival: Arrival, peer: Peer | undefined): void {
     const sender = peer === undefined ? this.#script.instance : (peer.instances[0] as DeployedInstance).number;
-    const queue = peer?.kind === "client" ? this.#clientQueues.get(delivery.from) : this.#queues[sender];
-    queue?.push(delivery);
-    this.#queued++;
-  }
-
-  acknowledge(acknowledgement: Acknowledgement): void {
-    this.#queues[acknowledgement.receiver]?.push(acknowledgement);
-    this.#queued++;
+    this.#queues[Math.min(sender, this.#firstClient)]?.push({ arrival, unreleased: arrival.size });
+    this.#queued += arrival.size;
   }
 
   /** Plays as much of the script as has arrived. Call it between the turns of the runtime. */
@@ -91,26 +113,29 @@ export class ScriptPlayer {
     }
   }
 
-  /**
-   * Passes on the arrivals of a turn, and returns false if one is missing. Acknowledgements come first, so none
-   * overtakes a message.
-   */
-  #release({ senders }: ScriptTurn, { receive, events }: Stage): boolean {
-    for (; this.#position < senders.length; this.#position++) {
-      const arrival = this.#queues[senders[this.#position] ?? 0]?.shift();
-      if (arrival === undefined) return false;
-      this.#queued--;
+  /** Passes on the messages of a turn, and returns false if one is missing. */
+  #release({ runs }: ScriptTurn, { receive }: Stage): boolean {
+    while (this.#position < runs.length) {
+      const queue = this.#queues[runs[this.#position] ?? 0] ?? [];
+      const count = runs[this.#position + 1] ?? 0;
+      const [first] = queue;
+      if (first === undefined) return false;
+      const size = Math.min(first.unreleased, count - this.#released);
+      const isWhole = size === first.unreleased && size === first.arrival.size;
+      first.unreleased -= size;
+      if (first.unreleased === 0) queue.shift();
+      receive(isWhole ? first.arrival : new PartOfBatch(first.arrival, size, first.unreleased === 0));
+      this.#queued -= size;
       this.progress++;
-      if ("handler" in arrival) receive(arrival);
-      else events.onAcknowledgement(arrival);
+      this.#released += size;
+      if (this.#released === count) [this.#position, this.#released] = [this.#position + 2, 0];
     }
     return true;
   }
 
   #nextTurn(): ScriptTurn | undefined {
-    const turn = this.#script.turns[++this.#played];
     this.#position = 0;
     this.progress++;
-    return (this.#turn = turn && readScriptTurn(turn));
+    return (this.#turn = this.#script.turns[++this.#played]);
   }
 }

@@ -3,8 +3,14 @@
  * what it sent in the recording, once the messages that caused this have arrived.
  */
 import { setTimeout as elapse } from "node:timers/promises";
-import { type DeployedInstance, type Deployment, serverInstances, TcpTransport } from "../../../runtime/index.ts";
-import { readTrafficTurn, type Traffic } from "./recording.ts";
+import {
+  type DeployedInstance,
+  type Deployment,
+  serverInstances,
+  TcpTransport,
+  type Arrival,
+} from "../../../runtime/index.ts";
+import { readTrafficTurn, type Traffic, type Transmission } from "./recording.ts";
 import { endpointOf, HOST, standInName, SUBJECT } from "./replayLinks.ts";
 
 /** A process that rarely sends would otherwise receive the whole recording at once. */
@@ -21,6 +27,8 @@ export class StandIns {
   readonly #transportOf: TcpTransport[] = [];
   #received = 0;
   #next = 0;
+  /** The rest of the current turn, last message first. */
+  #unsent: Transmission[] = [];
   #isScheduled = false;
 
   /** Begins to connect to the measured process. */
@@ -38,7 +46,7 @@ export class StandIns {
         name: standInName(instances[0]?.number ?? 0),
         instances,
         incarnation: 0,
-        receive: () => this.#received++,
+        receive: (arrival) => this.#count(arrival),
         wake: () => this.#wake(),
       });
       for (const { number } of instances) this.#transportOf[number] = transport;
@@ -66,6 +74,11 @@ export class StandIns {
     for (const transport of this.#transports) transport.abort();
   }
 
+  #count(arrival: Arrival): void {
+    while (arrival.next() !== undefined) this.#received++;
+    arrival.finish();
+  }
+
   #wake(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -79,13 +92,22 @@ export class StandIns {
   #sendDueTurns(): void {
     const links = this.#transports.flatMap((transport) => [...transport.links]);
     const unhandled = (): number => links.reduce((bytes, link) => bytes + link.queuedBytes, 0);
-    for (let turn = this.#traffic.turns[this.#next]; turn !== undefined; turn = this.#traffic.turns[++this.#next]) {
-      if (turn.after > this.#received || unhandled() > MOST_UNHANDLED_BYTES) return;
-      for (const one of readTrafficTurn(turn, this.#deployment, this.#subject)) {
-        const transport = this.#transportOf[one.sender];
-        if ("message" in one) transport?.send([one.message]);
-        else transport?.acknowledge(one.acknowledgement);
-      }
+    while (this.#sendUnsent()) {
+      const turn = this.#traffic.turns[this.#next];
+      if (turn === undefined || turn.after > this.#received || unhandled() > MOST_UNHANDLED_BYTES) return;
+      this.#unsent = readTrafficTurn(turn, this.#deployment, this.#subject).toReversed();
+      this.#next++;
     }
+  }
+
+  /** Returns false if a client lacks credit. Its link would let the clients take turns, and so change their order. */
+  #sendUnsent(): boolean {
+    for (let next = this.#unsent.at(-1); next !== undefined; next = this.#unsent.at(-1)) {
+      const transport = this.#transportOf[next.sender];
+      if (transport?.wouldHold(next.message) === true) return false;
+      transport?.send([next.message]);
+      this.#unsent.pop();
+    }
+    return true;
   }
 }

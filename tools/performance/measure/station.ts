@@ -1,11 +1,9 @@
 /** One instance on its real host, with a virtual clock and a log that syncs at the end of each turn. */
 import {
-  type Acknowledgement,
   ComponentHost,
   type DeployedInstance,
   type Deployment,
-  type Incoming,
-  type Outgoing,
+  type Message,
   type StateObserver,
   ALL_PARTS,
 } from "../../../runtime/index.ts";
@@ -16,10 +14,7 @@ import type { CallPure } from "../../../decorators/ambient.ts";
 /** Everything that an instance can be given. The inputs of an instance determine its behaviour. */
 export type Input =
   /** `sender` is the number of an instance. */
-  | { readonly kind: "message"; readonly sender: number; readonly message: Outgoing }
-  | { readonly kind: "acknowledgement"; readonly sender: number; readonly acknowledgement: Acknowledgement }
-  | { readonly kind: "start" }
-  | Timer;
+  { readonly kind: "message"; readonly sender: number; readonly message: Message } | { readonly kind: "start" } | Timer;
 
 export type Timer =
   | { readonly kind: "tick"; readonly handler: string }
@@ -28,7 +23,7 @@ export type Timer =
 export interface Surroundings {
   /** The virtual time, in milliseconds. */
   readonly now: () => number;
-  readonly emit: (messages: readonly Outgoing[]) => void;
+  readonly emit: (messages: readonly Message[]) => void;
   /** Receives the result of a driver's handler, which is the id of a completed operation. */
   readonly onResult?: (result: unknown) => void;
   /** Receives one line for each failed activation and each undeliverable message. */
@@ -102,12 +97,11 @@ export class Station {
 
   apply(input: Input): void {
     const { host } = this;
-    if (input.kind === "acknowledgement") {
-      host.channels?.acknowledge(input.acknowledgement);
-      for (const message of host.channels?.takeWoken() ?? []) this.#deliver(message);
-    } else if (input.kind === "message") {
-      if (host.channels === undefined) this.#deliver(input.message);
-      else for (const message of host.channels.accept(input.message)) this.#deliver(message);
+    if (input.kind === "message") {
+      host.turns.within(() => {
+        const message = host.channels === undefined ? input.message : host.channels.accept(input.message);
+        if (message !== undefined) this.#deliver(message);
+      });
     } else {
       if (input.kind === "expiry") this.#lanes.get(input.handler)?.due.delete(input.key);
       if (host.coordination?.isStopped === true) this.#defer(input);
@@ -124,12 +118,6 @@ export class Station {
       this.#syncs = [];
       for (const done of syncs) done();
     }
-  }
-
-  /** Ends a turn, and returns the acknowledgements that are due. */
-  endTurn(): readonly Acknowledgement[] {
-    this.sync();
-    return this.host.channels?.takeAcknowledgements() ?? [];
   }
 
   /**
@@ -169,7 +157,7 @@ export class Station {
     if (input.kind !== "tick") this.#deferred.push(input);
   }
 
-  #deliver(message: Incoming): void {
+  #deliver(message: Message): void {
     const { host } = this;
     this.#report(host.deliver(message));
     if (host.channels === undefined) return;

@@ -4,7 +4,7 @@
  * speed of the machine, and timers fire about as often as they would in production. The simulator's schedulers would
  * fire them arbitrarily.
  */
-import type { DeployedInstance, Deployment, Outgoing, StateObserver } from "../../../runtime/index.ts";
+import type { DeployedInstance, Deployment, Message, StateObserver } from "../../../runtime/index.ts";
 import { entry } from "../../collections.ts";
 import { Station, type Input } from "./station.ts";
 import type { CallPure } from "../../../decorators/ambient.ts";
@@ -32,9 +32,11 @@ export interface Load {
 export interface Probe {
   readonly observer?: StateObserver;
   readonly callPure?: CallPure;
+  /** Makes each input a turn of the host, so that its messages are sent before `applied`. */
+  readonly separatesActivations?: true;
   readonly beginTurn?: (station: Station) => void;
   readonly applied?: (station: Station, input: Input) => void;
-  readonly sent?: (station: Station, messages: readonly Outgoing[]) => void;
+  readonly sent?: (station: Station, messages: readonly Message[]) => void;
   readonly endTurn?: (station: Station) => void;
   /** Receives the number of commands that completed in the window. */
   readonly endWindow: (commands: number) => void;
@@ -222,18 +224,15 @@ class SteadyRun {
     this.#round++;
     for (const [number, { station, probe }] of this.#stations.entries()) {
       probe?.beginTurn?.(station);
+      if (probe?.separatesActivations !== true) station.host.turns.begin();
       for (const inputs of [inboxes[number] ?? [], station.dueTimers()]) {
         for (const input of inputs) {
           station.apply(input);
           probe?.applied?.(station, input);
         }
       }
-      for (const acknowledgement of station.endTurn()) {
-        // A real process, too, applies acknowledgements before the messages that it has read with them.
-        const input = { kind: "acknowledgement", sender: acknowledgement.receiver, acknowledgement } as const;
-        this.#inboxes[acknowledgement.sender]?.unshift(input);
-        this.#queued++;
-      }
+      if (station.host.turns.isOpen) station.host.turns.end();
+      station.sync();
       probe?.endTurn?.(station);
     }
     if (this.#queued > MOST_QUEUED) throw new Stalled("The number of messages in flight grows without bound.");

@@ -3,9 +3,10 @@ import {
   decodePayload,
   type Deployment,
   type DeployedInstance,
-  type Outgoing,
+  type Message,
   resumptionOf,
   type StateObserver,
+  isChannelControl,
 } from "../../../runtime/index.ts";
 import { sum, entry } from "../../collections.ts";
 import { median } from "./statistics.ts";
@@ -176,7 +177,7 @@ const recentHandlers = new WeakMap<Station, Set<string>>();
 
 function handlerOf(station: Station, input: Input, variants: readonly Variant[]): string {
   const { host } = station;
-  if (input.kind === "start" || input.kind === "acknowledgement") return "";
+  if (input.kind === "start" || (input.kind === "message" && isChannelControl(input.message.handler))) return "";
   const { handler } = input.kind === "message" ? input.message : input;
   if (variants.length === 0) return handler;
   const own = variants.filter(({ role, message }) => role === host.instance.role && message === handler);
@@ -217,12 +218,12 @@ class Counter implements Probe {
   readonly ignored = new Map<string, number>();
   readonly #counts = new Map<number, Map<string, HandlerCounts>>();
   readonly #histories = new Map<DeployedInstance, StateHistory>();
-  readonly #heartbeats = new WeakSet<Outgoing>();
+  readonly #heartbeats = new WeakSet<Message>();
   #window = 0;
   #commands = 0;
   #before = { timers: 0, records: 0, failures: 0 };
   #accesses: StateUse[] = [];
-  #sent: Outgoing[] = [];
+  #sent: Message[] = [];
   #calls: (readonly [name: string, counts: CallCounts])[] = [];
 
   readonly #variants: readonly Variant[];
@@ -254,7 +255,10 @@ class Counter implements Probe {
     return result;
   });
 
-  readonly sent = (_: Station, messages: readonly Outgoing[]): void => void this.#sent.push(...messages);
+  readonly separatesActivations = true;
+
+  readonly sent = (_: Station, messages: readonly Message[]): void =>
+    void this.#sent.push(...messages.filter(({ handler }) => !isChannelControl(handler)));
 
   readonly applied = (station: Station, input: Input): void => {
     station.sync(); // so that the messages leave with the activation that sent them
@@ -396,7 +400,7 @@ function findHotValues(values: Occurrences, messages: number, commands: number):
 function noteCopies(
   copies: Map<string, readonly Copy[]>,
   received: ReadonlyMap<string, Value>,
-  { destination, handler, payload }: Outgoing,
+  { destination, handler, payload }: Message,
 ): void {
   const message = `${destination.role}.${handler}`;
   const known = copies.get(message);

@@ -6,7 +6,7 @@ import {
   type Deployment,
   type ExternalEvent,
   type JournalEntry,
-  type Outgoing,
+  type Message,
   type OwnershipError,
   type ReplyAddress,
   decodePayload,
@@ -292,7 +292,7 @@ export interface Step extends Pick<
   "accesses" | "inputs" | "failure" | "outcome" | "orders" | "wasPredicted"
 > {
   /** The messages released immediately. `SimulatedCluster.sync` and `acknowledge` release the others. */
-  readonly sent: readonly Outgoing[];
+  readonly sent: readonly Message[];
   /** The number of messages not yet released. */
   readonly held: number;
   readonly deadLetters: readonly DeadLetter[];

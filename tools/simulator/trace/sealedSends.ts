@@ -1,12 +1,12 @@
 /**
  * Tracks messages that are sent as one fragment per partition. Such a message exists once its last fragment is sent.
  */
-import type { DeployedInstance, Outgoing } from "../../../runtime/index.ts";
+import type { DeployedInstance, Message } from "../../../runtime/index.ts";
 import type { LogicalMessage } from "./run.ts";
 
 export interface SealedSend {
   /** By partition. */
-  readonly fragments: Map<number, Outgoing>;
+  readonly fragments: Map<number, Message>;
   /** Defined once every partition has sent its fragment. */
   message: LogicalMessage | undefined;
 }
@@ -15,7 +15,7 @@ export class SealedSends {
   readonly #sends = new Map<string, SealedSend>();
 
   /** Records a fragment, and returns the send that it belongs to. */
-  add(outgoing: Outgoing, origin: DeployedInstance): SealedSend {
+  add(outgoing: Message, origin: DeployedInstance): SealedSend {
     const name = nameOf(outgoing, origin);
     const known = this.#sends.get(name);
     const partition = outgoing.fragment?.partition ?? 0;
@@ -28,14 +28,14 @@ export class SealedSends {
   }
 
   /** Returns the fragments in partition order, or undefined if some are missing. */
-  complete(send: SealedSend): readonly Outgoing[] | undefined {
+  complete(send: SealedSend): readonly Message[] | undefined {
     const fragments = [...send.fragments].sort(([a], [b]) => a - b).map(([, outgoing]) => outgoing);
     if (fragments.length < (fragments[0]?.fragment?.partitions ?? 1)) return undefined;
     return fragments;
   }
 }
 
-function nameOf({ destination, handler, fragment }: Outgoing, { node, component }: DeployedInstance): string {
+function nameOf({ destination, handler, fragment }: Message, { node, component }: DeployedInstance): string {
   const { epoch, round, ordinal, by } = fragment ?? { epoch: 0, round: 0, ordinal: 0, by: "" };
   return [node.number, component, epoch, round, by, ordinal, destination.number, handler].map(String).join(" ");
 }

@@ -44,6 +44,8 @@ import {
   type Deployment,
   type LogicalAddress,
   resumptionOf,
+  createMessage,
+  unlistedInstance,
 } from "../../../runtime/index.ts";
 import {
   permute,
@@ -262,10 +264,12 @@ function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Comm
 
 /** A node of the original has one instance, so every reply goes there. */
 export function deliveryOf(
-  { handler, from, ask }: Pick<LogicalMessage, "handler" | "from" | "ask">,
+  { handler, from, to, ask }: Pick<LogicalMessage, "handler" | "from" | "ask"> & { readonly to: LogicalAddress },
   payload: Uint8Array,
 ): Command {
-  return { kind: "deliver", incoming: { handler, from, payload, ask: ask && { ...ask, component: 0, partition: 0 } } };
+  const destination = unlistedInstance(to.role, to.id); // a host does not read it
+  const address = ask && { ...ask, component: 0, partition: 0 };
+  return { kind: "deliver", incoming: createMessage({ destination, handler, from, payload, ask: address }) };
 }
 
 /** Returns the only instance of a node of the original, or the copy that stands for one of its partitions. */

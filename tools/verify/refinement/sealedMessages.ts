@@ -15,7 +15,7 @@ import {
   printInOrder,
   printPayload,
   type MergedColumn,
-  type Outgoing,
+  type Message,
 } from "../../../runtime/index.ts";
 import type { Activation, LogicalMessage } from "../../simulator/index.ts";
 import { sealedColumns } from "../replication.ts";
@@ -28,8 +28,14 @@ export interface Sent {
 }
 
 /** Gives a message of the original the form of one that the rewritten system has sent. */
-export function asSent(message: Outgoing): Outgoing & Sent {
-  return { ...message, to: message.destination };
+export function asSent({
+  from,
+  destination,
+  handler,
+  payload,
+  ask,
+}: Message): Sent & Pick<LogicalMessage, "from" | "to" | "ask"> {
+  return { from, to: destination.node, handler, payload, ...(ask && { ask }) };
 }
 
 export class SealedMessages {

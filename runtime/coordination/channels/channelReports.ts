@@ -1,0 +1,87 @@
+/**
+ * The messages by which the two ends of a stream report to each other. They end the batch of a turn, and so pass the gate
+ * with the turn's other output.
+ */
+import type { InternalChannel } from "../../kernel/routing/routingTable.ts";
+import type { DeployedRole } from "../../kernel/system/deployment.ts";
+import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
+import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
+import { createMessage, type ForwardStream, type Message } from "../../kernel/wire/message.ts";
+import { ACKNOWLEDGEMENT, WATERMARK, WATERMARK_PASSED } from "../../kernel/wire/reservedHandlers.ts";
+
+export interface ChannelReport {
+  /** The other end of the stream. */
+  readonly sibling: DeployedInstance;
+  readonly channel: InternalChannel;
+  /** The number of applied forwards, or the ticket of a parked message. */
+  readonly count: number;
+}
+
+interface Applied extends ForwardStream {
+  count: number;
+  isReported: boolean;
+}
+
+export class ChannelReports {
+  readonly #instance: DeployedInstance;
+  readonly #siblings: readonly DeployedInstance[];
+  readonly #applied: Applied[] = [];
+  #due: Message[] = [];
+
+  constructor({ instances }: DeployedRole, instance: DeployedInstance) {
+    this.#instance = instance;
+    this.#siblings = instances.get(instance.id)?.flat() ?? [];
+  }
+
+  noteApplied({ channel, sender }: ForwardStream): void {
+    for (const applied of this.#applied) {
+      if (applied.sender !== sender || applied.channel !== channel) continue;
+      applied.count++;
+      applied.isReported = false;
+      return;
+    }
+    this.#applied.push({ channel, sender, count: 1, isReported: false });
+  }
+
+  /** Queues one cumulative acknowledgement for each stream that has advanced. */
+  acknowledge(): void {
+    for (const applied of this.#applied) {
+      if (applied.isReported) continue;
+      applied.isReported = true;
+      this.#add(ACKNOWLEDGEMENT, { ...applied, sibling: this.#siblingNumbered(applied.sender) });
+    }
+  }
+
+  requestWatermark(request: ChannelReport): void {
+    this.#add(WATERMARK, request);
+  }
+
+  /** The answer joins the stream, behind all forwards of earlier activations. */
+  passWatermark(request: ChannelReport): void {
+    this.#add(WATERMARK_PASSED, request, { channel: request.channel, sender: this.#instance.number });
+  }
+
+  take(): readonly Message[] {
+    const due = this.#due;
+    this.#due = [];
+    return due;
+  }
+
+  read({ payload }: Message): ChannelReport {
+    const [reporter, channel, count] = decodePayload(payload) as readonly [number, InternalChannel, number];
+    return { sibling: this.#siblingNumbered(reporter), channel, count };
+  }
+
+  #add(handler: string, { sibling, channel, count }: ChannelReport, stream?: ForwardStream): void {
+    const { number, node } = this.#instance;
+    const payload = encodePayload([number, channel, count]);
+    this.#due.push(createMessage({ destination: sibling, handler, from: node, payload, stream }));
+  }
+
+  #siblingNumbered(number: number): DeployedInstance {
+    const sibling = this.#siblings.find((instance) => instance.number === number);
+    if (sibling === undefined) throw new Error(`${printInstance(this.#instance)} has no sibling ${String(number)}.`);
+    return sibling;
+  }
+}

@@ -1,0 +1,238 @@
+/** Writes the messages for one link into batches; see batchFormat.ts. */
+import type { DeployedNode } from "../wire/address.ts";
+import { Block, encodedOf, type Encoded } from "../wire/codec/block.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import type { Fragment } from "../wire/fragment.ts";
+import { ExtendedMessage, type Message, type ReplyAddress } from "../wire/message.ts";
+import {
+  BATCH_FRAME,
+  BATCH_HEADER_BYTES,
+  CHANNELS,
+  ENTRY_HEADER_BYTES,
+  HAS_ASK,
+  HAS_CAUSE,
+  HAS_DEADLINE,
+  HAS_FRAGMENT,
+  HAS_ROUND,
+  HAS_STREAM,
+  HAS_TRACE,
+  LENGTH_BYTES,
+  MAX_HEADER_BYTES,
+  NAME_ENTRY,
+} from "./batchFormat.ts";
+import { NAMED_CLIENTS, type Numbering } from "./numbering.ts";
+
+/** Receives a frame whose bytes are never overwritten, and the number of its messages. */
+export type OnBatch = (frame: Uint8Array, messages: number) => void;
+
+/** Blocks double in size, so that an idle link keeps little memory. A batch lies in one block. */
+const FIRST_BLOCK_BYTES = 1024;
+const BLOCK_BYTES = 64 * 1024;
+const NO_BLOCK = new Block(new Uint8Array(0));
+const FRAME_HEADER_BYTES = LENGTH_BYTES + BATCH_HEADER_BYTES;
+
+/** Above this length, a native copy is faster than a loop. */
+const SHORT_COPY = 192;
+
+/** About fifty days. No request waits that long in a queue. */
+const LONGEST_WAIT = 2 ** 32 - 1;
+
+export class BatchWriter {
+  readonly #numbering: Numbering;
+  readonly #onBatch: OnBatch;
+  #block = NO_BLOCK;
+  #capacity = 0;
+  /** The open batch lies between these positions. */
+  #start = 0;
+  #position = 0;
+  #messages = 0;
+  #hasRequests = false;
+  /** The slots of the clients that this link has named. */
+  readonly #slots = new Map<DeployedNode, number>();
+  /** The handler of the latest message, which most messages of a link repeat. */
+  #handlerName = "";
+  #handlerNumber = 0;
+
+  constructor(numbering: Numbering, onBatch: OnBatch) {
+    this.#numbering = numbering;
+    this.#onBatch = onBatch;
+  }
+
+  /** The bytes of the open batch. */
+  get size(): number {
+    return this.#position - this.#start;
+  }
+
+  /** Adds a message to the open batch, and seals that before if it is full. */
+  append(message: Message): void {
+    const { destination, from, handler } = message;
+    const { nodes, instances } = this.#numbering;
+    const isToServer = destination.number >= 0 && destination.number < instances;
+    const isFromServer = from.number >= 0 && from.number < nodes;
+    if (!(isToServer && isFromServer) && this.#slots.size > NAMED_CLIENTS - 2) this.#slots.clear();
+    const to = isToServer ? destination.number : instances + this.#slotOf(destination.node);
+    const sender = isFromServer ? from.number : nodes + this.#slotOf(from);
+    if (handler !== this.#handlerName) {
+      this.#handlerName = handler;
+      this.#handlerNumber = this.#numberOf(handler);
+    }
+
+    const start = this.#beginEntry(message.end - message.start);
+    this.#position = start + ENTRY_HEADER_BYTES;
+    const flags = message instanceof ExtendedMessage ? this.#writeExtensions(message) : 0;
+    this.#endEntry(start, this.#handlerNumber | (flags << 16), to | (sender << 16), message);
+    this.#messages++;
+  }
+
+  /** Hands the open batch over, if there is one. */
+  seal(): void {
+    const { bytes, view } = this.#block;
+    const start = this.#start;
+    const end = this.#position;
+    const messages = this.#messages;
+    if (end === start) return;
+    view.setUint32(start, end - start - LENGTH_BYTES);
+    view.setUint8(start + LENGTH_BYTES, BATCH_FRAME);
+    view.setUint8(start + LENGTH_BYTES + 1, Number(this.#hasRequests));
+    view.setUint16(start + LENGTH_BYTES + 2, messages, true);
+    this.#start = end;
+    this.#messages = 0;
+    this.#hasRequests = false;
+    // Otherwise each idle client would keep its last reply of 2 MB in memory.
+    if (this.#capacity > BLOCK_BYTES) this.#use(NO_BLOCK);
+    this.#onBatch(bytes.subarray(start, end), messages);
+  }
+
+  #numberOf(handler: string): number {
+    return this.#numbering.handlers.get(handler) ?? 0;
+  }
+
+  /** An unlisted client may have several objects. Each then takes a slot. */
+  #slotOf(client: DeployedNode): number {
+    return this.#slots.get(client) ?? this.#name(client);
+  }
+
+  #name(client: DeployedNode): number {
+    const slot = this.#slots.size;
+    this.#slots.set(client, slot);
+    const name = encodedOf(encodePayload([client.role, client.id]));
+    const start = this.#beginEntry(name.end);
+    this.#position = start + ENTRY_HEADER_BYTES;
+    this.#endEntry(start, NAME_ENTRY, slot, name);
+    return slot;
+  }
+
+  /** Makes room for an entry, and returns its position. */
+  #beginEntry(payloadBytes: number): number {
+    const needed = FRAME_HEADER_BYTES + MAX_HEADER_BYTES + payloadBytes;
+    if (this.#position + needed > this.#capacity) this.#beginBlock(needed);
+    return this.#position === this.#start ? this.#position + FRAME_HEADER_BYTES : this.#position;
+  }
+
+  #beginBlock(needed: number): void {
+    const doubled = Math.min(Math.max(2 * this.#capacity, FIRST_BLOCK_BYTES), BLOCK_BYTES);
+    this.seal();
+    this.#use(new Block(Buffer.allocUnsafeSlow(Math.max(doubled, needed))));
+  }
+
+  #use(block: Block): void {
+    this.#block = block;
+    this.#capacity = block.bytes.length;
+    this.#start = this.#position = 0;
+  }
+
+  #endEntry(start: number, handlerAndFlags: number, addresses: number, payload: Encoded): void {
+    const block = this.#block;
+    const end = copyPayload(payload, block, this.#position);
+    block.view.setInt32(start, end - start, true);
+    block.view.setInt32(start + 4, handlerAndFlags, true);
+    block.view.setInt32(start + 8, addresses, true);
+    this.#position = end;
+  }
+
+  /** Returns their flags. */
+  #writeExtensions({ ask, expires, stream, round, fragment, trace, cause }: ExtendedMessage): number {
+    let flags = 0;
+    if (ask !== undefined) {
+      flags |= HAS_ASK;
+      this.#writeAsk(ask);
+    }
+    if (expires !== undefined) {
+      flags |= HAS_DEADLINE;
+      this.#writeUint32(Math.min(Math.max(0, Math.ceil(expires - performance.now())), LONGEST_WAIT));
+    }
+    this.#hasRequests ||= flags !== 0;
+    if (stream !== undefined) {
+      flags |= HAS_STREAM;
+      this.#writeUint16(CHANNELS.indexOf(stream.channel));
+      this.#writeUint16(stream.sender);
+    }
+    if (round !== undefined) {
+      flags |= HAS_ROUND;
+      this.#writeFloat64(round);
+    }
+    if (fragment !== undefined) {
+      flags |= HAS_FRAGMENT;
+      this.#writeFragment(fragment);
+    }
+    if (trace !== undefined) {
+      flags |= HAS_TRACE;
+      this.#writeAscii(trace);
+    }
+    const slot = cause && this.#numbering.causes?.toSlot(cause);
+    if (slot !== undefined) {
+      flags |= HAS_CAUSE;
+      this.#writeUint32(slot);
+    }
+    return flags;
+  }
+
+  #writeAsk({ component, partition, id }: ReplyAddress): void {
+    this.#writeUint16(component);
+    this.#writeUint16(partition);
+    this.#block.view.setUint8(this.#position++, id.length);
+    this.#writeAscii(id);
+  }
+
+  #writeFragment({ epoch, round, ordinal, partition, partitions, by }: Fragment): void {
+    for (const count of [epoch, round, ordinal]) this.#writeFloat64(count);
+    for (const number of [partition, partitions, this.#numberOf(by)]) this.#writeUint16(number);
+  }
+
+  #writeAscii(text: string): void {
+    const { view } = this.#block;
+    const position = this.#position;
+    for (let i = 0; i < text.length; i++) view.setUint8(position + i, text.charCodeAt(i));
+    this.#position = position + text.length;
+  }
+
+  #writeUint16(value: number): void {
+    this.#block.view.setUint16(this.#position, value, true);
+    this.#position += 2;
+  }
+
+  #writeUint32(value: number): void {
+    this.#block.view.setUint32(this.#position, value, true);
+    this.#position += 4;
+  }
+
+  #writeFloat64(value: number): void {
+    this.#block.view.setFloat64(this.#position, value, true);
+    this.#position += 8;
+  }
+}
+
+/** Returns the position after the copy. */
+function copyPayload({ block, start, end }: Encoded, target: Block, position: number): number {
+  const size = end - start;
+  const from = block.view;
+  const to = target.view;
+  if (size > SHORT_COPY) target.bytes.set(block.bytes.subarray(start, end), position);
+  else if (size < 4) for (let i = 0; i < size; i++) to.setUint8(position + i, from.getUint8(start + i));
+  else {
+    // The last word overlaps the one before it.
+    for (let i = 0; i < size - 4; i += 4) to.setInt32(position + i, from.getInt32(start + i, true), true);
+    to.setInt32(position + size - 4, from.getInt32(end - 4, true), true);
+  }
+  return position + size;
+}

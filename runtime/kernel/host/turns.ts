@@ -1,0 +1,73 @@
+/**
+ * Groups the activations of one instance into *turns*, and holds the batch of each turn at the *gate*. The batch is the
+ * unit of every guarantee on output, so none of them costs anything for a message.
+ *
+ * This makes `this.promised = m.ballot; from.promise(...)` safe for a durable `promised`: the batch leaves only when all
+ * records up to the end of its turn are on stable storage. The acknowledgement of a forward is a message of the batch, so
+ * it means "applied and stable".
+ */
+import type { Channels } from "../parts/coordinationPart.ts";
+import type { ActivationLog } from "../parts/durablePart.ts";
+import { MESSAGE_OVERHEAD_BYTES, type Emit } from "../wire/message.ts";
+import type { HostCounters } from "./hostOptions.ts";
+import type { Outbox } from "./outbox.ts";
+
+/** A batch of this weight ends its turn, so that the budget sees the output, and its receivers can begin. */
+const FULL_WEIGHT = 2048 * MESSAGE_OVERHEAD_BYTES;
+
+export interface TurnParts {
+  readonly outbox: Outbox;
+  readonly counters: Pick<HostCounters, "activations">;
+  readonly channels: Channels | undefined;
+  readonly log: Pick<ActivationLog, "endTurn"> | undefined;
+  readonly emit: Emit;
+}
+
+export class Turns {
+  isOpen = false;
+  /** The weight of the batches that wait for a sync. */
+  unsynced = 0;
+  readonly #parts: TurnParts;
+  readonly #outbox: Outbox;
+
+  constructor(parts: TurnParts) {
+    this.#parts = parts;
+    this.#outbox = parts.outbox;
+  }
+
+  get isFull(): boolean {
+    return this.#outbox.weight >= FULL_WEIGHT;
+  }
+
+  begin(): void {
+    this.isOpen = true;
+  }
+
+  /** Runs some work as a turn of its own, unless one is open. */
+  within<T>(work: () => T): T {
+    if (this.isOpen) return work();
+    this.begin();
+    try {
+      return work();
+    } finally {
+      this.end();
+    }
+  }
+
+  /** Seals the batch, and sends it or holds it. */
+  end(): void {
+    const { outbox, counters, channels, log, emit } = this.#parts;
+    const { activations } = counters;
+    this.isOpen = false;
+    for (const report of channels?.takeReports() ?? []) outbox.add(report);
+    const { weight } = outbox;
+    const batch = outbox.takeBatch();
+    const release = (): void => {
+      this.unsynced -= weight;
+      if (batch.length > 0) (channels?.pass ?? emit)(batch, activations);
+    };
+    this.unsynced += weight;
+    if (log === undefined) release();
+    else log.endTurn(release);
+  }
+}

@@ -1,0 +1,49 @@
+/** The unit in which a process receives, postpones and acknowledges messages. */
+import type { Caller, Message } from "./message.ts";
+
+/** A batch of messages that has arrived. They are created only as they are handled. */
+export interface Arrival {
+  /** The number of messages that are left. */
+  readonly size: number;
+  /** False if no message has a reply or a deadline. */
+  readonly hasRequests: boolean;
+  /** Present if the batch has come over a link. */
+  readonly caller: Caller | undefined;
+  /** Returns undefined if no message is left. A malformed one is dropped with all that follow it. */
+  next(): Message | undefined;
+  /** Must be called once, when no message is left and all have been handled. */
+  finish(): void;
+}
+
+/** Messages that exist already, such as those that a process sends to itself. */
+export class MessageList implements Arrival {
+  readonly caller = undefined;
+  readonly #messages: readonly Message[];
+  #position = 0;
+
+  constructor(
+    messages: readonly Message[],
+    readonly finish: () => void = () => undefined,
+  ) {
+    this.#messages = messages;
+  }
+
+  get size(): number {
+    return this.#messages.length - this.#position;
+  }
+
+  get hasRequests(): boolean {
+    return this.#messages.some(({ ask, expires }) => (ask ?? expires) !== undefined);
+  }
+
+  next(): Message | undefined {
+    return this.size > 0 ? this.#messages[this.#position++] : undefined;
+  }
+}
+
+/** Takes all messages of a batch. The caller still has to finish it. */
+export function takeMessages(arrival: Arrival): readonly Message[] {
+  const messages: Message[] = [];
+  for (let message = arrival.next(); message !== undefined; message = arrival.next()) messages.push(message);
+  return messages;
+}

@@ -1,9 +1,9 @@
 /**
  * The transformation that all of Riven's loaders share. It lowers `async` to generators, and makes a module look up
  * `Promise`, the timers, the clock and the random sources at each use: in the host during an activation, and otherwise
- * in Node. It also makes the module record its constants, which a rewritten system freezes. Application code passes
- * through it too, so all other text stays as it is, on its line. The result imports nothing from Riven. See
- * decorators/ambient.ts and runtime/kernel/scope/hostedGlobals.ts.
+ * in Node. It also makes the module record its constants, which a rewritten system freezes, and speeds up spreads.
+ * Application code passes through it too, so all other text stays as it is, on its line. The result imports nothing from
+ * Riven. See decorators/ambient.ts and runtime/kernel/scope/hostedGlobals.ts.
  */
 import { readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
@@ -17,7 +17,8 @@ import { keepClassName, withCheapNames } from "./binding/keepNames.ts";
 import { lowerAsync } from "./binding/lowerAsync.ts";
 import { recordConstants } from "./binding/recordConstants.ts";
 import { writtenNames } from "./binding/renamedVariables.ts";
-import { parseModule } from "./binding/syntax.ts";
+import { speedUpSpread } from "./binding/speedUpSpread.ts";
+import { parseModule, type Path } from "./binding/syntax.ts";
 import { exposeState } from "./binding/exposeState.ts";
 import { moduleNameOf, packageOf } from "./packageOf.ts";
 import { traceToProtocol } from "./sourceMaps.ts";
@@ -106,6 +107,7 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
     state.edit,
     lowerAsync(paths, edits, options?.isCovered),
     bindReferences(paths, edits, options?.isCovered),
+    (path: Path) => speedUpSpread(path, edits),
   ];
   let separators = 0;
   for (const path of paths) {

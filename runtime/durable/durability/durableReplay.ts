@@ -2,7 +2,8 @@
 import { define, type RawRecord } from "../../kernel/state/properties.ts";
 import { isDate } from "../../kernel/wire/codec/dates.ts";
 import { compile } from "../../kernel/wire/codec/compile.ts";
-import { encodedName, LearnedShapes } from "../../kernel/wire/codec/learnedShapes.ts";
+import { encodedName } from "../../kernel/wire/codec/heads.ts";
+import { LearnedShapes } from "./learnedShapes.ts";
 import { reading } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { isMap, isSet } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../../kernel/wire/codec/typedArrays.ts";
@@ -254,7 +255,7 @@ const SHAPES = new LearnedShapes((names) => {
     return `if (!reading.skip(names[${String(index)}])) return ${rest}; const v${String(index)} = read();`;
   });
   const text = `(read, readRest) => { ${reads.join("\n")} return { ${properties.join()} }; }`;
-  return compile("replay", { reading, names: names.map(encodedName) }, text) as RecordReader | undefined;
+  return compile("replay", { reading, names: names.map(encodedName) }, text) as RecordReader;
 });
 
 function replayError(content: string): Error {

@@ -18,15 +18,14 @@ import {
   type RoleSchema,
   type Schema,
 } from "../../../decorators/schema.ts";
-import { bytesOf, type Encoded } from "../wire/codec/block.ts";
+import type { Encoded } from "../wire/codec/block.ts";
 import type { PayloadRules } from "../wire/codec/payloadRules.ts";
-import { decodeMessage } from "../wire/codec/payloadDecoder.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { MessageShapes } from "../wire/codec/messageShapes.ts";
-import { compileAcceptor } from "./compileAcceptor.ts";
 import { createValidator, findMismatch } from "./findMismatch.ts";
 import { printMismatch } from "./printMismatch.ts";
+import { typeChecksOf } from "./typeChecksOf.ts";
 
 /**
  * Thrown at the send statement of an external role when the handler does not accept the message. The error's message
@@ -53,10 +52,15 @@ export interface InputRules {
    * @param isUnusual Also looks for a NaN that the plan excludes, and for too many levels.
    */
   findServerProblem(role: string, encoded: Encoded, isUnusual: boolean): string | undefined;
-  /** Decodes and validates the payload of a message from an external role. */
+  /**
+   * Decodes and validates the payload of a message from an external role.
+   *
+   * @param mayFreeze See `MessageShapes.read`.
+   */
   read(
     role: string,
     encoded: Encoded,
+    mayFreeze?: boolean,
   ): { readonly payload: unknown; readonly problem?: never } | { readonly problem: string };
   /**
    * Encodes and validates a message of an external role. The result is valid until the next write. Its `payload` agrees
@@ -87,9 +91,9 @@ export function createInputRules(
   if (schema === undefined || handlers === undefined) return undefined;
   const described: HandlerSchema | undefined = Object.hasOwn(handlers, handler) ? handlers[handler] : undefined;
   const declared: Schema = described?.payload ?? { kind: "undefined" };
-  const validate = createValidator(declared, schema.definitions, shapes.facts.includes("closed") ? "message" : "open");
-  let accepts: ((payload: unknown) => boolean) | undefined;
-  let reads = 0;
+  const isClosed = shapes.facts.includes("closed");
+  const validate = createValidator(declared, schema.definitions, isClosed ? "message" : "open");
+  shapes.checks = typeChecksOf(declared, schema.definitions, isClosed);
   const isServer = roleSchemaOf(schema, role)?.external === false;
   const senders = new Set(described?.senders);
   // Most handlers have one sender, and a comparison is cheaper than a lookup.
@@ -106,33 +110,50 @@ export function createInputRules(
       const mayFailToDecode = isUnusual && isServer;
       const problem = findSenderProblem(sender) ?? (mayFailToDecode ? findDecodingProblem(encoded, shapes) : undefined);
       if (problem !== undefined || described?.unproven?.includes(sender) !== true) return problem;
-      const mismatch = findMismatch(declared, shapes.read(encoded), schema.definitions);
+      const mismatch = findMismatch(declared, shapes.read(encoded, false), schema.definitions);
       return mismatch && printMismatch("payload", mismatch);
     },
-    read(sender, encoded) {
+    read(sender, encoded, mayFreeze) {
       const problem = findSenderProblem(sender);
       if (problem !== undefined) return { problem };
       try {
-        const payload = decodeMessage(bytesOf(encoded), shapes.reading, CLIENT_HEADROOM, true);
-        if (++reads === READS_BEFORE_COMPILING) accepts = compileAcceptor(declared);
-        const mismatch = accepts?.(payload) === true ? undefined : validate(payload);
+        const payload = shapes.readUntrusted(encoded, CLIENT_HEADROOM, mayFreeze);
+        const mismatch = shapes.isProven ? undefined : validate(payload);
         return mismatch === undefined ? { payload } : { problem: printMismatch("payload", mismatch) };
       } catch (error) {
         return { problem: problemOf(error) };
       }
     },
     write(sender, value, rules) {
-      const encoded = shapes.write(value, rules);
-      const read = input.read(sender, encoded);
+      const encoded = shapes.writeChecked(value, rules);
+      if (shapes.isProven && findSenderProblem(sender) === undefined) return new ProvenMessage(encoded, shapes);
+      const read = input.read(sender, encoded, false);
       return read.problem === undefined ? { encoded, payload: read.payload } : read;
     },
   };
   return input;
 }
 
+/** A message that was validated while it was encoded. It is decoded only if the sender needs its key. */
+class ProvenMessage {
+  readonly #shapes: MessageShapes;
+  #payload: unknown;
+
+  constructor(
+    readonly encoded: Encoded,
+    shapes: MessageShapes,
+  ) {
+    this.#shapes = shapes;
+  }
+
+  get payload(): unknown {
+    return (this.#payload ??= this.#shapes.read(this.encoded, false));
+  }
+}
+
 function findDecodingProblem(encoded: Encoded, shapes: MessageShapes): string | undefined {
   try {
-    shapes.readMessage(encoded);
+    shapes.readMessage(encoded, false);
     return undefined;
   } catch (error) {
     return problemOf(error);
@@ -143,9 +164,6 @@ function problemOf(error: unknown): string {
   if (!(error instanceof PayloadError)) throw error;
   return error.message.slice(0, LONGEST_PROBLEM).replace(/\.$/, "");
 }
-
-/** Generating code would slow down simulations, whose deployments see few messages. */
-const READS_BEFORE_COMPILING = 256;
 
 /** A server can wrap a client's payload in a message that another server accepts. */
 const CLIENT_HEADROOM = 2 * HEADROOM;

@@ -8,7 +8,8 @@
  * as is a journal that no field holds.
  */
 import { BOUND } from "../../../decorators/binding.ts";
-import { encodePayload, EncodingSite } from "../wire/codec/payloadEncoder.ts";
+import { bytesOf } from "../wire/codec/block.ts";
+import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import { limitedTo } from "../wire/codec/payloadRules.ts";
 import { MAX_FORWARD_BYTES } from "../wire/message.ts";
 
@@ -30,7 +31,7 @@ export class Journals {
   /** The entries of the running activation; undefined while there are none. */
   #entries: JournalEntry[] | undefined;
   #running = false;
-  readonly #site = new EncodingSite();
+  readonly #shapes = new MessageShapes();
 
   /** Creates the object that `journal()` returns. */
   create(): object {
@@ -82,6 +83,6 @@ export class Journals {
   #append(journal: object, record: unknown): void {
     const name = this.#names.get(journal) ?? "";
     if (!this.#running) throw new Error(`A record was appended to the journal ${name} outside a handler.`);
-    (this.#entries ??= []).push({ journal: name, record: encodePayload(record, this.#site, RECORD_RULES) });
+    (this.#entries ??= []).push({ journal: name, record: bytesOf(this.#shapes.write(record, RECORD_RULES)) });
   }
 }

@@ -2,7 +2,8 @@
 import { Lender } from "../../../runtime/coordination/loans/lender.ts";
 import { joinPieces } from "../../../runtime/coordination/loans/pieces.ts";
 import { StateTracker } from "../../../runtime/membrane/membraneTracker.ts";
-import { decodeMessage } from "../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import { encodedOf } from "../../../runtime/kernel/wire/codec/block.ts";
+import { MessageShapes } from "../../../runtime/kernel/wire/codec/messageShapes.ts";
 import type { RewrittenSystem } from "../../../runtime/index.ts";
 import { buildBudget } from "../../../tools/build/verificationJob.ts";
 import { verifyWithinBudget } from "../../../tools/verify/worker/verifyWithinBudget.ts";
@@ -36,7 +37,7 @@ describe("a value that the processes of a node cannot exchange", () => {
     // oxlint-disable-next-line typescript/unbound-method -- it is applied to the lender below
     const { apply } = Lender.prototype;
     jest.spyOn(Lender.prototype, "apply").mockImplementation(function (this: Lender, instance, pieces) {
-      decodeMessage(joinPieces(pieces), undefined, 0, true);
+      new MessageShapes().readUntrusted(encodedOf(joinPieces(pieces)), 0);
       apply.call(this, instance, pieces);
     });
     expect(await verifyAsBuild(readFixture("loan-stores-an-invalid-date"))).toMatch(/cannot store the changes/);

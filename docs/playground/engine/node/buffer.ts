@@ -49,3 +49,11 @@ for (const name of ["equals", "copy", "indexOf", "lastIndexOf"])
       return original.call(this, given, ...rest);
     };
   });
+
+export const isAscii = (bytes: Uint8Array): boolean => bytes.every((byte) => byte < 0x80);
+
+export const isUtf8 = (bytes: Uint8Array): boolean => Buffer.from(decoder.decode(bytes)).equals(bytes);
+
+export function transcode(bytes: Uint8Array, source: BufferEncoding, target: BufferEncoding): Buffer {
+  return Buffer.from(Buffer.from(bytes).toString(source), target);
+}

@@ -1,6 +1,6 @@
 /** Node's modules, as far as the compiler and the verifier use them. The build directs each `node:` import here. */
 import * as pathe from "pathe";
-import { Buffer } from "./buffer.ts";
+import { Buffer, isAscii, isUtf8, transcode } from "./buffer.ts";
 import { crc32, createHash, randomBytes, randomUUID } from "./crypto.ts";
 import { fs } from "./disk.ts";
 import { unsupported, withStubs } from "./unsupported.ts";
@@ -39,7 +39,7 @@ function onlyInHandlers(...names: readonly string[]): object {
 
 const MODULES: { [name: string]: object } = {
   assert: { AssertionError: class AssertionError extends Error {} },
-  buffer: { Buffer },
+  buffer: { Buffer, isAscii, isUtf8, transcode },
   crypto: { createHash, randomBytes, randomUUID, ...onlyInHandlers("randomInt") },
   fs,
   module: {

@@ -8,37 +8,32 @@
  */
 import { compile } from "./compile.ts";
 
-const LONGEST_AT_ONCE = 32;
+/** The native decoder is faster for a longer string. */
+const LONGEST = 32;
+
+/** Returns undefined if any of the bytes is not ASCII. */
+type AsciiReader = (source: Uint8Array, position: number) => string | undefined;
+
+function sourceOfReader(length: number): string {
+  if (length === 0) return '() => ""';
+  const units = Array.from({ length }, (_, index) => `u${String(index)}`);
+  const reads = units.map((unit, index) => `${unit} = source[position + ${String(index)}]`);
+  return `(source, position) => {
+    const ${reads.join(", ")};
+    return (${units.join(" | ")}) < 0x80 ? fromCharCode(${units.join(", ")}) : undefined;
+  }`;
+}
+
+/** Indexed by the length. */
+export const ASCII_READERS = compile(
+  "ascii",
+  { fromCharCode: String.fromCharCode },
+  `[${Array.from({ length: LONGEST + 1 }, (_, length) => sourceOfReader(length)).join(",\n")}]`,
+) as readonly AsciiReader[];
 
 /** Decodes `length` bytes at `start`. Returns undefined if any of them is not ASCII. */
 export function asciiText(source: Uint8Array, start: number, length: number): string | undefined {
-  const read = READERS[length];
-  return read === undefined ? fromUnits(source, start, length) : read(source, start);
+  if (length <= LONGEST) return ASCII_READERS[length]?.(source, start);
+  const [first, rest] = [asciiText(source, start, LONGEST), asciiText(source, start + LONGEST, length - LONGEST)];
+  return first === undefined || rest === undefined ? undefined : first + rest;
 }
-
-function fromUnits(source: Uint8Array, start: number, length: number): string | undefined {
-  const units = new Array<number>(length);
-  for (let i = 0; i < length; i++) {
-    const byte = source[start + i] ?? 0;
-    if (byte >= 0x80) return undefined;
-    units[i] = byte;
-  }
-  return String.fromCharCode(...units);
-}
-
-type AsciiReader = (source: Uint8Array, position: number) => string | undefined;
-
-const READERS: readonly (AsciiReader | undefined)[] = Array.from({ length: LONGEST_AT_ONCE + 1 }, (_, length) => {
-  const units = Array.from({ length }, (_unit, index) => `u${String(index)}`);
-  const reads = units.map((unit, index) => `${unit} = source[position + ${String(index)}]`);
-  return compile(
-    "ascii",
-    { fromCharCode: String.fromCharCode },
-    length === 0
-      ? '() => ""'
-      : `(source, position) => {
-          const ${reads.join(", ")};
-          return (${units.join(" | ")}) < 0x80 ? fromCharCode(${units.join(", ")}) : undefined;
-        }`,
-  ) as AsciiReader | undefined;
-});

@@ -6,9 +6,15 @@
 /** Memory that holds payloads. Positions count from the start of `bytes`. */
 export class Block {
   readonly view: DataView;
+  #buffer: Buffer | undefined;
 
   constructor(readonly bytes: Uint8Array) {
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+
+  /** The same memory, for Node's conversions of text. */
+  get buffer(): Buffer {
+    return (this.#buffer ??= Buffer.from(this.bytes.buffer, this.bytes.byteOffset, this.bytes.length));
   }
 }
 

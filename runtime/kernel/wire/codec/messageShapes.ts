@@ -1,19 +1,52 @@
 /**
- * Holds what the codec knows about one type of message: the shapes of its records, and whether to decode it frozen.
+ * Encodes and decodes one type of message, with code that it generates for the payloads that it has seen.
  *
  *     @On() put(m: { tags: string[] }) { this.count += m.tags.length; } // no code changes it, so it can be frozen
  *     @On() put(m: { tags: string[] }) { m.tags.sort(); }               // the handler needs a writable copy
  */
 import type { PayloadFact, ValuePath } from "../../../../decorators/schema.ts";
-import { bytesOf, encodedOf, type Encoded } from "./block.ts";
+import type { Encoded } from "./block.ts";
+import { findNaN } from "./findNaN.ts";
+import { generateReader, readUnexpected, type PayloadReader } from "./generateReader.ts";
+import { generateWriter, writeUnexpected, type PayloadWriter } from "./generateWriter.ts";
+import { Learner } from "./learner.ts";
+import { anticipate, begin, discard, finish, out } from "./output.ts";
+import { configure, decodeWritable, whole } from "./payloadDecoder.ts";
+import { abandon, encodePayload } from "./payloadEncoder.ts";
+import { PayloadError } from "./payloadError.ts";
 import type { PayloadRules } from "./payloadRules.ts";
-import { decodeMessage, decodePayload, DecodingSite } from "./payloadDecoder.ts";
-import { encodePayload, EncodingSite } from "./payloadEncoder.ts";
+import { HEADROOM } from "./plainData.ts";
+import { from, seek } from "./readLeaves.ts";
+import { NO_CHECKS, type TypeChecks } from "./typeChecks.ts";
 
-/** The learned payload shapes of one message type, for encoding and for decoding. */
+/** The functions for the current layout. Each is generated when it is first needed. */
+class Code {
+  read: PayloadReader | undefined;
+  readChecked: PayloadReader | undefined;
+  write: PayloadWriter | undefined;
+  writeChecked: PayloadWriter | undefined;
+  append: PayloadWriter | undefined;
+
+  constructor(reader?: PayloadReader, writer?: PayloadWriter) {
+    this.read = this.readChecked = reader;
+    this.write = this.writeChecked = this.append = writer;
+  }
+}
+
+const GENERAL_CODE = new Code(() => readUnexpected(0), writeUnexpected);
+
+/** The codec of one message type. */
 export class MessageShapes {
-  readonly writing = new EncodingSite();
-  readonly reading = new DecodingSite();
+  /** True unless the compiler has found that no code changes the payloads. */
+  readonly isWritable: boolean;
+  /** The tests of the declared type, for {@link readUntrusted} and {@link writeChecked}. Set it before either is used. */
+  checks: TypeChecks = NO_CHECKS;
+  /** True if the latest call of either method has shown that its payload passes them, and every other test of input. */
+  isProven = false;
+  readonly #compared: readonly ValuePath[];
+  readonly #learner = new Learner();
+  #code = GENERAL_CODE;
+  #lastSize = 0;
 
   /**
    * @param facts The default suits forwards, which no code changes.
@@ -23,8 +56,16 @@ export class MessageShapes {
     readonly facts: readonly PayloadFact[] = ["frozen"],
     compared: readonly ValuePath[] = [],
   ) {
-    this.reading.isWritable = !facts.includes("frozen");
-    this.reading.compared = compared;
+    this.isWritable = !facts.includes("frozen");
+    this.#compared = compared;
+  }
+
+  get reading(): this {
+    return this;
+  }
+
+  get writing(): this {
+    return this;
   }
 
   /**
@@ -33,23 +74,108 @@ export class MessageShapes {
    * @throws PayloadError or PayloadTooLarge, like {@link encodePayload}.
    */
   write(value: unknown, rules: PayloadRules): Encoded {
-    return encodedOf(encodePayload(value, this.writing, rules));
+    const learner = this.#learner;
+    const writer = (this.#code.write ??= generateWriter(learner.layout, NO_CHECKS, learner.hasRepeats));
+    return this.#encode(writer, value, rules);
   }
 
-  /** Decodes a payload, like {@link decodePayload}. */
-  read(encoded: Encoded): unknown {
-    return decodePayload(bytesOf(encoded), this.reading);
+  /** Like {@link write}, and sets {@link isProven}. */
+  writeChecked(value: unknown, rules: PayloadRules): Encoded {
+    const writer = (this.#code.writeChecked ??= generateWriter(this.#learner.layout, this.checks, false));
+    const encoded = this.#encode(writer, value, rules);
+    this.isProven = out.unexpectedBytes === 0 && !out.isUnproven && !out.isUnusual;
+    return encoded;
   }
 
-  /** Decodes a payload for a server, like {@link decodeMessage}. */
-  readMessage(encoded: Encoded): unknown {
-    return decodeMessage(bytesOf(encoded), this.reading);
+  /** Writes a value as one of the items of a larger payload, and returns the next position. */
+  append(position: number, value: unknown): number {
+    const writer = (this.#code.append ??= generateWriter(this.#learner.layout, NO_CHECKS, false));
+    const offset = position - out.start;
+    out.unexpectedBytes = 0;
+    const end = writer(position, value) as number;
+    this.#count({ block: out.block, start: out.start + offset, end }, out.unexpectedBytes);
+    return end;
+  }
+
+  /**
+   * Decodes a payload into a fresh value.
+   *
+   * @param mayFreeze False if nothing benefits from a frozen payload. Freezing takes about as long as decoding.
+   * @throws PayloadError when the bytes are not exactly one payload.
+   */
+  read(encoded: Encoded, mayFreeze = true): unknown {
+    configure(0, false, mayFreeze && !this.isWritable);
+    return this.#decode(this.#reader(), encoded, false);
+  }
+
+  /**
+   * Decodes a payload for a server. It also rejects NaN in the columns that a proof compares, because a maximum or a
+   * threshold over NaN would depend on the order of arrival.
+   */
+  readMessage(encoded: Encoded, mayFreeze = true): unknown {
+    configure(HEADROOM, false, mayFreeze && !this.isWritable);
+    return this.#decode(this.#reader(), encoded, true);
+  }
+
+  /**
+   * Decodes a payload of a client, and sets {@link isProven}. It also rejects colliding keys, and any invalid date,
+   * because the analysis assumes that `toISOString` succeeds for input.
+   *
+   * @param headroom The number of levels by which the payload must stay below the nesting limit.
+   */
+  readUntrusted(encoded: Encoded, headroom: number, mayFreeze = true): unknown {
+    configure(headroom, true, mayFreeze && !this.isWritable);
+    return this.#decode((this.#code.readChecked ??= generateReader(this.#learner.layout, this.checks)), encoded, true);
+  }
+
+  #reader(): PayloadReader {
+    return (this.#code.read ??= generateReader(this.#learner.layout, NO_CHECKS));
+  }
+
+  #encode(writer: PayloadWriter, value: unknown, rules: PayloadRules): Encoded {
+    const start = begin(rules);
+    let encoded: Encoded;
+    try {
+      const end = writer(anticipate(start, this.#lastSize), value);
+      if (typeof end !== "number") {
+        discard();
+        return end;
+      }
+      encoded = finish(end);
+    } catch (error) {
+      throw abandon(error, value);
+    }
+    this.#lastSize = encoded.end - encoded.start;
+    this.#count(encoded, out.unexpectedBytes);
+    return encoded;
+  }
+
+  #decode(reader: PayloadReader, encoded: Encoded, isMessage: boolean): unknown {
+    const { block } = encoded;
+    seek(block.bytes, encoded.start, encoded.end);
+    const payload = whole(reader(block.view));
+    if (from.isUnusual && isMessage) this.#refuseUnusual(payload);
+    this.isProven = from.unexpectedBytes === 0 && !from.isUnproven;
+    this.#count(encoded, from.unexpectedBytes);
+    return payload;
+  }
+
+  #refuseUnusual(payload: unknown): void {
+    if (from.isUntrusted && from.hasInvalidDate)
+      throw new PayloadError("payload holds an invalid Date. Send null, or omit it.");
+    for (const column of this.#compared) {
+      const found = findNaN(payload, column);
+      if (found !== undefined)
+        throw new PayloadError(`payload${found}, but a proof of the plan compares it. Send another value.`);
+    }
+  }
+
+  #count(encoded: Encoded, unexpectedBytes: number): void {
+    if (this.#learner.count(encoded, unexpectedBytes)) this.#code = new Code();
   }
 }
 
-const WRITABLE = new MessageShapes([]);
-
 /** Returns the writable copy that a receiver would get. Unlike `structuredClone`, it keeps a `Buffer`. */
 export function copyPayload(payload: unknown): unknown {
-  return decodePayload(encodePayload(payload), WRITABLE.reading);
+  return decodeWritable(encodePayload(payload));
 }

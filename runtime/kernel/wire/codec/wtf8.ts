@@ -17,7 +17,7 @@ const ENCODED_SURROGATE = /(\xed[\xa0-\xbf][\x80-\xbf])/;
 
 /** Tests whether UTF-8 can represent a string. */
 export function isWellFormed(text: string): boolean {
-  return !LONE_SURROGATE.test(text);
+  return (text as unknown as { isWellFormed(): boolean }).isWellFormed();
 }
 
 export function encodeWtf8(text: string): Uint8Array {

@@ -10,7 +10,7 @@ import util, { format, inspect, isDeepStrictEqual, types } from "node:util";
 import { deserialize, serialize } from "node:v8";
 import { pino } from "pino";
 import { sink } from "../../../../decorators/index.ts";
-import { decodeMessage } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { fault } from "../../../support/fault.ts";
 import { Stage, type Actor } from "../../async/stage.ts";
@@ -286,7 +286,7 @@ interface Setting {
 const onConstruct = (node: Actor): void =>
   void node.stored.set("classes", { n: 0, extra: [new Account(), new Money()] });
 const received = Object.entries(PLAIN_DATA).map(
-  ([name, make]) => [name, () => (decodeMessage(encodePayload({ x: make() })) as Any)["x"]] as const,
+  ([name, make]) => [name, () => (decodePayload(encodePayload({ x: make() })) as Any)["x"]] as const,
 );
 
 beforeAll(() => {
@@ -392,7 +392,7 @@ it("stores and sends a clone, although Jest's `structuredClone` belongs to anoth
 describe("across activations", () => {
   type Script = (state: Actor["stored"], step: () => Promise<void>) => Promise<unknown>;
   const entry = (n = 1): { n: number; list: number[] } => ({ n, list: [] });
-  const message = (): { n: number } => decodeMessage(encodePayload(entry())) as { n: number };
+  const message = (): { n: number } => decodePayload(encodePayload(entry())) as { n: number };
 
   /** Runs each script to its end before the next one starts. Every `step` ends an activation. */
   it.each<[string, (shared: { promise?: Promise<Any> }) => Script[]]>([

@@ -1,7 +1,9 @@
 import { decode as decodeCbor } from "cbor-x";
 import fc from "fast-check";
 import type { ValuePath } from "../../../../../decorators/schema.ts";
-import { decodeMessage, decodePayload, DecodingSite } from "../../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import { encodedOf } from "../../../../../runtime/kernel/wire/codec/block.ts";
+import { MessageShapes } from "../../../../../runtime/kernel/wire/codec/messageShapes.ts";
+import { decodePayload } from "../../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../../../../../runtime/kernel/wire/codec/payloadError.ts";
 
@@ -299,8 +301,32 @@ describe("malformed bytes", () => {
   });
 });
 
+describe("a long text", () => {
+  it.each(["a", "é", "ż", "\ufeff", "\ufffd", "😀", "\ud83d"])(
+    "of %j arrives, at each length of a faster path",
+    (unit) => {
+      for (const length of [32, 33, 48, 49, 1_023, 2_047, 2_048, 70_000]) {
+        const text = `${unit}${"a".repeat(length - 2)}${unit}`;
+        expect(decodePayload(encodePayload(text)) === text).toBe(true);
+      }
+    },
+  );
+
+  it.each([[0xff], [0xc0, 0x80], [0xed, 0xa0, 0x80], [0xe2, 0x82]])(
+    "is refused if it ends with the bytes %j…",
+    (...end) => {
+      for (const length of [40, 4_000]) {
+        const bytes = encodePayload("a".repeat(length)).slice();
+        bytes.set(end, bytes.length - end.length);
+        expect(() => decodePayload(bytes)).toThrow("text is not UTF-8");
+      }
+    },
+  );
+});
+
 describe("messages", () => {
-  const comparing = (path: ValuePath): DecodingSite => Object.assign(new DecodingSite(), { compared: [path] });
+  const decodeMessage = (bytes: Uint8Array, ...compared: ValuePath[]): unknown =>
+    new MessageShapes(["frozen"], compared).readMessage(encodedOf(bytes));
   const SCORES: ValuePath = ["rows", { each: "value" }, "score"];
 
   it.each<[unknown, ValuePath, string]>([
@@ -313,12 +339,12 @@ describe("messages", () => {
   ])("cannot contain NaN where a proof compares it: %j", (value, path, reason) => {
     const bytes = encodePayload(value);
     expect(() => decodeMessage(bytes)).not.toThrow();
-    expect(() => decodeMessage(bytes, comparing(path))).toThrow(reason);
+    expect(() => decodeMessage(bytes, path)).toThrow(reason);
   });
 
   it("may contain NaN beside a compared column", () => {
     const value = { score: Number.NaN, rows: [{ score: 1, mean: Number.NaN }] };
-    expect(decodeMessage(encodePayload(value), comparing(SCORES))).toEqual(value);
+    expect(decodeMessage(encodePayload(value), SCORES)).toEqual(value);
   });
 
   it("may contain any other number", () => {

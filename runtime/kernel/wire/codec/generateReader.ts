@@ -1,0 +1,282 @@
+/**
+ * Generates the reader for a layout. It produces the values and the errors of the general routine, to which it leaves
+ * each item that the layout does not describe. For `{ id: "b1" }`, it is in essence:
+ *
+ *     if (p + 4 >= end || view.getInt32(p, true) !== 0x646962a1) return reread(start, 0); // the head, and the name
+ *     p += 4;
+ *     const id = source[p] >> 5 === 3 ? readText(…) : readUnexpected(1);
+ *     return finished({ id });
+ *
+ * Each container has a function, which keeps the position in a variable, and in the cursor only around calls.
+ */
+import { ASCII_READERS } from "./asciiText.ts";
+import {
+  ARRAY,
+  BYTES,
+  encodedName,
+  FALSE,
+  FLOAT,
+  MAJOR_BITS,
+  NEGATIVE,
+  NULL,
+  ONE_BYTE_HEAD,
+  RECORD,
+  shortHead,
+  TAG,
+  TAG_BUFFER,
+  TAG_MAP,
+  TEXT,
+  TRUE,
+  UNDEFINED,
+  UNSIGNED,
+} from "./heads.ts";
+import type { LeafKind, PayloadLayout, RecordLayout } from "./layout.ts";
+import { finished, readBuffer, readDictionary, readMap, readValue } from "./payloadDecoder.ts";
+import { check, firstOf, lines, GeneratedProgram, type Branch } from "./program.ts";
+import { from, readArgument, readByte, readBytes, readLength, readText } from "./readLeaves.ts";
+import type { CheckedField, TypeChecks } from "./typeChecks.ts";
+
+/** Reads the value at the cursor. The view is that of the cursor's source. */
+export type PayloadReader = (view: DataView) => unknown;
+
+/** A longer array grows with its elements, because a peer chooses the length. */
+const LONGEST_PREALLOCATED = 4096;
+
+export function generateReader(layout: PayloadLayout, checks: TypeChecks): PayloadReader {
+  const program = new GeneratedProgram();
+  const read = new ReaderGenerator(program).readerOf(layout, checks, 0);
+  return program.compile("reader", SCOPE, read) as PayloadReader;
+}
+
+/** Reads an item for which there is no generated code, and counts its bytes. */
+export function readUnexpected(depth: number): unknown {
+  const start = from.position;
+  const value = readValue(from.headroom + depth);
+  from.unexpectedBytes += from.position - start;
+  return value;
+}
+
+/** Starts a record again, whose names are not the expected ones. */
+function reread(start: number, depth: number): unknown {
+  from.position = start;
+  return readUnexpected(depth);
+}
+
+const SCOPE = {
+  ...{ from, finished, reread, readUnexpected, ASCII_READERS },
+  ...{ readArgument, readBuffer, readByte, readBytes, readLength, readMap, readDictionary, readText },
+  ...{ Array, Buffer, Math },
+};
+
+/** Begins each generated function. */
+const PROLOGUE = "const { source, end } = from;\nlet p = from.position, head;";
+/** Loads the first byte of an item. After the end, it is one that begins no item, so the general routine throws. */
+const LOAD_HEAD = "head = p < end ? source[p] : 0xff;";
+
+class ReaderGenerator {
+  readonly #program: GeneratedProgram;
+
+  constructor(program: GeneratedProgram) {
+    this.#program = program;
+  }
+
+  /** Returns the source of a function that reads and checks one value. */
+  readerOf(layout: PayloadLayout, checks: TypeChecks, depth: number): string {
+    const read = this.#read(layout, checks, "value", depth);
+    return functionOf(lines("let value;", LOAD_HEAD, read, check("from", checks.ofValue("value"))), "value");
+  }
+
+  /** Returns the statements that read the item which begins with `head` at `p` into a variable, and advance `p`. */
+  #read(layout: PayloadLayout, checks: TypeChecks, value: string, depth: number): string {
+    const branches = [...layout.leaves].sort().flatMap((kind) => leafBranches(kind, checks, value));
+    branches.push(...this.#containerBranches(layout, checks, value, depth));
+    return firstOf(branches, call(value, `readUnexpected(${String(depth)})`));
+  }
+
+  #containerBranches(
+    { record, elements, mapValues }: PayloadLayout,
+    checks: TypeChecks,
+    value: string,
+    depth: number,
+  ): Branch[] {
+    const branches: Branch[] = [];
+    const entries = (kind: "dictionary" | "map", layout: PayloadLayout, start: string, skipped: number): string => {
+      const { test, parts } = checks.ofCollection(kind);
+      const read = this.#program.define("readEntry", this.readerOf(layout, parts, depth + 1));
+      const expression = `${start}from.headroom + ${String(depth)}, () => ${read}(view))`;
+      return lines(call(value, expression, skipped), check("from", test));
+    };
+    if (record?.form === "dictionary") {
+      branches.push([hasMajor(RECORD), entries("dictionary", record.values, "readDictionary(readLength(head), ", 1)]);
+    } else if (record !== undefined) {
+      const read =
+        record.form === "fixed"
+          ? this.#fixedRecord(record.fields, checks, depth)
+          : this.#optionalRecord(record, checks, depth);
+      branches.push([hasMajor(RECORD), call(value, `${this.#program.define("readRecord", read)}(view)`)]);
+    }
+    if (elements !== undefined) {
+      const read = this.#program.define("readArray", this.#array(elements, checks, depth));
+      branches.push([hasMajor(ARRAY), call(value, `${read}(view)`)]);
+    }
+    if (mapValues !== undefined)
+      branches.push([isNext(MAP_TAG), entries("map", mapValues, "readMap(", MAP_TAG.length)]);
+    return branches;
+  }
+
+  #fixedRecord(layouts: ReadonlyMap<string, PayloadLayout>, checks: TypeChecks, depth: number): string {
+    const fields = [...layouts].map(([name, layout]) => ({
+      name,
+      layout,
+      value: this.#program.name("v"),
+      isAbsent: "false",
+    }));
+    const checked = checks.ofRecord(fields);
+    const giveUp = `return reread(start, ${String(depth)});`;
+    const reads = fields.map(({ name, layout, value }, index) => {
+      const prefix = [...(index === 0 ? shortHead(RECORD, fields.length) : []), ...encodedName(name)];
+      return lines(
+        `if (!(${isNext(prefix)})) ${giveUp}`,
+        `p += ${String(prefix.length)};`,
+        `let ${value};`,
+        "head = source[p];",
+        this.#read(layout, checked.ofField(name), value, depth + 1),
+      );
+    });
+    // The general routine compares the size with the remaining bytes before it meets any other fault.
+    const start = `const start = p;\nif (p + ${String(fields.length + 2)} > end) ${giveUp}`;
+    return functionOf(lines(start, ...reads, check("from", checked.test)), `finished(${literalOf(fields)})`);
+  }
+
+  #optionalRecord(record: Extract<RecordLayout, { form: "optional" }>, checks: TypeChecks, depth: number): string {
+    const fields = [...record.fields].map(([name, layout]) => {
+      const value = this.#program.name("v");
+      return { name, layout, value, index: `${value}Index`, isAbsent: `${value}Index < 0` };
+    });
+    const checked = checks.ofRecord(fields);
+    const reads = fields.map(({ name, layout, value, index, isAbsent }): Branch => {
+      const bytes = encodedName(name);
+      const body = lines(
+        `p += ${String(bytes.length)};`,
+        `${index} = index;`,
+        "head = source[p];",
+        this.#read(layout, checked.ofField(name), value, depth + 1),
+      );
+      return [`first === ${String(bytes[0])} && ${isAbsent} && ${isNext(bytes)}`, body];
+    });
+    // A literal is several times faster than assignments, which serve the rarer orders.
+    const literals = record.orders.map((order): Branch => {
+      const present = order.flatMap((name) => fields.filter((field) => field.name === name));
+      const tests = present.map(({ index }, position) => `${index} === ${String(position)}`);
+      return [[`size === ${String(order.length)}`, ...tests].join(" && "), `record = ${literalOf(present)};`];
+    });
+    const assignments = fields.map(
+      ({ name, value, index }) => `if (${index} === index) record[${JSON.stringify(name)}] = ${value};`,
+    );
+    const body = lines(
+      "const start = p;",
+      ...fields.map(({ value, index }) => `let ${value}, ${index} = -1;`),
+      READ_SIZE,
+      forEachIndex(
+        "const first = p < end ? source[p] : 0xff;",
+        firstOf(reads, `return reread(start, ${String(depth)});`),
+      ),
+      check("from", checked.test),
+      "let record;",
+      firstOf(literals, lines("record = {};", forEachIndex(...assignments))),
+    );
+    return functionOf(body, "finished(record)");
+  }
+
+  #array(elements: PayloadLayout, checks: TypeChecks, depth: number): string {
+    const { test, parts } = checks.ofCollection("array");
+    const body = lines(
+      READ_SIZE,
+      `const array = new Array(Math.min(size, ${String(LONGEST_PREALLOCATED)}));`,
+      forEachIndex(
+        "let value;",
+        LOAD_HEAD,
+        this.#read(elements, parts, "value", depth + 1),
+        check("from", parts.ofValue("value")),
+        "array[index] = value;",
+      ),
+      check("from", test),
+    );
+    return functionOf(body, "finished(array)");
+  }
+}
+
+const READ_SIZE = "const size = readLength(readByte());\np = from.position;";
+const MAP_TAG = [TAG | 25, TAG_MAP >> 8, TAG_MAP & 0xff];
+const BUFFER_TAG = shortHead(TAG, TAG_BUFFER);
+
+function functionOf(body: string, result: string): string {
+  return lines("(view) => {", PROLOGUE, body, "from.position = p;", `return ${result};`, "}");
+}
+
+function forEachIndex(...statements: readonly string[]): string {
+  return lines("for (let index = 0; index < size; index++) {", ...statements, "}");
+}
+
+function literalOf(fields: readonly CheckedField[]): string {
+  return `{ ${fields.map(({ name, value }) => `${JSON.stringify(name)}: ${value}`).join(", ")} }`;
+}
+
+/** Returns the statements that assign the result of a function which reads at the cursor. */
+function call(value: string, expression: string, skipped = 0): string {
+  return lines(`from.position = p + ${String(skipped)};`, `${value} = ${expression};`, "p = from.position;");
+}
+
+function leafBranches(kind: LeafKind, checks: TypeChecks, value: string): readonly Branch[] {
+  const constant = (head: number, source: string): Branch => [
+    `head === ${String(head)}`,
+    `${value} = ${source};\np++;`,
+  ];
+  switch (kind) {
+    case "string": {
+      const length = `head - ${String(TEXT)}`;
+      const isShort = `(head ^ ${String(TEXT)}) < ${String(ONE_BYTE_HEAD)} && p + ${length} < end`;
+      return [
+        [`${isShort} && (${value} = ASCII_READERS[${length}](source, p + 1)) !== undefined`, `p += ${length} + 1;`],
+        [hasMajor(TEXT), call(value, "readText(readLength(head))", 1)],
+      ];
+    }
+    case "number":
+      return [
+        [hasMajor(UNSIGNED), call(value, "readArgument(head)", 1)],
+        [
+          `head === ${String(FLOAT)} && p + 8 < end`,
+          lines(`${value} = view.getFloat64(p + 1);`, `if (${value} !== ${value}) from.isUnusual = true;`, "p += 9;"),
+        ],
+        [hasMajor(NEGATIVE), call(value, "-1 - readArgument(head)", 1)],
+      ];
+    case "boolean":
+      return [[`(head | 1) === ${String(FALSE | TRUE)}`, `${value} = head === ${String(TRUE)};\np++;`]];
+    case "null":
+      return [constant(NULL, "null")];
+    case "undefined":
+      return [constant(UNDEFINED, "undefined")];
+    case "bytes": {
+      const checkBytes = check("from", checks.ofBytes(value));
+      return [
+        [hasMajor(BYTES), lines(call(value, "readBytes(readLength(head))", 1), checkBytes)],
+        [isNext(BUFFER_TAG), lines(call(value, "readBuffer()", BUFFER_TAG.length), checkBytes)],
+      ];
+    }
+  }
+}
+
+function hasMajor(major: number): string {
+  return `(head & ${String(MAJOR_BITS)}) === ${String(major)}`;
+}
+
+/** Tests whether these bytes are at `p`, and at least one more follows. It compares four at a time. */
+function isNext(bytes: readonly number[]): string {
+  const tests = [`p + ${String(bytes.length)} < end`];
+  if (bytes.length < 4) tests.push(...bytes.map((byte, offset) => `source[p + ${String(offset)}] === ${String(byte)}`));
+  for (let next = 0; bytes.length >= 4 && next < bytes.length; next += 4) {
+    const offset = Math.min(next, bytes.length - 4);
+    tests.push(`view.getInt32(p + ${String(offset)}, true) === ${String(Buffer.from(bytes).readInt32LE(offset))}`);
+  }
+  return tests.join(" && ");
+}

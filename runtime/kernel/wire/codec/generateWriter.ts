@@ -1,0 +1,301 @@
+/**
+ * Generates the writer for a layout. It produces the bytes of the general routine, to which it leaves each value that
+ * the layout does not describe. For `{ id: "b1" }`, it is in essence:
+ *
+ *     const isRecord = hasExactlyId(value);
+ *     let id;
+ *     if (isRecord) id = value["id"];
+ *     if (isRecord) {
+ *       out.view.setInt32(p, 0x646962a1, true); // the head of the record, and the name
+ *       p = typeof id === "string" ? writeText(p + 4, id) : writeUnexpected(p + 4, id, 1);
+ *     } else p = writeUnexpected(p, value, 0);
+ *
+ * It first gathers the properties of nested records, so that it can compare them with those of the previous payload.
+ * It reads each property once, so a getter cannot show the checks another value than the one that is sent.
+ */
+import type { Encoded } from "./block.ts";
+import { encodedName, FALSE, NULL, ONE_BYTE_HEAD, RECORD, shortHead, TRUE, UNDEFINED } from "./heads.ts";
+import { isFlat, type PayloadLayout, type LeafKind } from "./layout.ts";
+import { out, reserveItem } from "./output.ts";
+import { hasGetter, REFUSED, writeArrayHead, writeMap, writeRecord, writeValue } from "./payloadEncoder.ts";
+import { admitsRecord, kindOf, VIEWED } from "./plainData.ts";
+import { check, firstOf, lines, GeneratedProgram, type Branch } from "./program.ts";
+import type { TypeChecks } from "./typeChecks.ts";
+import { writeByteArray, writeHead, writeNumber, writeText } from "./writeLeaves.ts";
+
+/** Returns the next position, or the previous payload if that has the same bytes. */
+export type PayloadWriter = (position: number, value: unknown) => number | Encoded;
+
+/** The writer keeps the strings of the previous payload alive, unless that is longer than this. */
+const LONGEST_REPEATED = 16 * 1024;
+
+/** @param detectsRepeats True if payloads often equal their predecessor, as those of a broadcast do. */
+export function generateWriter(layout: PayloadLayout, checks: TypeChecks, detectsRepeats: boolean): PayloadWriter {
+  const program = new GeneratedProgram();
+  const generator = new WriterGenerator(program);
+  const code = generator.codeOf(layout, checks, "value", 0);
+  // Comparing a collection would cost as much as encoding it.
+  const write = detectsRepeats && isFlat(layout) ? unlessRepeated(program, code) : code.write;
+  const body = lines(code.gather, RESERVE, write, check("out", checks.ofValue("value")), "return p;");
+  return program.compile("writer", SCOPE, `function write(p, value) {\n${body}\n}`) as PayloadWriter;
+}
+
+/** Writes a value for which there is no generated code, and counts its bytes. */
+export function writeUnexpected(position: number, value: unknown, depth = 0): number {
+  const before = position - out.start;
+  const end = writeValue(position, value, depth);
+  out.unexpectedBytes += end - out.start - before;
+  return end;
+}
+
+/** Tests for a record that may be sent, but is not a literal of this realm. */
+function isOtherRecord(value: object): boolean {
+  return kindOf(value) === "record" && admitsRecord(value, out.rules.admits);
+}
+
+/** Writes the head of a record into the one byte that was left for it at `offset`, and returns the record's end. */
+function closeRecord(position: number, offset: number, size: number): number {
+  if (size < ONE_BYTE_HEAD) {
+    out.bytes[out.start + offset] = RECORD | size;
+    return position;
+  }
+  const end = reserveItem(position);
+  const head = out.bytes.slice(end, writeHead(end, RECORD, size));
+  const start = out.start + offset;
+  out.bytes.copyWithin(start + head.length, start + 1, end);
+  out.bytes.set(head, start);
+  return end + head.length - 1;
+}
+
+const SCOPE = {
+  ...{ out, reserveItem, closeRecord, isOtherRecord, hasGetter, kindOf, REFUSED, VIEWED },
+  ...{ writeArrayHead, writeByteArray, writeMap, writeNumber, writeRecord, writeText, writeUnexpected },
+  ...{ Array, Buffer, Object, Uint8Array },
+  // oxlint-disable-next-line typescript/unbound-method
+  hasOwn: Object.prototype.hasOwnProperty,
+};
+
+const RESERVE = "if (p > out.limit) p = reserveItem(p);";
+
+/** The statements for one value. */
+interface Code {
+  /** Reads the properties of fixed records into variables. */
+  readonly gather: string;
+  /** Writes the value at `p`, where there is room for one item, and advances `p`. */
+  readonly write: string;
+  /** The expressions that together determine the bytes of a flat value. */
+  readonly leaves: readonly string[];
+}
+
+class WriterGenerator {
+  readonly #program: GeneratedProgram;
+
+  constructor(program: GeneratedProgram) {
+    this.#program = program;
+  }
+
+  /** @param value The variable that holds the value. */
+  codeOf(layout: PayloadLayout, checks: TypeChecks, value: string, depth: number): Code {
+    const { record } = layout;
+    const branches = [...layout.leaves].sort().map((kind) => leafBranch(kind, checks, value));
+    branches.push(...this.#collectionBranches(layout, checks, value, depth));
+    const otherwise = `p = writeUnexpected(p, ${value}, ${String(depth)});`;
+    if (record?.form !== "fixed") return { gather: "", write: firstOf(branches, otherwise), leaves: [value] };
+    const isRecord = this.#program.name("isRecord");
+    const { gather, write, leaves } = this.#fixedRecord(record.fields, checks, value, isRecord, depth);
+    return {
+      gather,
+      write: firstOf([[isRecord, write], ...branches], otherwise),
+      leaves: [...leaves, isRecord, `(${isRecord} ? undefined : ${value})`],
+    };
+  }
+
+  #fixedRecord(
+    layouts: ReadonlyMap<string, PayloadLayout>,
+    checks: TypeChecks,
+    record: string,
+    isRecord: string,
+    depth: number,
+  ): Code {
+    const fields = [...layouts].map(([name, layout]) => ({
+      name,
+      layout,
+      value: this.#program.name("v"),
+      isAbsent: "false",
+    }));
+    const checked = checks.ofRecord(fields);
+    const parts = fields.map(({ name, layout, value }, index) => {
+      const code = this.codeOf(layout, checked.ofField(name), value, depth + 1);
+      const prefix = [...(index === 0 ? shortHead(RECORD, fields.length) : []), ...encodedName(name)];
+      return { ...code, write: lines(RESERVE, store(prefix), code.write) };
+    });
+    return {
+      gather: lines(
+        `const ${isRecord} = ${this.#shapeTest([...layouts.keys()])}(${record});`,
+        `let ${fields.map(({ value }) => value).join(", ")};`,
+        `if (${isRecord}) {`,
+        ...fields.map(({ name, value }) => `${value} = ${record}[${JSON.stringify(name)}];`),
+        "}",
+        ...parts.map(({ gather }) => gather),
+      ),
+      write: lines(...parts.map(({ write }) => write), check("out", checked.test)),
+      leaves: parts.flatMap(({ leaves }) => leaves),
+    };
+  }
+
+  /** Defines a test for a record with exactly these properties. V8 runs such a loop without a lookup or an allocation. */
+  #shapeTest(names: readonly string[]): string {
+    const list = this.#program.define("names", JSON.stringify(names));
+    const count = String(names.length);
+    const body = lines(
+      `if (!(${isRecordTest("value")})) return false;`,
+      "let index = 0;",
+      "for (const name in value)",
+      `if (index === ${count} || name !== ${list}[index++] || !hasOwn.call(value, name)) return false;`,
+      `return index === ${count} && !(out.rules.isStored && hasGetter(value, ${list}));`,
+    );
+    return this.#program.define("hasShape", `(value) => {\n${body}\n}`);
+  }
+
+  #collectionBranches(
+    { record, elements, mapValues }: PayloadLayout,
+    checks: TypeChecks,
+    value: string,
+    depth: number,
+  ): Branch[] {
+    const branches: Branch[] = [];
+    if (elements !== undefined) {
+      const isArray = `Array.isArray(${value}) && ${value}[VIEWED] === undefined && Object.getPrototypeOf(${value}) === Array.prototype`;
+      branches.push([isArray, `p = ${this.#array(elements, checks, depth)}(p, ${value});`]);
+    }
+    if (record?.form === "optional")
+      branches.push([isRecordTest(value), `p = ${this.#optionalRecord(record.fields, checks, depth)}(p, ${value});`]);
+    const entries = (kind: "dictionary" | "map", writer: string, layout: PayloadLayout): string => {
+      const { test, parts } = checks.ofCollection(kind);
+      const write = this.#program.define(
+        "writeEntry",
+        `(p, value) => {\n${this.#part(layout, parts, depth)}\nreturn p;\n}`,
+      );
+      return lines(`p = ${writer}(p, ${value}, ${String(depth)}, ${write});`, check("out", test));
+    };
+    if (record?.form === "dictionary")
+      branches.push([isRecordTest(value), entries("dictionary", "writeRecord", record.values)]);
+    if (mapValues !== undefined)
+      branches.push([`${isObjectTest(value)} && kindOf(${value}) === "map"`, entries("map", "writeMap", mapValues)]);
+    return branches;
+  }
+
+  /** Returns the statements that write and check `value`, a part of the collection at this depth. */
+  #part(layout: PayloadLayout, checks: TypeChecks, depth: number): string {
+    const { gather, write } = this.codeOf(layout, checks, "value", depth + 1);
+    return lines(gather, RESERVE, write, check("out", checks.ofValue("value")));
+  }
+
+  #array(elements: PayloadLayout, checks: TypeChecks, depth: number): string {
+    const { test, parts } = checks.ofCollection("array");
+    const body = lines(
+      "const { length } = array;",
+      "p = writeArrayHead(p, length);",
+      "for (let index = 0; index < length; index++) {",
+      "const value = array[index];",
+      "if (value === undefined && !(index in array)) throw REFUSED;",
+      this.#part(elements, parts, depth),
+      "}",
+      check("out", test),
+      "return p;",
+    );
+    return this.#program.define("writeArray", `(p, array) => {\n${body}\n}`);
+  }
+
+  #optionalRecord(layouts: ReadonlyMap<string, PayloadLayout>, checks: TypeChecks, depth: number): string {
+    const fields = [...layouts].map(([name, layout]) => {
+      const value = this.#program.name("v");
+      return { name, layout, value, isAbsent: `${value}IsAbsent` };
+    });
+    const checked = checks.ofRecord(fields);
+    const branches = fields.map(({ name, layout, value, isAbsent }): Branch => {
+      const { gather, write } = this.codeOf(layout, checked.ofField(name), value, depth + 1);
+      const body = lines(`${value} = value;`, `${isAbsent} = false;`, gather, store(encodedName(name)), write);
+      return [`name === ${JSON.stringify(name)}`, body];
+    });
+    const inside = String(depth + 1);
+    const body = lines(
+      "if (out.rules.isStored && hasGetter(record, Object.keys(record))) throw REFUSED;",
+      ...fields.map(({ value, isAbsent }) => `let ${value}, ${isAbsent} = true;`),
+      "const offset = p++ - out.start;",
+      "let size = 0;",
+      "for (const name in record) {",
+      "if (!hasOwn.call(record, name)) continue;",
+      "const value = record[name];",
+      "size++;",
+      RESERVE,
+      firstOf(branches, `p = writeUnexpected(writeUnexpected(p, name, 0), value, ${inside});`),
+      "}",
+      check("out", checked.test),
+      "return closeRecord(p, offset, size);",
+    );
+    return this.#program.define("writeRecord", `(p, record) => {\n${body}\n}`);
+  }
+}
+
+function leafBranch(kind: LeafKind, checks: TypeChecks, value: string): Branch {
+  switch (kind) {
+    case "string":
+      return [`typeof ${value} === "string"`, `p = writeText(p, ${value});`];
+    case "number":
+      return [`typeof ${value} === "number"`, `p = writeNumber(p, ${value});`];
+    case "boolean":
+      return [`typeof ${value} === "boolean"`, `out.bytes[p++] = ${value} ? ${String(TRUE)} : ${String(FALSE)};`];
+    case "null":
+      return [`${value} === null`, `out.bytes[p++] = ${String(NULL)};`];
+    case "undefined":
+      return [`${value} === undefined`, `out.bytes[p++] = ${String(UNDEFINED)};`];
+    case "bytes":
+      return [
+        `${value} instanceof Uint8Array`,
+        lines(`p = writeByteArray(p, ${value});`, check("out", checks.ofBytes(value))),
+      ];
+  }
+}
+
+/**
+ * A view of the membrane is left to the general routine, which makes fewer accesses to it. That test also tells V8 the
+ * hidden class, from which it knows the prototype without a call.
+ */
+function isObjectTest(value: string): string {
+  return `typeof ${value} === "object" && ${value} !== null && ${value}[VIEWED] === undefined`;
+}
+
+function isRecordTest(value: string): string {
+  return `${isObjectTest(value)} && (Object.getPrototypeOf(${value}) === Object.prototype || isOtherRecord(${value}))`;
+}
+
+/** Writes constant bytes, four at a time. The next item overwrites the padding. */
+function store(bytes: readonly number[]): string {
+  const padded = Buffer.from([...bytes, 0, 0, 0]);
+  const stores: string[] = [];
+  for (let offset = 0; offset < bytes.length; offset += 4)
+    stores.push(`out.view.setInt32(p + ${String(offset)}, ${String(padded.readInt32LE(offset))}, true);`);
+  return lines(...stores, `p += ${String(bytes.length)};`);
+}
+
+/** Returns statements that write a flat value, unless its leaves are those of the previous one. */
+function unlessRepeated(program: GeneratedProgram, { write, leaves }: Code): string {
+  const remembered = leaves.map((leaf) => ({ leaf, last: program.name("last") }));
+  program.declare(`let ${remembered.map(({ last }) => last).join(", ")};`);
+  // The size is negative while the variables do not describe the bytes. A termination may end their update halfway.
+  program.declare("const previous = { block: out.block, start: 0, end: 0 };\nlet size = -1;");
+  const isSame = remembered.map(({ leaf, last }) => `Object.is(${leaf}, ${last})`);
+  return lines(
+    `if (${isSame.join(" && ")} && size >= 0 && size <= out.rules.maxBytes) return previous;`,
+    write,
+    `if (out.unexpectedBytes === 0 && !out.isUnusual && p - out.start <= Math.min(out.rules.maxBytes, ${String(LONGEST_REPEATED)})) {`,
+    "size = -1;",
+    ...remembered.map(({ leaf, last }) => `${last} = ${leaf};`),
+    "if (previous.block !== out.block) previous.block = out.block;",
+    "previous.start = out.start;",
+    "previous.end = p;",
+    "size = p - out.start;",
+    "}",
+  );
+}

@@ -1,0 +1,160 @@
+/**
+ * Describes the values that have been seen at one place of a payload, so that code can be generated for them. Layouts
+ * are learned at run time, because no type tells the order of properties, and forwards have no declared type.
+ *
+ *     leader.voted({ id: "b1", slots: [4, 7] });
+ *
+ * After this message, the payload is a record with exactly `id` and `slots`, and the elements of `slots` are numbers.
+ */
+import { isMap, isObject } from "./plainData.ts";
+
+export type LeafKind = "string" | "number" | "boolean" | "null" | "undefined" | "bytes";
+
+type Names = readonly string[];
+
+export type RecordLayout =
+  /** Every record has had these properties, in this order. */
+  | { readonly form: "fixed"; readonly fields: Map<string, PayloadLayout> }
+  /** The records have had some of these properties, in any order. `orders` lists the first few combinations. */
+  | { readonly form: "optional"; readonly fields: Map<string, PayloadLayout>; readonly orders: readonly Names[] }
+  /** The names are data. */
+  | { readonly form: "dictionary"; readonly values: PayloadLayout };
+
+/** Each part is one alternative. Values of other kinds, such as dates, are not described. */
+export interface PayloadLayout {
+  readonly leaves: Set<LeafKind>;
+  record?: RecordLayout;
+  elements?: PayloadLayout;
+  mapValues?: PayloadLayout;
+}
+
+/** Bounds the generated code, which a peer could otherwise use to exhaust CPU time or memory. */
+const MAX_PLACES = 256;
+/** Far below the nesting limit, so generated code need not count levels. */
+const MAX_DEPTH = 12;
+const MAX_FIELDS = 64;
+/** If the records at one place have this many more names than the current one, the names are probably data. */
+const MAX_ABSENT_FIELDS = 24;
+/** A record that holds more objects than this, and nothing else, is probably a table. */
+const MAX_OBJECT_FIELDS = 16;
+const MAX_ORDERS = 16;
+const SAMPLED_PARTS = 64;
+/** Matches short, printable ASCII, which has one byte for each character. `__proto__` would set a literal's prototype. */
+const EMBEDDABLE_NAME = /^(?!__proto__$)[ -~]{1,64}$/;
+
+export function emptyLayout(): PayloadLayout {
+  return { leaves: new Set() };
+}
+
+/** Widens a layout so that it describes a decoded payload, as far as the bounds allow. */
+export function observe(layout: PayloadLayout, payload: unknown): void {
+  new Observation(MAX_PLACES - countPlaces(layout)).add(layout, payload, 0);
+}
+
+/** Tests whether a layout may have no room for a further record. */
+export function isFull(layout: PayloadLayout): boolean {
+  return countPlaces(layout) + MAX_FIELDS > MAX_PLACES;
+}
+
+/** Tests whether every described value has a fixed number of primitives, and nothing else. */
+export function isFlat({ leaves, record, elements, mapValues }: PayloadLayout): boolean {
+  if (leaves.has("bytes") || (elements ?? mapValues) !== undefined) return false;
+  return record === undefined || (record.form === "fixed" && [...record.fields.values()].every(isFlat));
+}
+
+function countPlaces(layout: PayloadLayout | undefined): number {
+  if (layout === undefined) return 0;
+  const { record, elements, mapValues } = layout;
+  const inRecord = record?.form === "dictionary" ? [record.values] : (record?.fields.values() ?? []);
+  return [...inRecord, elements, mapValues].reduce((sum, part) => sum + countPlaces(part), 1);
+}
+
+class Observation {
+  #placesLeft: number;
+
+  constructor(placesLeft: number) {
+    this.#placesLeft = placesLeft;
+  }
+
+  add(layout: PayloadLayout, value: unknown, depth: number): void {
+    const leaf = leafKindOf(value);
+    if (leaf !== undefined) layout.leaves.add(leaf);
+    else if (isObject(value) && depth < MAX_DEPTH) this.#addContainer(layout, value, depth + 1);
+  }
+
+  #addContainer(layout: PayloadLayout, value: object, depth: number): void {
+    if (Array.isArray(value)) {
+      if (layout.elements === undefined && this.#claim(1)) layout.elements = emptyLayout();
+      this.#addAll(layout.elements, value, depth);
+    } else if (isMap(value)) {
+      if (layout.mapValues === undefined && this.#claim(1)) layout.mapValues = emptyLayout();
+      this.#addAll(layout.mapValues, [...value.values()], depth);
+    } else if (Object.getPrototypeOf(value) === Object.prototype) {
+      this.#addRecord(layout, value as Readonly<Record<string, unknown>>, depth);
+    }
+  }
+
+  #addAll(layout: PayloadLayout | undefined, values: readonly unknown[], depth: number): void {
+    if (layout === undefined) return;
+    for (const value of sampleOf(values)) this.add(layout, value, depth);
+  }
+
+  #addRecord(layout: PayloadLayout, value: Readonly<Record<string, unknown>>, depth: number): void {
+    const record = this.#widen(layout.record, value);
+    if (record === undefined) return;
+    layout.record = record;
+    if (record.form === "dictionary") return this.#addAll(record.values, Object.values(value), depth);
+    for (const [name, field] of record.fields) if (Object.hasOwn(value, name)) this.add(field, value[name], depth);
+  }
+
+  /** Returns a layout that covers the names of a record, or undefined if there is no room for one. */
+  #widen(known: RecordLayout | undefined, value: object): RecordLayout | undefined {
+    if (known?.form === "dictionary") return known;
+    const names = Object.keys(value);
+    const orders = known?.form === "fixed" ? [[...known.fields.keys()]] : (known?.orders ?? []);
+    if (orders.some((order) => areEqual(order, names))) return known;
+    const added = names.filter((name) => known?.fields.has(name) !== true);
+    if (looksLikeDictionary(value, names, (known?.fields.size ?? 0) + added.length))
+      return known !== undefined || this.#claim(1) ? { form: "dictionary", values: emptyLayout() } : undefined;
+    if (!this.#claim(added.length)) return undefined;
+    const fields = new Map([...(known?.fields ?? []), ...added.map((name) => [name, emptyLayout()] as const)]);
+    if (known === undefined && names.length > 0) return { form: "fixed", fields };
+    return { form: "optional", fields, orders: [...orders, names].slice(0, MAX_ORDERS) };
+  }
+
+  #claim(places: number): boolean {
+    if (places > this.#placesLeft) return false;
+    this.#placesLeft -= places;
+    return true;
+  }
+}
+
+/** Where the last sampled part lay, as a share of its collection. */
+let sampledShare = 0;
+
+/** Steps by the golden ratio, which follows no period of the data, and reaches other parts in each payload. */
+function sampleOf(values: readonly unknown[]): readonly unknown[] {
+  if (values.length <= SAMPLED_PARTS) return values;
+  return Array.from({ length: SAMPLED_PARTS }, () => {
+    sampledShare = (sampledShare + (Math.sqrt(5) - 1) / 2) % 1;
+    return values[Math.floor(sampledShare * values.length)];
+  });
+}
+
+function areEqual(a: Names, b: Names): boolean {
+  return a.length === b.length && a.every((name, index) => name === b[index]);
+}
+
+/** @param fieldCount The number of names that this record and the earlier ones have together. */
+function looksLikeDictionary(record: object, names: readonly string[], fieldCount: number): boolean {
+  if (fieldCount > Math.min(MAX_FIELDS, names.length + MAX_ABSENT_FIELDS)) return true;
+  if (!names.every((name) => EMBEDDABLE_NAME.test(name))) return true;
+  return names.length > MAX_OBJECT_FIELDS && Object.values(record).every(isObject);
+}
+
+function leafKindOf(value: unknown): LeafKind | undefined {
+  if (value === null) return "null";
+  if (value instanceof Uint8Array) return "bytes";
+  const type = typeof value;
+  return (["string", "number", "boolean", "undefined"] as const).find((kind) => kind === type);
+}

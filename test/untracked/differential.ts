@@ -13,7 +13,7 @@ import {
   type RewrittenSystem,
   type SystemDefinition,
 } from "../../runtime/kernel/system/system.ts";
-import { encodePayload } from "../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { messageTo } from "../support/messages.ts";
 import { payloadOf } from "../fuzz/grammar/instance.ts";
 import { CLIENTS, type FuzzedProgram } from "../fuzz/grammar/printProgram.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
@@ -72,7 +72,7 @@ export function programSubject({ source, messages }: FuzzedProgram): Subject {
         world.restart();
         for (const message of messages) {
           const from = { role: "Client", id: message.from };
-          world.deliver(server, { handler: message.handler, from, payload: encodePayload(payloadOf(message)) });
+          world.deliver(messageTo(server, message.handler, from, payloadOf(message)));
         }
       }
     },

@@ -5,7 +5,7 @@ import { ALL_PARTS } from "../../runtime/loading/allParts.ts";
 import type { Deployment } from "../../runtime/kernel/system/deployment.ts";
 import type { DeployedInstance } from "../../runtime/kernel/wire/address.ts";
 import { decodePayload } from "../../runtime/kernel/wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { messageTo } from "../support/messages.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { protocolSubject } from "./differential.ts";
 
@@ -50,7 +50,7 @@ function hostOf(members: string, files: { readonly "riven.plan.ts"?: string } = 
     sent,
     problems,
     sync,
-    deliver: (handler: string, payload?: unknown) => host.deliver({ handler, from, payload: encodePayload(payload) }),
+    deliver: (handler: string, payload?: unknown) => host.deliver(messageTo(host.instance, handler, from, payload)),
     fireTimers: () => timers.splice(0).forEach((fire) => fire()),
     stored: (field: string) => replayFields(records).get(field),
   };

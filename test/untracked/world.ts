@@ -6,7 +6,7 @@ import { originals, rawOf } from "../../runtime/kernel/state/membraneViews.ts";
 import type { Deployment } from "../../runtime/kernel/system/deployment.ts";
 import { describeError } from "../../runtime/kernel/system/errors.ts";
 import { printInstance, type DeployedInstance } from "../../runtime/kernel/wire/address.ts";
-import type { Incoming, Outgoing } from "../../runtime/kernel/wire/message.ts";
+import type { Message } from "../../runtime/kernel/wire/message.ts";
 import { isBound } from "../../decorators/binding.ts";
 import { seededInputs } from "../../tools/performance/measure/seededInputs.ts";
 import { Random } from "../fuzz/generate/random.ts";
@@ -31,7 +31,7 @@ export class World {
   #hosts: readonly ComponentHost[] = [];
   /** The hosts that an ownership violation has stopped. */
   readonly #stopped = new Set<ComponentHost>();
-  #inFlight: Outgoing[] = [];
+  #inFlight: Message[] = [];
   #timers = new Map<string, () => void>();
   #syncs: (() => void)[] = [];
   #requests = 0;
@@ -61,8 +61,7 @@ export class World {
   step(): void {
     const random = this.#random;
     if (this.#inFlight.length > 0 && random.chance(0.9)) {
-      const [message] = this.#inFlight.splice(random.below(Math.min(3, this.#inFlight.length)), 1);
-      if (message !== undefined) this.deliver(message.destination, message);
+      this.deliver(this.#takeInFlight(random.below(Math.min(3, this.#inFlight.length))));
       return;
     }
     const ticks = this.#hosts.flatMap((host) =>
@@ -81,15 +80,25 @@ export class World {
     }
   }
 
-  deliver({ number }: DeployedInstance, arrival: Incoming): void {
-    const host = this.#hosts[number];
+  deliver(arrival: Message): void {
+    const host = this.#hosts[arrival.destination.number];
     if (host === undefined) return;
-    const pending = [...(host.channels?.accept(arrival) ?? [arrival])];
+    const { channels, turns } = host;
+    const accepted = channels === undefined ? arrival : turns.within(() => channels.accept(arrival));
+    const pending = accepted === undefined ? [] : [accepted];
     for (const message of pending) {
       this.#activate(host, () => host.deliver(message));
-      pending.push(...(host.channels?.takeWoken() ?? []));
+      pending.push(...(channels?.takeWoken() ?? []));
     }
-    for (const one of host.channels?.takeAcknowledgements() ?? []) this.#hosts[one.sender]?.channels?.acknowledge(one);
+  }
+
+  /** Takes the n-th message in flight, or the first of its stream, because links keep the order of forwards. */
+  #takeInFlight(n: number): Message {
+    const { stream, destination } = this.#inFlight[n] as Message;
+    const isOfStream = (other: Message): boolean =>
+      other.stream?.sender === stream?.sender && other.destination === destination;
+    const index = stream === undefined ? n : this.#inFlight.findIndex(isOfStream);
+    return this.#inFlight.splice(index, 1)[0] as Message;
   }
 
   #fire(host: ComponentHost, activate: () => unknown): void {

@@ -8,14 +8,14 @@ import {
   deploy,
   instances,
   type DeployedInstance,
-  type Outgoing,
+  type Message,
   type RoleRoutes,
   system,
 } from "../../../runtime/index.ts";
 import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
-import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { SimulatedClock } from "../../../tools/simulator/host/simulatedClock.ts";
 import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
+import { messageTo } from "../../support/messages.ts";
 
 export type Action = (node: Actor, say: (value: unknown) => void) => unknown;
 
@@ -91,7 +91,7 @@ interface StageOptions extends Partial<ComponentHostOptions> {
 const AUDIENCE = { role: "Audience", id: "audience" };
 
 export class Stage {
-  readonly sent: Outgoing[] = [];
+  readonly sent: Message[] = [];
   readonly failures: ActivationFailure[] = [];
   readonly stops: Error[] = [];
   readonly clock = new SimulatedClock(() => undefined);
@@ -149,21 +149,19 @@ export class Stage {
 
   act(run: Action, key = "a"): void {
     action = run;
-    this.#step(() => this.host.deliver({ handler: "act", from: AUDIENCE, payload: encodePayload({ key }) }));
+    this.#step(() => this.host.deliver(messageTo(this.host.instance, "act", AUDIENCE, { key })));
   }
 
   ask(run: Action): void {
     action = run;
     const ask = { component: 0, partition: 0, id: "request" };
-    this.#step(() =>
-      this.host.deliver({ handler: "answer", from: AUDIENCE, payload: encodePayload({ key: "a" }), ask }),
-    );
+    this.#step(() => this.host.deliver(messageTo(this.host.instance, "answer", AUDIENCE, { key: "a" }, { ask })));
   }
 
   /** Answers the n-th request of the actor. */
   reply(n: number, payload: unknown, from = AUDIENCE): void {
     const ask = this.sent.filter(({ handler }) => handler === "fetch")[n]?.ask;
-    this.#step(() => this.host.deliver({ handler: "fetch@reply", from, payload: encodePayload(payload), ask }));
+    this.#step(() => this.host.deliver(messageTo(this.host.instance, "fetch@reply", from, payload, { ask })));
   }
 
   /** Fires the n-th pending timer. */
@@ -177,7 +175,7 @@ export class Stage {
   /** Returns what `read` sees in an activation of its own. */
   read<T>(read: (node: Actor) => T): T {
     this.act((node, say) => say(read(node)));
-    return (decodePayload((this.sent.pop() as Outgoing).payload) as { value: T }).value;
+    return (decodePayload((this.sent.pop() as Message).payload) as { value: T }).value;
   }
 
   sync(): void {

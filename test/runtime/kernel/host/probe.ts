@@ -8,7 +8,7 @@ import type { RoleRoutes } from "../../../../runtime/kernel/routing/routingTable
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { messageTo } from "../../../support/messages.ts";
 
 export type Action = (node: Probe) => unknown;
 
@@ -107,7 +107,7 @@ export class Stage {
   ask(act: Action, key: unknown = ""): unknown {
     action = act;
     this.answers.length = 0;
-    this.host.deliver({ handler: "keyed", from: this.#from, payload: encodePayload({ key }) });
+    this.host.deliver(messageTo(this.host.instance, "keyed", this.#from, { key }));
     return this.answers.at(-1);
   }
 

@@ -125,30 +125,14 @@ export function createInputRules(
       }
     },
     write(sender, value, rules) {
-      const encoded = shapes.writeChecked(value, rules);
-      if (shapes.isProven && findSenderProblem(sender) === undefined) return new ProvenMessage(encoded, shapes);
+      const written = shapes.writeChecked(value, rules);
+      if (shapes.isProven && findSenderProblem(sender) === undefined) return written;
+      const { encoded } = written;
       const read = input.read(sender, encoded, false);
       return read.problem === undefined ? { encoded, payload: read.payload } : read;
     },
   };
   return input;
-}
-
-/** A message that was validated while it was encoded. It is decoded only if the sender needs its key. */
-class ProvenMessage {
-  readonly #shapes: MessageShapes;
-  #payload: unknown;
-
-  constructor(
-    readonly encoded: Encoded,
-    shapes: MessageShapes,
-  ) {
-    this.#shapes = shapes;
-  }
-
-  get payload(): unknown {
-    return (this.#payload ??= this.#shapes.read(this.encoded, false));
-  }
 }
 
 function findDecodingProblem(encoded: Encoded, shapes: MessageShapes): string | undefined {

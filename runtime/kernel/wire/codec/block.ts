@@ -30,6 +30,6 @@ export function encodedOf(bytes: Uint8Array): Encoded {
 }
 
 /** Returns a view of the payload, not a copy. */
-export function bytesOf({ block: { bytes }, start, end }: Encoded): Uint8Array {
-  return start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end);
+export function bytesOf({ block: { view }, start, end }: Encoded): Uint8Array {
+  return new Uint8Array(view.buffer, view.byteOffset + start, end - start);
 }

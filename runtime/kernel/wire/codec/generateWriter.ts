@@ -16,6 +16,7 @@
 import type { Encoded } from "./block.ts";
 import { encodedName, FALSE, NULL, ONE_BYTE_HEAD, RECORD, shortHead, TRUE, UNDEFINED } from "./heads.ts";
 import { isFlat, type PayloadLayout, type LeafKind } from "./layout.ts";
+import { OMITTED } from "./outline.ts";
 import { out, reserveItem } from "./output.ts";
 import { hasGetter, REFUSED, writeArrayHead, writeMap, writeRecord, writeValue } from "./payloadEncoder.ts";
 import { admitsRecord, kindOf, VIEWED } from "./plainData.ts";
@@ -29,14 +30,26 @@ export type PayloadWriter = (position: number, value: unknown) => number | Encod
 /** The writer keeps the strings of the previous payload alive, unless that is longer than this. */
 const LONGEST_REPEATED = 16 * 1024;
 
-/** @param detectsRepeats True if payloads often equal their predecessor, as those of a broadcast do. */
-export function generateWriter(layout: PayloadLayout, checks: TypeChecks, detectsRepeats: boolean): PayloadWriter {
+/**
+ * The further task of a writer.
+ *
+ * - `repeats`: It returns the previous payload if that is equal, as those of a broadcast are.
+ * - `outline`: It leaves the outline of the payload in `out.outline`.
+ */
+export type WriterTask = "repeats" | "outline";
+
+export function generateWriter(layout: PayloadLayout, checks: TypeChecks, task?: WriterTask): PayloadWriter {
   const program = new GeneratedProgram();
-  const generator = new WriterGenerator(program);
-  const code = generator.codeOf(layout, checks, "value", 0);
-  // Comparing a collection would cost as much as encoding it.
-  const write = detectsRepeats && isFlat(layout) ? unlessRepeated(program, code) : code.write;
-  const body = lines(code.gather, RESERVE, write, check("out", checks.ofValue("value")), "return p;");
+  const code = new WriterGenerator(program).codeOf(layout, checks, "value", 0);
+  const body = lines(
+    code.gather,
+    RESERVE,
+    // Comparing a collection would cost as much as encoding it.
+    task === "repeats" && isFlat(layout) ? unlessRepeated(program, code) : code.write,
+    check("out", checks.ofValue("value")),
+    task === "outline" ? `out.outline = ${code.outline};\nout.isOutlineComplete = ${String(isFlat(layout))};` : "",
+    "return p;",
+  );
   return program.compile("writer", SCOPE, `function write(p, value) {\n${body}\n}`) as PayloadWriter;
 }
 
@@ -68,7 +81,7 @@ function closeRecord(position: number, offset: number, size: number): number {
 }
 
 const SCOPE = {
-  ...{ out, reserveItem, closeRecord, isOtherRecord, hasGetter, kindOf, REFUSED, VIEWED },
+  ...{ out, reserveItem, closeRecord, isOtherRecord, hasGetter, kindOf, OMITTED, REFUSED, VIEWED },
   ...{ writeArrayHead, writeByteArray, writeMap, writeNumber, writeRecord, writeText, writeUnexpected },
   ...{ Array, Buffer, Object, Uint8Array },
   // oxlint-disable-next-line typescript/unbound-method
@@ -85,6 +98,8 @@ interface Code {
   readonly write: string;
   /** The expressions that together determine the bytes of a flat value. */
   readonly leaves: readonly string[];
+  /** The expression for its outline. */
+  readonly outline: string;
 }
 
 class WriterGenerator {
@@ -100,13 +115,16 @@ class WriterGenerator {
     const branches = [...layout.leaves].sort().map((kind) => leafBranch(kind, checks, value));
     branches.push(...this.#collectionBranches(layout, checks, value, depth));
     const otherwise = `p = writeUnexpected(p, ${value}, ${String(depth)});`;
-    if (record?.form !== "fixed") return { gather: "", write: firstOf(branches, otherwise), leaves: [value] };
+    const ofLeaf = `(typeof ${value} === "object" && ${value} !== null ? OMITTED : ${value})`;
+    if (record?.form !== "fixed")
+      return { gather: "", write: firstOf(branches, otherwise), leaves: [value], outline: ofLeaf };
     const isRecord = this.#program.name("isRecord");
-    const { gather, write, leaves } = this.#fixedRecord(record.fields, checks, value, isRecord, depth);
+    const { gather, write, leaves, outline } = this.#fixedRecord(record.fields, checks, value, isRecord, depth);
     return {
       gather,
       write: firstOf([[isRecord, write], ...branches], otherwise),
       leaves: [...leaves, isRecord, `(${isRecord} ? undefined : ${value})`],
+      outline: `(${isRecord} ? ${outline} : ${ofLeaf})`,
     };
   }
 
@@ -127,7 +145,7 @@ class WriterGenerator {
     const parts = fields.map(({ name, layout, value }, index) => {
       const code = this.codeOf(layout, checked.ofField(name), value, depth + 1);
       const prefix = [...(index === 0 ? shortHead(RECORD, fields.length) : []), ...encodedName(name)];
-      return { ...code, write: lines(RESERVE, store(prefix), code.write) };
+      return { ...code, name, write: lines(RESERVE, store(prefix), code.write) };
     });
     return {
       gather: lines(
@@ -140,6 +158,7 @@ class WriterGenerator {
       ),
       write: lines(...parts.map(({ write }) => write), check("out", checked.test)),
       leaves: parts.flatMap(({ leaves }) => leaves),
+      outline: `{ ${parts.map(({ name, outline }) => `${JSON.stringify(name)}: ${outline}`).join(", ")} }`,
     };
   }
 

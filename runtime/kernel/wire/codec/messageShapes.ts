@@ -10,6 +10,7 @@ import { findNaN } from "./findNaN.ts";
 import { generateReader, readUnexpected, type PayloadReader } from "./generateReader.ts";
 import { generateWriter, writeUnexpected, type PayloadWriter } from "./generateWriter.ts";
 import { Learner } from "./learner.ts";
+import { completed } from "./outline.ts";
 import { anticipate, begin, discard, finish, out } from "./output.ts";
 import { configure, decodeWritable, whole } from "./payloadDecoder.ts";
 import { abandon, encodePayload } from "./payloadEncoder.ts";
@@ -74,22 +75,28 @@ export class MessageShapes {
    * @throws PayloadError or PayloadTooLarge, like {@link encodePayload}.
    */
   write(value: unknown, rules: PayloadRules): Encoded {
-    const learner = this.#learner;
-    const writer = (this.#code.write ??= generateWriter(learner.layout, NO_CHECKS, learner.hasRepeats));
+    const { layout, hasRepeats } = this.#learner;
+    const writer = (this.#code.write ??= generateWriter(layout, NO_CHECKS, hasRepeats ? "repeats" : undefined));
     return this.#encode(writer, value, rules);
   }
 
-  /** Like {@link write}, and sets {@link isProven}. */
-  writeChecked(value: unknown, rules: PayloadRules): Encoded {
-    const writer = (this.#code.writeChecked ??= generateWriter(this.#learner.layout, this.checks, false));
+  /**
+   * Like {@link write}, and sets {@link isProven}. If that is true, the result also has a payload that agrees with the
+   * bytes, whatever a getter would answer now.
+   */
+  writeChecked(value: unknown, rules: PayloadRules): { readonly encoded: Encoded; readonly payload: unknown } {
+    const writer = (this.#code.writeChecked ??= generateWriter(this.#learner.layout, this.checks, "outline"));
     const encoded = this.#encode(writer, value, rules);
+    const { outline } = out;
+    out.outline = undefined;
     this.isProven = out.unexpectedBytes === 0 && !out.isUnproven && !out.isUnusual;
-    return encoded;
+    const isReady = out.isOutlineComplete || !this.isProven;
+    return isReady ? { encoded, payload: outline } : new OutlinedPayload(this, encoded, outline);
   }
 
   /** Writes a value as one of the items of a larger payload, and returns the next position. */
   append(position: number, value: unknown): number {
-    const writer = (this.#code.append ??= generateWriter(this.#learner.layout, NO_CHECKS, false));
+    const writer = (this.#code.append ??= generateWriter(this.#learner.layout, NO_CHECKS));
     const offset = position - out.start;
     out.unexpectedBytes = 0;
     const end = writer(position, value) as number;
@@ -172,6 +179,34 @@ export class MessageShapes {
 
   #count(encoded: Encoded, unexpectedBytes: number): void {
     if (this.#learner.count(encoded, unexpectedBytes)) this.#code = new Code();
+  }
+}
+
+/** Below this size, decoding a payload is faster than completing its outline. */
+const SMALL_PAYLOAD = 256;
+
+/** A payload that has just been encoded, and is decoded only as far as the sender reads it. */
+class OutlinedPayload {
+  readonly #codec: MessageShapes;
+  readonly #outline: unknown;
+  #decoded: unknown;
+
+  constructor(
+    codec: MessageShapes,
+    readonly encoded: Encoded,
+    outline: unknown,
+  ) {
+    this.#codec = codec;
+    this.#outline = outline;
+  }
+
+  get payload(): unknown {
+    const { start, end } = this.encoded;
+    return end - start < SMALL_PAYLOAD ? this.#decode() : completed(this.#outline, () => this.#decode());
+  }
+
+  #decode(): unknown {
+    return (this.#decoded ??= this.#codec.read(this.encoded, false));
   }
 }
 

@@ -33,6 +33,9 @@ class Output {
   isUnproven = false;
   /** The number of bytes that generated code has left to the general routine. */
   unexpectedBytes = 0;
+  /** See outline.ts. Whoever has asked for it takes it from here. */
+  outline: unknown;
+  isOutlineComplete = false;
 }
 
 export const out = new Output();

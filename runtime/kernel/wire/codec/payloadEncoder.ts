@@ -170,6 +170,8 @@ function writeObject(position: number, value: object, depth: number): number {
     if (depth >= MAX_NESTING) throw REFUSED;
     out.isUnusual = true;
   }
+  if (Object.getPrototypeOf(value) === Object.prototype)
+    return writeRecord(position, value as Readonly<Record<string, unknown>>, depth, writeValue);
   switch (kindOf(value)) {
     case "record":
       if (!admitsRecord(value, out.rules.admits)) throw REFUSED;

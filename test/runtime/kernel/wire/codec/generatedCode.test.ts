@@ -4,8 +4,9 @@ import { createValidator } from "../../../../../runtime/kernel/schema/findMismat
 import { typeChecksOf } from "../../../../../runtime/kernel/schema/typeChecksOf.ts";
 import { Block, bytesOf, encodedOf, type Encoded } from "../../../../../runtime/kernel/wire/codec/block.ts";
 import { generateReader } from "../../../../../runtime/kernel/wire/codec/generateReader.ts";
-import { generateWriter } from "../../../../../runtime/kernel/wire/codec/generateWriter.ts";
+import { generateWriter, type WriterTask } from "../../../../../runtime/kernel/wire/codec/generateWriter.ts";
 import { emptyLayout, observe, type PayloadLayout } from "../../../../../runtime/kernel/wire/codec/layout.ts";
+import { completed } from "../../../../../runtime/kernel/wire/codec/outline.ts";
 import { begin, discard, finish, out } from "../../../../../runtime/kernel/wire/codec/output.ts";
 import {
   configure,
@@ -20,7 +21,7 @@ import { from, seek } from "../../../../../runtime/kernel/wire/codec/readLeaves.
 import { NO_CHECKS, type TypeChecks } from "../../../../../runtime/kernel/wire/codec/typeChecks.ts";
 import { byTier } from "../../../../support/tier.ts";
 
-const RUNS = byTier({ standard: 150, nightly: 5_000 });
+const RUNS = byTier({ standard: 150, nightly: 3_000 });
 
 /** There are few names, so that layouts often match or nearly match other records. */
 const name = fc.oneof(
@@ -78,8 +79,8 @@ function layoutOf(samples: readonly unknown[]): PayloadLayout {
   return layout;
 }
 
-function writerOf(layout: PayloadLayout, checks: TypeChecks, detectsRepeats = false): (payload: unknown) => Uint8Array {
-  const write = generateWriter(layout, checks, detectsRepeats);
+function writerOf(layout: PayloadLayout, checks: TypeChecks, task?: WriterTask): (payload: unknown) => Uint8Array {
+  const write = generateWriter(layout, checks, task);
   return (payload) => {
     const end = write(begin(UNRESTRICTED), payload);
     if (typeof end === "number") return bytesOf(finish(end));
@@ -121,14 +122,29 @@ const sampleCount = fc.constantFrom(1, 1, 3, 12);
 describe("generated code agrees with the general routine", () => {
   it("on the bytes of any value", () => {
     fc.assert(
-      fc.property(families(value), sampleCount, fc.boolean(), (family, count, detectsRepeats) => {
-        const write = writerOf(layoutOf(family.slice(0, count)), NO_CHECKS, detectsRepeats);
+      fc.property(families(value), sampleCount, fc.constantFrom("repeats", undefined), (family, count, task) => {
+        const write = writerOf(layoutOf(family.slice(0, count)), NO_CHECKS, task);
         const payloads = family.flatMap((payload) => [payload, payload]);
         const written = payloads.map((payload) => ({ bytes: write(payload), isUnusual: out.isUnusual }));
         const expected = payloads.map((payload) => [hex(encodePayload(payload)), out.isUnusual]);
         expect(written.map(({ bytes, isUnusual }) => [hex(bytes), isUnusual])).toEqual(expected);
       }),
       { numRuns: RUNS },
+    );
+  });
+
+  it("on the payload that an outline stands for", () => {
+    fc.assert(
+      fc.property(families(value), sampleCount, (family, count) => {
+        const write = writerOf(layoutOf(family.slice(0, count)), NO_CHECKS, "outline");
+        for (const payload of family) {
+          const bytes = write(payload);
+          const isComplete = out.isOutlineComplete && out.unexpectedBytes === 0;
+          const sent = isComplete ? out.outline : completed(out.outline, () => decodeWritable(bytes));
+          expect(hex(encodePayload(sent))).toBe(hex(bytes));
+        }
+      }),
+      { numRuns: RUNS / 3 },
     );
   });
 

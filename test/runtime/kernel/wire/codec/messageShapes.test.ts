@@ -123,12 +123,29 @@ describe.each<[string, readonly unknown[] | undefined]>([
   it.each([[[NaN]], [Float32Array.of(NaN)], [Float64Array.of(NaN)]])("refuses %p in a compared column", (run) => {
     const compared: ValuePath[] = [["run"]];
     const codec = create(new MessageShapes([], compared));
-    const encoded = codec.writeChecked({ id: "a", run }, UNRESTRICTED);
+    const { encoded } = codec.writeChecked({ id: "a", run }, UNRESTRICTED);
     expect(codec.isProven).toBe(false);
     expect(() => codec.readMessage(encoded)).toThrow("payload.run[0] is NaN");
     expect(() => codec.read(encoded)).not.toThrow();
   });
 });
+
+it.each([0, 1, 1_000])(
+  "hands a client the values that it has sent beside %i others, whatever a getter answers later",
+  (length) => {
+    let calls = 0;
+    const counted = (): object => ({
+      get id() {
+        return ++calls;
+      },
+    });
+    const order = (): object => ({ user: counted(), items: length === 0 ? null : Array.from({ length }, counted) });
+    const codec = new MessageShapes();
+    while (!codec.isProven) codec.writeChecked(order(), UNRESTRICTED);
+    const { encoded, payload } = codec.writeChecked(order(), UNRESTRICTED);
+    expect(payload).toEqual(decodePayload(bytesOf(encoded)));
+  },
+);
 
 describe("a broadcast", () => {
   const ballot = { ballot: { n: 0, leader: "a" }, slot: 1 };

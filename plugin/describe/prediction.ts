@@ -47,6 +47,8 @@ export interface PredictedPlan {
   readonly speedup: number;
   /** The speedups that the extreme windows of the profile give. */
   readonly range: readonly [number, number];
+  /** The commands per second that the busiest process allows, and that divided by the machines. */
+  readonly throughput: { readonly total: number; readonly perProcess: number };
   readonly components: readonly PredictedComponent[];
   /** The index of the busiest component. */
   readonly bottleneck: number;

@@ -2,7 +2,9 @@
 import { count, renderTable, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { Limit, PredictedComponent, PredictedPlan, Prediction, Suggestion } from "../../../plugin/internal.ts";
 import { printPlace, type Span } from "../../../plugin/model/index.ts";
+import { TOLERANCE } from "../../performance/optimizer/allocate.ts";
 import { printComponent, printSpeedup } from "../../performance/optimizer/describeAllocation.ts";
+import { printMicroseconds } from "../../performance/printMicroseconds.ts";
 import { renderBlockedSteps, renderRefusals, type RefusalStyle } from "./renderBlockedSteps.ts";
 import { describeImbalance, describeWorkload } from "./renderThreads.ts";
 
@@ -17,18 +19,20 @@ const PAUSES =
   "A pause also lasts for the network's round trip, and for two syncs if the state is durable. Neither is priced.";
 
 export function renderPrediction(prediction: Prediction, options: RenderOptions): string {
-  const { best, existing, nodes, curve, blocked, limit, suggestions, caveats } = prediction;
+  const { best, original, existing, nodes, curve, blocked, limit, suggestions, caveats } = prediction;
   const { showsCurve, colours } = options;
   const rows = curve.map(({ machines, speedup }) => [
     String(machines),
     speedup.toFixed(1),
+    printRate((original.throughput.total * speedup) / machines),
     "█".repeat(Math.round((speedup / (curve.at(-1)?.speedup ?? 1)) * 30)).padEnd(30),
   ]);
   const sections = [
-    showsCurve && curve.length > 1 ? renderTable([["machines", "speedup", ""], ...rows]) : "",
+    showsCurve && curve.length > 1 ? renderTable([["machines", "speedup", "commands/s for each", ""], ...rows]) : "",
     [wrap(`${colours.bold(headline(prediction))} ${outlook(prediction)}`), renderComponents(best, colours)].join("\n"),
     [
       wrap(bottleneckOf(best)),
+      wrap(throughputOf(prediction)),
       ...best.components.flatMap(pausesOf),
       ...best.components.flatMap(hotKeyOf).map((line) => wrap(line)),
       ...best.components.flatMap(imbalanceOf).map((line) => wrap(line)),
@@ -67,7 +71,7 @@ function renderComponents({ components }: PredictedPlan, { dim }: Colours): stri
     moves.length === 0 ? name : `${name}: ${abbreviate(moves, ", ")}`,
     by === null ? "" : `by ${by}, into ${String(partitions)}`,
     `${String(Math.round(load * 100))} %`,
-    `${microseconds.toFixed(1)} µs`,
+    `${printMicroseconds(microseconds)} µs`,
   ]);
   const table = [["role", "component", "partitions", "load", "per command"], ...rows];
   const [head = "", ...lines] = renderTable(table, "  ", 3).split("\n");
@@ -83,6 +87,17 @@ function abbreviate(items: readonly string[], separator: string): string {
 function bottleneckOf(plan: PredictedPlan): string {
   const handler = plan.components[plan.bottleneck]?.busiestHandler ?? null;
   return `Bottleneck: ${printComponent(plan, plan.bottleneck)}${handler === null ? "" : `, whose most expensive handler is \`${handler}\``}.`;
+}
+
+function throughputOf({ best, original, nodes }: Prediction): string {
+  const print = ({ throughput: { total, perProcess } }: PredictedPlan): string =>
+    `${printRate(total)} commands/s, or ${printRate(perProcess)} for each process`;
+  return `Throughput: ${print(best)}.${best.machines === nodes ? "" : ` As written: ${print(original)}.`}`;
+}
+
+/** A prediction is too rough for a third digit. */
+function printRate(perSecond: number): string {
+  return Number(perSecond.toPrecision(2)).toLocaleString("en-US");
 }
 
 function hotKeyOf({ role, name, by, hotKey }: PredictedComponent): readonly string[] {
@@ -155,5 +170,6 @@ function renderSuggestion(
 
 function methodOf({ workload, inFlight }: Prediction): string {
   const how = "The figures are priced from a profile, so their error may exceed the range; riven bench measures them.";
-  return `${describeWorkload(workload)} The prediction assumes ${count(inFlight, "command")} in flight and one core per machine. ${how}`;
+  const choice = `Of the plans within ${((TOLERANCE - 1) * 100).toFixed(0)} % of the fastest, Riven prefers the one with the fewest processes.`;
+  return `${describeWorkload(workload)} The prediction assumes ${count(inFlight, "command")} in flight and one core per machine. ${choice} ${how}`;
 }

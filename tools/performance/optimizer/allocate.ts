@@ -12,7 +12,7 @@ import { total } from "../../collections.ts";
 import type { Calibration } from "../measure/measurements.ts";
 import { busiestPartition, flushCost, pauseCost, type ComponentLoad } from "./price.ts";
 
-/** Plans whose busiest processes differ by less than this factor count as equally fast. */
+/** A plan is as fast as the fastest if its busiest process is slower by at most this factor. The fewest machines then win. */
 export const TOLERANCE = 1.03;
 /** The largest budget. */
 export const MOST_MACHINES = 1024;
@@ -178,7 +178,10 @@ export function allocate(
   );
   const improved = [...distinct.values()].map((choices) => improve(evaluate(choices, conditions), budget, conditions));
   const fastest = Math.min(...improved.map(({ peak }) => peak));
-  const trimmed = improved.map((one) =>
+  // The options that reach the fastest speed may need more machines than others that come close enough.
+  const smallest = fewestMachines(options, fastest * TOLERANCE, budget, conditions);
+  const close = smallest === undefined ? [] : [evaluate(smallest, conditions)];
+  const trimmed = [...improved, ...close].map((one) =>
     trim(one, one.peak <= fastest * TOLERANCE ? fastest * TOLERANCE : one.peak, conditions),
   );
   const ranked = rank([...trimmed, unchanged(options, conditions)], fastest);
@@ -214,19 +217,7 @@ function identify(options: Options, choices: readonly Choice[], withPartitions: 
  * Finds the lowest bound that the budget can meet, without the flush term. Returns undefined if the plans do not fit.
  */
 function bisect(options: Options, budget: number, conditions: Conditions): readonly Choice[] | undefined {
-  const meet = (bound: number): readonly Choice[] | undefined => {
-    const choices = options.flatMap((own) =>
-      own
-        .flatMap((option): readonly Choice[] => {
-          const most = Math.min(MAX_PARTITIONS, budget / option.nodes);
-          const partitions = option.loads.map((load) => fewestPartitions(load, bound, most, conditions));
-          return partitions.includes(Infinity) ? [] : [{ option, partitions }];
-        })
-        .sort((a, b) => machinesOf(a) - machinesOf(b))
-        .slice(0, 1),
-    );
-    return choices.length === options.length && total(choices, machinesOf) <= budget ? choices : undefined;
-  };
+  const meet = (bound: number): readonly Choice[] | undefined => fewestMachines(options, bound, budget, conditions);
   let [low, high] = [
     0,
     Math.max(...options.flat().flatMap(({ loads }) => loads.map((load) => workOf(load, 1, conditions)))),
@@ -238,6 +229,26 @@ function bisect(options: Options, budget: number, conditions: Conditions): reado
     [low, high, best] = met === undefined ? [middle, high, best] : [low, middle, met];
   }
   return best;
+}
+
+/** Finds the smallest plan that meets a bound, without the flush term. Returns undefined if it exceeds the budget. */
+function fewestMachines(
+  options: Options,
+  bound: number,
+  budget: number,
+  conditions: Conditions,
+): readonly Choice[] | undefined {
+  const choices = options.flatMap((own) =>
+    own
+      .flatMap((option): readonly Choice[] => {
+        const most = Math.min(MAX_PARTITIONS, budget / option.nodes);
+        const partitions = option.loads.map((load) => fewestPartitions(load, bound, most, conditions));
+        return partitions.includes(Infinity) ? [] : [{ option, partitions }];
+      })
+      .sort((a, b) => machinesOf(a) - machinesOf(b))
+      .slice(0, 1),
+  );
+  return choices.length === options.length && total(choices, machinesOf) <= budget ? choices : undefined;
 }
 
 /** Hot keys make the load uneven in the number of partitions, so every number is tried. */

@@ -57,6 +57,7 @@ export function describeAllocation(allocation: Allocation, original: Allocation,
     machines,
     speedup: original.peak / peak,
     range: allocation === original ? [1, 1] : [before.fastest / after.slowest, before.slowest / after.fastest],
+    throughput: { total: 1e6 / peak, perProcess: 1e6 / peak / machines },
     components,
     bottleneck: components.findIndex(({ microseconds }) => microseconds === peak),
   };

@@ -50,7 +50,7 @@ function everyChoice(own: readonly RoleOption[], most: number): readonly Choice[
   );
 }
 
-it("is within the tolerance of an exhaustive search, and never exceeds the budget", () => {
+it("is as fast as an exhaustive search, with the fewest machines of all plans that are", () => {
   const component = fc.tuple(fc.integer({ min: 1, max: 60 }), fc.boolean(), fc.constantFrom(0, 0, 0.1, 0.4));
   const role = fc.tuple(
     fc.integer({ min: 1, max: 3 }),
@@ -77,12 +77,23 @@ it("is within the tolerance of an exhaustive search, and never exceeds the budge
       const [best] = allocate(options, budget, conditions);
       expect(best?.machines).toBeLessThanOrEqual(budget);
       expect(best?.peak).toBeLessThanOrEqual(optimum * TOLERANCE * 1.0001);
-      expect(best?.machines).toBeLessThanOrEqual(
-        Math.min(...feasible.filter(({ peak }) => peak === optimum).map(({ machines }) => machines)),
-      );
+      const asFast = feasible.filter(({ peak }) => peak <= optimum * TOLERANCE);
+      expect(best?.machines).toBe(Math.min(...asFast.map(({ machines }) => machines)));
     }),
     { numRuns: 40 },
   );
+});
+
+it.each([
+  [10.2, 3],
+  [10.5, 6],
+])("leaves three roles whole at %d µs, instead of 10 when split, only within the margin", (whole, machines) => {
+  const options = ["A", "B", "C"].map((role) => [
+    option(1, load(role, "main", 30, false)),
+    option(1, load(role, "main", whole, false)),
+    option(1, load(role, "main", 10, false), load(role, "broadcaster", 5, false)),
+  ]);
+  expect(allocate(options, 8, conditions)[0]?.machines).toBe(machines);
 });
 
 it("stops adding partitions when the neighbour's flushes outweigh the gain", () => {

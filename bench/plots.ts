@@ -5,7 +5,7 @@ import { parse, View } from "vega";
 import { compile, type TopLevelSpec } from "vega-lite";
 import type { Comparison } from "../tools/performance/bench/result.ts";
 import { readResult, renderResult } from "../tools/performance/bench/resultFiles.ts";
-import { listSpeedups, METHODS, printHandWritten } from "./readmeResults.ts";
+import { listGainsOverHandWritten, listSpeedups, printBaselines, type Bar } from "./readmeResults.ts";
 import type { ThreadsResult } from "./threads/result.ts";
 
 const COMMON = { width: 480, height: 280, background: "white" } as const;
@@ -18,36 +18,49 @@ const README_STYLE = {
 
 /** Renders the page of the result in `directory`, and adds the plot of its components. */
 export async function renderWithPlot(directory: string): Promise<void> {
-  renderResult(directory, `${printHandWritten(readResult(directory))}\n![cpu](cpu.svg)\n`);
+  renderResult(directory, `${printBaselines(readResult(directory))}\n![cpu](cpu.svg)\n`);
   writeFileSync(join(directory, "cpu.svg"), await renderSvg(cpuPlot(readResult(directory))));
 }
 
-/** Draws the stored speedups beside those of the paper. */
+/** Draws the stored capacities relative to the hand-written leaders, and below them the speedups beside those of the paper. */
 export function renderSpeedups(): Promise<string> {
-  const methods = Object.values(METHODS);
-  const speedup = (field: string) =>
-    ({ field, type: "quantitative", title: "speedup over the protocol as written" }) as const;
-  const row = {
-    y: { field: "title", type: "nominal", sort: null, title: null },
-    yOffset: { field: "method", sort: methods },
-  } as const;
-  const scale = { domain: methods, range: ["#b4b9c2", "#3451b2"] };
   return renderSvg({
-    ...COMMON,
-    width: 560,
+    background: "white",
     padding: 16,
-    data: { values: [...listSpeedups()] },
     config: { ...README_STYLE, axis: { ...README_STYLE.axis, tickMinStep: 1 } },
-    layer: [
-      { mark: "bar", encoding: { ...row, x: speedup("median"), color: { field: "method", title: null, scale } } },
-      { mark: "rule", encoding: { ...row, x: speedup("min"), x2: { field: "max" } } },
-      {
-        mark: { type: "text", align: "left", dx: 5, fontSize: 12 },
-        encoding: { ...row, x: speedup("max"), text: { field: "median", format: ".1f" } },
-      },
-      { data: { values: [{ none: 1 }] }, mark: { type: "rule", strokeDash: [4, 3] }, encoding: { x: speedup("none") } },
+    resolve: { scale: { color: "independent", yOffset: "independent" } },
+    vconcat: [
+      ratioPlot(listGainsOverHandWritten(), "capacity ÷ that of a hand-written leader with a binary format", "#d9822b"),
+      ratioPlot(listSpeedups(), "capacity ÷ that of the protocol as written", "#b4b9c2"),
     ],
   });
+}
+
+/** Draws two bars for each title, and a line at 1. */
+function ratioPlot(bars: readonly Bar[], title: string, secondColour: string) {
+  const kinds = [...new Set(bars.map(({ kind }) => kind))];
+  const ratio = (field: string) => ({ field, type: "quantitative", title }) as const;
+  const row = {
+    y: { field: "title", type: "nominal", sort: null, title: null },
+    yOffset: { field: "kind", sort: kinds },
+  } as const;
+  const color = { field: "kind", title: null, scale: { domain: kinds, range: ["#3451b2", secondColour] } };
+  const label = { type: "text", align: "left", dx: 5, fontSize: 12 } as const;
+  return {
+    width: 480,
+    height: 22 * bars.length,
+    data: { values: [...bars] },
+    layer: [
+      { mark: "bar" as const, encoding: { ...row, x: ratio("median"), color } },
+      { mark: "rule" as const, encoding: { ...row, x: ratio("min"), x2: { field: "max" } } },
+      { mark: label, encoding: { ...row, x: ratio("max"), text: { field: "median", format: "#.2r" } } },
+      {
+        data: { values: [{ equal: 1 }] },
+        mark: { type: "rule" as const, strokeDash: [4, 3] },
+        encoding: { x: ratio("equal") },
+      },
+    ],
+  };
 }
 
 /** Draws the throughput of each contender on threads, relative to the plain class. */

@@ -3,63 +3,63 @@ import { printEstimate, renderMarkdownTable } from "../tools/performance/bench/r
 import type { Comparison, IdleLatency } from "../tools/performance/bench/result.ts";
 import { readResult } from "../tools/performance/bench/resultFiles.ts";
 import { summarise, summariseCapacity, type Estimate, type Row } from "../tools/performance/bench/summary.ts";
-import type { ProtocolName } from "./handWritten/leaders.ts";
+import { printMicroseconds } from "../tools/performance/printMicroseconds.ts";
+import { HAND_WRITTEN, PROTOCOLS, resultsOf, type Protocol } from "./speedup/protocols.ts";
 
-export interface Protocol {
-  readonly name: string;
+export interface Result {
+  readonly protocol: Protocol;
+  readonly comparison: Comparison;
+}
+
+export interface Bar extends Omit<Estimate, "rounds"> {
   readonly title: string;
-  readonly folder: string;
-  /** The ratio of the peak throughputs in section 5.2 of Chu et al., also with five partitions. */
-  readonly published?: number;
-  readonly handWritten?: ProtocolName;
+  readonly kind: string;
 }
 
-export const PROTOCOLS: readonly Protocol[] = [
-  { name: "voting", title: "Voting", folder: "samples/voting", published: 250_000 / 100_000 },
-  {
-    name: "twopc",
-    title: "Two-phase commit",
-    folder: "samples/twopc",
-    published: 160_000 / 30_000,
-    handWritten: "twopc",
-  },
-  {
-    name: "paper-paxos",
-    title: "The paper's Paxos",
-    folder: "bench/paperPaxos",
-    published: 150_000 / 50_000,
-    handWritten: "paper-paxos",
-  },
-  { name: "paxos", title: "Complete Multi-Paxos", folder: "samples/paxos" },
-];
-
-export const METHODS = {
-  published: "Chu et al., on a cluster",
-  capacity: "Riven, capacity",
-};
-
-/** The names of the hand-written leaders in a result. */
-export const HAND_WRITTEN = { json: "hand-written, JSON lines", binary: "hand-written, binary" };
-
-export function resultsOf({ name }: Protocol): string {
-  return `bench/results/${name}`;
+interface PlanRow extends Row {
+  /** The capacity divided by that of the hand-written leader with a binary format, if the protocol has one. */
+  readonly overHandWritten: Estimate | undefined;
+  /** The same for the capacity of each process. The hand-written system has the processes of the original. */
+  readonly perProcess: Estimate | undefined;
 }
 
-/** Returns the rows of the original and of the rewritten protocol. */
-function rowsOf(protocol: Protocol): readonly Row[] {
-  return summarise(readResult(resultsOf(protocol)));
+function readResults(): readonly Result[] {
+  return PROTOCOLS.map((protocol) => ({ protocol, comparison: readResult(resultsOf(protocol)) }));
 }
 
-/** Returns one bar for each protocol and each method that has measured it. */
-export function listSpeedups(): readonly object[] {
-  return PROTOCOLS.flatMap((protocol) => {
-    const { title, published } = protocol;
-    const rewritten = rowsOf(protocol).at(-1);
-    const bars = [
-      { title, method: METHODS.published, median: published, min: published, max: published },
-      { title, method: METHODS.capacity, ...rewritten?.capacity?.speedup },
-    ];
-    return bars.filter(({ median }) => median !== undefined);
+/** Returns a row for each plan. The protocol as written comes first, and the plan of its folder last. */
+function rowsOf(comparison: Comparison): readonly PlanRow[] {
+  const rows = summarise(comparison);
+  return rows.map((row) => {
+    const gain = summariseCapacity(comparison.capacity?.replays ?? [], row.contender, HAND_WRITTEN.binary)?.speedup;
+    const share = (rows[0]?.processes ?? NaN) / row.processes;
+    const perProcess = gain && { ...gain, median: gain.median * share, min: gain.min * share, max: gain.max * share };
+    return { ...row, overHandWritten: gain, perProcess };
+  });
+}
+
+/** Returns two bars for each plan of the protocols that have a hand-written leader. */
+export function listGainsOverHandWritten(): readonly Bar[] {
+  return readResults().flatMap(({ protocol, comparison }) =>
+    rowsOf(comparison).flatMap(({ contender, processes, overHandWritten, perProcess }) => {
+      if (overHandWritten === undefined || perProcess === undefined) return [];
+      const title = `${protocol.title}, ${contender} (${String(processes)} processes)`;
+      return [
+        { title, kind: "the whole system", ...overHandWritten },
+        { title, kind: "for each process", ...perProcess },
+      ];
+    }),
+  );
+}
+
+/** Returns the speedup of each protocol, and the one that the paper reports. */
+export function listSpeedups(): readonly Bar[] {
+  return readResults().flatMap(({ protocol: { title, published }, comparison }) => {
+    const speedup = summarise(comparison).at(-1)?.capacity?.speedup;
+    const bars: Bar[] = speedup === undefined ? [] : [{ title, kind: "Riven, capacity", ...speedup }];
+    if (published !== undefined)
+      bars.push({ title, kind: "Chu et al., on a cluster", median: published, min: published, max: published });
+    return bars;
   });
 }
 
@@ -67,71 +67,78 @@ export function listSpeedups(): readonly object[] {
 export function withResults(readme: string): string {
   const [before, , after] = readme.split(/<!-- \/?results -->/);
   if (before === undefined || after === undefined) throw new Error("README.md lacks the markers of its results.");
-  return `${before}<!-- results -->\n\n${printTable()}\n\n${printOrigins()}\n\n<!-- /results -->${after}`;
+  const results = readResults();
+  return `${before}<!-- results -->\n\n${printTable(results)}\n\n${printOrigins(results)}\n\n<!-- /results -->${after}`;
 }
 
-/** Names every commit and machine, so that a table whose rows come from several runs says so. */
-function printOrigins(): string {
-  const machines = PROTOCOLS.map((protocol) => readResult(resultsOf(protocol)).machine);
-  const origins = machines.map(({ commit, processor, node }) => `commit ${commit} (${processor}, Node ${node})`);
-  return `Measured at ${[...new Set(origins)].join(" and ")}.`;
-}
-
-export function printTable(): string {
-  const header = [
-    "protocol",
-    "processes",
-    "capacity, commands/s",
-    "speedup",
-    "over hand-written: JSON lines",
-    "binary",
-    "idle latency, ms",
-  ];
-  const rows = PROTOCOLS.map((protocol) => {
-    const both = rowsOf(protocol);
-    const comparison = readResult(resultsOf(protocol));
-    const change = (print: (row: Row) => string): string => both.map(print).join(" → ");
-    return [
-      protocol.title,
-      change(({ processes }) => String(processes)),
-      change(({ capacity }) => printRate(capacity?.perSecond)),
-      printEstimate(both.at(-1)?.capacity?.speedup, 1),
-      ...Object.values(HAND_WRITTEN).map((baseline) => printGain(comparison, both.at(-1)?.contender ?? "", baseline)),
-      change(({ latency }) => printMedian(latency)),
-    ];
+/** Names every commit, machine and number of rounds, so that a table whose rows come from several runs says so. */
+function printOrigins(results: readonly Result[]): string {
+  const origins = results.map(({ comparison: { machine, settings } }) => {
+    const rounds = settings.pairs === 1 ? "one round" : `${String(settings.pairs)} rounds`;
+    return `in ${rounds} at commit ${machine.commit} (${machine.processor}, Node ${machine.node})`;
   });
-  return renderMarkdownTable([header, ...rows]);
+  return `Measured ${[...new Set(origins)].join(" and ")}.`;
 }
 
-/** Lists the hand-written leaders of a result, if it has any. */
-export function printHandWritten(comparison: Comparison): string {
-  const names = comparison.contenders.map(({ name }) => name);
-  const header = [
-    "leader without Riven",
-    "commands/s",
-    "µs CPU",
-    "msgs/write",
-    ...names.map((name) => `${name} ÷ this`),
-  ];
-  const replays = comparison.capacity?.replays ?? [];
-  const rows = Object.values(HAND_WRITTEN).flatMap((baseline) => {
-    const capacity = summariseCapacity(replays, baseline, undefined);
-    if (capacity === undefined) return [];
-    const { microseconds, messagesPerWrite } = capacity.slowest;
+const HEADER = [
+  "protocol and plan",
+  "processes",
+  "÷ hand-written",
+  "for each process",
+  "÷ as written",
+  "in the paper",
+  "commands/s",
+  "for each process",
+  "idle latency, ms",
+];
+
+export function printTable(results: readonly Result[]): string {
+  const rows = results.flatMap(({ protocol: { title, published }, comparison }) =>
+    rowsOf(comparison).map(({ contender, processes, overHandWritten, perProcess, capacity, latency }, i, all) => [
+      i === 0 ? `**${title}**, ${contender}` : contender,
+      String(processes),
+      overHandWritten === undefined ? "-" : `**${printRatio(overHandWritten.median)}**`,
+      printRatio(perProcess?.median),
+      i === 0 ? "1" : printRatio(capacity?.speedup?.median),
+      printRatio(i === all.length - 1 ? published : undefined),
+      printRate(capacity?.perSecond.median),
+      printRate(capacity && capacity.perSecond.median / processes),
+      printMedian(latency),
+    ]),
+  );
+  return renderMarkdownTable([HEADER, ...rows]);
+}
+
+/** Lists the hand-written leaders and the systems of other commits that took turns with the contenders, if any did. */
+export function printBaselines({ contenders, capacity }: Comparison): string {
+  const names = contenders.map(({ name }) => name);
+  const header = ["baseline", "commands/s", "µs CPU", "msgs/write", ...names.map((name) => `${name} ÷ this`)];
+  const replays = capacity?.replays ?? [];
+  const baselines = new Set(replays.map(({ contender }) => contender).filter((name) => !names.includes(name)));
+  const rows = [...baselines].flatMap((baseline) => {
+    const own = summariseCapacity(replays, baseline, undefined);
+    if (own === undefined) return [];
+    const { microseconds, messagesPerWrite } = own.slowest;
     const gains = names.map((name) => printEstimate(summariseCapacity(replays, name, baseline)?.speedup, 2));
     return [
-      [baseline, printEstimate(capacity.perSecond, 0), microseconds.toFixed(1), messagesPerWrite.toFixed(0), ...gains],
+      [
+        baseline,
+        printEstimate(own.perSecond, 0),
+        printMicroseconds(microseconds),
+        messagesPerWrite.toFixed(0),
+        ...gains,
+      ],
     ];
   });
   return rows.length === 0 ? "" : `\n${renderMarkdownTable([header, ...rows])}\n`;
 }
 
-function printGain({ capacity }: Comparison, contender: string, baseline: string): string {
-  return summariseCapacity(capacity?.replays ?? [], contender, baseline)?.speedup?.median.toPrecision(2) ?? "-";
+function printRatio(ratio: number | undefined): string {
+  return ratio?.toFixed(ratio < 1 ? 2 : 1) ?? "-";
 }
 
-function printRate(estimate: Estimate | undefined): string {
-  return estimate === undefined ? "-" : Number(estimate.median.toPrecision(3)).toLocaleString("en-US");
+function printRate(perSecond: number | undefined): string {
+  return perSecond === undefined ? "-" : Number(perSecond.toPrecision(3)).toLocaleString("en-US");
 }
 
 function printMedian(latency: IdleLatency | undefined): string {

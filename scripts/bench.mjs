@@ -8,7 +8,9 @@ dispatch(
 Benchmarks print a table and write it to bench/results. docs/internals/benchmarks.md describes the method.`,
   {
     speedup: {
-      about: "updates the README; takes voting, twopc, paper-paxos or paxos, and --render",
+      about:
+        "protocols beside hand-written leaders; takes voting, twopc, paper-paxos or paxos, and --quick, --save, --tls, " +
+        "--in-flight <n>, --partitions <n>, --rounds <n>, --against <checkout>, --render",
       command: ["--import", "tsx", "--import", "./plugin/loader/register.ts", "bench/speedup.ts"],
       takesNames: true,
     },
@@ -91,7 +93,8 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       command: tsx("bench/snapshot/main.ts"),
     },
     prices: {
-      about: "fits the optimizer's prices to measured capacities",
+      about: "measures and fits the optimizer's prices, and writes the file that it reads",
+      before: [BUILD],
       command: tsx("bench/prices/main.ts"),
     },
   },

@@ -3,8 +3,9 @@ import type { Socket } from "node:net";
 import { join } from "node:path";
 import { formatOf, type FormatName, type Messages } from "./formats.ts";
 import { Log } from "./log.ts";
-import { listen, Network, type Send } from "./network.ts";
+import { Network, type Send } from "./network.ts";
 import { PAXOS_MESSAGES, Proposer, type PaxosMessage } from "./paxos.ts";
+import { listen, type Tls } from "./sockets.ts";
 import { COMMIT_MESSAGES, Coordinator, type CommitMessage } from "./twoPhaseCommit.ts";
 
 export type ProtocolName = "twopc" | "paper-paxos";
@@ -30,17 +31,17 @@ interface Group {
 }
 
 /** @param data The directory of the log. */
-export function serve(protocol: ProtocolName, format: FormatName, data: string): Promise<Leader> {
-  return protocol === "twopc" ? serveCoordinator(format, data) : serveProposer(format);
+export function serve(protocol: ProtocolName, format: FormatName, data: string, tls: Tls): Promise<Leader> {
+  return protocol === "twopc" ? serveCoordinator(format, data, tls) : serveProposer(format, tls);
 }
 
-async function serveCoordinator(formatName: FormatName, data: string): Promise<Leader> {
+async function serveCoordinator(formatName: FormatName, data: string, tls: Tls): Promise<Leader> {
   const format = formatOf(formatName, COMMIT_MESSAGES);
   const log = new Log(join(data, "log"), format);
   let coordinator: Coordinator | undefined;
   const network = new Network(format, () => log.sync(() => coordinator?.snapshot() ?? []));
   const connections = new Map<string, Send<CommitMessage>>();
-  const participants = await awaitGroup();
+  const participants = await awaitGroup(tls);
   const started = participants.members.then((sockets) => {
     const peers = {
       participantCount: sockets.length,
@@ -52,16 +53,16 @@ async function serveCoordinator(formatName: FormatName, data: string): Promise<L
     sockets.forEach((socket, participant) => network.read(socket, (message) => own.receive(message, participant)));
     return (coordinator = own);
   });
-  const clients = await listenToClients(network, COMMIT_MESSAGES, started, (own, request, reply) => {
+  const clients = await listenToClients(tls, network, COMMIT_MESSAGES, started, (own, request, reply) => {
     connections.set(request.client, reply);
     own.request(request);
   });
   return { ports: { clients, voters: participants.port }, counters: network.counters };
 }
 
-async function serveProposer(formatName: FormatName): Promise<Leader> {
+async function serveProposer(formatName: FormatName, tls: Tls): Promise<Leader> {
   const network = new Network<PaxosMessage>(formatOf(formatName, PAXOS_MESSAGES));
-  const [acceptors, replicas] = [await awaitGroup(), await awaitGroup()];
+  const [acceptors, replicas] = [await awaitGroup(tls), await awaitGroup(tls)];
   const started = Promise.all([acceptors.members, replicas.members]).then(([voters, learners]) => {
     const peers = {
       acceptorCount: voters.length,
@@ -72,17 +73,17 @@ async function serveProposer(formatName: FormatName): Promise<Leader> {
     voters.forEach((socket, acceptor) => network.read(socket, (message) => proposer.receive(message, acceptor)));
     return proposer;
   });
-  const clients = await listenToClients(network, PAXOS_MESSAGES, started, (proposer, request) =>
+  const clients = await listenToClients(tls, network, PAXOS_MESSAGES, started, (proposer, request) =>
     proposer.request(request),
   );
   return { ports: { clients, voters: acceptors.port, replicas: replicas.port }, counters: network.counters };
 }
 
-async function awaitGroup(): Promise<Group> {
+async function awaitGroup(tls: Tls): Promise<Group> {
   const sockets: Socket[] = [];
   let complete: (members: readonly Socket[]) => void;
   const members = new Promise<readonly Socket[]>((resolve) => (complete = resolve));
-  const port = await listen((socket) => {
+  const port = await listen(tls, (socket) => {
     socket.on("error", () => socket.destroy());
     if (sockets.length === GROUP_SIZE) socket.destroy();
     else if (sockets.push(socket) === GROUP_SIZE) complete(sockets);
@@ -92,12 +93,13 @@ async function awaitGroup(): Promise<Group> {
 
 /** Reads requests once the leader has started. An invalid one closes its connection. */
 function listenToClients<M, L>(
+  tls: Tls,
   network: Network<M>,
   { isRequest }: Messages<M>,
   started: Promise<L>,
   handle: (leader: L, request: M, reply: Send<M>) => void,
 ): Promise<number> {
-  return listen((socket) => {
+  return listen(tls, (socket) => {
     const reply = network.sender([socket]);
     void started.then((leader) => {
       network.readClient(socket, (request) => {

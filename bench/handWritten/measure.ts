@@ -7,6 +7,7 @@ import { build } from "esbuild";
 import { chooseCores, nodeOn } from "../../tools/performance/measure/cores.ts";
 import type { ReplayedCost } from "../../tools/performance/measure/measurements.ts";
 import type { Turns } from "../../tools/performance/measure/turns.ts";
+import { issueCertificate } from "./certificate.ts";
 import type { Order, Usage } from "./child.ts";
 import type { FormatName } from "./formats.ts";
 import type { Ports, ProtocolName } from "./leaders.ts";
@@ -21,12 +22,13 @@ export interface HandWritten {
   readonly protocol: ProtocolName;
   readonly format: FormatName;
   readonly load: Load;
+  readonly usesTls: boolean;
   /** The parent of the log's directory. */
   readonly data: string;
 }
 
 export async function measureHandWritten(
-  { protocol, format, load, data }: HandWritten,
+  { protocol, format, load, usesTls, data }: HandWritten,
   turns: Turns,
 ): Promise<ReplayedCost> {
   const directory = mkdtempSync(join(data, "hand-written-"));
@@ -41,11 +43,12 @@ export async function measureHandWritten(
     format: "esm",
     target: "node20",
   });
+  const tls = usesTls ? await issueCertificate(directory) : undefined;
   const cores = chooseCores();
   const [leader, standIns] = [launch(program, cores.subject), launch(program, cores.standIns)];
   try {
-    const ports = await ask<Ports>(leader, { kind: "serve", protocol, format, data: directory });
-    await ask(standIns, { kind: "connect", protocol, format, ports, load });
+    const ports = await ask<Ports>(leader, { kind: "serve", protocol, format, data: directory, tls });
+    await ask(standIns, { kind: "connect", protocol, format, ports, load, tls });
     await ask(standIns, { kind: "run", commands: WARM_UP_COMMANDS });
     const before = await ask<Usage>(leader, { kind: "usage" });
     let milliseconds = 0;

@@ -1,6 +1,5 @@
 /** The sockets of a hand-written process. Everything that it sends in one turn takes one write to each peer. */
-import { once } from "node:events";
-import { createServer, type AddressInfo, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import type { Batch, Format } from "./formats.ts";
 
 export type Send<M> = (message: M) => void;
@@ -83,11 +82,4 @@ export class Network<M> {
     };
     socket.on("drain", relieve).on("close", relieve);
   }
-}
-
-/** Listens on a free port of the loopback interface, and returns it. */
-export async function listen(onConnection: (socket: Socket) => void): Promise<number> {
-  const server = createServer({ noDelay: true }, onConnection).unref();
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  return (server.address() as AddressInfo).port;
 }

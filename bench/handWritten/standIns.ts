@@ -1,10 +1,10 @@
 /** Stands in for all peers of a hand-written leader. As in Riven's measurement, all clients share one connection. */
-import { once } from "node:events";
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { formatOf, type FormatName } from "./formats.ts";
 import { GROUP_SIZE, type Ports, type ProtocolName } from "./leaders.ts";
 import { Network, type Send } from "./network.ts";
 import { PAXOS_MESSAGES, type PaxosMessage } from "./paxos.ts";
+import { dial, type Tls } from "./sockets.ts";
 import { COMMIT_MESSAGES, type CommitMessage } from "./twoPhaseCommit.ts";
 
 export interface Load {
@@ -26,10 +26,11 @@ export async function connectStandIns(
   format: FormatName,
   ports: Ports,
   load: Load,
+  tls: Tls,
 ): Promise<StandIns> {
   const loop = new ClosedLoop(load);
-  const [client, voters] = await Promise.all([open(ports.clients), openGroup(ports.voters)]);
-  const replicas = ports.replicas === undefined ? [] : await openGroup(ports.replicas);
+  const [client, voters] = await Promise.all([dial(tls, ports.clients), openGroup(tls, ports.voters)]);
+  const replicas = ports.replicas === undefined ? [] : await openGroup(tls, ports.replicas);
   const request =
     protocol === "twopc"
       ? playTwoPhaseCommit(format, client, voters, loop)
@@ -127,12 +128,6 @@ class ClosedLoop {
   }
 }
 
-async function open(port: number): Promise<Socket> {
-  const socket = connect({ host: "127.0.0.1", port, noDelay: true });
-  await once(socket, "connect");
-  return socket;
-}
-
-function openGroup(port: number): Promise<readonly Socket[]> {
-  return Promise.all(Array.from({ length: GROUP_SIZE }, () => open(port)));
+function openGroup(tls: Tls, port: number): Promise<readonly Socket[]> {
+  return Promise.all(Array.from({ length: GROUP_SIZE }, () => dial(tls, port)));
 }

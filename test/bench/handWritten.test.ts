@@ -1,13 +1,15 @@
 /** A baseline that skipped its work would flatter itself, and one that failed would flatter Riven. */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { TLSSocket } from "node:tls";
+import { issueCertificate } from "../../bench/handWritten/certificate.ts";
 import { formatOf, FORMATS } from "../../bench/handWritten/formats.ts";
 import { serve } from "../../bench/handWritten/leaders.ts";
 import { Log } from "../../bench/handWritten/log.ts";
 import { Proposer, type PaxosMessage } from "../../bench/handWritten/paxos.ts";
+import { dial } from "../../bench/handWritten/sockets.ts";
 import { connectStandIns } from "../../bench/handWritten/standIns.ts";
 import { COMMIT_MESSAGES, Coordinator, type CommitMessage } from "../../bench/handWritten/twoPhaseCommit.ts";
 
@@ -43,12 +45,15 @@ describe.each(FORMATS)("the format %s", (name) => {
   });
 
   it.each([
-    ["twopc", 7 * 100],
-    ["paper-paxos", 3 + 6 * 101],
-  ] as const)("commits every command of %s, and closes a connection with invalid input", async (protocol, messages) => {
-    const { ports, counters } = await serve(protocol, name, data);
-    const standIns = await connectStandIns(protocol, name, ports, { clients: 4, inFlight: 16 });
-    const intruder = connect({ host: "127.0.0.1", port: ports.clients }).on("error", () => undefined);
+    ["twopc", "TCP", 7 * 100],
+    ["paper-paxos", "TCP", 3 + 6 * 101],
+    ["paper-paxos", "TLS", 3 + 6 * 101],
+  ] as const)("commits every command of %s over %s, and closes on invalid input", async (protocol, link, messages) => {
+    const tls = link === "TLS" ? await issueCertificate(data) : undefined;
+    const { ports, counters } = await serve(protocol, name, data, tls);
+    const standIns = await connectStandIns(protocol, name, ports, { clients: 4, inFlight: 16 }, tls);
+    const intruder = (await dial(tls, ports.clients)).on("error", () => undefined);
+    expect(intruder instanceof TLSSocket).toBe(link === "TLS");
     intruder.resume().write('{"kind":"begin","id":7}\n');
     await once(intruder, "close");
     await standIns.run(100);

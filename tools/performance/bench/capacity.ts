@@ -4,18 +4,26 @@
  */
 import { chooseCores } from "../measure/cores.ts";
 import { MOST_FAILURES } from "../measure/failedWorkload.ts";
-import type { Workload } from "../measure/measurements.ts";
+import type { Configuration, Workload } from "../measure/measurements.ts";
 import { withMeasuringProgram } from "../measure/measuringProgram.ts";
-import { recordSystem, replayInTurns, type RecordedSystem, type ReplayableProcess } from "../measure/recordedSystem.ts";
+import {
+  recordSystem,
+  replayInTurns,
+  type RecordedSystem,
+  type RecordingOptions,
+  type ReplayableProcess,
+} from "../measure/recordedSystem.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Contender } from "./contenders.ts";
-import type { Capacity, ProcessReplay, Settings } from "./result.ts";
+import type { Capacity, Durations, ProcessReplay, Settings } from "./result.ts";
 
 export interface CapacityOptions {
-  /** The first contender is the baseline. All have the same system and the same rewrite. */
+  /** The first contender is the baseline. All have the same system. */
   readonly contenders: readonly Contender[];
   /** Processes without Riven, which take turns with the slowest processes of the contenders. */
   readonly baselines?: readonly Subject[];
+  /** Further systems whose slowest processes take those turns. */
+  readonly otherSystems?: readonly Recordable[];
   readonly settings: Settings;
   /** The parent of the directories for logs. @defaultValue the system's temporary directory */
   readonly data?: string | undefined;
@@ -25,8 +33,6 @@ export interface CapacityOptions {
   readonly save: (capacity: Capacity) => void;
 }
 
-/** The CPU time of a recording and of the parts of a replay, as multiples of the length of a window. */
-const WINDOWS = { recording: 20, warmUp: 1.25, replay: 0.25 };
 /** Launches of one process differ, so one that is this close to the slowest may be slower the next time. */
 const CLOSE = 0.85;
 const MOST_FINALISTS = 2;
@@ -36,6 +42,17 @@ export interface Subject {
   readonly process: Pick<ReplayableProcess, "name" | "replay">;
 }
 
+/** A system whose recording exists until `use` settles. */
+export interface Recordable {
+  readonly name: string;
+  readonly withRecording: (
+    conditions: RecordingConditions,
+    use: (recorded: RecordedSystem) => Promise<void>,
+  ) => Promise<void>;
+}
+
+export type RecordingConditions = Omit<RecordingOptions, "workload" | keyof Configuration>;
+
 /** The last result that is saved says why, if the protocol cannot be measured in this way. */
 export async function measureCapacity(options: CapacityOptions): Promise<void> {
   const { contenders, settings, data, signal, progress } = options;
@@ -43,33 +60,61 @@ export async function measureCapacity(options: CapacityOptions): Promise<void> {
   const log = new ReplayLog(options, cores.unpinnedBecause ?? null);
   const { system, launch } = contenders.at(-1) as Contender;
   const workload = workloadOf(system, launch, settings.clients);
-  const { tsconfig, rewrittenPath } = launch;
-  const sources = { workload, tsconfig, rewritten: { module: rewrittenPath }, signal };
-  try {
-    await withMeasuringProgram(sources, async (program) => {
-      const finalists = [...(options.baselines ?? [])];
-      for (const { name, launch: own } of contenders) {
-        const recorded = await recordSystem(program, {
-          workload,
-          cores,
-          data,
-          rewrittenModule: own.rewrittenPath,
-          partitions: own.partitions,
-          inFlight: settings.inFlight,
-          plainTcp: settings.plainTcp,
-          recordingSeconds: WINDOWS.recording * settings.seconds,
-          warmUpSeconds: WINDOWS.warmUp * settings.seconds,
-          replaySeconds: WINDOWS.replay * settings.seconds,
-          progress: (text) => progress(`capacity, ${name}: ${text}`),
-        });
-        finalists.push(...(await survey(name, recorded, log)));
-      }
+  const { inFlight, plainTcp, durations = durationsFor(settings.seconds) } = settings;
+
+  /** Recurses, because the rounds at the end need the recordings of all systems. */
+  async function measure([next, ...rest]: readonly Recordable[], finalists: readonly Subject[]): Promise<void> {
+    if (next === undefined) {
       for (let round = 1; round <= settings.pairs; round++) await log.replay(finalists, round);
-    });
+      return;
+    }
+    const report = (text: string): void => progress(`capacity, ${next.name}: ${text}`);
+    const conditions = { cores, data, inFlight, plainTcp, ...durations, progress: report };
+    const use = async (recorded: RecordedSystem): Promise<void> =>
+      measure(rest, [...finalists, ...(await survey(next.name, recorded, log))]);
+    await (settings.durations === undefined
+      ? next.withRecording(conditions, use)
+      : withFullLoad(next, conditions, use));
+  }
+
+  try {
+    const systems = contenders.map((contender) => toRecordable(contender, workload, signal));
+    await measure([...systems, ...(options.otherSystems ?? [])], options.baselines ?? []);
   } catch (error) {
     if (!(error instanceof UsageError) || signal.aborted) throw error;
     log.fail(error.message);
   }
+}
+
+/** The time that a second recording gets, relative to the time that should just suffice. */
+const RESERVE = 1.3;
+
+/** A short recording has fewer commands in flight, which would slow the system beside its baselines. It is repeated once, for longer. */
+function withFullLoad(
+  { withRecording }: Recordable,
+  conditions: RecordingConditions,
+  use: (recorded: RecordedSystem) => Promise<void>,
+): Promise<void> {
+  return withRecording(conditions, (recorded) => {
+    if (recorded.inFlight >= conditions.inFlight) return use(recorded);
+    const recordingSeconds = (RESERVE * conditions.recordingSeconds * conditions.inFlight) / recorded.inFlight;
+    return withRecording({ ...conditions, recordingSeconds }, use);
+  });
+}
+
+function durationsFor(window: number): Durations {
+  return { recordingSeconds: 20 * window, warmUpSeconds: 1.25 * window, replaySeconds: 0.25 * window };
+}
+
+function toRecordable({ name, launch }: Contender, workload: Workload, signal: AbortSignal): Recordable {
+  const { tsconfig, rewrittenPath: rewrittenModule, partitions } = launch;
+  return {
+    name,
+    withRecording: (conditions, use) =>
+      withMeasuringProgram({ workload, tsconfig, rewritten: { module: rewrittenModule }, signal }, async (program) =>
+        use(await recordSystem(program, { ...conditions, workload, rewrittenModule, partitions })),
+      ),
+  };
 }
 
 /** Replays every component once, and returns those that may be the slowest. */

@@ -14,6 +14,8 @@ export interface CompareOptions extends Omit<CapacityOptions, "signal" | "save">
   /** The rewrite to compare on threads, and the absolute paths of the modules that export its roles. */
   readonly onThreads: Contender | undefined;
   readonly roleModules: readonly string[];
+  /** Measures no idle latencies. */
+  readonly skipsLatency?: boolean;
   /** The command line to record in the result. */
   readonly command: string;
   /** Receives the results so far, after every measurement and at the end. */
@@ -59,7 +61,7 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
       threads = await compareThreads(options.onThreads, { ...options, signal }).finally(() => signals.throwIfAny());
     if (contenders.length > 0)
       await measureCapacity({ ...options, signal, save: saveCapacity }).finally(() => signals.throwIfAny());
-    for (const contender of contenders) {
+    for (const contender of options.skipsLatency === true ? [] : contenders) {
       signals.throwIfAny();
       progress(`idle latency, ${contender.name}`);
       const latency = await measureIdleLatency(contender, options);

@@ -1,5 +1,6 @@
 /** Renders the table of a comparison as terminal text or Markdown. */
 import { count, renderTable } from "../../../plugin/diagnostics/index.ts";
+import { printMicroseconds } from "../printMicroseconds.ts";
 import type { Comparison, IdleLatency, MeasuredThreads } from "./result.ts";
 import { summarise, summariseThreads, type Estimate, type Row } from "./summary.ts";
 
@@ -72,7 +73,7 @@ function tableOf(comparison: Comparison): Table {
     printEstimate(capacity?.perSecond, 0),
     printEstimate(capacity?.speedup, 2),
     capacity?.slowest.process ?? "",
-    capacity?.slowest.microseconds.toFixed(1) ?? "",
+    capacity === undefined ? "" : printMicroseconds(capacity.slowest.microseconds),
     capacity?.slowest.messagesPerWrite.toFixed(0) ?? "",
     printLatency(latency),
   ]);
@@ -96,6 +97,12 @@ function remarksOnCapacity(comparison: Comparison): readonly string[] {
     "For the capacity, each process ran alone, saturated with its recorded traffic. The slowest one limits the system.",
     ...(unpinnedBecause === null ? [] : [`It had no core of its own, because ${unpinnedBecause}.`]),
     ...summarise(comparison).flatMap(reportWaiting),
+    ...recordings
+      .filter(({ inFlight }) => inFlight < comparison.settings.inFlight)
+      .map(
+        ({ contender, inFlight }) =>
+          `${contender}: the recording was too short for more than ${count(inFlight, "command")} in flight.`,
+      ),
     ...recordings.flatMap(({ contender, problem }) => (problem === null ? [] : `${contender}: ${problem}`)),
   ];
 }

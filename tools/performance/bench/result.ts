@@ -45,7 +45,16 @@ export interface Settings {
   readonly plainTcp: boolean;
   /** The length of a window. Recordings, replays and warm-ups scale with it. */
   readonly seconds: number;
+  /** Replaces the times that scale with the window. A recording takes longer if it needs that for all commands in flight. */
+  readonly durations?: Durations;
   readonly clients: number;
+}
+
+/** The CPU time that a recording may take, and the least that a replay spends on its warm-up and on its measurement. */
+export interface Durations {
+  readonly recordingSeconds: number;
+  readonly warmUpSeconds: number;
+  readonly replaySeconds: number;
 }
 
 export interface ContenderSummary {

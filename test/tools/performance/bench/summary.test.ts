@@ -100,6 +100,19 @@ describe("the capacity", () => {
     expect(text).toContain("The transport was plain TCP on loopback.");
   });
 
+  it("says that a short recording had fewer commands in flight than requested", () => {
+    const recordings = names.map((contender, i) => ({
+      contender,
+      commands: 1200,
+      inFlight: i === 0 ? 64 : 25,
+      problem: null,
+    }));
+    const text = renderSummary(comparison({ capacity: { ...capacity, recordings } }));
+    expect(text.match(/^.*too short.*$/gm)).toEqual([
+      "3 partitions: the recording was too short for more than 25 commands in flight.",
+    ]);
+  });
+
   it("has no figure after a failure", () => {
     const failed = comparison({ capacity: { ...capacity, failedBecause: "It diverged." } });
     expect(summarise(failed)[1]?.capacity).toBeUndefined();

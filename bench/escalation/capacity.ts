@@ -13,7 +13,7 @@ const SLOTS = 1009;
 const PERIODS = [0, 250];
 const SCAN_PERIOD = 200;
 const MIXES = [...PERIODS.map((period) => [period, 0]), [0, SCAN_PERIOD]];
-const SETTINGS = { recordingSeconds: 3, warmUpSeconds: 1.5 };
+const SETTINGS = { recordingSeconds: 3, warmUpSeconds: 1.5, replaySeconds: 0.5 };
 
 const opened = openProject(resolve("bench/escalation/acceptor"));
 if (opened.diagnostics !== undefined) throw new Error("The protocol cannot be opened.");

@@ -11,7 +11,7 @@ import { profiledRoles } from "../../tools/performance/optimizer/optimize.ts";
 import { profile, programOf } from "../../tools/performance/optimizer/profile.ts";
 
 const CLIENTS = 64;
-const SETTINGS = { inFlight: 2048, recordingSeconds: 30, warmUpSeconds: 2.5, replaySeconds: 0.5, data: "/dev/shm" };
+const SETTINGS = { inFlight: 2048, recordingSeconds: 4, warmUpSeconds: 0.8, replaySeconds: 0.2, data: "/dev/shm" };
 
 export interface ObservedSystem {
   readonly compiled: CompileResult;
@@ -25,6 +25,8 @@ export interface Observation {
   readonly conditions: Omit<Conditions, "inFlight">;
   /** The protocol as written comes first. */
   readonly systems: readonly ObservedSystem[];
+  /** The CPU time per command of the original's slowest process. */
+  readonly microseconds: number;
 }
 
 /** @param partitions The counts with which the sample's plan is measured. */
@@ -43,7 +45,7 @@ export async function observe(folder: string, partitions: readonly number[]): Pr
   const original = compileWithoutPlan(open, protocol);
   const record = <T>(compiled: CompileResult, use: (recorded: Recorded) => Promise<T>): Promise<T> =>
     withRecording({ ...program, rewritten: builtFiles(compiled) }, use);
-  const systems = await record(original, async (baseline) => {
+  const measured = await record(original, async (baseline) => {
     const own = await costsOf(baseline.processes);
     const unit = baseline.processes[own.indexOf(Math.max(...own))] as ReplayableProcess;
     const observed = [describe(original, baseline, own, Math.max(...own))];
@@ -55,10 +57,10 @@ export async function observe(folder: string, partitions: readonly number[]): Pr
       };
       observed.push(await record(compiled, measure));
     }
-    return observed;
+    return { systems: observed, microseconds: Math.max(...own) };
   });
   const conditions = { calibration: taken.calibration, hops: taken.hops };
-  return { roles: profiledRoles(protocol, taken, { oneAddress: false, isUnordered: true }), conditions, systems };
+  return { roles: profiledRoles(protocol, taken, { oneAddress: false, isUnordered: true }), conditions, ...measured };
 }
 
 type Recorded = Awaited<ReturnType<typeof recordSystem>>;

@@ -191,6 +191,12 @@ export interface Prices {
   readonly transportedHundredBytes: number;
   readonly writtenRecord: number;
   readonly flush: number;
+  /** The work of a loan on a partition and then on the coordinator: for each vote or commit, and for each copied value. */
+  readonly loanStep: number;
+  readonly lentValue: number;
+  /** The time that a small call and its reply add on the application's thread, and on a worker. */
+  readonly callOnMain: number;
+  readonly callOnWorker: number;
 }
 
 export interface RoleProfile {

@@ -19,24 +19,9 @@ import {
 import { CONTINUATIONS, partitionOf, replyHandler, resumptionOf } from "../../../runtime/index.ts";
 import { total } from "../../collections.ts";
 import type { Calibration, HandlerProfile, HotValue, Prices, PureCalls, RoleProfile } from "../measure/measurements.ts";
+import { PRICES } from "./fittedPrices.ts";
 import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
 import { pausesOf, type Pause } from "./pauses.ts";
-
-/** `npm run bench -- prices` fits these to the profiles of the samples and to the capacities of their processes. */
-export const PRICES: Prices = {
-  message: 0.83,
-  hundredBytes: 0.23,
-  stateOperation: 0.19,
-  timer: 0.19,
-  record: 2.9,
-  transportedMessage: 0.38,
-  transportedHundredBytes: 0.15,
-  writtenRecord: 2.2,
-  flush: 3.4,
-};
-
-/** The number of processes of the largest system to which the prices were fitted. */
-export const FITTED_MACHINES = 46;
 
 /** A forward on a stateful channel is also numbered, retained and acknowledged. */
 const STATEFUL = 1.7;
@@ -47,12 +32,6 @@ const STATEFUL = 1.7;
  * been counted.
  */
 const GUESSED_SHARE = 1.25;
-
-/**
- * The work of a loan on a partition and then on the coordinator, in messages: for each vote, for the commit, and for each
- * copied value. These are rough, and not fitted with the other prices; `npm run bench -- escalation` measures loans.
- */
-const LOAN = { vote: 750, commit: 750, value: 2 };
 
 /** The way in which work is distributed over partitions. */
 type Spread =
@@ -483,11 +462,11 @@ function divide({ tasks, coordinator }: ComponentLoad, partitions: number, calib
 export function pauseCost(pauses: readonly Pause[], partitions: number, calibration: Calibration): number {
   return total(pauses, ({ kind, rounds, votes, values }) => {
     const messages = (2 * votes + rounds) * partitions;
-    const copying = kind === "replicated" ? 0 : LOAN.vote * votes + LOAN.commit * rounds + LOAN.value * values;
+    const copying = kind === "replicated" ? 0 : cost({ loanStep: votes + rounds, lentValue: values }, calibration);
     return (
       STATEFUL * (inHost(messages, 0, calibration) + inTransport(messages, 0, calibration)) +
       flushCost(votes * partitions, messages, calibration) +
-      calibration.message * copying
+      copying
     );
   });
 }

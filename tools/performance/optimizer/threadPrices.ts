@@ -7,13 +7,11 @@
 import { messageOf, type ComputedAhead, type Protocol, type Role } from "../../../plugin/model/index.ts";
 import { total } from "../../collections.ts";
 import type { Calibration, HandlerProfile, Profile } from "../measure/measurements.ts";
+import { PRICES } from "./fittedPrices.ts";
 import { busiestPartition, cost, savingOf, type ComponentLoad } from "./price.ts";
 
-/**
- * The CPU time that a small call and its reply add on the application's thread and on a worker, as ratios to one message
- * in a host. `npm run bench -- threads` measures them.
- */
-export const THREAD_PRICES = { main: 15, worker: 26 };
+/** `npm run bench -- threads` prints these beside its own measurement. */
+export const THREAD_PRICES = { main: PRICES.callOnMain, worker: PRICES.callOnWorker };
 
 type Measured = Pick<Profile, "roles" | "calibration" | "plain">;
 
@@ -33,8 +31,7 @@ export function gainOnThreads(loads: readonly ComponentLoad[], measured: Measure
   const handlers = handlersOf(role, measured);
   const main = total(handlers, ([, handler]) => onMainThread(handler, calibration));
   // The load has the price of a message in a cluster, which that on threads replaces.
-  const surcharge =
-    (THREAD_PRICES.worker * calibration.message) / 2 - cost({ message: 1, transportedMessage: 1 }, calibration);
+  const surcharge = cost({ callOnWorker: 0.5 }, calibration) - cost({ message: 1, transportedMessage: 1 }, calibration);
   const onWorker = (load: ComponentLoad, partitions: number): number => {
     const { microseconds, messages } = busiestPartition(load, partitions, calibration);
     return microseconds + surcharge * messages;
@@ -55,7 +52,7 @@ export function gainAhead(role: Role, computed: readonly ComputedAhead[], measur
   });
   const main = total(handlers, ([, handler]) => onMainThread(handler, calibration));
   const plain = total(handlers, ([name, handler]) => inPlainClass(`${role.name}.${name}`, handler, measured));
-  const messages = total(handlers, ([, handler]) => callsOf(handler)) * THREAD_PRICES.worker * calibration.message;
+  const messages = cost({ callOnWorker: total(handlers, ([, handler]) => callsOf(handler)) }, calibration);
   const worker = messages + Math.max(0, plain - total(moved, (calls) => savingOf(calls, calibration)));
   const pool = total(moved, ({ microseconds }) => microseconds);
   return plain / Math.max(main, worker, (main + worker + pool) / cores);
@@ -64,7 +61,7 @@ export function gainAhead(role: Role, computed: readonly ComputedAhead[], measur
 /** Returns undefined if each handler that clients call gains, or if there is only one core, on which none can. */
 export function findCheapHandlers(role: string, measured: Measured, cores: number): CheapHandlers | undefined {
   const { calibration } = measured;
-  const [main, worker] = [THREAD_PRICES.main * calibration.message, THREAD_PRICES.worker * calibration.message];
+  const [main, worker] = [cost({ callOnMain: 1 }, calibration), cost({ callOnWorker: 1 }, calibration)];
   const breakEven = Math.max(main, (main + worker) / (cores - 1));
   const handlers = handlersOf(role, measured)
     .filter(([, handler]) => callsOf(handler) > 0)
@@ -109,7 +106,7 @@ function trafficOf(handler: HandlerProfile) {
 
 function onMainThread(handler: HandlerProfile, calibration: Calibration): number {
   const { message, hundredBytes } = trafficOf(handler);
-  return (message / 2) * THREAD_PRICES.main * calibration.message + cost({ hundredBytes }, calibration);
+  return cost({ callOnMain: message / 2, hundredBytes }, calibration);
 }
 
 /** Returns a handler's time per command in the plain class. */

@@ -21,6 +21,10 @@ export const FIXED_PRICES: Prices = {
   transportedHundredBytes: 0.25,
   writtenRecord: 0.5,
   flush: 1,
+  loanStep: 750,
+  lentValue: 2,
+  callOnMain: 15,
+  callOnWorker: 26,
 };
 
 export const CALIBRATION = { message: 1, flush: 20, prices: FIXED_PRICES };

@@ -5,9 +5,9 @@ import type { HandlerProfile, Profile } from "../../../../tools/performance/meas
 import { askForPredictors } from "../../../../tools/performance/optimizer/askForPredictors.ts";
 import { profiledRoles } from "../../../../tools/performance/optimizer/optimize.ts";
 import { predictService } from "../../../../tools/performance/optimizer/predictService.ts";
-import { findCheapRoles, THREAD_PRICES } from "../../../../tools/performance/optimizer/threadPrices.ts";
+import { findCheapRoles } from "../../../../tools/performance/optimizer/threadPrices.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
-import { CALIBRATION } from "./fixedProfile.ts";
+import { CALIBRATION, FIXED_PRICES } from "./fixedProfile.ts";
 
 function compileVisits(options: string, methods = "") {
   const source = `import { Ask, Service } from "riven";
@@ -58,7 +58,7 @@ function predict(compiled: ReturnType<typeof compileVisits>, profile: Profile, c
 }
 
 const visits = compileVisits('{ by: "site" }');
-const overhead = THREAD_PRICES.main + THREAD_PRICES.worker;
+const overhead = FIXED_PRICES.callOnMain + FIXED_PRICES.callOnWorker;
 
 it("predicts nearly the number of cores for an expensive handler", () => {
   const { text, better } = predict(visits, profileOf({ count: handler(50_000) }), 4);
@@ -74,7 +74,7 @@ it("predicts no gain at the time from which it says that a call gains", () => {
 });
 
 it("is limited by the application's thread on many cores", () => {
-  const { existing } = predict(visits, profileOf({ count: handler(2 + 3 * THREAD_PRICES.main) }), 64);
+  const { existing } = predict(visits, profileOf({ count: handler(2 + 3 * FIXED_PRICES.callOnMain) }), 64);
   expect(existing?.gain).toBeCloseTo(3);
 });
 

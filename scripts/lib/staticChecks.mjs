@@ -15,9 +15,9 @@ const SOURCE_FOLDERS = [
 
 /** The slowest checks come first, so that the two lanes finish together. */
 export const STATIC_CHECKS = {
+  imports: ["node_modules/dependency-cruiser/bin/dependency-cruise.mjs", ...SOURCE_FOLDERS],
   format: ["node_modules/prettier/bin/prettier.cjs", "--check", "--cache", "--log-level", "warn", "."],
   lint: ["node_modules/oxlint/bin/oxlint", "--type-aware", "--deny-warnings", "--report-unused-disable-directives"],
-  imports: ["node_modules/dependency-cruiser/bin/dependency-cruise.mjs", ...SOURCE_FOLDERS],
   unused: ["node_modules/knip/bin/knip.js", "--no-progress"],
   // Each further checker repeats much of the work.
   types: [TSC, "-p", "tsconfig.json", "--checkers", "1"],

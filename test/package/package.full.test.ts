@@ -19,7 +19,7 @@ import { buildSync } from "esbuild";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 import { ALWAYS_LOADED, loadedFolders } from "../runtime/loading/loadedFolders.ts";
-import { describeNightly, isNightly, itNightly } from "../support/tier.ts";
+import { describeNightly, isNightly, itNightly, nightlyOnly } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { installPackage, linkPackage, packageJson, root } from "./installPackage.ts";
 import { loadedProgram } from "./loadedProgram.ts";
@@ -74,8 +74,10 @@ test("names the versions that it needs, on a Node that cannot require an ES modu
   );
 });
 
-test.each(["node16", "nodenext"])("resolves its types from ES modules and from CommonJS under %s", (module) => {
-  const text = `
+test.each(["nodenext", ...nightlyOnly("node16")])(
+  "resolves its types from ES modules and from CommonJS under %s",
+  (module) => {
+    const text = `
     import { On, Role, type Ref } from "riven";
     import { system } from "riven/runtime";
     import * as testing from "riven/testing";
@@ -98,11 +100,12 @@ test.each(["node16", "nodenext"])("resolves its types from ES modules and from C
 
     export const used = [Server, system, testing, transformer.process, compile("folder").diagnostics.length satisfies number];
   `;
-  writeFileSync(join(project, "consumer.mts"), text);
-  writeFileSync(join(project, "consumer.cts"), text);
-  const options = "--noEmit --strict --target es2022 --lib es2023,esnext.decorators --types node".split(" ");
-  expect(node(tsc, ...options, "--module", module, "consumer.mts", "consumer.cts")).toBe("");
-});
+    writeFileSync(join(project, "consumer.mts"), text);
+    writeFileSync(join(project, "consumer.cts"), text);
+    const options = "--noEmit --strict --target es2022 --lib es2023,esnext.decorators --types node".split(" ");
+    expect(node(tsc, ...options, "--module", module, "consumer.mts", "consumer.cts")).toBe("");
+  },
+);
 
 test("loads only the kernel for a simple protocol, and everything at once for require", () => {
   const outfile = join(project, "listLoaded.js");

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { itNightly } from "../support/tier.ts";
 
 let temporary: string;
 
@@ -27,7 +28,7 @@ async function runDemo(interruptAt?: string): Promise<{ readonly code: unknown; 
   return { code, output };
 }
 
-test("leaves no file behind when it is interrupted", async () => {
+itNightly("leaves no file behind when it is interrupted", async () => {
   const { code, output } = await runDemo("take turns");
   expect(code).toBe(130);
   expect(output).not.toContain("$ riven plan");

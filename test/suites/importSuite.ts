@@ -38,10 +38,11 @@ export function importSuite(suite: Suite): void {
   }
 }
 
-/** The name of a test file states its tier. The nightly tier repeats the others, and runs its own files by themselves. */
+/** The name of a test file states its tier. A push and a night have two tiers in each suite, and the nightly files run by themselves. */
 function belongsToTier(file: string): boolean {
-  if (process.env["RIVEN_TIER"] === "nightly") return !file.endsWith(".nightly.test.ts");
-  if (process.env["RIVEN_TIER"] === "full") return file.endsWith(".full.test.ts");
+  const tier = process.env["RIVEN_TIER"];
+  if (tier === "push" || tier === "nightly") return !file.endsWith(".nightly.test.ts");
+  if (tier === "full") return file.endsWith(".full.test.ts");
   return !/\.(full|nightly)\.test\.ts$/.test(file);
 }
 

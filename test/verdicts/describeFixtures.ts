@@ -22,6 +22,7 @@ import { compileOnDisk, inBatches, openBatch, VERDICT_ONLY } from "./compileFixt
 import { findAlteredByLsp } from "./lspConversion.ts";
 import { compareReplies, type ReplyComparison } from "./partitionCounts.ts";
 import { readSeeds } from "./seeds.ts";
+import { REPRESENTATIVES } from "./selections.ts";
 import { findStyleViolations, readSnapshot, renderSnapshot } from "./snapshots.ts";
 
 /** Runs with the fixture's own clients. The first few expose most wrong rewrites; see seeds.json. */
@@ -83,7 +84,8 @@ async function checkAccepted(fixture: Fixture, project: OpenProject, comparisons
   const checked = toChecked(compileProject(project));
   expectVerdict(fixture, checked);
   if (hasSystem(fixture)) comparisons.push(await expectRefinement(fixture, checked));
-  await expectBuilt(fixture, checked);
+  // On a push, one kind of clients must do for most fixtures.
+  if (isNightly || !hasSystem(fixture) || REPRESENTATIVES.includes(fixture)) await expectBuilt(fixture, checked);
 }
 
 /** Forcing the plan repeats only the rules, because the project keeps the analysis of its handlers. */
@@ -92,7 +94,7 @@ async function checkRefused(fixture: Fixture, project: OpenProject, notShown: st
   // Only a fixture's own clients are aimed at its fault.
   if (!hasSystem(fixture)) return;
   if (notShown === undefined) await expectExposed(fixture, project);
-  else await expectNotShown(fixture, project);
+  else if (isNightly) await expectNotShown(fixture, project);
 }
 
 async function expectExposed(fixture: Fixture, project: OpenProject): Promise<void> {

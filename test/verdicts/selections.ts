@@ -8,7 +8,7 @@ export const SHARDS = { standard: 2, full: 4 } as const;
 export const ALL = readFixtures();
 
 /** For each rule, the shortest fixture of each kind that has its own clients: accepted, and exposed when forced. */
-const REPRESENTATIVES = ALL.filter((fixture) => isOrdinary(fixture) && hasSystem(fixture))
+export const REPRESENTATIVES = ALL.filter((fixture) => isOrdinary(fixture) && hasSystem(fixture))
   .toSorted((a, b) => lengthOf(a) - lengthOf(b))
   .filter((fixture, i, sorted) => sorted.findIndex((other) => kindOf(other) === kindOf(fixture)) === i);
 

@@ -11,7 +11,7 @@ import { readExamples } from "../../../scripts/docs/examples.ts";
 import { buildPlayground } from "../../../scripts/docs/playground.ts";
 import { withPlaygroundLinks } from "../../../scripts/docs/playgroundLinks.ts";
 import { launchChromium, serve, type Site } from "../../../scripts/lib/browser.ts";
-import { byTier } from "../../support/tier.ts";
+import { byTier, isNightly, itNightly, nightlyOnly } from "../../support/tier.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "riven-playground-"));
 const examples = new Map(readExamples().map(({ id, files }) => [id, files]));
@@ -131,7 +131,7 @@ describe("editing", () => {
     await heading("Nothing to rewrite yet");
   });
 
-  it("verifies a protocol that has replaced an example, once its run.ts is empty", async () => {
+  itNightly("verifies a protocol that has replaced an example, once its run.ts is empty", async () => {
     const plan = `import { plan } from "riven"; import { Store } from "./protocol.ts";
       export default plan(Store, { main: { by: "key", into: 2 } });`;
     await open(
@@ -201,11 +201,14 @@ describe("the examples", () => {
     }
   });
 
-  it.each(["twopc", "paxos", "durable-service"])("include %s, which is accepted and drawn", async (id) => {
-    await open(`#example=${id}`);
-    await heading("Plan accepted");
-    await page.locator("svg.diagram.after").waitFor();
-  });
+  it.each(["durable-service", ...nightlyOnly("twopc", "paxos")])(
+    "include %s, which is accepted and drawn",
+    async (id) => {
+      await open(`#example=${id}`);
+      await heading("Plan accepted");
+      await page.locator("svg.diagram.after").waitFor();
+    },
+  );
 });
 
 describe("hostile or broken code", () => {
@@ -243,13 +246,15 @@ describe("hostile or broken code", () => {
     await button("Stop").click();
     await shows(region("Results"), "You stopped the verifier");
     await page.locator("iframe").waitFor({ state: "detached" });
+    // The rest waits for the time limit.
+    if (!isNightly) return;
     await button("Verify").click();
     await shows(region("Results"), "endless loop");
     await button("run.ts").click();
     await shows(editor("run.ts"), "for (;;);");
   });
 
-  it("is not called safe when its forced plan does not fail", async () => {
+  itNightly("is not called safe when its forced plan does not fail", async () => {
     await openChanged(
       "RVN301",
       "protocol.ts",

@@ -2,6 +2,7 @@
 import { cpSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { itNightly } from "../../support/tier.ts";
 import { writeFiles } from "../../support/writeFiles.ts";
 import { installPackage, linkPackage, packageJson, root } from "../installPackage.ts";
 import { describeToolchain, REGISTER, run } from "./describeToolchain.ts";
@@ -44,7 +45,7 @@ describe("samples/bft", () => {
     writeFiles(sample, { "tsconfig.json": { compilerOptions } });
   });
 
-  it("passes its tests without the plugin", () => {
+  itNightly("passes its tests without the plugin", () => {
     expect(run(sample, ["--import", "tsx", ...TESTS])).toMatch(ALL_PASS);
   });
 
@@ -54,7 +55,7 @@ describe("samples/bft", () => {
     expect(output).toMatch(/isAuthentic: [1-9]\d+ hits, 0 misses/);
   });
 
-  it("passes riven check without a diagnostic", () => {
+  itNightly("passes riven check without a diagnostic", () => {
     expect(JSON.parse(riven("check", "--json").replace(/^passed/, ""))).toMatchObject({ ok: true, diagnostics: [] });
   });
 

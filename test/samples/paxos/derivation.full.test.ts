@@ -1,16 +1,11 @@
 /** Checks that Riven derives the paper's hand-made rewrite of Multi-Paxos. */
-import { join } from "node:path";
-import { compile } from "../../../plugin/pipeline.ts";
 import { deploy } from "../../../runtime/kernel/system/deployment.ts";
+import { compiled } from "../describeSample.ts";
 import { loadSample } from "../sampleNames.ts";
 
-const folder = (name: string): string => join(process.cwd(), "samples", name);
-
 describe("samples/paxos", () => {
-  const { rewrite } = compile(folder("paxos"));
-
   it("is rewritten by the rules of the paper, and has an executor too", () => {
-    const rules = rewrite.roles.flatMap(({ role, components }) =>
+    const rules = compiled("paxos").rewrite.roles.flatMap(({ role, components }) =>
       components.map(({ name, proofs }) => [`${role}.${name}`, proofs.map(({ rule }) => rule)]),
     );
     expect(Object.fromEntries(rules)).toEqual({

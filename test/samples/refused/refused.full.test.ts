@@ -9,6 +9,7 @@ import {
   findMismatches,
   type Fixture,
 } from "../../support/fixtures.ts";
+import { byTier } from "../../support/tier.ts";
 import { readRefusedSamples } from "./refusedSamples.ts";
 
 const SEEDS = 300;
@@ -55,5 +56,6 @@ it("accepts the decoupled item count when there are no removals", async () => {
   const fixture: Fixture = { ...removal, name: "only-additions", files: { ...files, "protocol.ts": onlyAdds } };
   const checked = checkFixture(fixture);
   expect(findMismatches(checked, [])).toEqual([]);
-  expect(printVerification(await verifyFixture(fixture, checked, SEEDS))).toMatch(/^refines/);
+  const seeds = byTier({ standard: 30, nightly: SEEDS });
+  expect(printVerification(await verifyFixture(fixture, checked, seeds))).toMatch(/^refines/);
 });

@@ -124,7 +124,7 @@ it("writes an unverified rewrite only if a comment accepts that", async () => {
   expect(existsSync(join(root, "rewritten"))).toBe(true);
 });
 
-it("falls back to default nodes when run.ts is broken, and warns", async () => {
+itNightly("falls back to default nodes when run.ts is broken, and warns", async () => {
   const { root, run } = project(WRONG);
   writeFileSync(join(root, "run.ts"), 'throw new Error("unfinished");');
   const { out, exitCode } = await run("build");
@@ -133,7 +133,7 @@ it("falls back to default nodes when run.ts is broken, and warns", async () => {
   expect(out).toMatch(/RVN435[^]*run\.ts could not be used: unfinished/);
 });
 
-it("passes in build and verify alike if only generated clients reach a second partition", async () => {
+itNightly("passes in build and verify alike if only generated clients reach a second partition", async () => {
   const { root, run } = project(RIGHT);
   writeFileSync(
     join(root, "run.ts"),
@@ -153,7 +153,7 @@ it("passes in build and verify alike if only generated clients reach a second pa
   expect(out).toMatch(/^verified pages[^]*no run of the declared workload exercised[^]*under faults/);
 });
 
-it("measures the nodes of a run.ts without a driver under generated clients", async () => {
+itNightly("measures the nodes of a run.ts without a driver under generated clients", async () => {
   const { root, run } = project(RIGHT);
   writeFileSync(
     join(root, "run.ts"),

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Prediction } from "../../../../plugin/internal.ts";
 import type { SystemDefinition } from "../../../../runtime/index.ts";
-import { itNightly } from "../../../support/tier.ts";
+import { itNightly, nightlyOnly } from "../../../support/tier.ts";
 import { fixtureFolder, openFolder, plannerFor, plannerOfFixture, render } from "./fixedProfile.ts";
 
 /** Returns the line that the first refusal of each step marks. */
@@ -13,13 +13,16 @@ function markedLines(name: string, { blocked }: Prediction): readonly (string | 
 
 const PLANTED = expect.stringContaining("// planted") as string;
 
-it.each(["global-counter", "size-limit", "recent-list"])("names the key of %s, and what prevents it", async (name) => {
-  const { prediction, file } = await (await plannerOfFixture(name))({ machines: 4 });
-  expect(file?.text ?? "").not.toContain("main: {");
-  expect(prediction.blocked?.steps).toMatchObject([{ edit: "partitions", component: "main", by: "key" }]);
-  expect(markedLines(name, prediction)).toEqual([PLANTED]);
-  expect(render(prediction)).toMatch(/would be [23]\.\d on 4 machines.*scale-a-leader.md#partitions.*RVN3/);
-});
+it.each(["global-counter", ...nightlyOnly("size-limit", "recent-list")])(
+  "names the key of %s, and what prevents it",
+  async (name) => {
+    const { prediction, file } = await (await plannerOfFixture(name))({ machines: 4 });
+    expect(file?.text ?? "").not.toContain("main: {");
+    expect(prediction.blocked?.steps).toMatchObject([{ edit: "partitions", component: "main", by: "key" }]);
+    expect(markedLines(name, prediction)).toEqual([PLANTED]);
+    expect(render(prediction)).toMatch(/would be [23]\.\d on 4 machines.*scale-a-leader.md#partitions.*RVN3/);
+  },
+);
 
 it("names the key of the lasting state, and not that of the pending commands", async () => {
   const { prediction } = await (await plannerOfFixture("pending-bids", { bid: 20, held: 20 }))({ machines: 8 });

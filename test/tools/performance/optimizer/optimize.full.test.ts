@@ -6,7 +6,8 @@ import paxos from "../../../../samples/paxos/bench.ts";
 import textbook from "../../../../samples/paxos-textbook/bench.ts";
 import twopc from "../../../../samples/twopc/bench.ts";
 import voting from "../../../../samples/voting/run.ts";
-import { componentsOf, openFolder, plannerFor } from "./fixedProfile.ts";
+import { describeNightly } from "../../../support/tier.ts";
+import { componentsOf, openFolder, plannerFor, render } from "./fixedProfile.ts";
 
 describe("voting", () => {
   const open = openFolder("samples/voting");
@@ -15,6 +16,16 @@ describe("voting", () => {
   it("partitions the roles whole if clients can route", async () => {
     const optimized = await plan({ machines: 16 });
     expect(componentsOf(optimized)).toEqual(["Leader.main by id × 10", "Participant.main by id × 2"]);
+  });
+
+  it("reports the throughput for each process, beside that of the protocol as written", async () => {
+    const { prediction } = await plan({ machines: 16 });
+    const { best, original } = prediction;
+    expect(original.throughput.total).toBeCloseTo(1e6 / (original.components[0]?.microseconds ?? NaN));
+    expect(best.throughput.perProcess * 16).toBeCloseTo(original.throughput.total * best.speedup);
+    expect(render(prediction)).toMatch(
+      /Throughput: \d+0,000 commands\/s, or \d+,000 for each process\. As written: .* within 3 % of the fastest/,
+    );
   });
 
   it("keeps the handler that clients call at one address", async () => {
@@ -122,7 +133,7 @@ it("moves a handler that clients may call, but only roles do, away from the one 
   expect(componentsOf(optimized)).toContainEqual(expect.stringMatching(/^Coordinator\.\w+: acked/));
 });
 
-describe("Multi-Paxos", () => {
+describeNightly("Multi-Paxos", () => {
   it("finds the collector, and leaves machines unused when the replica is the bottleneck", async () => {
     const plan = plannerFor(openFolder("samples/paxos"), paxos, { commit: 4 });
     const optimized = await plan({ machines: 40, oneAddress: true });

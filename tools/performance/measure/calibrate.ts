@@ -10,7 +10,7 @@ import type { Calibration } from "./measurements.ts";
 import { cpuTime } from "./stopwatch.ts";
 import { timeHandlers } from "./takeProfile.ts";
 
-const ECHOES = 36_000;
+const ECHOES = 120_000;
 /** Other processes can only add to a time, so the fastest of several short batches counts. */
 const BATCHES = 20;
 const ROUND_TRIPS = 100;

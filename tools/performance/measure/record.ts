@@ -9,13 +9,15 @@ import { describeFailures, inFlightOf, steadyRun, WINDOWS } from "./steadyRun.ts
 import { timeHandlers } from "./takeProfile.ts";
 
 const LEAST_COMMANDS = 1200;
+/** More could exhaust the heap if a role keeps every command, and the traffic of an instance must fit one buffer. */
+const MOST_COMMANDS = 2_000_000;
 /**
  * Trial runs grow by this factor, until one takes this many seconds, or this share of the time for the recording. Cold
  * code is several times as slow, so a shorter trial would leave most of that time unused.
  */
 const TRIAL = { growth: 4, seconds: 2, share: 0.25 };
 /** An instance with less than this share of the busiest one's time cannot be the slowest, even with its sockets. */
-const NEGLIGIBLE = 0.05;
+const NEGLIGIBLE = 0.01;
 
 interface Trial {
   /** The time per command of the whole system, and of the handlers of one instance, in microseconds. */
@@ -37,7 +39,7 @@ export function record(deployment: Deployment, options: RecordOptions, progress:
   // capacity.
   const realistic = (WINDOWS * 1e6) / highest;
   const affordable = (options.seconds * 1e6) / trial.total;
-  const commands = Math.round(Math.max(LEAST_COMMANDS, Math.min(realistic, affordable)));
+  const commands = Math.round(Math.max(LEAST_COMMANDS, Math.min(realistic, affordable, MOST_COMMANDS)));
 
   const recorders = new Map(chosen.map(({ number }) => [number, new Recorder(deployment, number)]));
   const recorderOf = ({ host }: Station): Recorder | undefined => recorders.get(host.instance.number);
@@ -75,7 +77,8 @@ export function record(deployment: Deployment, options: RecordOptions, progress:
 function tryOut(deployment: Deployment, seconds: number): Trial {
   for (let commands = LEAST_COMMANDS / 2; ; commands *= TRIAL.growth) {
     const { totalMicroseconds: total, of } = timeHandlers(deployment, commands);
-    if (commands * total < Math.min(TRIAL.seconds, TRIAL.share * seconds) * 1e6) continue;
+    const isShort = commands * total < Math.min(TRIAL.seconds, TRIAL.share * seconds) * 1e6;
+    if (isShort && commands * TRIAL.growth < MOST_COMMANDS) continue;
     const times = deployment.instances.map((instance) => sum(of(instance).values()));
     return { total, timeOf: ({ number }) => times[number] ?? 0 };
   }

@@ -29,7 +29,7 @@ import { cpuTime } from "./stopwatch.ts";
 /** The number of turns in which a process plays one window, when several replays take turns. */
 const SLICES = 8;
 /** The recording of a process that is nearly idle would otherwise be repeated for minutes. */
-const MOST_PASSES = 8;
+const MOST_PASSES = 16;
 /** A replay whose counts differ from the recorded ones by more than this share has taken other paths. */
 const DIVERGED = 0.01;
 const STALLED_SECONDS = 15;

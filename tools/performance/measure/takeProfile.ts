@@ -35,7 +35,7 @@ import { countCall, outermost, type CallCounts } from "./pureCalls.ts";
 import { StateHistory, type StateUse } from "./stateUse.ts";
 
 /** The lengths of the timed runs. Each warms the code up for the next, which is shortened to fit the budget. */
-const TIMED_COMMANDS = [360, 3000, 30_000];
+const TIMED_COMMANDS = [360, 3000, 30_000, 150_000];
 const BUDGET_MICROSECONDS = 2e6;
 /** These lengths are fixed, so that the counts do not vary with the speed of the machine. */
 const COUNTED_COMMANDS = [600, 3000, 6400];
@@ -114,6 +114,17 @@ function callKey(handler: string, pure: string): string {
 /** The microseconds of each instance, by handler or by call. */
 type Times = readonly Map<string, number>[];
 
+/** Stands for the work that the activations of a turn leave to its end: the log record, and the release of the messages. */
+const END_OF_TURN = "end of turn";
+
+/** Divides the time at the ends of turns among the handlers, in proportion to their own. */
+function shareEndOfTurn(times: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+  const own = [...times].filter(([handler]) => handler !== END_OF_TURN);
+  const inHandlers = sum(own.map(([, time]) => time));
+  const factor = inHandlers === 0 ? 1 : sum(times.values()) / inHandlers;
+  return new Map(own.map(([handler, time]) => [handler, time * factor]));
+}
+
 export function timeHandlers(deployment: Deployment, commands: number, variants: readonly Variant[] = []): Timed {
   const stopwatch = new Stopwatch();
   const empty = (): Times => deployment.instances.map(() => new Map<string, number>());
@@ -143,6 +154,7 @@ export function timeHandlers(deployment: Deployment, commands: number, variants:
         if (variants.length + laps.length > 0) stopwatch.lap();
         laps.length = 0;
       },
+      endTurn: ({ host }) => add(times[host.instance.number] as Map<string, number>, END_OF_TURN, stopwatch.lap()),
       endWindow: (completed) => {
         windows.push({ times, calls, commands: completed, cpu: cpuTime() - begun });
         [times, calls, begun] = [empty(), empty(), cpuTime()];
@@ -156,7 +168,7 @@ export function timeHandlers(deployment: Deployment, commands: number, variants:
     // The median ignores a window in which the handler was compiled, or the old generation was collected.
     const timeOf = (handler: string): number =>
       median(measured.map((one) => (one[kind][number]?.get(handler) ?? 0) / one.commands));
-    return new Map([...handlers].map((handler) => [handler, timeOf(handler)]));
+    return shareEndOfTurn(new Map([...handlers].map((handler) => [handler, timeOf(handler)])));
   };
   const rangeOf = (instance: DeployedInstance): readonly [number, number] => {
     const mean = sum(of(instance).values());

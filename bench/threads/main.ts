@@ -7,9 +7,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { renderTable } from "../../plugin/diagnostics/index.ts";
 import { describeMachine } from "../../tools/performance/bench/machine.ts";
-import type { Calibration } from "../../tools/performance/measure/measurements.ts";
 import { median } from "../../tools/performance/measure/statistics.ts";
-import { THREAD_PRICES } from "../../tools/performance/optimizer/threadPrices.ts";
 import { renderThreadGains } from "../plots.ts";
 import { Application, type Contender } from "./application.ts";
 import { KINDS, WORKERS, type Kind, type Load, type Window } from "./application/messages.ts";
@@ -52,10 +50,6 @@ if (options.render === true) {
 } else {
   const result = await measure();
   for (const table of [...tablesOf(result), goalsOf(result)]) console.log(`\n${renderTable(table)}`);
-  if (result.prices !== undefined) {
-    const [measured, shipped] = [result.prices, THREAD_PRICES].map((prices) => JSON.stringify(prices, shorten));
-    console.log(`\nThe prices of a call are ${String(measured)}. riven plan has ${String(shipped)}.`);
-  }
   if (isComplete) {
     writeFileSync(RESULT, `${JSON.stringify(result, shorten, 2)}\n`);
     await publish(JSON.parse(readFileSync(RESULT, "utf8")) as ThreadsResult);
@@ -108,7 +102,6 @@ async function measure(): Promise<ThreadsResult> {
     rounds,
     sizes,
     starts,
-    prices: isComplete ? findPrices(application, sizes) : undefined,
     loneCall: ofRivals((round, kind) => round[kind].wall),
     loadedMegabytesPerWorker: ofRivals((round, kind) => (round[kind].megabytes - round.plain.megabytes) / WORKERS),
   };
@@ -138,21 +131,6 @@ async function measureStarts(application: Application, count: number): Promise<r
   });
   const warm = await timeStart(RIVEN_START, count, () => application.start("riven"));
   return [await timeStart("Piscina", count, () => application.start("piscina")), warm, cold, built, unbuilt];
-}
-
-/** Only small calls count: their costs decide whether threads gain, and the noise of a large one exceeds its cost. */
-function findPrices(application: Application, sizes: readonly Size[]): ThreadsResult["prices"] {
-  const calibrate = (): number => {
-    const plan = JSON.parse(application.riven("plan", "--json", "--no-cache")) as {
-      result: { calibration: Calibration };
-    };
-    return plan.result.calibration.message;
-  };
-  // One calibration in three is twice as slow on a shared machine, and would halve both prices.
-  const message = median([calibrate(), calibrate(), calibrate(), calibrate(), calibrate()]);
-  const small = sizes.filter(({ target }) => target < 100);
-  const priceOf = (side: "main" | "worker"): number => median(small.map(({ riven }) => riven[side])) / message;
-  return { main: priceOf("main"), worker: priceOf("worker") };
 }
 
 /** Finds the input for which a direct call takes `target` microseconds. */

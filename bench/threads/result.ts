@@ -7,8 +7,6 @@ export interface ThreadsResult extends Machine {
   readonly sizes: readonly Size[];
   /** Empty after a run of selected sizes. */
   readonly starts: readonly StartRow[];
-  /** The costs of a small call, in the unit of the optimizer's `THREAD_PRICES`. Absent after a partial run. */
-  readonly prices?: Pick<Throughput, "main" | "worker"> | undefined;
   /** The microseconds of one call at a time, with an empty input. */
   readonly loneCall: Rivals<number>;
   /** The resident memory after the load, beyond that of the plain class's process, divided by the workers. */

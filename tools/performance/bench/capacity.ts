@@ -90,7 +90,7 @@ export async function measureCapacity(options: CapacityOptions): Promise<void> {
 const RESERVE = 1.3;
 
 /** A short recording has fewer commands in flight, which would slow the system beside its baselines. It is repeated once, for longer. */
-function withFullLoad(
+export function withFullLoad(
   { withRecording }: Recordable,
   conditions: RecordingConditions,
   use: (recorded: RecordedSystem) => Promise<void>,

@@ -7,11 +7,7 @@
 import { messageOf, type ComputedAhead, type Protocol, type Role } from "../../../plugin/model/index.ts";
 import { total } from "../../collections.ts";
 import type { Calibration, HandlerProfile, Profile } from "../measure/measurements.ts";
-import { PRICES } from "./fittedPrices.ts";
 import { busiestPartition, cost, savingOf, type ComponentLoad } from "./price.ts";
-
-/** `npm run bench -- threads` prints these beside its own measurement. */
-export const THREAD_PRICES = { main: PRICES.callOnMain, worker: PRICES.callOnWorker };
 
 type Measured = Pick<Profile, "roles" | "calibration" | "plain">;
 

@@ -1,6 +1,6 @@
 /** Compares the time to encode and decode a payload with that of `structuredClone`. The two take short turns. */
 import { writeFileSync } from "node:fs";
-import { MessageShapes } from "../runtime/kernel/wire/codec/messageShapes.ts";
+import { MessageCodec } from "../runtime/kernel/wire/codec/messageCodec.ts";
 import { UNRESTRICTED } from "../runtime/kernel/wire/codec/payloadRules.ts";
 import { describeMachine } from "../tools/performance/bench/machine.ts";
 import { median } from "../tools/performance/measure/statistics.ts";
@@ -52,7 +52,7 @@ function runTurn(copy: (payload: unknown) => unknown, payloads: readonly unknown
 const rows = Object.entries(PAYLOADS).map(([payload, create]) => {
   // As in a server, the values have been received.
   const payloads = structuredClone([create(0), create(1)]);
-  const codec = new MessageShapes();
+  const codec = new MessageCodec();
   const turns = Array.from({ length: WARM_TURNS + TURNS }, () => ({
     own: runTurn((value) => codec.read(codec.write(value, UNRESTRICTED), false), payloads),
     clone: runTurn(structuredClone, payloads),

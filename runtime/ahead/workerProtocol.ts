@@ -2,8 +2,8 @@
 import { isKeyObject } from "node:util/types";
 import type { KeyObject } from "node:crypto";
 import type { MessagePort } from "node:worker_threads";
-import { MessageShapes } from "../kernel/wire/codec/messageShapes.ts";
-import { decodePayload } from "../kernel/wire/codec/payloadDecoder.ts";
+import { encodedOf } from "../kernel/wire/codec/block.ts";
+import { MessageCodec } from "../kernel/wire/codec/messageCodec.ts";
 import { encodePayload } from "../kernel/wire/codec/payloadEncoder.ts";
 
 export interface PoolSetup {
@@ -39,7 +39,7 @@ export type EncodedResult = readonly [value: unknown, isAsync: boolean];
 /** The result, or the reason why there is none. */
 export type PoolAnswer = EncodedResult | string;
 
-const WRITABLE = new MessageShapes([]);
+const WRITABLE = new MessageCodec([]);
 
 /** Returns bytes with a buffer of their own, because a message between threads copies the whole buffer. */
 function encodeValue(value: unknown): Uint8Array {
@@ -47,7 +47,7 @@ function encodeValue(value: unknown): Uint8Array {
 }
 
 export function decodeValue(bytes: Uint8Array): unknown {
-  return decodePayload(bytes, WRITABLE.reading);
+  return WRITABLE.read(encodedOf(bytes));
 }
 
 export function encodeResult(value: unknown, isAsync: boolean): EncodedResult {

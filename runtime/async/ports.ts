@@ -13,7 +13,7 @@ import { replyTo, type Request } from "../kernel/system/replies.ts";
 import { PORT_NODE } from "../kernel/system/system.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../kernel/wire/address.ts";
 import { inContextOf, inEmptyContext } from "../kernel/wire/asyncContext.ts";
-import { copyPayload } from "../kernel/wire/codec/messageShapes.ts";
+import { copyPayload } from "../kernel/wire/codec/messageCodec.ts";
 import { decodePayload } from "../kernel/wire/codec/payloadDecoder.ts";
 import type { Message } from "../kernel/wire/message.ts";
 import { argumentListOf } from "../kernel/system/argumentLists.ts";

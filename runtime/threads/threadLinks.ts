@@ -8,7 +8,7 @@ import { UNLISTED, type DeployedInstance } from "../kernel/wire/address.ts";
 import type { Message } from "../kernel/wire/message.ts";
 import { MESSAGE_BYTES, type Backlogs } from "./backlogs.ts";
 import type { Arrival } from "../kernel/wire/arrival.ts";
-import { Block } from "../kernel/wire/codec/block.ts";
+import { ByteBlock } from "../kernel/wire/codec/block.ts";
 import { LENGTH_BYTES } from "../kernel/batches/batchFormat.ts";
 import { type Numbering, numberingOf, type CauseSlots } from "../kernel/batches/numbering.ts";
 import { type Peer, PeerAddresses } from "../kernel/batches/peerAddresses.ts";
@@ -96,7 +96,7 @@ export class ThreadLinks {
       },
     };
     port.on("message", (frame: Uint8Array) => {
-      const batch = new ReceivedBatch(source, new Block(frame), LENGTH_BYTES, frame.length, () => undefined);
+      const batch = new ReceivedBatch(source, new ByteBlock(frame), LENGTH_BYTES, frame.length, () => undefined);
       onBatch(batch, frame.length + batch.size * MESSAGE_BYTES);
     });
     return new BatchWriter(this.#numbering, (frame, messages) => {

@@ -6,7 +6,8 @@
 import type { CallPure, PureFunction } from "../../../decorators/ambient.ts";
 import type { AheadCounters, Front, Precomputed } from "../../kernel/parts/coordinationPart.ts";
 import type { DeployedRole } from "../../kernel/system/deployment.ts";
-import { copyPayload, MessageShapes } from "../../kernel/wire/codec/messageShapes.ts";
+import { encodedOf } from "../../kernel/wire/codec/block.ts";
+import { copyPayload, MessageCodec } from "../../kernel/wire/codec/messageCodec.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { describeResult, describeValues } from "../../ahead/describeValues.ts";
@@ -19,7 +20,7 @@ type Forwarded = readonly [payload: Uint8Array, results: readonly Result[]];
 const MAX_CALLS = 1024;
 const MAX_SIZE = 4 * 1024 * 1024;
 
-const WRITABLE = new MessageShapes([]);
+const WRITABLE = new MessageCodec([]);
 
 /** The static property `computedAhead` of a front's class. */
 interface Computed {
@@ -87,7 +88,7 @@ export function createFront(role: DeployedRole): Front {
       calls = size = 0;
       isRecording = true;
       try {
-        predict(decodePayload(payload, WRITABLE.reading));
+        predict(WRITABLE.read(encodedOf(payload)));
       } catch {
         // If the handler gets as far, it throws the error itself.
       }

@@ -68,7 +68,7 @@ export class Lane {
     if (mark === undefined || handler?.level === undefined || message.fragment !== undefined) return false;
     if (message !== this.#next) {
       this.#next = message;
-      this.#levelOfNext = levelOf(handler.level, handler.shapes.read(message));
+      this.#levelOfNext = levelOf(handler.level, handler.codec.read(message, false));
     }
     return this.#levelOfNext <= mark;
   }

@@ -31,7 +31,7 @@ export function mergePayloads(
   if (skeleton.some((other) => Buffer.compare(other, skeleton[0] ?? other) !== 0)) {
     throw new Error("The fragments of a message differ outside their sealed columns.");
   }
-  return encodePayload(merged, undefined, limitedTo(MAX_PAYLOAD_BYTES));
+  return encodePayload(merged, limitedTo(MAX_PAYLOAD_BYTES));
 }
 
 function unite(pieces: readonly unknown[], { path, order }: MergedColumn): unknown {

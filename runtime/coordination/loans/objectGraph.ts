@@ -7,7 +7,7 @@ import { rawOf } from "../../kernel/state/membraneViews.ts";
 import { NodeReference } from "../../kernel/system/references.ts";
 import type { LogicalAddress } from "../../kernel/wire/address.ts";
 import { isDate } from "../../kernel/wire/codec/dates.ts";
-import { copyPayload } from "../../kernel/wire/codec/messageShapes.ts";
+import { copyPayload } from "../../kernel/wire/codec/messageCodec.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { classNameOf, classOf, kindOf, isObject } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../../kernel/wire/codec/typedArrays.ts";

@@ -1,6 +1,6 @@
 /** Writes the messages for one link into batches; see batchFormat.ts. */
 import type { DeployedNode } from "../wire/address.ts";
-import { Block, encodedOf, type Encoded } from "../wire/codec/block.ts";
+import { ByteBlock, encodedOf, type Encoded } from "../wire/codec/block.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import { ExtendedMessage, type Message, type ReplyAddress } from "../wire/message.ts";
@@ -28,7 +28,7 @@ export type OnBatch = (frame: Uint8Array, messages: number) => void;
 /** Blocks double in size, so that an idle link keeps little memory. A batch lies in one block. */
 const FIRST_BLOCK_BYTES = 1024;
 const BLOCK_BYTES = 64 * 1024;
-const NO_BLOCK = new Block(new Uint8Array(0));
+const NO_BLOCK = new ByteBlock(new Uint8Array(0));
 const FRAME_HEADER_BYTES = LENGTH_BYTES + BATCH_HEADER_BYTES;
 
 /** Above this length, a native copy is faster than a loop. */
@@ -132,10 +132,10 @@ export class BatchWriter {
   #beginBlock(needed: number): void {
     const doubled = Math.min(Math.max(2 * this.#capacity, FIRST_BLOCK_BYTES), BLOCK_BYTES);
     this.seal();
-    this.#use(new Block(Buffer.allocUnsafeSlow(Math.max(doubled, needed))));
+    this.#use(new ByteBlock(Buffer.allocUnsafeSlow(Math.max(doubled, needed))));
   }
 
-  #use(block: Block): void {
+  #use(block: ByteBlock): void {
     this.#block = block;
     this.#capacity = block.bytes.length;
     this.#start = this.#position = 0;
@@ -223,7 +223,7 @@ export class BatchWriter {
 }
 
 /** Returns the position after the copy. */
-function copyPayload({ block, start, end }: Encoded, target: Block, position: number): number {
+function copyPayload({ block, start, end }: Encoded, target: ByteBlock, position: number): number {
   const size = end - start;
   const from = block.view;
   const to = target.view;

@@ -1,8 +1,8 @@
 /** Reads the messages of a batch where it has arrived; see batchFormat.ts. The bytes may be hostile. */
 import type { Arrival } from "../wire/arrival.ts";
 import { asciiText } from "../wire/codec/asciiText.ts";
-import type { Block } from "../wire/codec/block.ts";
-import { decodePayload } from "../wire/codec/payloadDecoder.ts";
+import type { ByteBlock } from "../wire/codec/block.ts";
+import { decodeUntrusted } from "../wire/codec/payloadDecoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import { ExtendedMessage, MAX_PAYLOAD_BYTES, Message, type Caller, type ReplyAddress } from "../wire/message.ts";
@@ -39,7 +39,7 @@ export class ReceivedBatch implements Arrival {
   readonly hasRequests: boolean;
   readonly caller: BatchSource;
   readonly #onFinished: () => void;
-  readonly #block: Block;
+  readonly #block: ByteBlock;
   readonly #end: number;
   /** Deadlines count from this reading of `performance.now()`. */
   readonly #time: number;
@@ -49,7 +49,7 @@ export class ReceivedBatch implements Arrival {
    * @param start The position of the frame's body.
    * @throws FrameError when the batch has no header.
    */
-  constructor(source: BatchSource, block: Block, start: number, end: number, onFinished: () => void) {
+  constructor(source: BatchSource, block: ByteBlock, start: number, end: number, onFinished: () => void) {
     if (end - start < BATCH_HEADER_BYTES) throw cutOff();
     this.hasRequests = block.view.getUint8(start + 1) !== 0;
     this.size = block.view.getUint16(start + 2, true);
@@ -120,7 +120,7 @@ export class ReceivedBatch implements Arrival {
 
   #readName(slot: number, start: number, end: number): undefined {
     try {
-      this.caller.addresses.nameClient(slot, decodePayload(this.#block.bytes.subarray(start, end), undefined, 0, true));
+      this.caller.addresses.nameClient(slot, decodeUntrusted(this.#block.bytes.subarray(start, end)));
     } catch (error) {
       throw error instanceof PayloadError ? new FrameError("a malformed name") : error;
     }

@@ -28,7 +28,6 @@ import { PendingCall, type Completion } from "./pendingCall.ts";
 import { deployProxies } from "./proxyDriver.ts";
 import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../system/replies.ts";
 import { targetOf } from "../system/references.ts";
-import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { resumptionOf } from "../wire/reservedHandlers.ts";
 import { argumentListOf } from "../system/argumentLists.ts";
 
@@ -297,7 +296,7 @@ export class ApplicationClient<C> implements Client<C> {
       else this.#receiveReply(message);
     };
     for (const call of this.#pending.values()) {
-      const payload = call.route.shapes.read(call);
+      const payload = call.route.codec.read(call, false);
       const routed = this.#outbox.route(call.destination, call.route.message, payload);
       if (typeof routed === "string") this.#refuse(call, routed);
       else if (call.reroute(self.node, routed).awaitsCredit) this.#send(call);
@@ -518,18 +517,18 @@ export class ApplicationClient<C> implements Client<C> {
     return this.#deployment.roles.get(role)?.handlers.get(handler)?.ask;
   }
 
-  async #reply({ handler, from, payload, ask: address }: Message): Promise<void> {
-    const ask = this.#askOf(this.#self.role, handler);
+  async #reply(message: Message): Promise<void> {
+    const { handler, from, ask: address } = message;
+    const route = this.#deployment.roles.get(this.#self.role)?.handlers.get(handler);
     const role = this.#deployment.roles.get(from.role);
     const self = this.#self.node;
-    if (ask === undefined || address === undefined || role === undefined) return;
-    const request = { ask, asker: targetOf(role, from.id), address };
+    if (route?.ask === undefined || address === undefined || role === undefined) return;
+    const request = { ask: route.ask, asker: targetOf(role, from.id), address };
     let reply: Message | undefined;
     try {
       const replier = this.#repliers.get(handler);
       if (replier === undefined) throw new Error(`${printLogical(self)} does not answer ${handler}.`);
-      const site = this.#deployment.roles.get(self.role)?.handlers.get(handler)?.shapes.reading;
-      const value = await replier(decodePayload(payload, site) as never, { role: from.role, id: from.id });
+      const value = await replier(route.codec.read(message, false) as never, { role: from.role, id: from.id });
       reply = replyTo(request, self, { value });
     } catch (error) {
       reply = rejectionTo(request, self, error);

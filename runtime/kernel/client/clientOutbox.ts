@@ -52,10 +52,10 @@ export class ClientOutbox implements Sender {
   }
 
   send(target: ReferencedNode, handler: DeployedHandler, written: unknown): Routed | string {
-    const { input, shapes } = handler;
+    const { input, codec } = handler;
     const { external } = this.#deployment.rules;
     const result = input?.write(this.#self.role, written, external) ?? {
-      encoded: shapes.write(written, external),
+      encoded: codec.write(written, external),
       payload: written,
     };
     if (result.problem !== undefined) return this.#reject(target, handler, result.problem);

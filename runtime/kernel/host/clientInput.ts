@@ -21,8 +21,10 @@ export class ClientInput {
   /** The instances of the node, by component and partition. */
   readonly #components: readonly (readonly DeployedInstance[])[];
   readonly #hasSchema: boolean;
+  readonly #freezesPayloads: boolean;
 
-  constructor({ schema }: Deployment, role: DeployedRole, instance: DeployedInstance) {
+  constructor({ schema }: Deployment, role: DeployedRole, instance: DeployedInstance, freezesPayloads: boolean) {
+    this.#freezesPayloads = freezesPayloads;
     this.#instance = instance;
     this.#handlers = role.handlers;
     this.#components = role.instances.get(instance.id) ?? [];
@@ -36,7 +38,7 @@ export class ClientInput {
     // The link admits forwards, which carry the original sender, only from the node's own components.
     const excess = findSizeProblem(message.size, handler.internal ? "forward" : "external");
     if (excess !== undefined) return excess;
-    const read = handler.input?.read(message.from.role, message);
+    const read = handler.input?.read(message.from.role, message, this.#freezesPayloads);
     if (read === undefined || read.problem !== undefined) return read?.problem;
     message.decoded = read.payload;
     return this.#findRouteProblem(handler, message);

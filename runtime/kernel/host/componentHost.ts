@@ -83,7 +83,12 @@ export class ComponentHost {
     this.hasVolatileState = assembly.hasVolatileState;
     this.startTimers = assembly.startTimers;
     this.turns = assembly.turns;
-    this.#clientInput = new ClientInput(options.deployment, assembly.routes.role, options.instance);
+    this.#clientInput = new ClientInput(
+      options.deployment,
+      assembly.routes.role,
+      options.instance,
+      assembly.freezesPayloads,
+    );
   }
 
   /**

@@ -79,7 +79,7 @@ import { requireLoader } from "../scope/requireLoader.ts";
 import { drawTestsOf } from "../scope/drawnKeys.ts";
 import { requirePrivateFields } from "../state/hiddenProperties.ts";
 import { encodedOf, bytesOf } from "../wire/codec/block.ts";
-import { MessageShapes } from "../wire/codec/messageShapes.ts";
+import { MessageCodec } from "../wire/codec/messageCodec.ts";
 
 /**
  * Creates a membrane that does nothing, for clients, fronts and coordinators. It claims that it can undo, because they
@@ -132,6 +132,8 @@ export class HostAssembly {
   readonly options: ComponentHostOptions;
   readonly references: References;
   readonly membrane: StateMembrane;
+  /** True if payloads that no code changes are decoded frozen. */
+  readonly freezesPayloads: boolean;
   readonly handlers: ReadonlyMap<string, HostedHandler>;
   readonly routes: InstanceRoutes;
   readonly outbox: Outbox;
@@ -194,6 +196,7 @@ export class HostAssembly {
     this.outbox.channels = this.channels;
     this.durability = isFront ? undefined : this.#openStorage();
     this.membrane = this.#wrapState(object);
+    this.freezesPayloads = this.#needsFrozenPayloads();
     this.activations = new Activations({
       options,
       isServer: !role.external,
@@ -230,8 +233,10 @@ export class HostAssembly {
    */
   decoderOf(name: string): EntryPoint["decode"] {
     const { external, handlers } = this.routes.role;
-    const { shapes = new MessageShapes(), internal = false } = handlers.get(name) ?? {};
-    return external || internal ? (payload) => shapes.read(payload) : (payload) => shapes.readMessage(payload);
+    const { codec = new MessageCodec(), internal = false } = handlers.get(name) ?? {};
+    const freezes = this.freezesPayloads;
+    if (external || internal) return (payload) => codec.read(payload, freezes);
+    return (payload) => codec.readMessage(payload, freezes);
   }
 
   /** See {@link OneShotTimers.takeCause}. */
@@ -415,6 +420,16 @@ export class HostAssembly {
       const period = isInitialTimer(handler) ? initial.intervals.get(handler) : trigger.kind === "every" && trigger;
       return this.instance.partition === 0 && period ? [{ handler, milliseconds: period.milliseconds }] : [];
     });
+  }
+
+  /**
+   * Freezing costs as much as decoding. It pays where a frozen record needs no view and is logged as a value. A loan
+   * also relies on it, because it may copy only a frozen object to two partitions.
+   */
+  #needsFrozenPayloads(): boolean {
+    const primitives = this.#durablePrimitives();
+    const logsObjects = this.durability?.state.names.some((name) => !primitives.includes(name)) === true;
+    return this.membrane.canUndo || logsObjects || this.routes.role.components.some(({ loans }) => loans.size > 0);
   }
 
   #wrapState(object: object): StateMembrane {

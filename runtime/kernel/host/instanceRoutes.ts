@@ -84,5 +84,5 @@ export function hasOrderedFront({ handlers }: DeployedRole): boolean {
 
 /** Tests whether handlers may change a payload that an earlier version has stored frozen. */
 export function thawsPayloads({ handlers }: DeployedRole): boolean {
-  return [...handlers.values()].some(({ shapes }) => shapes.reading.isWritable);
+  return [...handlers.values()].some(({ codec }) => codec.isWritable);
 }

@@ -160,7 +160,12 @@ export class Outbox implements Sender {
     const { ask, expires, cause } = original;
     const from = this.#forwardedSender();
     const node = { instances: this.#routes.role.instances.get(this.#instance.id) ?? [] };
-    const destination = this.#router.destinationOf(node, onward, onward.key && onward.shapes.read(original), from);
+    const destination = this.#router.destinationOf(
+      node,
+      onward,
+      onward.key && onward.codec.read(original, false),
+      from,
+    );
     this.discard(); // a predictor is not trusted, so nothing that it has sent may leave
     if (destination === undefined) return;
     this.add(createMessage({ destination, handler: onward.name, from, payload, ask, expires, cause: cause?.hold() }));
@@ -247,7 +252,7 @@ export class Outbox implements Sender {
 
   #encode(target: ReferencedNode, handler: DeployedHandler, payload: unknown): Encoded | PayloadTooLarge {
     try {
-      return handler.shapes.write(payload, handler.internal ? this.#deployment.rules.forward : this.#rules);
+      return handler.codec.write(payload, handler.internal ? this.#deployment.rules.forward : this.#rules);
     } catch (error) {
       if (error instanceof PayloadTooLarge) return error;
       this.unsent.noteUnencoded(target, handler, error);
@@ -261,7 +266,7 @@ export class Outbox implements Sender {
     const { input } = handler;
     // The receiver of a request rejects it with a reply. Any other message would seem to have failed in its handler.
     const mismatch = this.#isExternal
-      ? input?.read(role, encoded).problem
+      ? input?.read(role, encoded, false).problem
       : input?.findServerProblem(role, encoded, hasEncodedUnusual() && handler.ask === undefined);
     return mismatch ?? findVariantProblem(handler, payload);
   }

@@ -22,7 +22,7 @@ import type { Encoded } from "../wire/codec/block.ts";
 import type { PayloadRules } from "../wire/codec/payloadRules.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
-import type { MessageShapes } from "../wire/codec/messageShapes.ts";
+import type { MessageCodec } from "../wire/codec/messageCodec.ts";
 import { createValidator, findMismatch } from "./findMismatch.ts";
 import { printMismatch } from "./printMismatch.ts";
 import { typeChecksOf } from "./typeChecksOf.ts";
@@ -55,7 +55,7 @@ export interface InputRules {
   /**
    * Decodes and validates the payload of a message from an external role.
    *
-   * @param mayFreeze See `MessageShapes.read`.
+   * @param mayFreeze See `MessageCodec.read`.
    */
   read(
     role: string,
@@ -85,15 +85,15 @@ export function createInputRules(
   schema: ProtocolSchema | undefined,
   role: string,
   handler: string,
-  shapes: MessageShapes,
+  codec: MessageCodec,
 ): InputRules | undefined {
   const handlers = roleSchemaOf(schema, role)?.handlers;
   if (schema === undefined || handlers === undefined) return undefined;
   const described: HandlerSchema | undefined = Object.hasOwn(handlers, handler) ? handlers[handler] : undefined;
   const declared: Schema = described?.payload ?? { kind: "undefined" };
-  const isClosed = shapes.facts.includes("closed");
+  const isClosed = codec.facts.includes("closed");
   const validate = createValidator(declared, schema.definitions, isClosed ? "message" : "open");
-  shapes.checks = typeChecksOf(declared, schema.definitions, isClosed);
+  codec.checks = typeChecksOf(declared, schema.definitions, isClosed);
   const isServer = roleSchemaOf(schema, role)?.external === false;
   const senders = new Set(described?.senders);
   // Most handlers have one sender, and a comparison is cheaper than a lookup.
@@ -104,29 +104,37 @@ export function createInputRules(
     const permitted = senders.size === 0 ? "no role" : `only ${described.senders.join(" and ")}`;
     return `${permitted} may send it; to accept ${sender}, name that role in the type of the from parameter or, if the role is external and there is no such parameter, give the decorator the option external: true`;
   };
+  /** The latest sender whose usual messages need no test. */
+  let provenSender: string | undefined;
+  const examineServer = (sender: string, encoded: Encoded, isUnusual: boolean): string | undefined => {
+    const mayFailToDecode = isUnusual && isServer;
+    const problem = findSenderProblem(sender) ?? (mayFailToDecode ? findDecodingProblem(encoded, codec) : undefined);
+    if (problem !== undefined) return problem;
+    if (described?.unproven?.includes(sender) !== true) {
+      provenSender = sender;
+      return undefined;
+    }
+    const mismatch = findMismatch(declared, codec.read(encoded, false), schema.definitions);
+    return mismatch && printMismatch("payload", mismatch);
+  };
   const input: InputRules = {
     findSenderProblem,
-    findServerProblem(sender, encoded, isUnusual) {
-      const mayFailToDecode = isUnusual && isServer;
-      const problem = findSenderProblem(sender) ?? (mayFailToDecode ? findDecodingProblem(encoded, shapes) : undefined);
-      if (problem !== undefined || described?.unproven?.includes(sender) !== true) return problem;
-      const mismatch = findMismatch(declared, shapes.read(encoded, false), schema.definitions);
-      return mismatch && printMismatch("payload", mismatch);
-    },
+    findServerProblem: (sender, encoded, isUnusual) =>
+      sender === provenSender && !isUnusual ? undefined : examineServer(sender, encoded, isUnusual),
     read(sender, encoded, mayFreeze) {
       const problem = findSenderProblem(sender);
       if (problem !== undefined) return { problem };
       try {
-        const payload = shapes.readUntrusted(encoded, CLIENT_HEADROOM, mayFreeze);
-        const mismatch = shapes.isProven ? undefined : validate(payload);
+        const payload = codec.readUntrusted(encoded, CLIENT_HEADROOM, mayFreeze);
+        const mismatch = codec.isProven ? undefined : validate(payload);
         return mismatch === undefined ? { payload } : { problem: printMismatch("payload", mismatch) };
       } catch (error) {
         return { problem: problemOf(error) };
       }
     },
     write(sender, value, rules) {
-      const written = shapes.writeChecked(value, rules);
-      if (shapes.isProven && findSenderProblem(sender) === undefined) return written;
+      const written = codec.writeChecked(value, rules);
+      if (codec.isProven && findSenderProblem(sender) === undefined) return written;
       const { encoded } = written;
       const read = input.read(sender, encoded, false);
       return read.problem === undefined ? { encoded, payload: read.payload } : read;
@@ -135,9 +143,9 @@ export function createInputRules(
   return input;
 }
 
-function findDecodingProblem(encoded: Encoded, shapes: MessageShapes): string | undefined {
+function findDecodingProblem(encoded: Encoded, codec: MessageCodec): string | undefined {
   try {
-    shapes.readMessage(encoded, false);
+    codec.readMessage(encoded, false);
     return undefined;
   } catch (error) {
     return problemOf(error);

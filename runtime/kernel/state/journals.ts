@@ -9,7 +9,7 @@
  */
 import { BOUND } from "../../../decorators/binding.ts";
 import { bytesOf } from "../wire/codec/block.ts";
-import { MessageShapes } from "../wire/codec/messageShapes.ts";
+import { MessageCodec } from "../wire/codec/messageCodec.ts";
 import { limitedTo } from "../wire/codec/payloadRules.ts";
 import { MAX_FORWARD_BYTES } from "../wire/message.ts";
 
@@ -31,7 +31,7 @@ export class Journals {
   /** The entries of the running activation; undefined while there are none. */
   #entries: JournalEntry[] | undefined;
   #running = false;
-  readonly #shapes = new MessageShapes();
+  readonly #codec = new MessageCodec();
 
   /** Creates the object that `journal()` returns. */
   create(): object {
@@ -83,6 +83,6 @@ export class Journals {
   #append(journal: object, record: unknown): void {
     const name = this.#names.get(journal) ?? "";
     if (!this.#running) throw new Error(`A record was appended to the journal ${name} outside a handler.`);
-    (this.#entries ??= []).push({ journal: name, record: bytesOf(this.#shapes.write(record, RECORD_RULES)) });
+    (this.#entries ??= []).push({ journal: name, record: bytesOf(this.#codec.write(record, RECORD_RULES)) });
   }
 }

@@ -9,7 +9,7 @@
  * partition, but `close` enters at a coordinator, which pauses all partitions so that they run it together. The two
  * sides need handlers for that, such as `prepare` and `vote`.
  */
-import { MessageShapes } from "../wire/codec/messageShapes.ts";
+import { MessageCodec } from "../wire/codec/messageCodec.ts";
 import type { DeployedComponent, DeployedHandler } from "./deployment.ts";
 import type {
   ComponentRoute,
@@ -182,6 +182,6 @@ function forward(name: string, component: number, replicated: DeployedReplicatio
     internal: true,
     channel: "ordered",
     replicated,
-    shapes: new MessageShapes(),
+    codec: new MessageCodec(),
   };
 }

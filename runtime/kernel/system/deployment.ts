@@ -15,7 +15,7 @@ import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from ".
 import type { FrozenRole } from "../constants/freezeRoles.ts";
 import type { ModuleConstant } from "../constants/moduleConstant.ts";
 import { findInstanceOf, isOfPackageAt } from "../schema/isCopyable.ts";
-import { MessageShapes } from "../wire/codec/messageShapes.ts";
+import { MessageCodec } from "../wire/codec/messageCodec.ts";
 import {
   coordinationHandlers,
   CoordinatorOfPartitions,
@@ -88,8 +88,8 @@ export interface DeployedAsk {
   readonly rules: PayloadRules;
   readonly hides: (prototype: object) => boolean;
   readonly isOfPort: boolean;
-  /** Caches the shapes of replies in this process. */
-  readonly shapes: MessageShapes;
+  /** Encodes and decodes the replies. */
+  readonly codec: MessageCodec;
 }
 
 /** A message handler, as senders see it. */
@@ -130,8 +130,8 @@ export interface DeployedHandler {
   readonly isOrdered?: boolean;
   /** The properties of the payload that senders pass, and the method takes, as separate arguments. */
   readonly parameters?: readonly string[] | undefined;
-  /** Caches the shapes of payloads in this process, to encode and decode faster. */
-  readonly shapes: MessageShapes;
+  /** Encodes and decodes the payloads. */
+  readonly codec: MessageCodec;
 }
 
 export interface DeployedComponent {
@@ -490,11 +490,11 @@ function deployRole(
   // A subclass has its own constructor, which the schema does not describe, and its overrides may change any payload.
   const isAnalysed = roleClass.name === name || classes !== undefined;
   const { parameters = [], rest } = (isAnalysed ? roleSchemaOf(schema, name) : undefined) ?? {};
-  const shapesOf = (message: string): MessageShapes => {
+  const codecOf = (message: string): MessageCodec => {
     const handler = `${name}.${message}`;
     const facts = [schema?.payloads, schema?.plan?.payloads].flatMap((all) => all?.[handler] ?? []);
     const holding = facts.filter((fact) => isAnalysed || fact !== "frozen");
-    return new MessageShapes(holding, schema?.plan?.comparedColumns?.[handler]);
+    return new MessageCodec(holding, schema?.plan?.comparedColumns?.[handler]);
   };
   const nodes = ids.map((id): DeployedNode => register(numbering.nodes, (number) => ({ role: name, id, number })));
   return {
@@ -503,7 +503,7 @@ function deployRole(
     external,
     issuesOperations: issuesOperations(roleClass),
     components,
-    handlers: deployHandlers(name, table, components, schema, triggersOf(roleClass), shapesOf, errors),
+    handlers: deployHandlers(name, table, components, schema, triggersOf(roleClass), codecOf, errors),
     timers: deployTimers(name, routes, roleClass, classes === undefined ? roleSchemaOf(schema, name)?.intervals : 0),
     nodes,
     configurations,
@@ -535,7 +535,7 @@ function deployHandlers(
   components: readonly DeployedComponent[],
   schema: ProtocolSchema | undefined,
   triggers: ReadonlyMap<string, Trigger>,
-  shapesOf: (message: string) => MessageShapes,
+  codecOf: (message: string) => MessageCodec,
   errors: ErrorClasses,
 ): ReadonlyMap<string, DeployedHandler> {
   const routes = table.roles[role] ?? fail(`There is no route to ${role}.`);
@@ -550,8 +550,8 @@ function deployHandlers(
     const problem = findChannelProblem(route, sealedBy);
     if (problem !== undefined) throw new Error(`${role}.${name} ${problem}. Build it again: riven build.`);
     const to = indexes.get(entryOf(routes, route)) ?? index;
-    const shapes = internal ? new MessageShapes() : shapesOf(message);
-    const input = internal ? undefined : createInputRules(schema, role, message, shapes);
+    const codec = internal ? new MessageCodec() : codecOf(message);
+    const input = internal ? undefined : createInputRules(schema, role, message, codec);
     const trigger = internal ? undefined : triggers.get(message);
     const derived = roleSchemaOf(schema, role)?.handlers[message];
     const asked = internal ? route.replies : message;
@@ -577,7 +577,7 @@ function deployHandlers(
       replicated,
       sealedBy,
       input,
-      shapes,
+      codec,
     };
   });
   const handlers = [
@@ -618,7 +618,7 @@ function deployAsk(
     rules: senderRulesOf(tests)[isOfApplication ? "answer" : "server"],
     hides: isOfApplication && schema?.inputClasses !== undefined ? mayHide : tests.hides,
     isOfPort: roleSchemaOf(schema, role)?.isPort === true,
-    shapes: new MessageShapes([]),
+    codec: new MessageCodec([]),
   };
 }
 

@@ -198,7 +198,7 @@ function ownData(error: unknown): readonly Property[] {
 /** Measures a property at the depth that it has in a rejection. */
 function sizeOf(property: Property, rules: PayloadRules): number {
   try {
-    return encodePayload([property], undefined, rules).length;
+    return encodePayload([property], rules).length;
   } catch (error) {
     if (error instanceof PayloadError) return Infinity;
     throw error;

@@ -12,7 +12,7 @@ import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "./d
 import { targetOf, type ReferencedNode } from "./references.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
-import { decodeMessage } from "../wire/codec/payloadDecoder.ts";
+import { UNRESTRICTED } from "../wire/codec/payloadRules.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { PayloadTooLarge } from "../wire/codec/payloadError.ts";
 import { type Message, type ReplyAddress, MAX_PAYLOAD_BYTES, ExtendedMessage } from "../wire/message.ts";
@@ -55,11 +55,12 @@ type CarriedRequest = [message: string, role: string, node: string, address: Rep
 /** Adds a request to an encoded forward. The header cannot hold it, because the asker need not be the forward's sender. */
 export function withRequest(
   forward: Encoded,
-  { shapes }: DeployedHandler,
+  { codec }: DeployedHandler,
   { ask, asker, address }: Request,
 ): Uint8Array {
   const carried: CarriedRequest = [ask.message, asker.role, asker.id, address];
-  return encodePayload({ ...(shapes.read(forward) as object), [REQUEST]: carried });
+  const answering = Object.assign(codec.read(forward, false) as object, { [REQUEST]: carried });
+  return bytesOf(codec.write(answering, UNRESTRICTED));
 }
 
 /** Returns the request that {@link withRequest} has added to a forward, if it has. */
@@ -77,17 +78,14 @@ export function requestIn(forward: unknown, { roles }: Deployment, { handlers }:
  * declared type.
  */
 export function readReply(
-  { message, shapes, errors }: DeployedAsk,
+  { message, codec, errors }: DeployedAsk,
   from: LogicalAddress,
   payload: Encoded,
   findProblem?: DeployedAsk["findProblem"],
 ): Outcome {
   let problem: string | undefined;
   try {
-    const reply =
-      findProblem === undefined
-        ? shapes.read(payload)
-        : decodeMessage(bytesOf(payload), shapes.reading, HEADROOM, true);
+    const reply = findProblem === undefined ? codec.read(payload) : codec.readUntrusted(payload, HEADROOM);
     const parts = reply as { readonly [property: string]: unknown };
     const { value, error, lost } = parts;
     if (typeof lost === "string")
@@ -123,9 +121,9 @@ function encodeRejection(ask: DeployedAsk, error: unknown, frames: string | unde
   });
 }
 
-function encodeValue({ shapes, rules }: DeployedAsk, outcome: Outcome): Encoded {
+function encodeValue({ codec, rules }: DeployedAsk, outcome: Outcome): Encoded {
   try {
-    return shapes.write(outcome, rules);
+    return codec.write(outcome, rules);
   } catch (error) {
     throw error instanceof PayloadTooLarge ? oversizedReply() : error;
   }

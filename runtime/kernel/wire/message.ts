@@ -10,7 +10,7 @@
 import type { Bound, InternalChannel } from "../routing/routingTable.ts";
 import type { DeployedInstance, DeployedNode } from "./address.ts";
 import type { Cause } from "./cause.ts";
-import { bytesOf, encodedOf, type Block, type Encoded } from "./codec/block.ts";
+import { bytesOf, encodedOf, type ByteBlock, type Encoded } from "./codec/block.ts";
 import type { Fragment } from "./fragment.ts";
 
 /** Identifies a request within the node that sent it. */
@@ -82,7 +82,7 @@ export class Message implements Encoded, Extensions {
   declare handler: string;
   /** The logical sender. A forward carries the sender of the original message. */
   declare from: DeployedNode;
-  declare block: Block;
+  declare block: ByteBlock;
   declare start: number;
   declare end: number;
   /** The payload, between its validation and its activation. */
@@ -103,7 +103,7 @@ export class Message implements Encoded, Extensions {
     destination: DeployedInstance,
     handler: string,
     from: DeployedNode,
-    block: Block,
+    block: ByteBlock,
     start: number,
     end: number,
   ) {

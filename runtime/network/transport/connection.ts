@@ -7,7 +7,7 @@ import { chooseDisplaced, type Contender } from "./displacement.ts";
 import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "./freeDescriptors.ts";
 import { expiryOfPeer, identitiesOf, type Credentials } from "./security.ts";
 import { type Log, rateLimited } from "../../kernel/wire/transport.ts";
-import { Block } from "../../kernel/wire/codec/block.ts";
+import { ByteBlock } from "../../kernel/wire/codec/block.ts";
 import { FrameError } from "../../kernel/batches/batchFormat.ts";
 import { frameOf, FrameReader, type OnBody } from "./frames.ts";
 
@@ -95,7 +95,7 @@ export class Connection {
   attach(onFrame: OnBody, onRead: () => void): void {
     [this.#onFrame, this.#onRead] = [onFrame, onRead];
     this.#read(() => {
-      for (const body of this.#early.splice(0)) if (this.isOpen) onFrame(new Block(body), 0, body.length);
+      for (const body of this.#early.splice(0)) if (this.isOpen) onFrame(new ByteBlock(body), 0, body.length);
     });
   }
 

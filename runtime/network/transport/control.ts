@@ -3,7 +3,7 @@ import type { SiblingReport } from "../cluster/agreement.ts";
 import { objectOf, STRING, NUMBER, BOOLEAN, listOf } from "../cluster/clusterFile.ts";
 import type { ClockReading } from "../cluster/nodeClock.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
-import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
+import { decodeUntrusted } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { FrameError, CONTROL_FRAME } from "../../kernel/batches/batchFormat.ts";
 import { frameOf } from "./frames.ts";
@@ -98,7 +98,7 @@ export function controlFrame(control: ControlMessage): Uint8Array {
 /** @throws FrameError when the content is malformed. */
 export function readControl(content: Uint8Array): ControlMessage {
   try {
-    const control = decodePayload(content, undefined, 0, true);
+    const control = decodeUntrusted(content);
     if (findMismatch(CONTROL, control) === undefined) return control as ControlMessage;
   } catch {
     // Reported below.

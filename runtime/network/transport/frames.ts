@@ -1,9 +1,9 @@
 /** Splits a connection's bytes into frames, each of which is the length of its body, and that body. */
 import { FrameError, LENGTH_BYTES } from "../../kernel/batches/batchFormat.ts";
-import { Block } from "../../kernel/wire/codec/block.ts";
+import { ByteBlock } from "../../kernel/wire/codec/block.ts";
 
 /** Receives a frame's body, from `start` to `end`. The bytes are never overwritten, so the callback may retain them. */
-export type OnBody = (block: Block, start: number, end: number) => void;
+export type OnBody = (block: ByteBlock, start: number, end: number) => void;
 
 /** Returns the frame whose body consists of these parts. */
 export function frameOf(...parts: readonly Uint8Array[]): Uint8Array {
@@ -38,13 +38,13 @@ export class FrameReader {
       return;
     }
     const bytes = this.#chunks.length === 0 ? arrived : Buffer.concat([...this.#chunks, arrived]);
-    const position = this.#split(new Block(bytes));
+    const position = this.#split(new ByteBlock(bytes));
     this.#held = bytes.length - position;
     this.#chunks = this.#held === 0 ? [] : [bytes.subarray(position)];
   }
 
   /** Delivers the complete frames, and returns the offset of the first incomplete one. */
-  #split(block: Block): number {
+  #split(block: ByteBlock): number {
     const size = block.bytes.length;
     let position = 0;
     this.#needed = LENGTH_BYTES;

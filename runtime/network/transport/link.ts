@@ -13,7 +13,7 @@ import { readControl, type Status, controlFrame } from "./control.ts";
 import type { Log, TransportCounters } from "../../kernel/wire/transport.ts";
 import { FairQueue } from "./fairQueue.ts";
 import type { Arrival } from "../../kernel/wire/arrival.ts";
-import type { Block } from "../../kernel/wire/codec/block.ts";
+import type { ByteBlock } from "../../kernel/wire/codec/block.ts";
 import { FrameError, BATCH_FRAME, CONTROL_FRAME } from "../../kernel/batches/batchFormat.ts";
 import type { Numbering } from "../../kernel/batches/numbering.ts";
 import type { Peer } from "../../kernel/batches/peerAddresses.ts";
@@ -464,7 +464,7 @@ export class Link {
     );
   }
 
-  #read(block: Block, start: number, end: number): void {
+  #read(block: ByteBlock, start: number, end: number): void {
     const kind = start < end ? block.bytes[start] : undefined;
     if (kind === BATCH_FRAME) return this.#readBatch(block, start, end);
     if (kind !== CONTROL_FRAME) throw new FrameError("a frame of an unknown kind");
@@ -485,7 +485,7 @@ export class Link {
     }
   }
 
-  #readBatch(block: Block, start: number, end: number): void {
+  #readBatch(block: ByteBlock, start: number, end: number): void {
     this.#requireInvited();
     const batch = this.streams.openBatch(block, start, end);
     if (this.peer.kind === "client" && this.#exceedsCredit(batch.size))

@@ -3,7 +3,7 @@ import type { Numbering } from "../../kernel/batches/numbering.ts";
 import { OutgoingStream } from "../../kernel/batches/outgoingStream.ts";
 import { PeerAddresses, type Peer } from "../../kernel/batches/peerAddresses.ts";
 import { ReceivedBatch, type BatchSource } from "../../kernel/batches/receivedBatch.ts";
-import type { Block } from "../../kernel/wire/codec/block.ts";
+import type { ByteBlock } from "../../kernel/wire/codec/block.ts";
 import { LENGTH_BYTES } from "../../kernel/batches/batchFormat.ts";
 
 export interface StreamEvents {
@@ -48,7 +48,7 @@ export class Streams implements BatchSource {
   }
 
   /** Opens the body of a frame. It counts as received only after {@link noteBatch}. */
-  openBatch(block: Block, start: number, end: number): ReceivedBatch {
+  openBatch(block: ByteBlock, start: number, end: number): ReceivedBatch {
     const offset = this.received + LENGTH_BYTES + end - start;
     const batch = new ReceivedBatch(this, block, start, end, () => {
       // Control frames may follow the last batch.

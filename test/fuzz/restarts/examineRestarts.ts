@@ -8,7 +8,7 @@ import type { Role } from "../../../plugin/model/protocol.ts";
 import { DurableState } from "../../../runtime/durable/durability/durableState.ts";
 import { FieldSlot } from "../../../runtime/kernel/state/changes.ts";
 import { plainView } from "../../../runtime/kernel/state/plainView.ts";
-import { copyPayload } from "../../../runtime/kernel/wire/codec/messageShapes.ts";
+import { copyPayload } from "../../../runtime/kernel/wire/codec/messageCodec.ts";
 import { decodePayload } from "../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { printGraph } from "../../support/printGraph.ts";

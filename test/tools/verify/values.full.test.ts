@@ -3,7 +3,7 @@ import { Lender } from "../../../runtime/coordination/loans/lender.ts";
 import { joinPieces } from "../../../runtime/coordination/loans/pieces.ts";
 import { StateTracker } from "../../../runtime/membrane/membraneTracker.ts";
 import { encodedOf } from "../../../runtime/kernel/wire/codec/block.ts";
-import { MessageShapes } from "../../../runtime/kernel/wire/codec/messageShapes.ts";
+import { MessageCodec } from "../../../runtime/kernel/wire/codec/messageCodec.ts";
 import type { RewrittenSystem } from "../../../runtime/index.ts";
 import { buildBudget } from "../../../tools/build/verificationJob.ts";
 import { verifyWithinBudget } from "../../../tools/verify/worker/verifyWithinBudget.ts";
@@ -37,7 +37,7 @@ describe("a value that the processes of a node cannot exchange", () => {
     // oxlint-disable-next-line typescript/unbound-method -- it is applied to the lender below
     const { apply } = Lender.prototype;
     jest.spyOn(Lender.prototype, "apply").mockImplementation(function (this: Lender, instance, pieces) {
-      new MessageShapes().readUntrusted(encodedOf(joinPieces(pieces)), 0);
+      new MessageCodec().readUntrusted(encodedOf(joinPieces(pieces)), 0);
       apply.call(this, instance, pieces);
     });
     expect(await verifyAsBuild(readFixture("loan-stores-an-invalid-date"))).toMatch(/cannot store the changes/);

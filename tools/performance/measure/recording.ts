@@ -7,7 +7,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
 import {
-  Block,
+  ByteBlock,
   Message,
   serverInstances,
   type DeployedInstance,
@@ -152,7 +152,7 @@ export function readTrafficTurn(
   destination: DeployedInstance,
 ): readonly Transmission[] {
   const { items, payloads } = deserialize(packed) as PackedTurn;
-  const block = new Block(payloads);
+  const block = new ByteBlock(payloads);
   let offset = 0;
   return items.map((item): Transmission => {
     const [sender, number, node, length, header] = item;

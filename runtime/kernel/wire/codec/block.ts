@@ -4,7 +4,7 @@
  */
 
 /** Memory that holds payloads. Positions count from the start of `bytes`. */
-export class Block {
+export class ByteBlock {
   readonly view: DataView;
   #buffer: Buffer | undefined;
 
@@ -20,13 +20,13 @@ export class Block {
 
 /** The place of one payload. */
 export interface Encoded {
-  readonly block: Block;
+  readonly block: ByteBlock;
   readonly start: number;
   readonly end: number;
 }
 
 export function encodedOf(bytes: Uint8Array): Encoded {
-  return { block: new Block(bytes), start: 0, end: bytes.length };
+  return { block: new ByteBlock(bytes), start: 0, end: bytes.length };
 }
 
 /** Returns a view of the payload, not a copy. */

@@ -5,7 +5,7 @@
  * A writer takes a position and returns the next. A payload that outgrows its block moves to a new one, so a position
  * is valid only until the next writer is called.
  */
-import { Block, type Encoded } from "./block.ts";
+import { ByteBlock, type Encoded } from "./block.ts";
 import { PayloadTooLarge } from "./payloadError.ts";
 import { UNRESTRICTED } from "./payloadRules.ts";
 
@@ -43,8 +43,8 @@ export const out = new Output();
 const written = { block: out.block, start: 0, end: 0 };
 
 /** Skips the filling with zeros, because no byte is read before it is written. */
-function allocate(size: number): Block {
-  return new Block(new Uint8Array(Buffer.allocUnsafeSlow(size).buffer));
+function allocate(size: number): ByteBlock {
+  return new ByteBlock(new Uint8Array(Buffer.allocUnsafeSlow(size).buffer));
 }
 
 /** Begins a payload, and returns its position. {@link finish} or {@link discard} must follow. */

@@ -9,12 +9,11 @@
  * the decoder refuses, for example, a length that exceeds the rest of the payload, and a record that repeats a
  * property.
  */
-import { encodedOf, type Encoded } from "./block.ts";
 import { haveCollisions, LONGEST_CHAIN, LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
 import { dateOfSeconds, TAG_DATE } from "./dates.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
 import { ARRAY, BYTES, FALSE, FLOAT, NULL, RECORD, TAG_BUFFER, TAG_MAP, TAG_SET, TRUE, UNDEFINED } from "./heads.ts";
-import { DEEP_NESTING, HEADROOM, MAX_NESTING } from "./plainData.ts";
+import { DEEP_NESTING, MAX_NESTING } from "./plainData.ts";
 import {
   from,
   malformed,
@@ -36,57 +35,38 @@ import { TAG_WTF8 } from "./wtf8.ts";
 /** Reads the value at the cursor, inside `depth` containers. */
 type Reader = (depth: number) => unknown;
 
-/** Knows the layout of some payloads. */
-interface Site {
-  read(encoded: Encoded): unknown;
-  readMessage(encoded: Encoded): unknown;
-  readUntrusted(encoded: Encoded, headroom: number): unknown;
-}
-
-export function decodeMessage(bytes: Uint8Array, site?: Site, headroom = HEADROOM, isUntrusted = false): unknown {
-  if (!isUntrusted && validated.bytes === bytes) {
-    validated.bytes = undefined;
-    return validated.payload;
-  }
-  if (site === undefined) return decodePayload(bytes, undefined, headroom, isUntrusted);
-  return isUntrusted ? site.readUntrusted(encodedOf(bytes), headroom) : site.readMessage(encodedOf(bytes));
-}
-
-/** Lets the next {@link decodeMessage} of these bytes return a payload that was decoded only to be validated. */
-export function offerDecoded(bytes: Uint8Array, payload: unknown): void {
-  validated.bytes = bytes;
-  validated.payload = payload;
-}
-
-const validated: { bytes: Uint8Array | undefined; payload: unknown } = { bytes: undefined, payload: undefined };
-
 /**
  * Decodes a payload into a fresh, frozen value.
  *
- * @param headroom The number of levels by which the payload must stay below the nesting limit.
- * @param isUntrusted Rejects colliding keys. A forward or a log record must decode whatever keys it has.
  * @throws PayloadError when the bytes are not exactly one payload.
  */
-export function decodePayload(bytes: Uint8Array, site?: Site, headroom = 0, isUntrusted = false): unknown {
-  if (site !== undefined) return site.read(encodedOf(bytes));
-  seek(bytes, 0, bytes.length);
-  configure(headroom, isUntrusted, true);
-  return whole(readValue(headroom));
+export function decodePayload(bytes: Uint8Array): unknown {
+  return decodeWhole(bytes, false, true);
+}
+
+/** Like {@link decodePayload}, but rejects colliding keys. A forward or a log record must decode whatever keys it has. */
+export function decodeUntrusted(bytes: Uint8Array): unknown {
+  return decodeWhole(bytes, true, true);
 }
 
 /** Decodes a payload into a fresh, writable value. It may be called between the items of another payload. */
 export function decodeWritable(bytes: Uint8Array): unknown {
   const { source, position, end, headroom, isUntrusted, freezes } = from;
   try {
-    seek(bytes, 0, bytes.length);
-    configure(0, false, false);
-    return whole(readValue(0));
+    return decodeWhole(bytes, false, false);
   } finally {
     seek(source, position, end);
     configure(headroom, isUntrusted, freezes);
   }
 }
 
+function decodeWhole(bytes: Uint8Array, isUntrusted: boolean, freezes: boolean): unknown {
+  seek(bytes, 0, bytes.length);
+  configure(0, isUntrusted, freezes);
+  return whole(readValue(0));
+}
+
+/** Sets the rules for the next payload. */
 export function configure(headroom: number, isUntrusted: boolean, freezes: boolean): void {
   from.headroom = headroom;
   from.isUntrusted = isUntrusted;

@@ -14,7 +14,7 @@ import { isDate } from "./dates.ts";
 import { ARRAY, FALSE, NULL, ONE_BYTE_HEAD, RECORD, TAG, TAG_MAP, TAG_SET, TRUE, UNDEFINED } from "./heads.ts";
 import { begin, discard, finish, out, reserve, reserveItem, resetOutput } from "./output.ts";
 import { explainRefusal } from "./payloadError.ts";
-import { STORED, UNRESTRICTED, type PayloadRules } from "./payloadRules.ts";
+import { STORED, UNRESTRICTED } from "./payloadRules.ts";
 import { admitsRecord, declaredProperty, DEEP_NESTING, kindOf, MAX_NESTING, VIEWED } from "./plainData.ts";
 import { holdsNaN, typedArrayTag } from "./typedArrays.ts";
 import {
@@ -32,8 +32,7 @@ import {
 export type Writer = (position: number, value: unknown, depth: number) => number;
 
 /** Knows the layout of some values, which affects only speed. */
-interface Specialist {
-  write(value: unknown, rules: PayloadRules): Encoded;
+interface ItemCodec {
   /** Writes a value as one of several items. */
   append(position: number, value: unknown): number;
 }
@@ -42,7 +41,7 @@ interface Specialist {
 export const REFUSED = new Error("This is not plain data.");
 
 /** Returns the error for the caller of a writer. */
-export function explained(error: unknown, payload: unknown): unknown {
+function explained(error: unknown, payload: unknown): unknown {
   return error === REFUSED ? explainRefusal(payload, out.rules) : error;
 }
 
@@ -53,8 +52,7 @@ export function explained(error: unknown, payload: unknown): unknown {
  * @throws PayloadTooLarge as soon as the limit is passed, because a small value can have a huge encoding: a sparse
  *   array, or a tree whose branches are one object.
  */
-export function encodePayload(payload: unknown, site?: Specialist, rules = UNRESTRICTED): Uint8Array {
-  if (site !== undefined) return bytesOf(site.write(payload, rules));
+export function encodePayload(payload: unknown, rules = UNRESTRICTED): Uint8Array {
   const start = begin(rules);
   try {
     return bytesOf(finish(writeValue(start, payload, 0)));
@@ -99,9 +97,9 @@ export const items = {
   },
 
   /** @throws PayloadError when the value is not plain data. */
-  value(value: unknown, shapes?: Specialist): void {
+  value(value: unknown, codec?: ItemCodec): void {
     try {
-      out.position = shapes === undefined ? writeValue(out.position, value, 0) : shapes.append(out.position, value);
+      out.position = codec === undefined ? writeValue(out.position, value, 0) : codec.append(out.position, value);
     } catch (error) {
       throw explained(error, value);
     }

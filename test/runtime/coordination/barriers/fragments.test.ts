@@ -10,7 +10,7 @@ import type { MergedColumn } from "../../../../runtime/kernel/routing/routingTab
 import { PATIENCE_SECONDS } from "../../../../runtime/coordination/barriers/partitionGate.ts";
 import type { DeployedAsk, DeployedRole } from "../../../../runtime/kernel/system/deployment.ts";
 import { OutcomeUnknown, readReply } from "../../../../runtime/kernel/system/replies.ts";
-import { MessageShapes } from "../../../../runtime/kernel/wire/codec/messageShapes.ts";
+import { MessageCodec } from "../../../../runtime/kernel/wire/codec/messageCodec.ts";
 import { Cluster } from "./cluster.ts";
 
 const by = "open";
@@ -118,7 +118,7 @@ it("rejects a request whose reply stays incomplete among too many others", () =>
   for (let round = 1; round <= 4097; round++)
     intake.accept({ ...fragmentOf(round, 0, 2), payload, ask: { component: 0, partition: 0, id: String(round) } });
   const rejections = Array.from({ length: PATIENCE_SECONDS }, () => intake.tick()).flat();
-  const ask = { message: "open", shapes: new MessageShapes() } as DeployedAsk;
+  const ask = { message: "open", codec: new MessageCodec() } as DeployedAsk;
   expect(rejections.map((reply) => [reply.ask?.id, readReply(ask, reply.from, reply.payload)])).toEqual([
     ["1", { error: expect.any(OutcomeUnknown) as Error }],
   ]);

@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import fc from "fast-check";
 import { applyChanges, Copy, pack, type Graph } from "../../../../runtime/coordination/loans/objectGraph.ts";
 import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
-import { copyPayload } from "../../../../runtime/kernel/wire/codec/messageShapes.ts";
+import { copyPayload } from "../../../../runtime/kernel/wire/codec/messageCodec.ts";
 
 const NAMES = { classes: new Map(), findNode: undefined };
 

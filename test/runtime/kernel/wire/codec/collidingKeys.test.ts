@@ -1,5 +1,5 @@
 import { predictableHashOf } from "../../../../../runtime/kernel/wire/codec/collidingKeys.ts";
-import { decodePayload } from "../../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import { decodePayload, decodeUntrusted } from "../../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { fromTaggedJson, toTaggedJson } from "../../../../../runtime/network/relay/taggedJson.ts";
 
@@ -18,7 +18,7 @@ it.each([...KINDS, ["large bigints", (n: number) => BigInt(n) << 64n] as const])
     for (let n = 1; keys.size < 520; n++) if (bucketOf(n) === bucket) keys.add(keyAt(n));
     for (const collection of [keys, new Map(keys.entries())]) {
       const bytes = encodePayload(collection);
-      expect(() => decodePayload(bytes, undefined, 0, true)).toThrow("colliding keys");
+      expect(() => decodeUntrusted(bytes)).toThrow("colliding keys");
       expect(() => fromTaggedJson(toTaggedJson(collection))).toThrow("colliding keys");
       expect(decodePayload(bytes)).toHaveProperty("size", keys.size);
     }
@@ -27,8 +27,8 @@ it.each([...KINDS, ["large bigints", (n: number) => BigInt(n) << 64n] as const])
 
 it("rejects a property name that V8 does not hash only from an untrusted sender", () => {
   const named = (length: number): Uint8Array => encodePayload({ ["x".repeat(length)]: 1 });
-  expect(() => decodePayload(named(16_384), undefined, 0, true)).toThrow("too long");
-  expect(() => decodePayload(named(16_383), undefined, 0, true)).not.toThrow();
+  expect(() => decodeUntrusted(named(16_384))).toThrow("too long");
+  expect(() => decodeUntrusted(named(16_383))).not.toThrow();
   expect(() => decodePayload(named(16_384))).not.toThrow();
 });
 
@@ -36,6 +36,6 @@ it.each([...KINDS, ["offsets as text", (n: number) => String(512 * n)] as const]
   "accepts many ordinary %s",
   (_, keyAt) => {
     const keys = new Set(Array.from({ length: 20_000 }, (_none, n) => keyAt(1000 * n)));
-    expect(decodePayload(encodePayload(keys), undefined, 0, true)).toHaveProperty("size", keys.size);
+    expect(decodeUntrusted(encodePayload(keys))).toHaveProperty("size", keys.size);
   },
 );

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import type { Schema } from "../../../../../decorators/schema.ts";
 import { createValidator } from "../../../../../runtime/kernel/schema/findMismatch.ts";
 import { typeChecksOf } from "../../../../../runtime/kernel/schema/typeChecksOf.ts";
-import { Block, bytesOf, encodedOf, type Encoded } from "../../../../../runtime/kernel/wire/codec/block.ts";
+import { ByteBlock, bytesOf, encodedOf, type Encoded } from "../../../../../runtime/kernel/wire/codec/block.ts";
 import { generateReader } from "../../../../../runtime/kernel/wire/codec/generateReader.ts";
 import { generateWriter, type WriterTask } from "../../../../../runtime/kernel/wire/codec/generateWriter.ts";
 import { emptyLayout, observe, type PayloadLayout } from "../../../../../runtime/kernel/wire/codec/layout.ts";
@@ -11,6 +11,7 @@ import { begin, discard, finish, out } from "../../../../../runtime/kernel/wire/
 import {
   configure,
   decodePayload,
+  decodeUntrusted,
   decodeWritable,
   whole,
 } from "../../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
@@ -160,12 +161,12 @@ describe("generated code agrees with the general routine", () => {
             .flatMap(({ at, byte, length }) => [
               encodedOf(intact.with((at + count) % intact.length, byte)),
               encodedOf(intact.slice(0, length % intact.length)),
-              { block: new Block(Buffer.from([0, ...intact])), start: 1, end: 1 + (length % intact.length) },
+              { block: new ByteBlock(Buffer.from([0, ...intact])), start: 1, end: 1 + (length % intact.length) },
             ]);
           return [encodedOf(intact), ...damaged];
         });
         expect(cases.map((encoded) => outcome(() => read(encoded)))).toEqual(
-          cases.map((encoded) => outcome(() => decodePayload(bytesOf(encoded), undefined, 0, true))),
+          cases.map((encoded) => outcome(() => decodeUntrusted(bytesOf(encoded)))),
         );
       }),
       { numRuns: RUNS },

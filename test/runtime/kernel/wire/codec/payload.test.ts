@@ -2,7 +2,7 @@ import { decode as decodeCbor } from "cbor-x";
 import fc from "fast-check";
 import type { ValuePath } from "../../../../../decorators/schema.ts";
 import { encodedOf } from "../../../../../runtime/kernel/wire/codec/block.ts";
-import { MessageShapes } from "../../../../../runtime/kernel/wire/codec/messageShapes.ts";
+import { MessageCodec } from "../../../../../runtime/kernel/wire/codec/messageCodec.ts";
 import { decodePayload } from "../../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../../../../../runtime/kernel/wire/codec/payloadError.ts";
@@ -326,7 +326,7 @@ describe("a long text", () => {
 
 describe("messages", () => {
   const decodeMessage = (bytes: Uint8Array, ...compared: ValuePath[]): unknown =>
-    new MessageShapes(["frozen"], compared).readMessage(encodedOf(bytes));
+    new MessageCodec(["frozen"], compared).readMessage(encodedOf(bytes));
   const SCORES: ValuePath = ["rows", { each: "value" }, "score"];
 
   it.each<[unknown, ValuePath, string]>([

@@ -37,7 +37,7 @@ class Code {
 const GENERAL_CODE = new Code(() => readUnexpected(0), writeUnexpected);
 
 /** The codec of one message type. */
-export class MessageShapes {
+export class MessageCodec {
   /** True unless the compiler has found that no code changes the payloads. */
   readonly isWritable: boolean;
   /** The tests of the declared type, for {@link readUntrusted} and {@link writeChecked}. Set it before either is used. */
@@ -59,14 +59,6 @@ export class MessageShapes {
   ) {
     this.isWritable = !facts.includes("frozen");
     this.#compared = compared;
-  }
-
-  get reading(): this {
-    return this;
-  }
-
-  get writing(): this {
-    return this;
   }
 
   /**
@@ -187,12 +179,12 @@ const SMALL_PAYLOAD = 256;
 
 /** A payload that has just been encoded, and is decoded only as far as the sender reads it. */
 class OutlinedPayload {
-  readonly #codec: MessageShapes;
+  readonly #codec: MessageCodec;
   readonly #outline: unknown;
   #decoded: unknown;
 
   constructor(
-    codec: MessageShapes,
+    codec: MessageCodec,
     readonly encoded: Encoded,
     outline: unknown,
   ) {

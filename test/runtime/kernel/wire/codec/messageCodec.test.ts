@@ -1,7 +1,7 @@
 import type { ValuePath } from "../../../../../decorators/schema.ts";
 import { bytesOf, encodedOf } from "../../../../../runtime/kernel/wire/codec/block.ts";
 import { Learner } from "../../../../../runtime/kernel/wire/codec/learner.ts";
-import { MessageShapes } from "../../../../../runtime/kernel/wire/codec/messageShapes.ts";
+import { MessageCodec } from "../../../../../runtime/kernel/wire/codec/messageCodec.ts";
 import { decodePayload } from "../../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import {
   encodeItems,
@@ -16,16 +16,16 @@ import { HEADROOM, MAX_NESTING } from "../../../../../runtime/kernel/wire/codec/
 /** Enough messages for code to be generated. */
 const PLENTY = 1_200;
 
-function trainedOn(payloads: readonly unknown[], codec = new MessageShapes()): MessageShapes {
+function trainedOn(payloads: readonly unknown[], codec = new MessageCodec()): MessageCodec {
   for (let i = 0; i < PLENTY; i++) codec.write(payloads[i % payloads.length], UNRESTRICTED);
   return codec;
 }
 
-const write = (codec: MessageShapes, payload: unknown, rules = UNRESTRICTED): Uint8Array =>
+const write = (codec: MessageCodec, payload: unknown, rules = UNRESTRICTED): Uint8Array =>
   bytesOf(codec.write(payload, rules));
 const nest = (inner: unknown, levels: number): unknown => (levels === 0 ? inner : [nest(inner, levels - 1)]);
 
-function isGeneratedFor(codec: MessageShapes, payload: unknown): boolean {
+function isGeneratedFor(codec: MessageCodec, payload: unknown): boolean {
   codec.readUntrusted(encodedOf(encodePayload(payload)), 0);
   return codec.isProven;
 }
@@ -36,7 +36,7 @@ describe.each<[string, readonly unknown[] | undefined]>([
   ["code for optional properties", [{ id: "a" }, { run: [1], id: "a" }]],
   ["code for a dictionary", [{ id: "a", é: [1] }]],
 ])("%s", (_, samples) => {
-  const create = (codec = new MessageShapes()): MessageShapes =>
+  const create = (codec = new MessageCodec()): MessageCodec =>
     samples === undefined ? codec : trainedOn(samples, codec);
 
   it("names the path of a value that is not data", () => {
@@ -103,11 +103,7 @@ describe.each<[string, readonly unknown[] | undefined]>([
 
   it("freezes a payload only if the facts allow it, and the caller asks", () => {
     const encoded = encodedOf(encodePayload({ id: "a", run: [1] }));
-    const results = [
-      create().read(encoded),
-      create().read(encoded, false),
-      create(new MessageShapes([])).read(encoded),
-    ];
+    const results = [create().read(encoded), create().read(encoded, false), create(new MessageCodec([])).read(encoded)];
     const frozen = (results as { run: unknown }[]).map(
       (payload) => [payload, payload.run].filter(Object.isFrozen).length,
     );
@@ -122,7 +118,7 @@ describe.each<[string, readonly unknown[] | undefined]>([
 
   it.each([[[NaN]], [Float32Array.of(NaN)], [Float64Array.of(NaN)]])("refuses %p in a compared column", (run) => {
     const compared: ValuePath[] = [["run"]];
-    const codec = create(new MessageShapes([], compared));
+    const codec = create(new MessageCodec([], compared));
     const { encoded } = codec.writeChecked({ id: "a", run }, UNRESTRICTED);
     expect(codec.isProven).toBe(false);
     expect(() => codec.readMessage(encoded)).toThrow("payload.run[0] is NaN");
@@ -140,7 +136,7 @@ it.each([0, 1, 1_000])(
       },
     });
     const order = (): object => ({ user: counted(), items: length === 0 ? null : Array.from({ length }, counted) });
-    const codec = new MessageShapes();
+    const codec = new MessageCodec();
     while (!codec.isProven) codec.writeChecked(order(), UNRESTRICTED);
     const { encoded, payload } = codec.writeChecked(order(), UNRESTRICTED);
     expect(payload).toEqual(decodePayload(bytesOf(encoded)));
@@ -183,7 +179,7 @@ describe("a broadcast", () => {
 
 describe("learning", () => {
   it("generates nothing for a few messages, and code for the first large one", () => {
-    const codec = new MessageShapes();
+    const codec = new MessageCodec();
     for (let i = 0; i < 100; i++) expect(isGeneratedFor(codec, { id: i })).toBe(false);
     const large = { rows: Array.from({ length: 10_000 }, (_, id) => ({ id })) };
     expect([isGeneratedFor(codec, large), isGeneratedFor(codec, large)]).toEqual([false, true]);
@@ -199,7 +195,7 @@ describe("learning", () => {
   it("recovers from payloads that have used up the layout", () => {
     const wide = (content: unknown): object =>
       Object.fromEntries(Array.from({ length: 16 }, (_, index) => [`p${String(index)}`, content]));
-    const codec = new MessageShapes();
+    const codec = new MessageCodec();
     for (let i = 0; i < 8; i++) codec.write(wide(wide(wide(i))), UNRESTRICTED);
     const usual = { id: "a".repeat(1_000) };
     expect(isGeneratedFor(trainedOn([usual], codec), usual)).toBe(true);
@@ -214,7 +210,7 @@ describe("learning", () => {
   });
 
   it("applies to the items of a stored payload", () => {
-    const codec = new MessageShapes();
+    const codec = new MessageCodec();
     const rows = Array.from({ length: 3 * PLENTY }, (_, id) => ({ id, name: "row" }));
     const bytes = encodeItems(() => {
       items.array(rows.length);

@@ -67,7 +67,7 @@ export class Application {
   }
 
   /** Starts the program's module `contender`. The form `sources` runs it with tsx, and `registered` adds the loader. */
-  fork(kind: Kind, form: Form = "compiled"): ChildProcess {
+  fork(kind: string, form: Form = "compiled"): ChildProcess {
     const cwd = this.#project;
     if (form === "compiled") return fork(`dist/${this.#program}/contender.js`, [kind], { cwd, execArgv: [] });
     const loader = form === "registered" ? ["--import", "riven/register"] : [];

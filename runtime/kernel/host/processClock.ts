@@ -6,10 +6,17 @@ import type { TimerClock } from "../parts/asyncPart.ts";
 
 type Key = string | undefined;
 
+/**
+ * The time from which the delays of one turn count, as a `performance.now()` value. The clock is read after the turn,
+ * because an earlier reading would let a timer that a slow turn has set fire too early.
+ */
+interface Reading {
+  time: number | undefined;
+}
+
 interface Timer {
   readonly key: Key;
-  /** The deadline, as a `performance.now()` value. */
-  readonly due: number;
+  readonly setAt: Reading;
   readonly lane: Lane;
   earlier: Timer | undefined;
   later: Timer | undefined;
@@ -29,6 +36,8 @@ interface Pending {
   /** Keyed by delay. */
   readonly lanes: Map<number, Lane>;
   readonly timers: Map<Key, Timer>;
+  /** The lane of the latest setting. It is kept while it is empty, because a new Node timeout costs ten settings. */
+  latest: Lane | undefined;
 }
 
 /** Node's timeouts have millisecond resolution, so an alarm may fire this much early. */
@@ -58,6 +67,8 @@ export class ProcessClock implements TimerClock {
   readonly #pending = new Map<string, Pending>();
   /** The keys of expired timers that were deferred, by handler, in expiry order. */
   readonly #late = new Map<string, Set<Key>>();
+  /** Defined from the first setting of a turn until its end. */
+  #reading: Reading | undefined;
 
   /**
    * @param expire Fires a timer, or returns false to defer it until {@link catchUp}.
@@ -69,23 +80,44 @@ export class ProcessClock implements TimerClock {
   }
 
   set(handler: string, key: string | undefined, milliseconds: number): void {
-    let pending = this.#pending.get(handler);
-    if (pending === undefined) this.#pending.set(handler, (pending = { lanes: new Map(), timers: new Map() }));
+    const pending = this.#pending.get(handler) ?? this.#addHandler(handler);
     // The entry of an earlier setting is overwritten, which is cheaper than deleting it first.
     const earlier = pending.timers.get(key);
     if (earlier !== undefined) remove(earlier, pending);
     this.#clearLate(handler, key);
+    const { latest } = pending;
+    const lane = latest?.milliseconds === milliseconds ? latest : this.#changeLane(handler, pending, milliseconds);
+    const setAt = (this.#reading ??= { time: undefined });
+    const timer: Timer = { key, setAt, lane, earlier: lane.last, later: undefined };
+    if (lane.last === undefined) {
+      lane.first = timer;
+      lane.alarm?.ref();
+    } else lane.last.later = timer;
+    lane.last = timer;
+    pending.timers.set(key, timer);
+  }
+
+  #addHandler(handler: string): Pending {
+    const pending: Pending = { lanes: new Map(), timers: new Map(), latest: undefined };
+    this.#pending.set(handler, pending);
+    return pending;
+  }
+
+  #changeLane(handler: string, pending: Pending, milliseconds: number): Lane {
+    if (pending.latest !== undefined && pending.latest.first === undefined) close(pending.latest, pending);
     let lane = pending.lanes.get(milliseconds);
     if (lane === undefined) {
       lane = { milliseconds, first: undefined, last: undefined, alarm: undefined };
       pending.lanes.set(milliseconds, lane);
       this.#setAlarm(handler, pending, lane, milliseconds);
     }
-    const timer: Timer = { key, due: performance.now() + milliseconds, lane, earlier: lane.last, later: undefined };
-    if (lane.last === undefined) lane.first = timer;
-    else lane.last.later = timer;
-    lane.last = timer;
-    pending.timers.set(key, timer);
+    return (pending.latest = lane);
+  }
+
+  /** Starts the delays of the timers that have been set since the last call. */
+  endTurn(): void {
+    if (this.#reading !== undefined) this.#reading.time = performance.now();
+    this.#reading = undefined;
   }
 
   #setAlarm(handler: string, pending: Pending, lane: Lane, milliseconds: number): void {
@@ -99,9 +131,13 @@ export class ProcessClock implements TimerClock {
   }
 
   #ring(handler: string, pending: Pending, lane: Lane): void {
-    const now = performance.now() + TOLERANCE_MILLISECONDS;
+    this.endTurn();
+    const now = performance.now();
     const expired: Timer[] = [];
-    for (let timer = lane.first; timer !== undefined && timer.due <= now; timer = timer.later) expired.push(timer);
+    for (let timer = lane.first; timer !== undefined; timer = timer.later) {
+      if (timeLeft(timer, now) > TOLERANCE_MILLISECONDS) break;
+      expired.push(timer);
+    }
     for (const timer of expired) {
       // An earlier handler may have cleared or reset this timer.
       if (timer !== lane.first) continue;
@@ -109,7 +145,9 @@ export class ProcessClock implements TimerClock {
       remove(timer, pending);
       if (!this.#expire(handler, timer.key)) this.#defer(handler, timer.key);
     }
-    if (lane.first !== undefined) this.#setAlarm(handler, pending, lane, lane.first.due - performance.now());
+    this.endTurn();
+    if (lane.first === undefined) close(lane, pending);
+    else this.#setAlarm(handler, pending, lane, timeLeft(lane.first, performance.now()));
   }
 
   /** Retries the deferred timers. */
@@ -161,8 +199,12 @@ export class ProcessClock implements TimerClock {
   }
 }
 
-/** Removes a timer from its lane, and the lane if it is then empty. */
-function remove(timer: Timer, { lanes }: Pending): void {
+function timeLeft({ setAt, lane }: Timer, now: number): number {
+  return (setAt.time ?? now) + lane.milliseconds - now;
+}
+
+/** Removes a timer from its lane. An empty lane does not keep the process alive. */
+function remove(timer: Timer, pending: Pending): void {
   const { lane, earlier, later } = timer;
   if (earlier === undefined) lane.first = later;
   else earlier.later = later;
@@ -171,6 +213,13 @@ function remove(timer: Timer, { lanes }: Pending): void {
   // A dead timer in the old generation would otherwise keep its successors alive through minor collections.
   timer.earlier = timer.later = undefined;
   if (lane.first !== undefined) return;
+  if (lane === pending.latest) lane.alarm?.unref();
+  else close(lane, pending);
+}
+
+/** Discards an empty lane, which may have been discarded and replaced already. */
+function close(lane: Lane, pending: Pending): void {
   clearTimeout(lane.alarm);
-  lanes.delete(lane.milliseconds);
+  if (pending.lanes.get(lane.milliseconds) === lane) pending.lanes.delete(lane.milliseconds);
+  if (pending.latest === lane) pending.latest = undefined;
 }

@@ -22,6 +22,7 @@ describe("timers of an instance stopped at a barrier", () => {
     const month = 30 * 24 * 3_600_000;
     const { clock, tried } = clockOf();
     clock.set("once", undefined, 2 * month);
+    clock.endTurn();
     setLongInterval(() => tried.push("every"), month + 2);
     jest.advanceTimersByTime(month);
     expect(tried).toEqual([]);
@@ -35,11 +36,13 @@ describe("timers of an instance stopped at a barrier", () => {
     const instance = { stopped: true };
     const { clock, tried } = clockOf(instance);
     for (const key of ["a", "b", "c"]) clock.set("late", key, 10);
+    clock.endTurn();
     jest.advanceTimersByTime(60_000);
     expect(tried).toEqual(["late a", "late b", "late c"]);
     expect(jest.getTimerCount()).toBe(0);
     clock.clear("late", "b");
     clock.set("late", "c", 10);
+    clock.endTurn();
     clock.catchUp();
     expect(tried.splice(0)).toEqual(["late a", "late b", "late c", "late a"]);
     instance.stopped = false;
@@ -61,6 +64,7 @@ describe("timers of an instance stopped at a barrier", () => {
     });
     clock.set("late", "a", 1);
     clock.set("late", "b", 1);
+    clock.endTurn();
     jest.advanceTimersByTime(1);
     stopped = false;
     clock.catchUp();
@@ -101,6 +105,7 @@ describe("timers of a busy instance", () => {
         for (const { kind, key, milliseconds } of steps) {
           if (kind === "set") {
             clock.set("late", key, milliseconds);
+            clock.endTurn();
             due.set(key, performance.now() + milliseconds);
           } else if (kind === "clear") {
             clock.clear("late", key);
@@ -124,6 +129,32 @@ describe("timers of a busy instance", () => {
     );
   });
 
+  it("count their delays from the end of the turn that has set them, with one reading of the clock", () => {
+    const fired: (string | undefined)[] = [];
+    const clock = new ProcessClock((_handler, key) => fired.push(key) > 0);
+    const now = performance.now.bind(performance);
+    let spent = 0;
+    const reading = jest.spyOn(performance, "now").mockImplementation(() => now() + spent);
+    clock.set("late", "first", 10);
+    spent = 6;
+    clock.set("late", "second", 10);
+    spent = 8;
+    clock.endTurn();
+    expect(reading).toHaveBeenCalledTimes(1);
+    jest.advanceTimersByTime(7);
+    expect(fired).toEqual([]);
+    jest.advanceTimersByTime(3);
+    expect(fired).toEqual(["first", "second"]);
+    reading.mockRestore();
+  });
+
+  it("keep no timeout for each delay that they have had", () => {
+    const clock = new ProcessClock(() => true);
+    for (let milliseconds = 1000; milliseconds < 1100; milliseconds++) clock.set("election", undefined, milliseconds);
+    expect(jest.getTimerCount()).toBe(1);
+    clock.stop();
+  });
+
   it("can reset themselves, and fire once per setting", () => {
     const tried: number[] = [];
     const clock = new ProcessClock((handler, key) => {
@@ -133,9 +164,22 @@ describe("timers of a busy instance", () => {
     });
     const begun = performance.now();
     clock.set("beat", undefined, 10);
+    clock.endTurn();
     jest.advanceTimersByTime(35);
     clock.stop();
     jest.advanceTimersByTime(100);
     expect(tried.map((time) => time - begun)).toEqual([10, 20, 30]);
   });
+});
+
+it("keeps the process alive only while a timer is pending", () => {
+  const timeouts = (): number => process.getActiveResourcesInfo().filter((name) => name === "Timeout").length;
+  const [clock, before] = [new ProcessClock(() => true), timeouts()];
+  for (const key of ["a", "b"]) {
+    clock.set("late", key, 60_000);
+    expect(timeouts()).toBe(before + 1);
+    clock.clear("late", key);
+    expect(timeouts()).toBe(before);
+  }
+  clock.stop();
 });

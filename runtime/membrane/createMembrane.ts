@@ -30,7 +30,7 @@ import { IsolatedEntries } from "../kernel/state/isolatedEntries.ts";
 import type { RestrictedLocation, StateMembrane } from "../kernel/state/membrane.ts";
 import { rawOf, viewOf } from "../kernel/state/membraneViews.ts";
 import { isNestLogger, sinkLoggers } from "../kernel/state/sinkLoggers.ts";
-import { mayCapture, shareContainers, walkReferences } from "../kernel/state/walkReferences.ts";
+import { mayCapture, walkReferences } from "../kernel/state/walkReferences.ts";
 import { anchorInitial, restrictAnchored } from "./anchoredInstance.ts";
 import { HeldState } from "./heldState.ts";
 import { installDormantField, installField, installLateFields } from "./membraneFields.ts";
@@ -49,7 +49,7 @@ const VOLATILE_STATE = { field: "(volatile state)", keys: [] };
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
   const { observer, guard, durable } = options;
-  const tracker = new StateTracker(observer, durable?.dependencies, guard);
+  const tracker = new StateTracker(observer, guard);
   const initial = new Map<string, unknown>(
     Reflect.ownKeys(instance).map((name) => [String(name), Object.getOwnPropertyDescriptor(instance, name)?.value]),
   );
@@ -70,7 +70,6 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   Object.defineProperty(instance, BOUND, { value: true });
   walkReferences([...initial.values()], (value) => (tracker.hasFixedProperties ||= hasFixedProperty(value)));
   const hasClosures = options.continuations?.wasUsed === true || [...initial.values()].some(holdsFunction);
-  if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
   durable?.state.guardAliases(instance.constructor.name, initial, options.continuations?.wasSuspended);
   return tracksVolatile
     ? trackAllFields(instance, tracker, hasClosures, options)
@@ -80,11 +79,9 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
 function connectLog(
   instance: object,
   tracker: StateTracker,
-  { state, dependencies }: NonNullable<MembraneOptions["durable"]>,
+  { state }: NonNullable<MembraneOptions["durable"]>,
   frozen: MembraneOptions["frozen"],
 ): void {
-  // With frozen data, a handler may read an entry from the cache of a package, and touch no field.
-  if (!tracker.isTracked || frozen !== undefined) dependencies.areUnknown = true;
   if (frozen !== undefined) {
     state.freezeData(frozen);
     tracker.frozen = state;
@@ -101,7 +98,7 @@ function connectLog(
 
 function trackDurableFields(instance: object, tracker: StateTracker, options: MembraneOptions): StateMembrane {
   const { guard, durable, observer } = options;
-  durable?.state.watch(tracker, durable.dependencies);
+  durable?.state.watch(tracker);
   const plain = plainState(instance, options, tracker.slots);
   return {
     ...plain,
@@ -141,8 +138,6 @@ function trackAllFields(
   if (isolated.length > 0) {
     const slots = isolated.flatMap((name) => tracker.slots.get(name) ?? []);
     tracker.entries = new IsolatedEntries(slots, (container) => durable?.state.has(container) === true);
-    // An entry may keep what a handler has read from a durable field, and no change in the undo log would show that.
-    if (durable !== undefined) durable.dependencies.areUnknown = true;
   }
   if (hasClosures) {
     const unanchored = [...isolated, ...(durable?.state.names ?? [])];
@@ -153,7 +148,7 @@ function trackAllFields(
   }
   if (tracker.observer !== undefined) tracker.findHelpers();
   installLateFields(instance, tracker);
-  const overlaps = durable?.state.watch(tracker, durable.dependencies);
+  const overlaps = durable?.state.watch(tracker);
   const held = continuations && (continuations.held = new HeldState(tracker, durable?.state));
   return {
     view: instance,

@@ -63,7 +63,7 @@ export class HeldState implements HeldValues {
   constructor(tracker: StateTracker, log?: ContainerLog) {
     this.#log = log;
     this.#tracker = tracker;
-    this.#needsChanges = tracker.observer !== undefined || tracker.dependencies !== undefined;
+    this.#needsChanges = tracker.observer !== undefined || log !== undefined;
   }
 
   begin(): void {

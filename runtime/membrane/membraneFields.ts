@@ -44,17 +44,14 @@ export function installDormantField(instance: object, name: string, value: unkno
 function defineField(instance: object, name: string, tracker: StateTracker, accessor: Accessor): void {
   const { fieldDeletions, deletions } = tracker;
   defineAccessor(instance, name, accessor, tracker, fieldDeletions, () => accessor.set(undefined));
-  if (fieldDeletions.size === 0) return;
-  deletions.always.add(fieldDeletions);
-  // `"leader" in this` reveals a deletion without passing an accessor.
-  if (tracker.dependencies !== undefined) tracker.dependencies.areUnknown = true;
+  if (fieldDeletions.size > 0) deletions.always.add(fieldDeletions);
 }
 
 /** Adds a slot to the state, and returns the functions that access it. */
 function track(slot: FieldSlot, tracker: StateTracker): Accessor {
   const { name } = slot;
   tracker.slots.set(name, slot);
-  const { observer, dependencies } = tracker;
+  const { observer } = tracker;
   const location = tracker.guard?.field(name);
   const restricted = location?.read === undefined ? undefined : location;
   // Most fields always hold the same collection, so its view is cached.
@@ -69,19 +66,15 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
   return {
     get: () => {
       restricted?.read?.(slot.value);
-      dependencies?.touch(slot);
       const current = slot.value;
       observer?.onRead({ field: name, keys: [] }, "value", current);
       if (typeof current !== "object" || current === null) return current;
-      dependencies?.noteContainerIn(slot);
       return current === viewed ? view : expose(current);
     },
     set: (next: unknown) => {
       location?.write(slot.value, next);
-      dependencies?.touch(slot);
       refuseForLattice(slot, next);
       viewed = view = undefined;
-      if (typeof next === "object" && next !== null) dependencies?.noteContainerIn(slot);
       assign(slot, tracker.adopt(next, slot, undefined), tracker);
     },
   };

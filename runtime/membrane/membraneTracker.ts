@@ -6,7 +6,6 @@ import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } 
 import { isCollection, isInstance, kindOf, type DataKind, isOfClass } from "../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../kernel/wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
-import type { FieldDependencies } from "../kernel/state/fieldDependencies.ts";
 import { type Change, FieldSlot, type OverlaidCollection, type RawCollection } from "../kernel/state/changes.ts";
 import type { IsolatedEntries } from "../kernel/state/isolatedEntries.ts";
 import type { DeletionChecks, RestrictedLocation, StateGuard, TrackedState } from "../kernel/state/membrane.ts";
@@ -29,7 +28,6 @@ import { TrackedArray } from "./trackedArray.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
-import { mayCapture, shareContainers } from "../kernel/state/walkReferences.ts";
 import { anchor, isConsole, needsAnchor, refuseUnanchorable, restrictAnchored } from "./anchoredInstance.ts";
 import { isDate, TIME } from "../kernel/wire/codec/dates.ts";
 import { OPAQUE } from "../../decorators/ambient.ts";
@@ -103,10 +101,8 @@ export class StateTracker implements TrackedState {
   private readonly written = new WeakSet<object>();
   private readonly latticeContents = new WeakSet<object>();
 
-  /** @param dependencies Present when the component has durable state. */
   constructor(
     readonly observer: StateObserver | undefined,
-    readonly dependencies: FieldDependencies | undefined,
     readonly guard?: StateGuard,
   ) {}
 
@@ -124,7 +120,15 @@ export class StateTracker implements TrackedState {
         add(value, helper, name);
   }
 
+  /** True if nothing awaits a check, a commit or a rollback, as after most activations of an untracked instance. */
+  private get isUnused(): boolean {
+    // Without tracking there are only fields and collections of primitives, unless a loan has restricted a record.
+    const mayUseObjects = this.isTracked || !this.exposed.isEmpty || this.deletions.always.size !== 0;
+    return this.changes.length === 0 && this.overlaid.length === 0 && !mayUseObjects;
+  }
+
   begin(): void {
+    if (this.isUnused) return;
     // An overlay that code outside an activation has left would absorb later removals, which no rollback would
     // undo.
     if (this.overlaid.length !== 0) for (const collection of this.overlaid) collection.applyOverlay();
@@ -132,6 +136,7 @@ export class StateTracker implements TrackedState {
   }
 
   conclude(): void {
+    if (this.isUnused) return;
     this.patterns?.forEach((before, pattern) => {
       if (String(pattern) !== String(before))
         throw new TypeError("A RegExp in the state cannot be changed. Assign a new one.");
@@ -149,11 +154,19 @@ export class StateTracker implements TrackedState {
     this.closeUnviewed();
   }
 
+  /** Stays small, so that V8 inlines it where it does nothing. */
   private closeUnviewed(): void {
     const { always, once } = this.deletions;
-    if (always.size + once.size !== 0)
-      for (const checks of [...always, ...once]) for (const check of checks.values()) check();
-    if (this.dates.size === 0) return;
+    if (always.size + once.size !== 0) this.checkDeletions();
+    if (this.dates.size !== 0) this.closeDates();
+  }
+
+  private checkDeletions(): void {
+    const { always, once } = this.deletions;
+    for (const checks of [...always, ...once]) for (const check of checks.values()) check();
+  }
+
+  private closeDates(): void {
     for (const [date, time] of this.dates) {
       if (Object.is(date.getTime(), time)) continue;
       this.record({ undo: () => date.setTime(time), report: (to) => to.entry(date, TIME) });
@@ -263,7 +276,7 @@ export class StateTracker implements TrackedState {
     if (isPrimitive) return value;
     // A client can cause this: `QUOTAS[m.tier]` is a function for "constructor". In the log, it would be a fault.
     if (this.takesOnlyPrimitives(holder)) throw new TypeError(ONLY_PRIMITIVES);
-    if (typeof value === "function") this.noteStoredCode();
+    if (typeof value === "function") this.hasStoredCode = true;
     if (typeof value !== "object" || !this.isTracked) return value;
     const raw = this.reclaim(value, holder, key);
     if (raw !== undefined) return raw;
@@ -272,7 +285,6 @@ export class StateTracker implements TrackedState {
       this.checkPlacement(value, holder);
       return value;
     }
-    if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
     this.noteHolder(value, holder, key); // a continuation may change it without having received it from the membrane
     this.fresh.add(this.exposeFresh(value));
     if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
@@ -287,18 +299,10 @@ export class StateTracker implements TrackedState {
     return value;
   }
 
-  /** Records that a handler stores a function. Another field may hold what it has captured. */
-  private noteStoredCode(): void {
-    this.hasStoredCode = true;
-    if (this.dependencies !== undefined) this.dependencies.shared = true;
-  }
-
   /** Unwraps `value` and records `holder` as its parent. Returns undefined if the value is not yet in the state. */
   reclaim(value: object, holder: object, key: CellStep): object | undefined {
     const raw = rawOf(value) ?? (this.isOpen(value) ? value : undefined);
-    if (raw === undefined) return undefined;
-    if (this.dependencies !== undefined) this.dependencies.shared = true;
-    this.noteHolder(raw, holder, key);
+    if (raw !== undefined) this.noteHolder(raw, holder, key);
     return raw;
   }
 
@@ -355,29 +359,13 @@ export class StateTracker implements TrackedState {
   }
 
   commit(): void {
+    if (this.isUnused) return;
     this.closeRecords();
     for (const collection of this.overlaid) collection.applyOverlay();
-    if (this.fresh.size !== 0) {
-      this.noteNestedAliases();
-      settle(this.fresh.members, this);
-    }
+    if (this.fresh.size !== 0) settle(this.fresh.members, this);
     if (this.storedInstances.length !== 0) this.anchorStored();
     if (this.observer !== undefined) this.noteChangedBytes();
     this.finish();
-  }
-
-  /**
-   * Finds the aliases that no view has seen being stored, because they lie inside new containers or are byte arrays.
-   */
-  private noteNestedAliases(): void {
-    const { dependencies } = this;
-    if (dependencies === undefined || dependencies.shared || !dependencies.usesSeveral) return;
-    const isHeld = (value: object): boolean => {
-      if (rawOf(value) !== undefined || this.isOpen(value)) return true;
-      const isReadBytes = ArrayBuffer.isView(value) && this.bytes.has(bytesOf(value));
-      return isReadBytes || mayCapture(value);
-    };
-    dependencies.shared = shareContainers(this.fresh, isHeld);
   }
 
   /** Anchors a new instance if it has arrow members, and returns what must replace it. */

@@ -1,12 +1,11 @@
 /**
- * Makes a component survive crashes. Each activation that changes durable fields or journals appends one record to the
- * write-ahead log, and the messages of a turn wait until all records so far are stable. Activations continue during
+ * Makes a component survive crashes. The activations of a turn collect their changes to durable fields and journals in
+ * one record of the write-ahead log, and their messages wait until all records so far are stable. Turns continue during
  * a sync, and their records share the next one (group commit).
  */
 import type { Storage, ActivationLog, LogWrite } from "../../kernel/parts/durablePart.ts";
-import { journalEntriesOf } from "./durableRecord.ts";
+import { CHANGES, journalEntriesOf, PIECE, takeRecord } from "./durableRecord.ts";
 import { DurableState, SIZE_LIMITS, type SizeLimits } from "./durableState.ts";
-import { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
 import type { Journals } from "../../kernel/state/journals.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 
@@ -20,9 +19,11 @@ const HELD_BYTES = 2048;
  */
 const LOAN_RECORD_BYTES = 2 ** 31 - 2 ** 26;
 
+const COMMITTED: LogWrite = { isCommitted: true };
+const UNDONE: LogWrite = { isCommitted: false };
+
 export class Durability implements ActivationLog {
   readonly state: DurableState;
-  readonly dependencies = new FieldDependencies();
   readonly #storage: Storage;
   readonly #journals: Journals;
   /** The turns whose records are not stable yet, oldest first. */
@@ -64,15 +65,12 @@ export class Durability implements ActivationLog {
     if (hasPast) this.#append(this.state.encodeMissing(replay.fields));
     else this.#appendSnapshot(this.state.encodeSnapshot());
     this.state.freezeFields();
-    // The log restores the aliases that earlier activations created.
-    this.dependencies.shared ||= replay.hasAliases;
     return hasPast;
   }
 
   begin(): void {
     this.#hasCommitted = false;
     this.#journals.begin();
-    this.dependencies.begin();
     this.#logsLoan = false;
   }
 
@@ -81,34 +79,45 @@ export class Durability implements ActivationLog {
   }
 
   rollback(): LogWrite {
-    this.#journals.end();
-    return { record: this.state.encodeOwn(), isCommitted: false };
+    this.#journals.rollback();
+    this.state.addOwnChanges();
+    return UNDONE;
   }
 
   prepare(): LogWrite {
-    const limit = this.#logsLoan ? LOAN_RECORD_BYTES : this.#limits.recordBytes;
-    const record = this.state.encodeChanges(this.#journals.end(), limit);
-    return { record, isCommitted: true };
+    this.state.addChanges(this.#journals.addedBytes, this.#logsLoan ? LOAN_RECORD_BYTES : this.#limits.recordBytes);
+    this.#journals.commit();
+    return COMMITTED;
   }
 
-  store({ record, isCommitted }: LogWrite): void {
-    if (record !== undefined) {
-      if (isCommitted) this.state.freezeStored();
-      this.#append(record);
-    }
+  store({ isCommitted }: LogWrite): void {
     if (!isCommitted) return;
+    this.state.freezeStored();
     this.#hasCommitted = true;
-    const bytes = this.#bytesSince + HELD_BYTES * this.state.charged;
+    if (this.#unwrittenBytes > this.#limits.pieceBytes) this.#endRecord();
+    const bytes = this.#bytesSince + this.#unwrittenBytes + HELD_BYTES * this.state.charged;
     if (this.state.isDrafting) this.#continueSnapshot();
     else if (bytes > Math.max(this.#limits.dueBytes, this.#snapshotBytes)) this.#beginSnapshot();
   }
 
   endTurn(release: () => void): void {
+    this.#endRecord();
     if (this.#stable === this.#position && this.#waiting.length === 0) release();
     else this.#waiting.push({ position: this.#position, release });
   }
 
+  get #unwrittenBytes(): number {
+    return this.state.changes.size + this.#journals.entries.size;
+  }
+
+  /** Appends the changes and journal entries of the activations since the last record, if there are any. */
+  #endRecord(): void {
+    this.#journals.rollback(); // After a violation of ownership, the host neither commits nor rolls back.
+    if (this.#unwrittenBytes > 0) this.#append(takeRecord(CHANGES, this.state.changes, this.#journals.entries));
+  }
+
   #beginSnapshot(): void {
+    this.#endRecord();
     const first = this.#storage.piece === undefined ? this.state.encodeSnapshot() : this.state.encodePiece();
     this.#snapshotBytes = this.#owedBytes = 0;
     if (this.state.isDrafting) this.#appendPiece(first, "first piece");
@@ -118,7 +127,10 @@ export class Durability implements ActivationLog {
   /** Writes one piece for each sync, so that requests run in between, and more only to keep the pace. */
   #continueSnapshot(): void {
     const isDue = (): boolean => this.state.isDrafting && (this.#unsyncedPieces === 0 || this.#owedBytes > 0);
-    while (isDue()) this.#appendPiece(this.state.encodePiece(), this.state.isDrafting ? "piece" : "last piece");
+    while (isDue()) {
+      this.#endRecord();
+      this.#appendPiece(this.state.encodePiece(), this.state.isDrafting ? "piece" : "last piece");
+    }
   }
 
   #appendPiece(piece: Uint8Array, kind: "first piece" | "piece" | "last piece"): void {
@@ -144,8 +156,8 @@ export class Durability implements ActivationLog {
     this.#storage.append(record);
     this.#bytesSince += record.length;
     if (this.state.isDrafting) this.#owedBytes += PACE * record.length;
-    const { draftChanges } = this.state;
-    if (draftChanges !== undefined) {
+    if (this.state.draftChanges.count > 0) {
+      const draftChanges = takeRecord(PIECE, this.state.draftChanges);
       this.#storage.piece?.(draftChanges, "piece", { keepEarlier: this.#keepsEarlier });
       this.#snapshotBytes += draftChanges.length;
     }

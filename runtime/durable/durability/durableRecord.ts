@@ -5,11 +5,14 @@
  * the component, whose entries are its fields. A snapshot restarts the numbering. Immutable values have no number,
  * unless recovery has thawed them. Those count down from -1, which the writer need not follow.
  *
+ * A record of changes holds those of one or more activations, in order.
+ *
  * A container that is too deep for a payload, or too large for one piece of a snapshot, is written incomplete. Each
  * `fill` then moves further entries to its end, and an array receives `elements`.
  */
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
+import { encodeItems, encodePayload, items } from "../../kernel/wire/codec/payloadEncoder.ts";
+import type { ItemList } from "../../kernel/state/itemList.ts";
 import type { JournalEntry } from "../../kernel/state/journals.ts";
 
 /** The tag of a written container. `known` refers to one by its number, and `unchanging` is an immutable value. */
@@ -70,6 +73,17 @@ export function encodeRecord(record: DurableRecord): Uint8Array {
     case "changes":
       return encodePayload([CHANGES, record.changes, record.journals.map((entry) => [entry.journal, entry.record])]);
   }
+}
+
+/** Encodes the changes and the journal entries of some activations as one record, and empties both lists. */
+export function takeRecord(kind: typeof CHANGES | typeof PIECE, changes: ItemList, journals?: ItemList): Uint8Array {
+  return encodeItems(() => {
+    items.array(3);
+    items.value(kind);
+    changes.moveToItems();
+    if (journals === undefined) items.array(0);
+    else journals.moveToItems();
+  });
 }
 
 export function journalEntriesOf(bytes: Uint8Array): readonly JournalEntry[] {

@@ -24,7 +24,6 @@ export class DurableReplay {
   /** The size of the last snapshot, which is 0 for an empty log, and of the records after it. */
   snapshotBytes = 0;
   bytesSince = 0;
-  hasAliases = false;
   hasInstances = false;
   hasJournalEntries = false;
   /** The containers that the log will name again. */
@@ -152,7 +151,6 @@ export class DurableReplay {
   #readOther(kind: number): object {
     switch (kind) {
       case CONTAINER.known:
-        this.hasAliases = true;
         return this.#known(reading.integer());
       case CONTAINER.map: {
         const map = this.#number(new Map());

@@ -1,15 +1,16 @@
 /** Encodes a component's durable fields as change records and snapshots, and restores them from those. */
 import { isLattice, reviveLattice } from "../../../decorators/lattice.ts";
 import type { DurableFields } from "../../kernel/parts/durablePart.ts";
-import type { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
+import { ItemList } from "../../kernel/state/itemList.ts";
+import { MessageCodec } from "../../kernel/wire/codec/messageCodec.ts";
+import { items } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { guardAliases } from "./aliases.ts";
-import { encodeRecord } from "./durableRecord.ts";
+import { CHANGES, takeRecord } from "./durableRecord.ts";
 import { ContainerNumbers } from "./containerNumbers.ts";
 import { DurableReplay, replayFields } from "./durableReplay.ts";
 import { freezeField, requireFreezable } from "./frozenData.ts";
 import { inspectedReplays, takeOnce } from "./inspectedLogs.ts";
 import { LargeRecords } from "./largeRecords.ts";
-import type { JournalEntry } from "../../kernel/state/journals.ts";
 import { OverlappingBytes } from "./overlappingBytes.ts";
 import { RecordWriter, type SnapshotDraft, type LoggedState } from "./recordWriter.ts";
 import {
@@ -27,9 +28,9 @@ import { ANY_CLASS } from "./storedClasses.ts";
 
 /** The limits of a log, in encoded bytes. */
 export interface SizeLimits {
-  /** Recovery decodes no text longer than 512 MiB. */
+  /** The most that one activation may store. Recovery decodes no text longer than 512 MiB. */
   readonly recordBytes: number;
-  /** A piece of a snapshot ends with the entry that exceeds this. */
+  /** A piece of a snapshot ends with the entry that exceeds this, and a record of changes with the activation. */
   readonly pieceBytes: number;
   /** A snapshot is due when the records since the last one exceed both its size and this. */
   readonly dueBytes: number;
@@ -39,8 +40,10 @@ export const SIZE_LIMITS: SizeLimits = { recordBytes: 256 * 2 ** 20, pieceBytes:
 
 export class DurableState implements DurableFields {
   readonly names: readonly string[];
-  /** The latest changes, as the unfinished snapshot needs them. */
-  draftChanges: Uint8Array | undefined;
+  /** The changes that no record holds yet. They must be taken before a snapshot is begun or continued. */
+  readonly changes = new ItemList();
+  /** The same changes, as the unfinished snapshot needs them. */
+  readonly draftChanges = new ItemList();
   /** The containers that long-lived continuations have stored since the last snapshot. */
   charged = 0;
   onAdded: ((container: object) => void) | undefined;
@@ -50,7 +53,12 @@ export class DurableState implements DurableFields {
   #draft: SnapshotDraft | undefined;
   #activity: TrackedState | undefined;
   readonly #limits: SizeLimits;
-  #logged: LoggedState = { slots: this.#slots, classes: ANY_CLASS, largeRecords: new LargeRecords() };
+  #logged: LoggedState = {
+    slots: this.#slots,
+    classes: ANY_CLASS,
+    largeRecords: new LargeRecords(),
+    codec: new MessageCodec(),
+  };
   /** The containers that the running activation has stored. Defined after recovery, if the data is frozen. */
   #toFreeze: readonly object[] | undefined;
   #hasFoundDurable = false;
@@ -120,15 +128,9 @@ export class DurableState implements DurableFields {
     guardAliases(className, fields, this, hasContinuations, this.#logged.isFrozen);
   }
 
-  watch(tracker: TrackedState, dependencies: FieldDependencies): OverlappingBytes {
+  watch(tracker: TrackedState): OverlappingBytes {
     this.#activity = tracker;
-    return new OverlappingBytes(tracker, this.names, dependencies);
-  }
-
-  /** True when the running activation has changed any state, durable or not. */
-  get wrote(): boolean {
-    const { changes, overlaid, bytes } = this.#activity ?? NO_ACTIVITY;
-    return changes.length > 0 || overlaid.length > 0 || bytes.size > 0;
+    return new OverlappingBytes(tracker, this.names);
   }
 
   get isChangedFromOutside(): boolean {
@@ -142,51 +144,60 @@ export class DurableState implements DurableFields {
   }
 
   /**
-   * Encodes the running activation's changes and journal entries, or returns undefined if there are none. It must be
-   * called after the handler returns and before the commit, so that an unstorable value fails the activation.
+   * Adds the running activation's changes to {@link changes}. It must be called after the handler returns and before
+   * the commit, so that an unstorable value fails the activation.
    *
-   * @throws TypeError when a durable field would hold a value that cannot be stored.
+   * @param journalBytes The size of the activation's journal entries, which counts towards the limit.
+   * @throws TypeError when a durable field would hold a value that cannot be stored. Nothing has been added then.
    */
-  encodeChanges(journals: readonly JournalEntry[], limit?: number): Uint8Array | undefined {
-    return this.#encode(this.#activity ?? NO_ACTIVITY, journals, limit);
+  addChanges(journalBytes = 0, limit = this.#limits.recordBytes): void {
+    const activity = this.#activity ?? NO_ACTIVITY;
+    if (this.#mayBeDurable(activity)) this.#add(activity, journalBytes, limit);
+    else if (journalBytes > limit) throw tooLarge(journalBytes, limit);
   }
 
-  /** Encodes the changes to the runtime's own entries, if any. These are logged even when the activation fails. */
-  encodeOwn(): Uint8Array | undefined {
-    return this.#encode(NO_ACTIVITY, []);
+  /** Adds the changes to the runtime's own entries, if any. These are logged even when the activation fails. */
+  addOwnChanges(): void {
+    this.#add(NO_ACTIVITY, 0, this.#limits.recordBytes);
   }
 
-  #encode(
-    activity: StateActivity,
-    journals: readonly JournalEntry[],
-    limit = this.#limits.recordBytes,
-  ): Uint8Array | undefined {
-    const { changes, overlaid, bytes } = activity;
-    const others = journals.length + this.#own.length + overlaid.length + bytes.size;
-    if (others === 0 && !this.#hasDurable(changes)) return undefined;
+  #add(activity: StateActivity, journalBytes: number, limit: number): void {
     const writer = new RecordWriter(this.#logged, this.#numbers);
-    let record: Uint8Array | undefined;
     try {
-      record = writer.changes(activity, this.#own, journals);
-      if (record === undefined) return undefined;
-      if (record.length > limit) throw tooLarge(record.length, limit);
+      const encoded = writer.changes(activity, this.#own);
+      const bytes = encoded.end - encoded.start + journalBytes;
+      if (bytes > limit) throw tooLarge(bytes, limit);
+      if (writer.count === 0) return;
       if (this.#toFreeze !== undefined) {
         for (const container of writer.numbered) requireFreezable(container);
         this.#toFreeze = writer.numbered;
       }
+      this.changes.append(encoded, writer.count);
+      items.discard();
     } catch (error) {
       writer.forget();
       this.#logged.largeRecords.rollback();
       throw error;
     }
     this.#logged.largeRecords.commit(writer.numbered);
-    this.draftChanges = this.#draft && this.#writerOf(this.#draft).changes(activity, this.#own, []);
+    if (this.#draft !== undefined) this.#addToDraft(activity, this.#writerOf(this.#draft));
     if (this.onAdded !== undefined) writer.numbered.forEach(this.onAdded);
     for (const own of this.#own) own.written();
-    return record;
   }
 
-  /** Tests cheaply whether any of the changes is durable. Most activations of most components have none. */
+  #addToDraft(activity: StateActivity, writer: RecordWriter): void {
+    const encoded = writer.changes(activity, this.#own);
+    this.draftChanges.append(encoded, writer.count);
+    items.discard();
+  }
+
+  /** Tests cheaply whether an activation needs a writer. Most activations of most components do not. */
+  #mayBeDurable({ changes, overlaid, bytes }: StateActivity): boolean {
+    if (overlaid.length > 0 || bytes.size > 0 || this.#hasDurable(changes)) return true;
+    for (const own of this.#own) own.report(this.#finder);
+    return this.#hasFoundDurable;
+  }
+
   #hasDurable(changes: readonly Change[]): boolean {
     this.#hasFoundDurable = false;
     for (const change of changes) change.report(this.#finder);
@@ -223,9 +234,8 @@ export class DurableState implements DurableFields {
   encodeMissing(stored: ReadonlyMap<string, unknown>): Uint8Array {
     const missing = [...this.#slots.values()].filter(({ name }) => !stored.has(name));
     const changes = missing.map((slot): Change => ({ undo: () => undefined, report: (to) => to.field(slot) }));
-    return (
-      this.#encode({ ...NO_ACTIVITY, changes }, []) ?? encodeRecord({ kind: "changes", changes: [], journals: [] })
-    );
+    this.#add({ ...NO_ACTIVITY, changes }, 0, this.#limits.recordBytes);
+    return takeRecord(CHANGES, this.changes);
   }
 
   /** Replaces the value of every durable field with a deep copy. */

@@ -3,7 +3,6 @@
  * an activation has read, so it would miss a write through another, and recovery would separate the two.
  */
 import { isBound } from "../../../decorators/binding.ts";
-import type { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
 import type { TrackedState } from "../../kernel/state/membrane.ts";
 import { rawOf, viewOf } from "../../kernel/state/membraneViews.ts";
 import { TrackedMap } from "../../membrane/trackedMap.ts";
@@ -20,12 +19,10 @@ export class OverlappingBytes {
   constructor(
     private readonly tracker: TrackedState,
     private readonly durable: readonly string[],
-    private readonly dependencies: FieldDependencies,
   ) {}
 
   /**
-   * Checks an activation whose handler has returned. An overlap between volatile fields only makes messages wait
-   * longer.
+   * Checks an activation whose handler has returned. An overlap between volatile fields is harmless.
    *
    * @throws TypeError when the activation has changed an array that overlaps an older one, and either is durable.
    */
@@ -54,7 +51,6 @@ export class OverlappingBytes {
       throw new TypeError(
         "A write to two byte arrays that share memory cannot be logged. Store a copy instead: new Uint8Array(part).",
       );
-    this.dependencies.shared = true;
     // The log still knows an array that has left a durable field, and would not repeat its content if it returned.
     for (const array of new Set(affected)) bytes.set(array, contentBefore(array, bytes));
   }

@@ -8,6 +8,8 @@ import { SmallSet } from "../../membrane/smallSet.ts";
 import { TrackedMap } from "../../membrane/trackedMap.ts";
 import { isOwnAccessor } from "../../kernel/state/walkReferences.ts";
 import { TrackedSet } from "../../membrane/trackedSet.ts";
+import type { Encoded } from "../../kernel/wire/codec/block.ts";
+import type { MessageCodec } from "../../kernel/wire/codec/messageCodec.ts";
 import { isDate } from "../../kernel/wire/codec/dates.ts";
 import { encodeItems, items } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../../kernel/wire/codec/payloadError.ts";
@@ -22,9 +24,9 @@ import {
 } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf, typedArrayTag } from "../../kernel/wire/codec/typedArrays.ts";
 import type { ContainerNumbers } from "./containerNumbers.ts";
-import { CHANGES, CONTAINER, FIELDS, OPERATION, PIECE, SNAPSHOT } from "./durableRecord.ts";
+import { CONTAINER, FIELDS, OPERATION, PIECE, SNAPSHOT } from "./durableRecord.ts";
 import { FEW_ENTRIES, type LargeRecords } from "./largeRecords.ts";
-import type { JournalEntry } from "../../kernel/state/journals.ts";
+import { SeenKeys } from "./seenKeys.ts";
 import type { StoredClasses } from "./storedClasses.ts";
 import { refuseNativePrivates, stateKeys } from "../../kernel/state/hiddenProperties.ts";
 
@@ -32,6 +34,8 @@ import { refuseNativePrivates, stateKeys } from "../../kernel/state/hiddenProper
  * The depth at which the content of a container moves to a `fill`. Each level uses two of the codec's nesting levels.
  */
 const DEEPEST = 32;
+
+const NO_CONTAINERS: readonly object[] = [];
 
 /** A container that was written incomplete. Once it is being filled, it has the keys that remain. */
 interface Unfilled {
@@ -57,30 +61,29 @@ export interface LoggedState {
   readonly slots: ReadonlyMap<string, FieldSlot>;
   readonly classes: StoredClasses;
   readonly largeRecords: LargeRecords;
+  /** Learns the shapes of the immutable records. */
+  readonly codec?: MessageCodec;
   /** All data is frozen. */
   readonly isFrozen?: true;
   /** Code may compare small frozen records by identity, so they are numbered like other containers. */
   readonly keepsAliases?: true;
 }
 
-/** Writes one record, and numbers the containers that the record makes reachable. */
+/** Writes a piece of a snapshot or the changes of one activation, and numbers the containers that those make reachable. */
 export class RecordWriter implements ChangeListener {
-  readonly #largeRecords: LargeRecords;
-  readonly #draft: SnapshotDraft | undefined;
-  readonly #slots: ReadonlyMap<string, FieldSlot>;
-  readonly #classes: StoredClasses;
-  readonly #numbers: ContainerNumbers;
-  readonly #keepsAliases: boolean;
-  /** Containers from this number on are written whole in this record, so their changes are redundant. */
-  readonly #begun: number;
-  /** Undefined for a snapshot, whose numbers are never revoked. */
-  #numbered: object[] | undefined;
   /** The number of changes that have been written. */
-  #count = 0;
+  count = 0;
+  readonly #state: LoggedState;
+  readonly #draft: SnapshotDraft | undefined;
+  readonly #numbers: ContainerNumbers;
+  /** Containers from this number on are written whole by this writer, so their changes are redundant. */
+  readonly #begun: number;
+  /** False for a snapshot, whose numbers are never revoked. */
+  #isActivation = false;
+  #numbered: object[] | undefined;
   /** True when the activation may have changed an entry twice. */
   #mayRepeat = false;
-  /** The keys already written, by container. Usually there are few. */
-  #seen: Map<object, SmallSet<unknown>> | undefined;
+  #seen: SeenKeys | undefined;
   /**
    * The keys that have changed since the first removal from each container. They are written after all removals, so
    * that a key that is removed and inserted many times does not repeat its value.
@@ -92,15 +95,8 @@ export class RecordWriter implements ChangeListener {
   #unfilled: Unfilled[] | undefined;
 
   /** @param draft Leaves the containers that do not fit in this record to later ones. */
-  constructor(
-    { slots, classes, largeRecords, keepsAliases }: LoggedState,
-    numbers: ContainerNumbers,
-    draft?: SnapshotDraft,
-  ) {
-    this.#slots = slots;
-    this.#classes = classes;
-    this.#keepsAliases = keepsAliases === true;
-    this.#largeRecords = largeRecords;
+  constructor(state: LoggedState, numbers: ContainerNumbers, draft?: SnapshotDraft) {
+    this.#state = state;
     this.#numbers = numbers;
     this.#begun = numbers.next;
     this.#draft = draft;
@@ -112,8 +108,8 @@ export class RecordWriter implements ChangeListener {
     return encode(() => {
       items.array(3);
       items.value(SNAPSHOT);
-      items.array(this.#slots.size);
-      for (const [name, slot] of this.#slots) {
+      items.array(this.#state.slots.size);
+      for (const [name, slot] of this.#state.slots) {
         items.array(2);
         items.value(name);
         this.#value(slot.value);
@@ -133,21 +129,15 @@ export class RecordWriter implements ChangeListener {
   }
 
   /**
-   * Returns undefined if nothing durable has changed.
+   * Returns the {@link count} changes of an activation as a series of items, which the caller must copy at once.
    *
    * @throws TypeError when a value cannot be stored. The caller must then call {@link forget}.
    */
-  changes(
-    { changes, overlaid, bytes }: StateActivity,
-    own: readonly RuntimeState[],
-    journals: readonly JournalEntry[],
-  ): Uint8Array | undefined {
-    this.#numbered = [];
+  changes({ changes, overlaid, bytes }: StateActivity, own: readonly RuntimeState[]): Encoded {
+    this.#isActivation = true;
     this.#mayRepeat = changes.length > 1;
-    const record = encode(() => {
-      items.array(3);
-      items.value(this.#draft === undefined ? CHANGES : PIECE);
-      const opened = items.openArray();
+    items.begin();
+    try {
       for (const change of changes) change.report(this);
       if (this.#reordered !== undefined) this.#writeReordered();
       for (const collection of overlaid) this.#overlay(collection);
@@ -155,17 +145,17 @@ export class RecordWriter implements ChangeListener {
       for (const runtimeState of own) runtimeState.report(this);
       if (this.#arrays !== undefined) for (const [array, indexes] of this.#arrays) this.#writeElements(array, indexes);
       // The iterators of a draft must not see collections whose changes are still in their overlays.
-      if (this.#draft === undefined) this.#finish(opened);
-      else items.closeArray(opened, this.#count);
-      items.array(journals.length);
-      for (const entry of journals) items.value([entry.journal, entry.record]);
-    });
-    return this.#count + journals.length === 0 ? undefined : record;
+      if (this.#draft === undefined && this.#unfilled !== undefined) this.#fillAll();
+    } catch (error) {
+      items.discard();
+      throw asFault(error);
+    }
+    return items.end();
   }
 
   /** The containers to which {@link changes} has assigned numbers. */
   get numbered(): readonly object[] {
-    return this.#numbered ?? [];
+    return this.#numbered ?? NO_CONTAINERS;
   }
 
   /** Revokes the numbers that {@link changes} has assigned. */
@@ -175,7 +165,7 @@ export class RecordWriter implements ChangeListener {
   }
 
   field(slot: FieldSlot): void {
-    if (this.#slots.get(slot.name) === slot && this.#isFirst(this.#slots, slot.name))
+    if (this.#state.slots.get(slot.name) === slot && this.#isFirst(this.#state.slots, slot.name))
       this.#set(FIELDS, slot.name, slot.value);
   }
 
@@ -187,10 +177,12 @@ export class RecordWriter implements ChangeListener {
 
   #changeOfMap(map: Map<unknown, unknown>, key: unknown): void {
     const number = this.#changed(map);
-    if (number === undefined || !map.has(key) || !this.#isFirst(map, key)) return;
+    if (number === undefined) return;
+    const value = map.get(key);
+    if ((value === undefined && !map.has(key)) || !this.#isFirst(map, key)) return;
     const view = viewOf(map);
     if (view instanceof TrackedMap && view.overlay?.removed.has(key) === true) return; // the overlay records the removal
-    this.#set(number, key, map.get(key));
+    this.#set(number, key, value);
   }
 
   #changeOfSet(set: Set<unknown>, member: unknown): void {
@@ -202,10 +194,10 @@ export class RecordWriter implements ChangeListener {
   #changeOfRecord(record: Record<string, unknown>, name: string): void {
     const number = this.#changed(record);
     if (number === undefined || !this.#isFirst(record, name)) return;
-    if (isDate(record)) return this.#set(number, name, record.getTime());
+    if (!isLiteral(record) && isDate(record)) return this.#set(number, name, record.getTime());
     const exists = Object.hasOwn(record, name);
     if (Array.isArray(record) && !isNumeral(name)) throw withNamedProperty("an array", name);
-    if (this.#draft === undefined) this.#largeRecords.note(record, exists ? "add" : "delete", name);
+    if (this.#draft === undefined) this.#state.largeRecords.note(record, exists ? "add" : "delete", name);
     if (exists) this.#set(number, name, record[name]);
     else this.#keyed(number, OPERATION.remove, name);
   }
@@ -213,8 +205,8 @@ export class RecordWriter implements ChangeListener {
   removal(container: object, key: unknown): void {
     const number = this.#changed(container);
     if (number === undefined) return;
-    if (this.#draft === undefined && this.#largeRecords.has(container))
-      this.#largeRecords.note(container, "delete", String(key));
+    if (this.#draft === undefined && this.#state.largeRecords.has(container))
+      this.#state.largeRecords.note(container, "delete", String(key));
     if (!this.#mayRepeat) return this.#keyed(number, OPERATION.remove, key);
     this.#reordered ??= new Map();
     const keys = this.#reordered.get(container) ?? { removed: new SmallSet(), written: new Set() };
@@ -259,11 +251,15 @@ export class RecordWriter implements ChangeListener {
 
   /** Fills containers until the record is full, and ends the list of changes. */
   #finish(opened: number): void {
+    this.#fillAll();
+    items.closeArray(opened, this.count);
+  }
+
+  #fillAll(): void {
     for (let next = this.#unfilled?.pop(); next !== undefined; next = this.#unfilled?.pop()) {
       if (!this.#fill(next)) this.#unfilled?.unshift(next);
       if (this.#exceeds(1)) break;
     }
-    items.closeArray(opened, this.#count);
   }
 
   /** Writes further entries of a container, and returns whether those were the last. */
@@ -294,7 +290,7 @@ export class RecordWriter implements ChangeListener {
   #keysOf(raw: object): Iterator<unknown> {
     if (Array.isArray(raw))
       return isDense(raw) ? Array.prototype.keys.call({ length: raw.length }) : indexesOf(raw).values();
-    return this.#draft === undefined ? stateKeys(raw).values() : this.#largeRecords.iterate(raw);
+    return this.#draft === undefined ? stateKeys(raw).values() : this.#state.largeRecords.iterate(raw);
   }
 
   #exceeds(pieces: number): boolean {
@@ -316,7 +312,7 @@ export class RecordWriter implements ChangeListener {
 
   /** Begins a change. Its operands are the next items. */
   #change(number: number, operation: number, operands: number): void {
-    this.#count++;
+    this.count++;
     items.array(2 + operands);
     items.value(number);
     items.value(operation);
@@ -347,15 +343,17 @@ export class RecordWriter implements ChangeListener {
     if (typeof value === "function" || typeof value === "symbol") throw notPlain(`a ${typeof value}`);
     if (typeof value !== "object" || value === null) return items.value(value);
     const raw = rawOf(value) ?? value;
-    if (!this.#keepsAliases && isImmutable(raw)) return this.#tagged(CONTAINER.unchanging, raw);
+    if (this.#state.keepsAliases !== true && isImmutable(raw))
+      return this.#tagged(CONTAINER.unchanging, raw, this.#state.codec);
     if (isLattice(raw)) return this.#lattice(raw);
     // The undo log knows a typed array by its bytes.
     const identity = ArrayBuffer.isView(raw) ? bytesOf(raw) : raw;
     const number = this.#numbers.get(identity);
     if (number !== undefined) return this.#tagged(CONTAINER.known, number);
     this.#numbers.set(identity, this.#numbers.next++);
-    this.#numbered?.push(identity);
-    if (isDate(raw)) {
+    if (this.#numbered !== undefined) this.#numbered.push(identity);
+    else if (this.#isActivation) this.#numbered = [identity];
+    if (!isLiteral(raw) && isDate(raw)) {
       refuseProperties(raw, "a Date");
       return this.#tagged(CONTAINER.date, raw.getTime());
     }
@@ -370,17 +368,17 @@ export class RecordWriter implements ChangeListener {
    * the place of a value that a handler has stored, but not those of its parts.
    */
   #lattice(lattice: Lattice): void {
-    if (this.#numbered !== undefined && this.#depth !== this.#enclosingLattices)
+    if (this.#isActivation && this.#depth !== this.#enclosingLattices)
       throw notPlain(`a ${lattice.constructor.name} outside its own field or a GrowMap`);
     this.#enclosingLattices++;
     this.#value(contentOf(lattice));
     this.#enclosingLattices--;
   }
 
-  #tagged(tag: number, content: unknown): void {
+  #tagged(tag: number, content: unknown, codec?: MessageCodec): void {
     items.array(2);
     items.value(tag);
-    items.value(content);
+    items.value(content, codec);
   }
 
   /** Returns undefined for a record whose class, if it has one, recovery need not restore. */
@@ -388,7 +386,7 @@ export class RecordWriter implements ChangeListener {
     const prototype = classOf(raw);
     if (prototype === undefined) return undefined;
     refuseNativePrivates(raw);
-    const name = this.#classes.nameOf(prototype);
+    const name = this.#state.classes.nameOf(prototype);
     if (name !== undefined || kindOf(raw) === "record") return name;
     const unknown = classNameOf(prototype);
     throw new TypeError(
@@ -469,7 +467,7 @@ export class RecordWriter implements ChangeListener {
   #record(record: object): boolean {
     const name = this.#classNameOf(record);
     const plain = Object.getPrototypeOf(record) === null ? CONTAINER.dictionary : CONTAINER.record;
-    const all = this.#draft !== undefined && this.#largeRecords.has(record) ? undefined : stateKeys(record);
+    const all = this.#draft !== undefined && this.#state.largeRecords.has(record) ? undefined : stateKeys(record);
     const keys = all === undefined || this.#isDeferred(all.length) ? undefined : all;
     return this.#list(
       name === undefined ? plain : CONTAINER.instance,
@@ -484,7 +482,7 @@ export class RecordWriter implements ChangeListener {
     return this.#pair(name, (record as Readonly<Record<string, unknown>>)[name]);
   }
 
-  /** Returns the number of a container whose changes must be logged: it is durable, and older than this record. */
+  /** Returns the number of a container whose changes must be logged: it is durable, and older than this writer. */
   #changed(container: object): number | undefined {
     const number = this.#numbers.get(container);
     return number === undefined || number >= this.#begun ? undefined : number;
@@ -499,18 +497,18 @@ export class RecordWriter implements ChangeListener {
   #isFirst(container: object, key: unknown): boolean {
     if (!this.#mayRepeat) return true;
     if (this.#defer(container, key)) return false;
-    this.#seen ??= new Map();
-    const keys = this.#seen.get(container) ?? new SmallSet();
-    this.#seen.set(container, keys);
-    const isFirst = !keys.has(key);
-    if (isFirst) keys.add(key);
-    return isFirst;
+    return (this.#seen ??= new SeenKeys()).add(container, key);
   }
 }
 
 /** Tests for an object whose enumerable properties are all of its content. */
 export function isStorableRecord(value: object): boolean {
   return storedKindOf(value) === "record";
+}
+
+/** Is several times faster than the tests for the other kinds, which call into the engine. */
+function isLiteral(value: object): boolean {
+  return Object.getPrototypeOf(value) === Object.prototype;
 }
 
 function storedKindOf(value: object): DataKind {
@@ -572,12 +570,16 @@ function notPlain(description: string): TypeError {
   return new TypeError(`A durable field would hold ${description}. Durable state is plain data, with primitive keys.`);
 }
 
-/** Reports a refusal by the encoder as a fault of the durable state. */
 function encode(produce: () => void): Uint8Array {
   try {
     return encodeItems(produce);
   } catch (error) {
-    if (!(error instanceof PayloadError)) throw error;
-    throw new TypeError(`A durable field or a journal would hold a value that cannot be stored. ${String(error)}`);
+    throw asFault(error);
   }
+}
+
+/** Reports a refusal by the encoder as a fault of the durable state. */
+function asFault(error: unknown): unknown {
+  if (!(error instanceof PayloadError)) return error;
+  return new TypeError(`A durable field or a journal would hold a value that cannot be stored. ${String(error)}`);
 }

@@ -16,7 +16,7 @@
 import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
 import { describeDurableClasses } from "../../../decorators/markers.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/schema.ts";
-import type { ContinuationScheduler } from "../parts/asyncPart.ts";
+import type { ContinuationScheduler, TimerChange } from "../parts/asyncPart.ts";
 import type { Channels, Front, Precomputed } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
 import { missingPart, requirePart } from "../parts/parts.ts";
@@ -184,7 +184,7 @@ export class HostAssembly {
     this.timers = this.#listPeriodicTimers(initial);
     const initialTimers = [...(continuations?.takeTimerChanges() ?? [])];
     // A front may construct the role to read its configuration, but that object never acts.
-    this.startTimers = isFront ? noop : () => this.activations.setTimers(initialTimers.splice(0));
+    this.startTimers = isFront ? noop : () => this.#startTimers(initialTimers.splice(0));
     for (const error of continuations?.commit() ?? []) throw error;
 
     // These depend on what the constructor has created.
@@ -211,7 +211,7 @@ export class HostAssembly {
       durability: this.durability,
     });
     const { outbox, counters, channels, durability } = this;
-    this.turns = new Turns({ outbox, counters, channels, log: durability, emit: options.emit });
+    this.turns = new Turns({ outbox, counters, channels, log: durability, clock: options.clock, emit: options.emit });
     this.recovered = this.#recover();
     this.handlers = this.#findHandlers(object, initial);
   }
@@ -242,6 +242,12 @@ export class HostAssembly {
   /** See {@link OneShotTimers.takeCause}. */
   takeCauseOfTimer(handler: string, key: string | undefined): Cause | undefined {
     return this.#oneShots?.takeCause(handler, key);
+  }
+
+  /** No turn may follow, so the delays must start here. */
+  #startTimers(timers: readonly TimerChange[]): void {
+    this.activations.setTimers(timers);
+    this.options.clock?.endTurn?.();
   }
 
   /** Stops the process too, because a `catch` in the handler would hide the error. */

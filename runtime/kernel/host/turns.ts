@@ -6,6 +6,7 @@
  * records up to the end of its turn are on stable storage. The acknowledgement of a forward is a message of the batch, so
  * it means "applied and stable".
  */
+import type { TimerClock } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
 import { MESSAGE_OVERHEAD_BYTES, type Emit } from "../wire/message.ts";
@@ -20,6 +21,7 @@ export interface TurnParts {
   readonly counters: Pick<HostCounters, "activations">;
   readonly channels: Channels | undefined;
   readonly log: Pick<ActivationLog, "endTurn"> | undefined;
+  readonly clock: TimerClock | undefined;
   readonly emit: Emit;
 }
 
@@ -56,9 +58,10 @@ export class Turns {
 
   /** Seals the batch, and sends it or holds it. */
   end(): void {
-    const { outbox, counters, channels, log, emit } = this.#parts;
+    const { outbox, counters, channels, log, clock, emit } = this.#parts;
     const { activations } = counters;
     this.isOpen = false;
+    clock?.endTurn?.();
     for (const report of channels?.takeReports() ?? []) outbox.add(report);
     const { weight } = outbox;
     const batch = outbox.takeBatch();

@@ -4,7 +4,6 @@
  * A protocol needs it for `@Durable() promised = 0`. After `this.promised = m.ballot; from.promise(m)`, the message
  * then waits until the write is on disk. The kernel has only these types.
  */
-import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import type { Journals } from "../state/journals.ts";
 import type { FieldSlot } from "../state/changes.ts";
 import type { TrackedState } from "../state/membrane.ts";
@@ -41,7 +40,6 @@ export interface DurablePart {
 /** Logs the activations of one instance, and tells when their records are stable. */
 export interface ActivationLog {
   readonly state: DurableFields;
-  readonly dependencies: FieldDependencies;
   /**
    * Restores the fields from the log, and appends the first record of this incarnation. Every output waits for that
    * record, because the recovered ones may never have been synced.
@@ -54,27 +52,26 @@ export interface ActivationLog {
   recover(trim?: (field: string, initial: unknown) => boolean, thaws?: boolean): boolean;
   begin(): void;
   /**
-   * Encodes the changes of a handler that has returned.
+   * Adds the changes of a handler that has returned to the record of the turn. Nothing may fail after that.
    *
    * @throws TypeError when a value cannot be stored. The caller must then roll the activation back.
    */
   prepare(): LogWrite;
   /** Discards the changes of a failed activation, and encodes those of the runtime's own entries, which stand. */
   rollback(): LogWrite;
-  /** Adds the write of the latest activation to the log. */
+  /** Ends the latest activation, once its state has been committed or rolled back. A long turn may end a record here. */
   store(write: LogWrite): void;
   /**
-   * Ends a turn, and calls `release` once all writes so far are stable, which may be at once. The calls keep their order.
+   * Appends the record of a turn, and calls `release` once all records so far are stable, which may be at once. The calls
+   * keep their order.
    */
   endTurn(release: () => void): void;
   /** Raises the limit on the record of the running activation. See `SizeLimits`. */
   logsLoan(): void;
 }
 
-/** What one activation adds to the log. */
+/** Shows that an activation has added its changes to the record of the turn. */
 export interface LogWrite {
-  /** Undefined if no durable state has changed. */
-  readonly record: Uint8Array | undefined;
   /** False if the activation was undone. */
   readonly isCommitted: boolean;
 }
@@ -106,7 +103,7 @@ export interface DurableFields extends ContainerLog {
   /** Refuses or revokes the second names that a constructor has given to durable containers. */
   guardAliases(className: string, fields: ReadonlyMap<string, unknown>, hasContinuations?: boolean): void;
   /** Takes all further changes from `tracker`. Returns the check for writes through overlapping byte arrays. */
-  watch(tracker: TrackedState, dependencies: FieldDependencies): { check(): void; rollback(): void };
+  watch(tracker: TrackedState): { check(): void; rollback(): void };
 }
 
 /**

@@ -35,7 +35,7 @@ export interface MembraneOptions {
   /** Tracks all state, so that the host can undo any activation. */
   readonly undoesFaults?: boolean;
   /** Tracks the durable fields, if there are any. */
-  readonly durable?: Pick<ActivationLog, "state" | "dependencies"> | undefined;
+  readonly durable?: Pick<ActivationLog, "state"> | undefined;
 }
 
 /** Wraps the copies on which a coordinator runs one borrowing handler. */

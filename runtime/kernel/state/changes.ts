@@ -10,11 +10,6 @@ import { isCollection } from "../wire/codec/plainData.ts";
 
 /** The storage behind a field's accessor. */
 export class FieldSlot {
-  /** The log record on which the value depends; see `FieldDependencies`. */
-  position = 0;
-  /** The last activation that accessed the field. */
-  touchedBy = 0;
-
   constructor(
     readonly name: string,
     public value: unknown,

@@ -109,6 +109,10 @@ export class TemporaryViews {
   readonly #views: object[] = [];
   #many: Map<object, object> | undefined;
 
+  get isEmpty(): boolean {
+    return this.#raws.length === 0;
+  }
+
   get(raw: object): object | undefined {
     if (this.#raws.length === 0) return undefined;
     if (this.#many !== undefined) return this.#many.get(raw);

@@ -36,19 +36,14 @@ export function walkReferences(
   }
 }
 
-/**
- * Tests whether a mutable container is reachable from two roots, as when one helper object refers to another.
- *
- * @param isHeld Tests for an object that something other than the roots holds already.
- */
-export function shareContainers(roots: Iterable<unknown>, isHeld: (value: object) => boolean = () => false): boolean {
+/** Tests whether a mutable container is reachable from two roots, as when one helper object refers to another. */
+export function shareContainers(roots: Iterable<unknown>): boolean {
   const owners = new Map<object, number>();
   /** The frozen objects that several roots hold, and that hold nothing mutable. No further root searches them. */
   const constants = new Set<object>();
   let isShared = false;
   for (const [owner, root] of [...roots].entries()) {
     const visit = (value: object): void => {
-      isShared ||= isHeld(value);
       if (isShared || constants.has(value)) return;
       if ((owners.get(value) ?? owner) === owner) owners.set(value, owner);
       else if (reachesMutable(value)) isShared = true;

@@ -1,10 +1,9 @@
 import { GrowSet } from "../../../../decorators/index.ts";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
 import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
-import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 
 function start<T extends object>(instance: T, durable: readonly string[] = ["state"]): T {
-  createMembrane(instance, { durable: { state: new DurableState(durable), dependencies: new FieldDependencies() } });
+  createMembrane(instance, { durable: { state: new DurableState(durable) } });
   return instance;
 }
 

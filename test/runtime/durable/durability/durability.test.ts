@@ -1,10 +1,11 @@
 import { On, Role } from "../../../../decorators/index.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { messageTo } from "../../../support/messages.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
-import { decodeRecord } from "../../../../runtime/durable/durability/durableRecord.ts";
+import { replayFields } from "../../../../runtime/durable/durability/durableReplay.ts";
+import { decodeRecord, journalEntriesOf } from "../../../../runtime/durable/durability/durableRecord.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
 import type { SnapshotOptions, Storage } from "../../../../runtime/kernel/parts/durablePart.ts";
 import { Depositor, saving } from "./vault.ts";
@@ -98,16 +99,16 @@ function started(): Harness {
 }
 
 function deliver({ host }: Harness, handler: string, payload: unknown, saver = "saver-1"): void {
-  host.deliver({ handler, from: { role: "Saver", id: saver }, payload: encodePayload(payload) });
+  host.deliver(messageTo(host.instance, handler, { role: "Saver", id: saver }, payload));
 }
 
 describe("messages of a component with durable state", () => {
   it("wait for the sync that covers their activation's writes", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
-    expect([vault.sent, vault.host.held > 0]).toEqual([[], true]);
+    expect([vault.sent, vault.host.turns.unsynced > 0]).toEqual([[], true]);
     vault.storage.release();
-    expect([vault.sent, vault.host.held]).toEqual([['1 saver-1 saved {"id":"a","balance":1}'], 0]);
+    expect([vault.sent, vault.host.turns.unsynced]).toEqual([['1 saver-1 saved {"id":"a","balance":1}'], 0]);
   });
 
   it("wait for the records that their activation read", () => {
@@ -131,13 +132,11 @@ describe("messages of a component with durable state", () => {
     expect(vault.sent.at(-1)).toBe('3 saver-2 notified {"text":"1"}');
   });
 
-  it("do not wait when their activation touched no unsynced state", () => {
+  it("do not wait while every record is stable", () => {
     const vault = started();
+    deliver(vault, "cacheTotal", {});
     deliver(vault, "readCache", { saver: "saver-2" });
-    deliver(vault, "save", { id: "a", amount: 1 });
-    deliver(vault, "greet", { saver: "saver-2" });
-    deliver(vault, "readCache", { saver: "saver-2" });
-    expect(vault.sent.map((line) => line.slice(0, 11))).toEqual(["1 saver-2 n", "3 saver-2 n", "4 saver-2 n"]);
+    expect(vault.sent).toEqual(['2 saver-2 notified {"text":"0"}']);
   });
 
   it("leave in activation order for each receiver", () => {
@@ -164,6 +163,39 @@ describe("messages of a component with durable state", () => {
     expect(vault.sent).toEqual([]);
     vault.storage.release();
     expect(vault.sent).toHaveLength(1);
+  });
+});
+
+describe("a turn", () => {
+  const journalOf = (records: readonly Uint8Array[]): readonly unknown[] =>
+    records.flatMap(journalEntriesOf).map(({ record }) => decodePayload(record));
+
+  it("logs its activations in one record, without those that have failed", () => {
+    const vault = started();
+    const long = "b".repeat(300);
+    vault.host.turns.within(() => {
+      deliver(vault, "save", { id: "a", amount: 1 });
+      deliver(vault, "spoil", {});
+      deliver(vault, "save", { id: long, amount: 2 });
+      deliver(vault, "spoil", {});
+    });
+    vault.storage.release();
+    const { durable } = vault.storage;
+    expect([durable.length, vault.failures.length, replayFields(durable).get("total")]).toEqual([2, 2, 3]);
+    expect(journalOf(durable)).toEqual([
+      { id: "a", amount: 1 },
+      { id: long, amount: 2 },
+    ]);
+  });
+
+  it("divides much data among several records, and holds its messages until the last is stable", () => {
+    const vault = started();
+    const entries = Array.from({ length: 5 }, (_, amount) => ({ id: "x".repeat(40_000), amount }));
+    vault.host.turns.within(() => entries.forEach((entry) => deliver(vault, "note", entry)));
+    vault.storage.release(2);
+    expect([vault.storage.durable.length, vault.sent.length]).toEqual([3, 0]);
+    vault.storage.release();
+    expect([journalOf(vault.storage.durable), vault.sent.length]).toEqual([entries, 5]);
   });
 });
 

@@ -1,7 +1,7 @@
 /** Every value that an activation stores can be snapshotted and recovered. */
 import { DurableState, SIZE_LIMITS, type SizeLimits } from "../../../../runtime/durable/durability/durableState.ts";
-import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
+import { encodeChanges } from "./encodeChanges.ts";
 
 interface Incarnation<T> {
   readonly object: { value: T };
@@ -13,7 +13,7 @@ interface Incarnation<T> {
 function begin<T>(initial: T, limits?: SizeLimits, earlier: readonly Uint8Array[] = []): Incarnation<T> {
   const object = { value: initial };
   const state = new DurableState(["value"], [], limits);
-  const membrane = createMembrane(object, { durable: { state, dependencies: new FieldDependencies() } });
+  const membrane = createMembrane(object, { durable: { state } });
   state.restore(earlier);
   const log = [state.encodeSnapshot()];
   return {
@@ -23,7 +23,7 @@ function begin<T>(initial: T, limits?: SizeLimits, earlier: readonly Uint8Array[
       try {
         handler(object);
         membrane.conclude();
-        const record = state.encodeChanges([]);
+        const record = encodeChanges(state);
         if (record !== undefined) log.push(record);
       } catch (error) {
         membrane.rollback();

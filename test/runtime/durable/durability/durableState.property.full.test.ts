@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
-import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";
 import { activations, copyOf, dump, perform, Sample } from "../../kernel/state/stateSteps.ts";
+import { encodeChanges } from "./encodeChanges.ts";
 
 type Field = keyof Sample;
 const FIELDS: readonly Field[] = ["count", "map", "set", "list", "record", "bytes"];
@@ -18,7 +18,7 @@ interface Incarnation {
 function begin(durable: readonly Field[], log: readonly Uint8Array[]): Incarnation & { readonly log: Uint8Array[] } {
   const sample = new Sample();
   const state = new DurableState(durable);
-  const membrane = createMembrane(sample, { durable: { state, dependencies: new FieldDependencies() } });
+  const membrane = createMembrane(sample, { durable: { state } });
   state.restore(log);
   return { sample, state, membrane, log: [state.encodeSnapshot()] };
 }
@@ -61,7 +61,7 @@ describe.each<readonly [string, readonly Field[]]>([
               plain = before;
             } else {
               incarnation.membrane.conclude();
-              const record = incarnation.state.encodeChanges([]);
+              const record = encodeChanges(incarnation.state);
               incarnation.membrane.commit();
               if (record !== undefined) incarnation.log.push(record);
             }
@@ -98,7 +98,7 @@ describe("durable state", () => {
   } {
     const object = new Ledger();
     const state = new DurableState(["balances", "note"]);
-    const membrane = createMembrane(object, { durable: { state, dependencies: new FieldDependencies() } });
+    const membrane = createMembrane(object, { durable: { state } });
     state.restore(log);
     membrane.begin();
     return { state, object: membrane.view as Ledger, membrane };
@@ -109,7 +109,7 @@ describe("durable state", () => {
     state.encodeSnapshot();
     (object.balances as Map<string, number>).get("a");
     Reflect.set(object, "other", 1);
-    expect(state.encodeChanges([])).toBeUndefined();
+    expect(encodeChanges(state)).toBeUndefined();
   });
 
   it("preserves the order of properties when one is deleted and defined again", () => {
@@ -122,7 +122,7 @@ describe("durable state", () => {
     Reflect.deleteProperty(balances, "first");
     balances["first"] = 3;
     membrane.conclude();
-    log.push(state.encodeChanges([]) ?? new Uint8Array());
+    log.push(encodeChanges(state) ?? new Uint8Array());
     expect(Object.entries(ledger(log).object.balances as object)).toEqual([
       ["second", 2],
       ["first", 3],
@@ -137,7 +137,7 @@ describe("durable state", () => {
     expect(state.encodeSnapshot().length).toBeGreaterThan(100_000);
     membrane.begin();
     balances.set("account 77", 5);
-    expect(state.encodeChanges([])?.length).toBeLessThan(30);
+    expect(encodeChanges(state)?.length).toBeLessThan(30);
   });
 
   it.each<readonly [string, unknown, RegExp]>([
@@ -148,23 +148,23 @@ describe("durable state", () => {
     const { state, object, membrane } = ledger();
     state.encodeSnapshot();
     object.balances = value;
-    expect(() => state.encodeChanges([])).toThrow(reason);
+    expect(() => encodeChanges(state)).toThrow(reason);
     membrane.rollback();
     membrane.begin();
     (object.balances as Map<string, number>).set("b", 2);
-    expect(state.encodeChanges([])).toBeDefined();
+    expect(encodeChanges(state)).toBeDefined();
   });
 
   it("refuses the log of another class", () => {
     const state = new DurableState(["gone"]);
-    createMembrane({ gone: 1 }, { durable: { state, dependencies: new FieldDependencies() } });
+    createMembrane({ gone: 1 }, { durable: { state } });
     const log = [state.encodeSnapshot()];
     expect(() => ledger(log)).toThrow(/has a durable field gone, and the class has none of that name/);
   });
 
   it("keeps the initial value of a new field", () => {
     const state = new DurableState(["note"]);
-    createMembrane({ note: "stored" }, { durable: { state, dependencies: new FieldDependencies() } });
+    createMembrane({ note: "stored" }, { durable: { state } });
     const { object } = ledger([state.encodeSnapshot()]);
     expect([object.note, dump(object.balances)]).toEqual(["stored", ["map", ["a", 1]]]);
   });

@@ -1,5 +1,7 @@
 import fc from "fast-check";
-import { GrowMap, GrowSet } from "riven";
+import { GrowMap, GrowSet, type Journal } from "riven";
+import { journalEntriesOf } from "../../../../runtime/durable/durability/durableRecord.ts";
+import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { FieldSlot } from "../../../../runtime/kernel/state/changes.ts";
 import type { RuntimeState } from "../../../../runtime/kernel/state/runtimeState.ts";
 import { Durability } from "../../../../runtime/durable/durability/durability.ts";
@@ -18,28 +20,33 @@ function open<T extends object>(
   thaws = false,
 ) {
   const limits = { ...SIZE_LIMITS, pieceBytes, dueBytes: 0 };
-  const durable = new Durability(names, log, new Journals(), () => undefined, [], limits);
+  const durable = new Durability(names, log, new Journals(), [], limits);
   const membrane = createMembrane(object, { durable });
   durable.recover(undefined, thaws);
-  const run = (handler: (object: T) => unknown, fails = false): void => {
+  const activate = (handler: (object: T) => unknown, fails = false): void => {
     membrane.begin();
     durable.begin();
     handler(object);
     if (fails) {
       membrane.rollback();
-      return durable.store(durable.rollback(), [], 0);
+      return durable.store(durable.rollback());
     }
     membrane.conclude();
     const write = durable.prepare();
     membrane.commit();
-    durable.store(write, [], 0);
+    durable.store(write);
+  };
+  const endTurn = (): void => durable.endTurn(() => undefined);
+  const run: typeof activate = (handler, fails) => {
+    activate(handler, fails);
+    endTurn();
   };
   const beginSnapshot = (): void => run(() => (durable.state.charged = Infinity));
   const sync = (): void => log.syncs.splice(0).forEach((done) => done());
   const finish = (): void => {
     while (log.syncs.length > 0) sync();
   };
-  return { object, log, state: durable.state, run, beginSnapshot, sync, finish };
+  return { object, log, state: durable.state, activate, endTurn, run, beginSnapshot, sync, finish };
 }
 
 /** Prints values with their order, their holes and their aliases. */
@@ -90,6 +97,36 @@ it.each<readonly [string, (keyof Sample)[]]>([
     { numRuns: 100 },
   );
   expect(completed).toBeGreaterThan(100);
+});
+
+it("recovers from a crash after any record, when turns have many activations and overlap snapshots", () => {
+  const names: (keyof Sample)[] = ["count", "map", "set", "list", "record", "bytes"];
+  const events = fc.infiniteStream(fc.constantFrom("none", "none", "none", "none", "end", "sync", "sync", "begin"));
+  const history = fc.array(activations, { minLength: 8, maxLength: 12 });
+  let [shared, completed] = [0, 0];
+  fc.assert(
+    fc.property(history, events, fc.constantFrom(40, 400), (all, next, pieceBytes) => {
+      const [node, plain] = [open(new Sample(), new MemoryLog(), pieceBytes, names), new Sample()];
+      const { entries } = node.log;
+      const current = (): string => print(names.map((name) => plain[name]));
+      for (const { steps, fails } of all.flat()) {
+        const [before, taken, unwritten] = [entries.length, steps.slice(0, 3), node.state.changes.count];
+        node.activate((sample) => taken.forEach((step) => perform(sample, step)), fails);
+        if (!fails) for (const step of taken) perform(plain, step);
+        if (unwritten > 0 && node.state.changes.count > unwritten) shared++;
+        const event: unknown = next.next().value;
+        if (event === "end") node.endTurn();
+        if (event === "sync") node.sync();
+        if (event === "begin") node.activate(() => (node.state.charged = Infinity));
+        for (let length = before + 1; length <= entries.length; length++)
+          expect(stored(node.log, length)).toBe(current());
+        if (event === "end") expect(stored(node.log)).toBe(current());
+      }
+      completed += entries.filter(([kind]) => kind === "last piece").length;
+    }),
+    { numRuns: 40 },
+  );
+  expect(Math.min(shared, completed)).toBeGreaterThan(10);
 });
 
 class Large {
@@ -166,6 +203,22 @@ it("lists the names of a record again that has changed while it was not durable"
   expect(stored(node.log)).toBe(print([{ ...new Large().record, added: 1 }]));
 });
 
+it("omits the journal entries of an activation that has neither committed nor been rolled back", () => {
+  const [log, journals] = [new MemoryLog(), new Journals()];
+  const holder = { events: journals.create() as Journal<string> };
+  journals.nameAfterFields(holder);
+  const durable = new Durability([], log, journals);
+  durable.recover();
+  durable.begin();
+  holder.events.append("committed");
+  durable.store(durable.prepare());
+  durable.begin();
+  holder.events.append("violating");
+  for (const _ of range(2)) durable.endTurn(() => undefined);
+  const entries = log.recover().flatMap(journalEntriesOf);
+  expect(entries.map(({ journal, record }) => [journal, decodePayload(record)])).toEqual([["events", "committed"]]);
+});
+
 describe("a restart", () => {
   it("continues the log without a snapshot, and adds a new field", () => {
     const { log } = open(new Large());
@@ -184,7 +237,7 @@ describe("a restart", () => {
         report: (to) => unwritten.forEach((key) => to.entry(entries, key)),
         written: () => unwritten.clear(),
       };
-      new Durability([], log, new Journals(), () => undefined, [own]).recover();
+      new Durability([], log, new Journals(), [own]).recover();
     }
     expect(stored(log)).toBe(print([new Set(["stored"])]));
   });

@@ -85,6 +85,7 @@ export class Vault {
   }
 
   @On() spoil(): void {
+    this.ledger.append({ id: "spoilt", amount: 0 });
     Reflect.set(this, "total", () => 0);
   }
 

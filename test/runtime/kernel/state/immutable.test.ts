@@ -1,6 +1,6 @@
 import { Durable, On, Role } from "../../../../decorators/index.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { messageTo } from "../../../support/messages.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
 import { isImmutable } from "../../../../runtime/kernel/state/membraneViews.ts";
@@ -85,7 +85,7 @@ it("keeps a frozen payload intact and immutable, even across a crash", () => {
     });
   const letter = { text: "hello", by: { name: "me" } };
   const deliver = (host: ComponentHost, handler: string, payload: object): unknown =>
-    host.deliver({ handler, from: client, payload: encodePayload(payload) });
+    host.deliver(messageTo(instance, handler, client, payload));
   const lettersOf = (host: ComponentHost): unknown => [
     ...(host.inspect() as { readonly letters: ReadonlyMap<string, unknown> }).letters,
   ];

@@ -1,6 +1,6 @@
 import { Counter, GrowSet, On, peers, Role, timers, type Ref } from "../../../../decorators/index.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { messageTo } from "../../../support/messages.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
 import type { StateObserver } from "../../../../runtime/kernel/state/stateObserver.ts";
@@ -79,7 +79,7 @@ function createKeeper(): { readonly host: ComponentHost; readonly inspect: () =>
 }
 
 function keep(host: ComponentHost, name: string, n: number): void {
-  host.deliver({ handler: "keep", from: { role: "Client", id: "client-1" }, payload: encodePayload({ name, n }) });
+  host.deliver(messageTo(host.instance, "keep", { role: "Client", id: "client-1" }, { name, n }));
 }
 
 test("exposes a node's state, class, methods and id without notifying the observer", () => {

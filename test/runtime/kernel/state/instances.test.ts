@@ -2,10 +2,10 @@ import { Durable } from "../../../../decorators/index.ts";
 import { replayFields } from "../../../../runtime/durable/durability/durableReplay.ts";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
 import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
-import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";
 import type { CellPath } from "../../../../runtime/kernel/state/stateObserver.ts";
 import { encodePartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
+import { encodeChanges } from "../../durable/durability/encodeChanges.ts";
 
 class Account {
   private cents = 0;
@@ -148,7 +148,7 @@ describe("a durable instance", () => {
 
   function start(records?: readonly Uint8Array[]): { bank: Bank; state: DurableState; membrane: StateMembrane } {
     const [bank, state] = [new Bank(), new DurableState(["books"])];
-    const membrane = createMembrane(bank, { durable: { state, dependencies: new FieldDependencies() } });
+    const membrane = createMembrane(bank, { durable: { state } });
     if (records !== undefined) state.restore(records);
     return { bank, state, membrane };
   }
@@ -159,7 +159,7 @@ describe("a durable instance", () => {
     membrane.begin();
     handler(bank);
     membrane.conclude();
-    return [snapshot, state.encodeChanges([]) ?? new Uint8Array()];
+    return [snapshot, encodeChanges(state) ?? new Uint8Array()];
   }
 
   it.each<[string, (records: readonly Uint8Array[]) => readonly Uint8Array[]]>([

@@ -2,10 +2,10 @@ import fc from "fast-check";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "../../../../decorators/index.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
-import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
 import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";
 import { contentsOf, latticeActivations, Ledger, applyStep } from "../../../decorators/latticeSteps.ts";
+import { encodeChanges } from "../../durable/durability/encodeChanges.ts";
 
 const NAMES = Object.keys(new Ledger()) as readonly (keyof Ledger)[];
 
@@ -47,7 +47,7 @@ describe("the state of lattices", () => {
             incarnation.membrane.rollback();
           } else {
             incarnation.membrane.conclude();
-            const record = incarnation.state.encodeChanges([]);
+            const record = encodeChanges(incarnation.state);
             incarnation.membrane.commit();
             if (record !== undefined) incarnation.log.push(record);
             for (const step of steps) applyStep(plain, step);
@@ -64,9 +64,9 @@ describe("the state of lattices", () => {
 
   it("rejects stored content of another kind", () => {
     const before = new DurableState(["votes"]);
-    createMembrane({ votes: new Set() }, { durable: { state: before, dependencies: new FieldDependencies() } });
+    createMembrane({ votes: new Set() }, { durable: { state: before } });
     const after = new DurableState(["votes"]);
-    createMembrane({ votes: new Tally() }, { durable: { state: after, dependencies: new FieldDependencies() } });
+    createMembrane({ votes: new Tally() }, { durable: { state: after } });
     expect(() => {
       after.restore([before.encodeSnapshot()]);
     }).toThrow("The stored value is not valid content for a Tally.");
@@ -81,7 +81,7 @@ interface Incarnation {
 
 function begin(log: readonly Uint8Array[]): Incarnation {
   const state = new DurableState(NAMES);
-  const membrane = createMembrane(new Ledger(), { durable: { state, dependencies: new FieldDependencies() } });
+  const membrane = createMembrane(new Ledger(), { durable: { state } });
   state.restore(log);
   return { membrane, state, log: [state.encodeSnapshot()] };
 }

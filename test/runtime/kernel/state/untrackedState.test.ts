@@ -1,8 +1,6 @@
 /** State that starts or arrives without a view must still be rolled back, and must hold back the messages that reveal it. */
 import { BOUND } from "../../../../decorators/binding.ts";
 import { createMembrane } from "../../../../runtime/membrane/createMembrane.ts";
-import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
-import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
 import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";
 
 function run(membrane: StateMembrane, outcome: "commit" | "rollback", handler: () => unknown): void {
@@ -27,17 +25,6 @@ describe.each<[string, () => object]>([
     run(membrane, "rollback", () => (node.phase = first));
     expect(node.phase).toBe(second);
   });
-
-  it("makes its readers depend on the log record of its writer", () => {
-    const node = { phase: create() };
-    const dependencies = new FieldDependencies();
-    const membrane = createMembrane(node, { durable: { state: new DurableState([]), dependencies } });
-    run(membrane, "commit", () => (node.phase = create()));
-    dependencies.advance(7);
-    dependencies.begin();
-    run(membrane, "commit", () => node.phase);
-    expect(dependencies.position).toBe(7);
-  });
 });
 
 describe.each(["level", "valueOf"] as const)("an assignment over the inherited member %s", (name) => {
@@ -58,17 +45,6 @@ describe.each(["level", "valueOf"] as const)("an assignment over the inherited m
     expect(Reflect.get(target, name)).toBe(inherited);
     run(membrane, "commit", () => (target[name] = louder));
     expect(target[name]()).toBe(2);
-  });
-
-  it("makes its readers depend on the log record of its writer", () => {
-    const node = new Helper();
-    const dependencies = new FieldDependencies();
-    const membrane = createMembrane(node, { durable: { state: new DurableState([]), dependencies } });
-    run(membrane, "commit", () => (node[name] = louder));
-    dependencies.advance(7);
-    dependencies.begin();
-    run(membrane, "commit", () => node[name]());
-    expect(dependencies.position).toBe(7);
   });
 });
 
@@ -136,45 +112,6 @@ it("rolls back an assignment over a method in a copy of an instance with an arro
   run(membrane, "commit", () => node.copy && (node.copy.level = () => 3));
   run(membrane, "rollback", () => node.copy && (node.copy.level = () => 4));
   expect([node.copy?.level(), node.copy?.arrow]).toEqual([3, undefined]);
-});
-
-describe("a stored closure", () => {
-  const create = () => ({
-    seen: new Set<number>(),
-    held: undefined as unknown,
-    map: new Map<unknown, unknown>(),
-    set: new Set<unknown>(),
-  });
-
-  it.each(
-    Object.entries<(node: ReturnType<typeof create>, read: () => number) => unknown>({
-      "a field": (node, read) => (node.held = read),
-      "a value": (node, read) => node.map.set(1, read),
-      "a key": (node, read) => node.map.set(read, 1),
-      "a member": (node, read) => node.set.add(read),
-      "a frozen record": (node, read) => (node.held = [Object.freeze({ read })]),
-      "a getter": (node, read) =>
-        (node.held = {
-          get size() {
-            return read();
-          },
-        }),
-    }),
-  )("in %s makes its readers wait for the whole log", (_, store) => {
-    const node = create();
-    const dependencies = new FieldDependencies();
-    const membrane = createMembrane(node, { durable: { state: new DurableState([]), dependencies } });
-    run(membrane, "commit", () => {
-      const { seen } = node;
-      store(node, () => seen.size);
-    });
-    dependencies.begin();
-    run(membrane, "commit", () => node.seen.add(1));
-    dependencies.advance(7);
-    dependencies.begin();
-    run(membrane, "commit", () => [node.held, node.map, node.set]);
-    expect(dependencies.position).toBe(7);
-  });
 });
 
 const fixed = (value: object, name: string): object => Object.defineProperty(value, name, { configurable: false });

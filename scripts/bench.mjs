@@ -48,6 +48,11 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       about: "latency of connect(), overload and failover; takes idle, overload or failover",
       command: tsx("bench/cluster.ts"),
     },
+    durable: {
+      about: "durable calls to a service and to better-sqlite3, which it installs",
+      before: [BUILD, ["scripts/install.mjs", "bench/durable/sqlite"]],
+      command: tsx("bench/durable/main.ts"),
+    },
     editor: {
       about:
         "completions and diagnostics in tsserver, with and without the plugin; takes protocol names and --rounds <n>",

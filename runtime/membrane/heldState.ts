@@ -24,7 +24,7 @@ import { FEW_SHARED, isAlive, isContainer, leaderOf, merge, type SuspendedActiva
 import { IdleContainers } from "./idleContainers.ts";
 import { addHolders, list, MIN_LIMIT, retire, type Pin } from "./pins.ts";
 import { SharedValues } from "./sharedValues.ts";
-import { Turns } from "./turns.ts";
+import { HolderTurns } from "./holderTurns.ts";
 import { isCollection, isObject } from "../kernel/wire/codec/plainData.ts";
 
 /** The containers of a holder with more than these count as idle. */
@@ -55,7 +55,7 @@ export class HeldState implements HeldValues {
   readonly #idle = new IdleContainers((child, container, key) => this.#exposeChild(child, container, key));
   #hasIdle = false;
   /** Defined from the first switch of an activation, which can then only commit. */
-  #turns: Turns | undefined;
+  #turns: HolderTurns | undefined;
   /** Tests for a removal from each Map or Set that the running activation has watched. */
   readonly #removals: (() => boolean)[] = [];
   readonly #log: ContainerLog | undefined;
@@ -131,16 +131,16 @@ export class HeldState implements HeldValues {
    * Merges a holder with those that have opened many of its containers, which would otherwise be exposed whenever both
    * run.
    */
-  #joinOpeners(holder: SuspendedActivation, turns: Turns): void {
+  #joinOpeners(holder: SuspendedActivation, turns: HolderTurns): void {
     const held = new Set(leaderOf(holder).held.flatMap((reference) => reference.deref() ?? []));
     const openers = [...held].flatMap((container) => this.#idle.openedBy(container) ?? []);
     if (openers.length > FEW_SHARED) for (const opener of new Set(openers)) turns.merge(opener);
   }
 
   /** @param first The holder that has used everything so far. A handler without promises and timers has none. */
-  #startTurns(first: SuspendedActivation = { pending: 0, held: [] }): Turns {
+  #startTurns(first: SuspendedActivation = { pending: 0, held: [] }): HolderTurns {
     const tracker = this.#tracker;
-    const turns = new Turns(first, (container) => this.#hasView(container));
+    const turns = new HolderTurns(first, (container) => this.#hasView(container));
     for (const container of this.#listOpen()) turns.noteUse(container);
     tracker.held = this;
     return (tracker.turns = turns);

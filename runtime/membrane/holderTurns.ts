@@ -13,7 +13,7 @@ interface Usage {
   readonly taken: object[];
 }
 
-export class Turns {
+export class HolderTurns {
   /** The containers that have passed between holders. */
   readonly passed = new Set<object>();
   readonly #usages = new Map<SuspendedActivation, Usage>();

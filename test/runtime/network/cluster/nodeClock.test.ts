@@ -3,7 +3,8 @@ import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { printInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { NodeClock, type ClockReading } from "../../../../runtime/network/cluster/nodeClock.ts";
 import { banking, rewrittenBanking } from "../../kernel/host/banking.ts";
-import { controlFrame, handshake, intrude, Network, select, send, until } from "../transport/network.ts";
+import { controlFrame } from "../../../../runtime/network/transport/control.ts";
+import { handshake, intrude, Network, select, send, until } from "../transport/network.ts";
 
 const NAMES = ["a", "b", "c"] as const;
 type Name = (typeof NAMES)[number];

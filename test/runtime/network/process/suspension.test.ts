@@ -1,12 +1,14 @@
 import { After, Every, On, OnStart, Role, timers } from "riven";
 import { instances, system } from "riven/runtime";
-import { nextTurn } from "../../../../runtime/kernel/host/mailbox.ts";
+import { nextTurn } from "../../../../runtime/kernel/host/inbox.ts";
 import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import { MemoryTransport } from "../../../../runtime/kernel/wire/memoryTransport.ts";
+import { MessageList } from "../../../../runtime/kernel/wire/arrival.ts";
+import { directTransport } from "../../../../runtime/kernel/wire/transport.ts";
+import { createMessage } from "../../../../runtime/kernel/wire/message.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { banking, rewrittenBanking } from "../../kernel/host/banking.ts";
 import { Network, select, send, until } from "../transport/network.ts";
@@ -43,14 +45,14 @@ it("runs nothing while suspended, and then each overdue timer once, before the q
     parts: ALL_PARTS,
     deployment,
     instances: deployment.instances,
-    transport: (receive) => new MemoryTransport(receive),
+    transport: (receive) => directTransport((messages) => receive(new MessageList(messages))),
     log: (line) => void events.push(line),
   });
   const destination = deployment.instances[0] as DeployedInstance;
   runtime.start();
   runtime.suspend(true);
   runtime.transport.send([
-    { destination, from: destination.node, handler: "poke", payload: encodePayload(undefined), internal: false },
+    createMessage({ destination, from: destination.node, handler: "poke", payload: encodePayload(undefined) }),
   ]);
   jest.advanceTimersByTime(3_600_000);
   await new Promise<void>(nextTurn);

@@ -6,7 +6,8 @@ import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
 import { Relay } from "../../../../runtime/network/relay/relay.ts";
 import { BackPressure } from "../../../../runtime/network/relay/backPressure.ts";
-import { MemoryTransport } from "../../../../runtime/kernel/wire/memoryTransport.ts";
+import { MessageList } from "../../../../runtime/kernel/wire/arrival.ts";
+import { directTransport } from "../../../../runtime/kernel/wire/transport.ts";
 import { until } from "../transport/network.ts";
 import voting from "../../../../samples/voting/run.ts";
 
@@ -19,7 +20,7 @@ describe("a relay under back-pressure", () => {
     parts: ALL_PARTS,
     deployment: relay.deployment,
     instances: relay.deployment.instances,
-    transport: (receive, events) => new MemoryTransport(receive, events),
+    transport: (receive) => directTransport((messages) => receive(new MessageList(messages))),
     log: (line) => {
       throw new Error(line);
     },

@@ -1,9 +1,9 @@
 import { FairQueue } from "../../../../runtime/network/transport/fairQueue.ts";
-import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+import { createMessage, type Message, type MessageParts } from "../../../../runtime/kernel/wire/message.ts";
 
 const [eager, quiet] = [{ id: "eager" }, { id: "quiet" }];
-const message = (from: object, handler: string): Outgoing =>
-  ({ from, handler, payload: new Uint8Array(2) }) as unknown as Outgoing;
+const message = (from: object, handler: string): Message =>
+  createMessage({ from, handler, payload: new Uint8Array(2) } as MessageParts);
 
 it("lets a quiet sender pass the backlog of an eager one, and keeps the order of each", () => {
   const queue = new FairQueue();

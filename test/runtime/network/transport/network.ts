@@ -7,15 +7,14 @@ import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import type { Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { listen, type Listener } from "../../../../runtime/network/transport/connection.ts";
-import type { ControlMessage } from "../../../../runtime/network/transport/control.ts";
 import { greetingOf, readGreeting } from "../../../../runtime/network/transport/handshake.ts";
-import { appendControl } from "../../../../runtime/network/transport/linkCodec.ts";
 import { TcpTransport, type TcpTransportOptions } from "../../../../runtime/network/transport/tcpTransport.ts";
-import type { ChannelEvents, Delivery } from "../../../../runtime/kernel/wire/transport.ts";
+import type { Receive } from "../../../../runtime/kernel/wire/transport.ts";
+import { takeMessages, type Arrival } from "../../../../runtime/kernel/wire/arrival.ts";
 import { printInstance, type DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
-import { FrameBuffer } from "../../../../runtime/network/transport/frame.ts";
+import { frameOf } from "../../../../runtime/network/transport/frames.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+import { createMessage, type Message } from "../../../../runtime/kernel/wire/message.ts";
 
 export const CLUSTER = "test";
 const host = "127.0.0.1";
@@ -26,11 +25,12 @@ export interface TestProcess {
   /** Present if the process was started with hosts. */
   readonly runtime: NodeRuntime | undefined;
   readonly instances: readonly DeployedInstance[];
-  readonly received: Delivery[];
+  /** Without hosts, a process reads each batch on arrival. */
+  readonly received: Message[];
   readonly log: string[];
   /** Undefined for a client. A test may point it at a proxy. */
   port: number | undefined;
-  /** The messages that a process without hosts pretends not to have handled. */
+  /** The messages that a process without hosts pretends not to have handled. It finishes only the batches before them. */
   depth: number;
   /** Ends a turn. */
   flush(): void;
@@ -52,12 +52,23 @@ export class Network {
     options: Partial<TcpTransportOptions> & { withHosts?: true } = {},
   ): Promise<TestProcess> {
     const instances = select(deployment, name);
-    const [received, lines]: [Delivery[], string[]] = [[], []];
+    const [received, lines]: [Message[], string[]] = [[], []];
     const log = (line: string, level?: "info"): void => {
       if (level === undefined) lines.push(line);
     };
-    const flush = (): void =>
-      runtime === undefined ? transport.flush({ depth: member.depth, held: 0, unsynced: 0 }) : runtime.wake();
+    /** Each with the number of messages that had been received by its end. */
+    const unfinished: { readonly arrival: Arrival; readonly end: number }[] = [];
+    const read = (arrival: Arrival): void => {
+      received.push(...takeMessages(arrival));
+      unfinished.push({ arrival, end: received.length });
+    };
+    const flush = (): void => {
+      if (runtime !== undefined) return runtime.wake();
+      const { depth } = member;
+      const handled = unfinished.filter(({ end }) => end <= received.length - depth);
+      for (const { arrival } of unfinished.splice(0, handled.length)) arrival.finish();
+      transport.flush({ depth, held: 0, unsynced: 0 });
+    };
     const common = {
       deployment,
       instances,
@@ -67,15 +78,11 @@ export class Network {
       security: "insecure-loopback",
       incarnation: 1,
     } as const;
-    const create = (handle?: (delivery: Delivery) => void, events?: ChannelEvents): TcpTransport =>
+    const create = (receive?: Receive): TcpTransport =>
       new TcpTransport({
         ...common,
-        events,
         contract: contractOf(deployment, ""),
-        receive: (delivery) => {
-          received.push(delivery);
-          handle?.(delivery);
-        },
+        receive: (arrival) => (receive === undefined ? read(arrival) : receive(recorded(arrival, received))),
         wake: () => void setImmediate(flush),
         onReset: (reset) => runtime?.noteReset(reset),
         ...options,
@@ -143,22 +150,35 @@ export class Network {
   }
 }
 
+/** Lists the messages of a batch as they are read. */
+function recorded(arrival: Arrival, received: Message[]): Arrival {
+  return {
+    get size() {
+      return arrival.size;
+    },
+    hasRequests: arrival.hasRequests,
+    caller: arrival.caller,
+    next() {
+      const message = arrival.next();
+      if (message !== undefined) received.push(message);
+      return message;
+    },
+    finish: () => arrival.finish(),
+  };
+}
+
 /** Sends messages between the first instances of two processes, in one turn. */
 export function send(
   from: TestProcess,
   to: TestProcess,
   handler: string,
   ...payloads: readonly unknown[]
-): readonly Outgoing[] {
+): readonly Message[] {
   const [[sender], [destination]] = [from.instances, to.instances];
   if (sender === undefined || destination === undefined) throw new Error("A test process must host an instance.");
-  const messages = payloads.map((payload) => ({
-    destination,
-    handler,
-    from: sender.node,
-    payload: encodePayload(payload),
-    internal: false,
-  }));
+  const messages = payloads.map((payload) =>
+    createMessage({ destination, handler, from: sender.node, payload: encodePayload(payload) }),
+  );
   from.transport.send(messages);
   from.flush();
   return messages;
@@ -174,19 +194,11 @@ export function closed(socket: Socket): Promise<unknown> {
 }
 
 export function frame(...body: number[]): Buffer {
-  const length = Buffer.alloc(4);
-  length.writeUInt32BE(body.length);
-  return Buffer.concat([length, Buffer.from(body)]);
+  return Buffer.from(frameOf(Uint8Array.from(body)));
 }
 
 export function jsonFrame(value: object): Buffer {
   return frame(...Buffer.from(JSON.stringify(value)));
-}
-
-export function controlFrame(control: ControlMessage): Buffer {
-  const frames = new FrameBuffer(64);
-  appendControl(frames, control);
-  return frames.contents();
 }
 
 /** Encodes the handshake of the process with the given name. */

@@ -1,14 +1,16 @@
-import { contractOf, type Contract } from "../../../../runtime/network/cluster/contract.ts";
+import { contractOf, WIRE_VERSION, type Contract } from "../../../../runtime/network/cluster/contract.ts";
 import fc from "fast-check";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { printInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { MAX_PAYLOAD_BYTES } from "../../../../runtime/kernel/wire/message.ts";
+import { BATCH_FRAME, HAS_TRACE } from "../../../../runtime/kernel/batches/batchFormat.ts";
+import { controlFrame } from "../../../../runtime/network/transport/control.ts";
+import { batch, entry, nameEntry, type EntryHeader } from "../../kernel/batches/rawBatches.ts";
 import { banking, rewrittenBanking } from "../../kernel/host/banking.ts";
 import {
   closed,
-  controlFrame,
   frame,
   handshake,
   intrude,
@@ -50,7 +52,11 @@ describe("a link", () => {
     await until(() => bank.received.length === 1);
     send(bank, customers, "confirmed", { id: "d", balance: 1 });
     await until(() => customers.received.length === 1);
-    expect(bank.received[0]).toMatchObject({ to: 0, handler: "deposit", from: { role: "Customer", id: "customer-1" } });
+    expect(bank.received[0]).toMatchObject({
+      destination: { number: 0 },
+      handler: "deposit",
+      from: { role: "Customer", id: "customer-1" },
+    });
     expect(customers.received[0]).toMatchObject({ handler: "confirmed", from: { role: "Bank", id: "bank" } });
     expect([payloadsOf(bank), payloadsOf(customers)]).toEqual([[{ id: "d", amount: 1 }], [{ id: "d", balance: 1 }]]);
   });
@@ -74,7 +80,7 @@ describe("a link", () => {
     const instances = select(deployment, "Bank");
     network.place({ name: "Bank", instances, address: undefined });
     const [first] = send(customers, { ...customers, instances }, "deposit", new Uint8Array(2 ** 22));
-    const others = numbers(64).flatMap(() => (first === undefined ? [] : { ...first }));
+    const others = numbers(64).flatMap(() => (first === undefined ? [] : first.extend()));
     customers.transport.send(others);
     expect(onRefused.mock.calls.map(([message, reason]) => [message === others.at(-1), reason as string])).toEqual([
       [true, "the queue to Bank is full"],
@@ -263,20 +269,21 @@ describe("a process logs a reason and closes only the offending connection on", 
   const customer = handshake(deployment, "Customer");
   const handler = (name: string): number => deployment.handlers.indexOf(name);
   const payload = encodePayload(null);
-  const named = controlFrame({ kind: "name", slot: 0, role: "Customer", id: "customer-1" });
+  const named = nameEntry(0, "Customer", "customer-1");
   /** The number of the first named client. */
   const first = deployment.nodes.findIndex(({ role }) => role === "Customer");
-  const deposit = frame(handler("deposit"), 0, first, ...payload);
+  const header = { handler: handler("deposit"), to: 0, from: first };
+  const deposit = entry(header, payload);
+  const changed = (changes: Partial<EntryHeader>, ...parts: readonly Uint8Array[]): readonly Uint8Array[] => [
+    batch([named, entry({ ...header, ...changes }, ...parts)]),
+  ];
   const status = { kind: "status", received: 9, handled: 9, serving: true, credit: 0, pressure: 0 } as const;
-  const large = Buffer.alloc(MAX_PAYLOAD_BYTES + 8);
-  large.writeUInt32BE(large.length - 4);
-  large.set([handler("deposit"), 0, first], 4);
 
   it.each<readonly [string, Buffer | undefined, readonly Uint8Array[], RegExp]>([
     ["garbage", undefined, [Buffer.from("GET / HTTP/1.1\r\n\r\n")], /a frame of \d+ bytes, and the limit is 4096/],
     ["a frame that is not a handshake", undefined, [frame(1, 2, 3)], /not a Riven handshake/],
-    ["another wire format", undefined, [jsonFrame({ riven: 99 })], /the wire format has versions 99 and 11/],
-    ["another cluster", undefined, [jsonFrame({ riven: 11, cluster: "other" })], /different ids/],
+    ["another wire format", undefined, [jsonFrame({ riven: 11 })], /the wire format has versions 11 and 12/],
+    ["another cluster", undefined, [jsonFrame({ riven: WIRE_VERSION, cluster: "other" })], /different ids/],
     ["a malformed hello", undefined, [handshake(deployment, "Customer", { clients: [1] })], /not a Riven handshake/],
     [
       "an unknown client",
@@ -293,25 +300,22 @@ describe("a process logs a reason and closes only the offending connection on", 
     ],
     ["an earlier incarnation", undefined, [handshake(deployment, "Auditor", { incarnation: 0 })], /is an old copy/],
     ["too large a frame", customer, [Buffer.from([9, 0, 0, 0])], /a frame of \d+ bytes, and the limit is 16777216/],
-    ["too large a payload", customer, [named, large], /a payload of \d+ bytes/],
-    ["cut off numbers", customer, [frame(0x80)], /numbers are cut off/],
-    ["an unknown handler", customer, [named, frame(99, 0, first, ...payload)], /the number 99, which names no handler/],
-    ["an unnamed sender", customer, [deposit], /which names no node/],
-    [
-      "a server's name",
-      customer,
-      [controlFrame({ kind: "name", slot: 0, role: "Bank", id: "bank" })],
-      /not that of a client/,
-    ],
+    ["too large a payload", customer, changed({}, Buffer.alloc(MAX_PAYLOAD_BYTES + 1)), /a payload of \d+ bytes/],
+    ["an empty frame", customer, [frame()], /a frame of an unknown kind/],
+    ["a batch without a header", customer, [frame(BATCH_FRAME, 0)], /a batch that is cut off/],
+    ["an entry that is cut off", customer, [batch([named, deposit.subarray(0, -1)])], /a batch that is cut off/],
+    ["an unknown handler", customer, changed({ handler: 99 }, payload), /the number 99, which names no handler/],
+    ["an unnamed sender", customer, [batch([deposit])], /with a forged sender/],
+    ["a server's name", customer, [batch([nameEntry(0, "Bank", "bank")])], /not that of a client/],
     [
       "another process's instance",
       customer,
-      [named, frame(0, 1, first, ...payload)],
+      changed({ to: 1 }, payload),
       /instance 1, which this process does not host/,
     ],
-    ["a forged sender", customer, [frame(handler("deposit"), 0, 0, ...payload)], /with a forged sender/],
+    ["a forged sender", customer, changed({ from: 0 }, payload), /with a forged sender/],
     ["an acknowledgement of nothing", customer, [controlFrame(status)], /data that was not sent/],
-    ["a malformed trace", customer, [controlFrame({ kind: "trace", trace: "x" })], /malformed trace/],
+    ["a malformed trace", customer, changed({ flags: HAS_TRACE }, Buffer.alloc(60, "x")), /malformed trace/],
   ])("%s", async (_, introduction, bytes, reason) => {
     const [bank, auditors] = [await network.start(deployment, "Bank"), await network.start(deployment, "Auditor")];
     await network.join();
@@ -325,7 +329,12 @@ describe("a process logs a reason and closes only the offending connection on", 
   it("messages beyond a client's credit", async () => {
     const bank = await network.start(deployment, "Bank");
     bank.depth = Infinity;
-    await intrude(await network.intruder(bank), customer, named, ...numbers(10_000).map(() => deposit));
+    await intrude(
+      await network.intruder(bank),
+      customer,
+      batch([named]),
+      ...numbers(10_000).map(() => batch([deposit])),
+    );
     await until(() => bank.log.length > 0);
     expect(bank.log).toEqual([expect.stringMatching(/a message without credit/)]);
   });
@@ -333,9 +342,8 @@ describe("a process logs a reason and closes only the offending connection on", 
   it("bytes beyond a client's room", async () => {
     const bank = await network.start(deployment, "Bank", { maxQueueBytes: 1e6 });
     bank.depth = Infinity;
-    const large = Buffer.concat([deposit, Buffer.alloc(3e6)]);
-    large.writeUInt32BE(large.length - 4);
-    await intrude(await network.intruder(bank), customer, named, large, large, large);
+    const large = batch([named, entry(header, Buffer.alloc(3e6))]);
+    await intrude(await network.intruder(bank), customer, large, large, large);
     await until(() => bank.log.length > 0);
     expect([bank.log, bank.received.length]).toEqual([[expect.stringMatching(/a message without credit/)], 2]);
   });
@@ -363,7 +371,7 @@ describe("a process logs a reason and closes only the offending connection on", 
   it("a server that speaks for another node", async () => {
     const bank = await network.start(deployment, "Bank");
     network.place({ name: "Auditor", instances: select(deployment, "Auditor"), address: undefined });
-    await intrude(await network.intruder(bank), handshake(deployment, "Auditor"), named, deposit);
+    await intrude(await network.intruder(bank), handshake(deployment, "Auditor"), batch([named, deposit]));
     await until(() => bank.log.length > 0);
     expect([bank.log, bank.received]).toEqual([[expect.stringMatching(/with a forged sender/)], []]);
   });

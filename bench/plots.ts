@@ -41,7 +41,13 @@ function ratioPlot(bars: readonly Bar[], title: string, secondColour: string) {
   const kinds = [...new Set(bars.map(({ kind }) => kind))];
   const ratio = (field: string) => ({ field, type: "quantitative", title }) as const;
   const row = {
-    y: { field: "title", type: "nominal", sort: null, title: null },
+    y: {
+      field: "title",
+      type: "nominal",
+      sort: null,
+      title: null,
+      axis: { labelExpr: "split(datum.label, '|')", labelOffset: -4 },
+    },
     yOffset: { field: "kind", sort: kinds },
   } as const;
   const color = { field: "kind", title: null, scale: { domain: kinds, range: ["#3451b2", secondColour] } };

@@ -12,6 +12,7 @@ export interface Result {
 }
 
 export interface Bar extends Omit<Estimate, "rounds"> {
+  /** A `|` begins another line. */
   readonly title: string;
   readonly kind: string;
 }
@@ -43,7 +44,7 @@ export function listGainsOverHandWritten(): readonly Bar[] {
   return readResults().flatMap(({ protocol, comparison }) =>
     rowsOf(comparison).flatMap(({ contender, processes, overHandWritten, perProcess }) => {
       if (overHandWritten === undefined || perProcess === undefined) return [];
-      const title = `${protocol.title}, ${contender} (${String(processes)} processes)`;
+      const title = `${protocol.title}, ${String(processes)} processes|${contender}`;
       return [
         { title, kind: "the whole system", ...overHandWritten },
         { title, kind: "for each process", ...perProcess },

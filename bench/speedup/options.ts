@@ -7,7 +7,7 @@ import { PROTOCOLS, type Protocol } from "./protocols.ts";
 const DEFAULTS = { inFlight: 2048, partitions: 5 };
 /** A longer recording would not fit the heap, because the paper's acceptors keep every slot. */
 const COMPLETE = { pairs: 3, durations: { recordingSeconds: 15, warmUpSeconds: 2, replaySeconds: 0.5 } };
-const QUICK = { pairs: 1, durations: { recordingSeconds: 5, warmUpSeconds: 1, replaySeconds: 0.2 } };
+const QUICK = { pairs: 1, durations: { recordingSeconds: 3, warmUpSeconds: 0.8, replaySeconds: 0.2 } };
 
 export interface Options {
   readonly protocols: readonly Protocol[];

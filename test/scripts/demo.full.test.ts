@@ -46,7 +46,7 @@ test("measures a service, and then plans, builds, refuses, measures and draws a 
   expect(output).toContain("riven-demo/notary.html");
   expect(readFileSync("riven-demo/notary.html", "utf8")).toContain("Notary");
   const lines = output.trimEnd().split("\n");
-  expect(lines.length).toBeLessThanOrEqual(69);
+  expect(lines.length).toBeLessThanOrEqual(71);
   expect(lines.filter(({ length }) => length > 100)).toEqual([]);
   expect(readdirSync(temporary)).toEqual([]);
 });

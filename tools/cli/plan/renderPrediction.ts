@@ -90,9 +90,10 @@ function bottleneckOf(plan: PredictedPlan): string {
 }
 
 function throughputOf({ best, original, nodes }: Prediction): string {
-  const print = ({ throughput: { total, perProcess } }: PredictedPlan): string =>
-    `${printRate(total)} commands/s, or ${printRate(perProcess)} for each process`;
-  return `Throughput: ${print(best)}.${best.machines === nodes ? "" : ` As written: ${print(original)}.`}`;
+  const [after, before] = [best.throughput, original.throughput];
+  const rates = `${printRate(after.total)} commands/s, or ${printRate(after.perProcess)} for each process`;
+  const asWritten = ` (as written: ${printRate(before.total)} and ${printRate(before.perProcess)})`;
+  return `Throughput: ${rates}${best.machines === nodes ? "" : asWritten}.`;
 }
 
 /** A prediction is too rough for a third digit. */

@@ -24,7 +24,7 @@ describe("voting", () => {
     expect(original.throughput.total).toBeCloseTo(1e6 / (original.components[0]?.microseconds ?? NaN));
     expect(best.throughput.perProcess * 16).toBeCloseTo(original.throughput.total * best.speedup);
     expect(render(prediction)).toMatch(
-      /Throughput: \d+0,000 commands\/s, or \d+,000 for each process\. As written: .* within 3 % of the fastest/,
+      /Throughput: \d+0,000 commands\/s, or \d+,000 for each process \(as written: .* within 3 % of the fastest/,
     );
   });
 

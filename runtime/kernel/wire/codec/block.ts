@@ -2,19 +2,33 @@
  * Describes encoded payloads without creating a view for each. Many payloads share one block, and their bytes are never
  * overwritten.
  */
+import { inlined, sizeOf, type Attachment } from "./attachments.ts";
 
 /** Memory that holds payloads. Positions count from the start of `bytes`. */
 export class ByteBlock {
-  readonly view: DataView;
+  /** The total length of the attachments. */
+  readonly attachedBytes: number;
   #buffer: Buffer | undefined;
 
-  constructor(readonly bytes: Uint8Array) {
-    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  constructor(
+    readonly bytes: Uint8Array,
+    readonly view: DataView = new DataView(bytes.buffer, bytes.byteOffset, bytes.length),
+    /** The values to which the tags of attachments.ts refer. */
+    readonly attached?: readonly Attachment[],
+    /** True if the payload is decoded only once, so that even a writable one need not copy its attachments. */
+    readonly isReadOnce = false,
+  ) {
+    this.attachedBytes = attached === undefined ? 0 : sizeOf(attached);
   }
 
   /** The same memory, for Node's conversions of text. */
   get buffer(): Buffer {
     return (this.#buffer ??= Buffer.from(this.bytes.buffer, this.bytes.byteOffset, this.bytes.length));
+  }
+
+  /** Returns the same memory, for one payload that has attachments. */
+  withAttached(attached: readonly Attachment[], isReadOnce = false): ByteBlock {
+    return new ByteBlock(this.bytes, this.view, attached, isReadOnce);
   }
 }
 
@@ -29,7 +43,8 @@ export function encodedOf(bytes: Uint8Array): Encoded {
   return { block: new ByteBlock(bytes), start: 0, end: bytes.length };
 }
 
-/** Returns a view of the payload, not a copy. */
-export function bytesOf({ block: { view }, start, end }: Encoded): Uint8Array {
-  return new Uint8Array(view.buffer, view.byteOffset + start, end - start);
+/** Returns the ordinary encoding of a payload. That is a view, unless the payload has attachments. */
+export function bytesOf({ block: { view, attached }, start, end }: Encoded): Uint8Array {
+  const bytes = new Uint8Array(view.buffer, view.byteOffset + start, end - start);
+  return attached === undefined ? bytes : inlined(bytes, attached);
 }

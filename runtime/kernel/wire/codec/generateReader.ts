@@ -10,6 +10,7 @@
  * Each container has a function, which keeps the position in a variable, and in the cursor only around calls.
  */
 import { ASCII_READERS } from "./asciiText.ts";
+import { TAG_ATTACHED_BUFFER, TAG_ATTACHED_BYTES, TAG_ATTACHED_TEXT } from "./attachments.ts";
 import {
   ARRAY,
   BYTES,
@@ -21,7 +22,7 @@ import {
   NULL,
   ONE_BYTE_HEAD,
   RECORD,
-  shortHead,
+  headOf,
   TAG,
   TAG_BUFFER,
   TAG_MAP,
@@ -33,7 +34,7 @@ import {
 import type { LeafKind, PayloadLayout, RecordLayout } from "./layout.ts";
 import { finished, readBuffer, readDictionary, readMap, readValue } from "./payloadDecoder.ts";
 import { check, firstOf, lines, GeneratedProgram, type Branch } from "./program.ts";
-import { from, readArgument, readByte, readBytes, readLength, readText } from "./readLeaves.ts";
+import { from, readArgument, readAttached, readByte, readBytes, readLength, readText } from "./readLeaves.ts";
 import type { CheckedField, TypeChecks } from "./typeChecks.ts";
 
 /** Reads the value at the cursor. The view is that of the cursor's source. */
@@ -64,7 +65,7 @@ function reread(start: number, depth: number): unknown {
 
 const SCOPE = {
   ...{ from, finished, reread, readUnexpected, ASCII_READERS },
-  ...{ readArgument, readBuffer, readByte, readBytes, readLength, readMap, readDictionary, readText },
+  ...{ readArgument, readAttached, readBuffer, readByte, readBytes, readLength, readMap, readDictionary, readText },
   ...{ Array, Buffer, Math },
 };
 
@@ -134,7 +135,7 @@ class ReaderGenerator {
     const checked = checks.ofRecord(fields);
     const giveUp = `return reread(start, ${String(depth)});`;
     const reads = fields.map(({ name, layout, value }, index) => {
-      const prefix = [...(index === 0 ? shortHead(RECORD, fields.length) : []), ...encodedName(name)];
+      const prefix = [...(index === 0 ? headOf(RECORD, fields.length) : []), ...encodedName(name)];
       return lines(
         `if (!(${isNext(prefix)})) ${giveUp}`,
         `p += ${String(prefix.length)};`,
@@ -207,8 +208,8 @@ class ReaderGenerator {
 }
 
 const READ_SIZE = "const size = readLength(readByte());\np = from.position;";
-const MAP_TAG = [TAG | 25, TAG_MAP >> 8, TAG_MAP & 0xff];
-const BUFFER_TAG = shortHead(TAG, TAG_BUFFER);
+const MAP_TAG = headOf(TAG, TAG_MAP);
+const BUFFER_TAG = headOf(TAG, TAG_BUFFER);
 
 function functionOf(body: string, result: string): string {
   return lines("(view) => {", PROLOGUE, body, "from.position = p;", `return ${result};`, "}");
@@ -232,6 +233,10 @@ function leafBranches(kind: LeafKind, checks: TypeChecks, value: string): readon
     `head === ${String(head)}`,
     `${value} = ${source};\np++;`,
   ];
+  const attached = (tag: number, afterwards = ""): Branch => {
+    const head = headOf(TAG, tag);
+    return [isNext(head), lines(call(value, `readAttached(${String(tag)})`, head.length), afterwards)];
+  };
   switch (kind) {
     case "string": {
       const length = `head - ${String(TEXT)}`;
@@ -239,6 +244,7 @@ function leafBranches(kind: LeafKind, checks: TypeChecks, value: string): readon
       return [
         [`${isShort} && (${value} = ASCII_READERS[${length}](source, p + 1)) !== undefined`, `p += ${length} + 1;`],
         [hasMajor(TEXT), call(value, "readText(readLength(head))", 1)],
+        attached(TAG_ATTACHED_TEXT),
       ];
     }
     case "number":
@@ -261,6 +267,8 @@ function leafBranches(kind: LeafKind, checks: TypeChecks, value: string): readon
       return [
         [hasMajor(BYTES), lines(call(value, "readBytes(readLength(head))", 1), checkBytes)],
         [isNext(BUFFER_TAG), lines(call(value, "readBuffer()", BUFFER_TAG.length), checkBytes)],
+        attached(TAG_ATTACHED_BYTES, checkBytes),
+        attached(TAG_ATTACHED_BUFFER, checkBytes),
       ];
     }
   }

@@ -14,7 +14,7 @@
  * It reads each property once, so a getter cannot show the checks another value than the one that is sent.
  */
 import type { Encoded } from "./block.ts";
-import { encodedName, FALSE, NULL, ONE_BYTE_HEAD, RECORD, shortHead, TRUE, UNDEFINED } from "./heads.ts";
+import { encodedName, FALSE, NULL, ONE_BYTE_HEAD, RECORD, headOf, TRUE, UNDEFINED } from "./heads.ts";
 import { isFlat, type PayloadLayout, type LeafKind } from "./layout.ts";
 import { OMITTED } from "./outline.ts";
 import { out, reserveItem } from "./output.ts";
@@ -22,7 +22,7 @@ import { hasGetter, REFUSED, writeArrayHead, writeMap, writeRecord, writeValue }
 import { admitsRecord, kindOf, VIEWED } from "./plainData.ts";
 import { check, firstOf, lines, GeneratedProgram, type Branch } from "./program.ts";
 import type { TypeChecks } from "./typeChecks.ts";
-import { writeByteArray, writeHead, writeNumber, writeText } from "./writeLeaves.ts";
+import { writeByteArray, writeHead, writeName, writeNumber, writeText } from "./writeLeaves.ts";
 
 /** Returns the next position, or the previous payload if that has the same bytes. */
 export type PayloadWriter = (position: number, value: unknown) => number | Encoded;
@@ -61,6 +61,11 @@ export function writeUnexpected(position: number, value: unknown, depth = 0): nu
   return end;
 }
 
+function writeUnknownName(position: number, name: string): number {
+  out.unexpectedBytes += name.length;
+  return writeName(position, name);
+}
+
 /** Tests for a record that may be sent, but is not a literal of this realm. */
 function isOtherRecord(value: object): boolean {
   return kindOf(value) === "record" && admitsRecord(value, out.rules.admits);
@@ -81,7 +86,7 @@ function closeRecord(position: number, offset: number, size: number): number {
 }
 
 const SCOPE = {
-  ...{ out, reserveItem, closeRecord, isOtherRecord, hasGetter, kindOf, OMITTED, REFUSED, VIEWED },
+  ...{ out, reserveItem, closeRecord, writeUnknownName, isOtherRecord, hasGetter, kindOf, OMITTED, REFUSED, VIEWED },
   ...{ writeArrayHead, writeByteArray, writeMap, writeNumber, writeRecord, writeText, writeUnexpected },
   ...{ Array, Buffer, Object, Uint8Array },
   // oxlint-disable-next-line typescript/unbound-method
@@ -144,7 +149,7 @@ class WriterGenerator {
     const checked = checks.ofRecord(fields);
     const parts = fields.map(({ name, layout, value }, index) => {
       const code = this.codeOf(layout, checked.ofField(name), value, depth + 1);
-      const prefix = [...(index === 0 ? shortHead(RECORD, fields.length) : []), ...encodedName(name)];
+      const prefix = [...(index === 0 ? headOf(RECORD, fields.length) : []), ...encodedName(name)];
       return { ...code, name, write: lines(RESERVE, store(prefix), code.write) };
     });
     return {
@@ -248,7 +253,7 @@ class WriterGenerator {
       "const value = record[name];",
       "size++;",
       RESERVE,
-      firstOf(branches, `p = writeUnexpected(writeUnexpected(p, name, 0), value, ${inside});`),
+      firstOf(branches, `p = writeUnexpected(writeUnknownName(p, name), value, ${inside});`),
       "}",
       check("out", checked.test),
       "return closeRecord(p, offset, size);",
@@ -308,7 +313,8 @@ function unlessRepeated(program: GeneratedProgram, { write, leaves }: Code): str
   return lines(
     `if (${isSame.join(" && ")} && size >= 0 && size <= out.rules.maxBytes) return previous;`,
     write,
-    `if (out.unexpectedBytes === 0 && !out.isUnusual && p - out.start <= Math.min(out.rules.maxBytes, ${String(LONGEST_REPEATED)})) {`,
+    `const isPlain = out.unexpectedBytes === 0 && !out.isUnusual && out.attachments === undefined;`,
+    `if (isPlain && p - out.start <= Math.min(out.rules.maxBytes, ${String(LONGEST_REPEATED)})) {`,
     "size = -1;",
     ...remembered.map(({ leaf, last }) => `${last} = ${leaf};`),
     "if (previous.block !== out.block) previous.block = out.block;",

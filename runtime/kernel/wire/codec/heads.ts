@@ -24,12 +24,15 @@ export const TAG_MAP = 259;
 /** The tag of an array of bytes in RFC 8746. A `Uint8Array` needs none, so it marks a `Buffer`. */
 export const TAG_BUFFER = 64;
 
-/** Returns a head whose argument is below 256. */
-export function shortHead(major: number, argument: number): readonly number[] {
-  return argument < ONE_BYTE_HEAD ? [major | argument] : [major | ONE_BYTE_HEAD, argument];
+/** Returns the shortest head for an argument below 2^32. */
+export function headOf(major: number, argument: number): readonly number[] {
+  if (argument < ONE_BYTE_HEAD) return [major | argument];
+  const doublings = (argument > 0xff ? 1 : 0) + (argument > 0xffff ? 1 : 0);
+  const digits = [24, 16, 8, 0].map((shift) => (argument >>> shift) & 0xff);
+  return [major | (ONE_BYTE_HEAD + doublings), ...digits.slice(-(1 << doublings))];
 }
 
 /** Returns the encoding of a short ASCII name. */
 export function encodedName(name: string): readonly number[] {
-  return [...shortHead(TEXT, name.length), ...Buffer.from(name, "latin1")];
+  return [...headOf(TEXT, name.length), ...Buffer.from(name, "latin1")];
 }

@@ -36,8 +36,9 @@ export class Learner {
     this.#waste = Math.max(0, this.#waste + work - Math.ceil((size + WORK_PER_PAYLOAD) / TOLERATED_SHARE));
     if (this.#waste < this.#threshold || work === 0) return false;
     // A copy does not keep the payload's block alive.
-    this.#samples.push(new Uint8Array(bytesOf(encoded)));
-    this.#sampledBytes += size;
+    const sample = new Uint8Array(bytesOf(encoded));
+    this.#samples.push(sample);
+    this.#sampledBytes += sample.length;
     if (this.#samples.length < SAMPLES && this.#sampledBytes < SAMPLED_BYTES) return false;
     this.#learn(this.#samples);
     return true;

@@ -152,6 +152,10 @@ export class MessageCodec {
   #decode(reader: PayloadReader, encoded: Encoded, isMessage: boolean): unknown {
     const { block } = encoded;
     seek(block.bytes, encoded.start, encoded.end);
+    if (block.attached !== undefined) {
+      from.attached = block.attached;
+      from.copiesAttached = this.isWritable && !block.isReadOnce;
+    }
     const payload = whole(reader(block.view));
     if (from.isUnusual && isMessage) this.#refuseUnusual(payload);
     this.isProven = from.unexpectedBytes === 0 && !from.isUnproven;
@@ -193,8 +197,10 @@ class OutlinedPayload {
   }
 
   get payload(): unknown {
-    const { start, end } = this.encoded;
-    return end - start < SMALL_PAYLOAD ? this.#decode() : completed(this.#outline, () => this.#decode());
+    const { block, start, end } = this.encoded;
+    return end - start + block.attachedBytes < SMALL_PAYLOAD
+      ? this.#decode()
+      : completed(this.#outline, () => this.#decode());
   }
 
   #decode(): unknown {

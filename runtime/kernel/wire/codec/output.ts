@@ -5,6 +5,7 @@
  * A writer takes a position and returns the next. A payload that outgrows its block moves to a new one, so a position
  * is valid only until the next writer is called.
  */
+import { AttachmentList, type Attachment } from "./attachments.ts";
 import { ByteBlock, type Encoded } from "./block.ts";
 import { PayloadTooLarge } from "./payloadError.ts";
 import { UNRESTRICTED } from "./payloadRules.ts";
@@ -33,6 +34,7 @@ class Output {
   isUnproven = false;
   /** The number of bytes that generated code has left to the general routine. */
   unexpectedBytes = 0;
+  attachments: AttachmentList | undefined;
   /** See outline.ts. Whoever has asked for it takes it from here. */
   outline: unknown;
   isOutlineComplete = false;
@@ -40,7 +42,7 @@ class Output {
 
 export const out = new Output();
 
-const written = { block: out.block, start: 0, end: 0 };
+const latest = { block: out.block, start: 0, end: 0 };
 
 /** Skips the filling with zeros, because no byte is read before it is written. */
 function allocate(size: number): ByteBlock {
@@ -58,12 +60,14 @@ export function begin(rules: Output["rules"]): number {
   return (out.start = out.position);
 }
 
-/** Ends the payload. The result is one shared object. */
-export function finish(end: number): Encoded {
+/** Ends the payload, and describes it in `written`, which by default is one shared object. */
+export function finish(end: number, written = latest): Encoded {
   requireWithinLimit(end);
   out.position = end;
   out.isBusy = false;
-  if (written.block !== out.block) written.block = out.block;
+  const block = out.attachments === undefined ? out.block : out.block.withAttached(out.attachments.values);
+  out.attachments = undefined;
+  if (written.block !== block) written.block = block;
   written.start = out.start;
   written.end = end;
   return written;
@@ -73,6 +77,7 @@ export function finish(end: number): Encoded {
 export function discard(): void {
   out.position = out.start;
   out.isBusy = false;
+  out.attachments = undefined;
 }
 
 /** Makes the encoder usable again after a termination, which may have interrupted any update of its state. */
@@ -97,9 +102,19 @@ export function anticipate(position: number, size: number): number {
   return position + size <= out.limit ? position : move(position, size + (size >>> 4));
 }
 
+/** Adds a value to the attachments of the payload, whose reference is to follow at `position`. Returns its index. */
+export function attach(position: number, tag: number, value: Attachment): number {
+  requireWithinLimit(position);
+  return (out.attachments ??= new AttachmentList()).add(tag, value);
+}
+
+/** The limit applies to the ordinary encoding, so it does not depend on where the receiver runs. */
 function requireWithinLimit(end: number): void {
+  const { attachments, rules } = out;
   const size = end - out.start;
-  if (size > out.rules.maxBytes) throw new PayloadTooLarge(size, out.rules.maxBytes);
+  if (size + (attachments?.surplus ?? 0) <= rules.maxBytes) return;
+  const exact = size + (attachments?.measure() ?? 0);
+  if (exact > rules.maxBytes) throw new PayloadTooLarge(exact, rules.maxBytes);
 }
 
 /** Doubles only the part that it copies. One long value therefore gets a block of about its size. */

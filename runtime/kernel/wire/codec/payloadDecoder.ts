@@ -9,6 +9,7 @@
  * the decoder refuses, for example, a length that exceeds the rest of the payload, and a record that repeats a
  * property.
  */
+import { isAttachmentTag } from "./attachments.ts";
 import { haveCollisions, LONGEST_CHAIN, LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
 import { dateOfSeconds, TAG_DATE } from "./dates.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
@@ -18,6 +19,7 @@ import {
   from,
   malformed,
   readArgument,
+  readAttached,
   readByte,
   readBytes,
   readFloat,
@@ -221,7 +223,7 @@ function readTagged(tag: number, depth: number): unknown {
     case TAG_DATE:
       return readDate();
     default:
-      return readTypedArray(tag);
+      return isAttachmentTag(tag) ? readAttached(tag) : readTypedArray(tag);
   }
 }
 

@@ -24,6 +24,7 @@ import {
   writeBytes,
   writeDate,
   writeHead,
+  writeName,
   writeNumber,
   writeText,
 } from "./writeLeaves.ts";
@@ -55,7 +56,9 @@ function explained(error: unknown, payload: unknown): unknown {
 export function encodePayload(payload: unknown, rules = UNRESTRICTED): Uint8Array {
   const start = begin(rules);
   try {
-    return bytesOf(finish(writeValue(start, payload, 0)));
+    const end = writeValue(start, payload, 0);
+    // The result of a codec's latest write stays valid.
+    return bytesOf(finish(end, { block: out.block, start: 0, end: 0 }));
   } catch (error) {
     throw abandon(error, payload);
   }
@@ -206,7 +209,7 @@ export function writeRecord(
   let position = writeHead(start, RECORD, names.length);
   for (const name of names) {
     if (name.length > LONGEST_HASHED_TEXT) out.isUnusual = true;
-    position = write(writeText(reserveItem(position), name), record[name], depth + 1);
+    position = write(writeName(reserveItem(position), name), record[name], depth + 1);
   }
   return position;
 }

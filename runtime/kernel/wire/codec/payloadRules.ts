@@ -17,10 +17,12 @@ export interface PayloadRules {
   readonly admits: (prototype: object) => boolean;
   /** True for durable state, which refuses getters, and keeps the bits of a NaN. */
   readonly isStored: boolean;
+  /** True if the receiver is a thread of this process, which gets long values as attachments. */
+  readonly attaches: boolean;
 }
 
 export function limitedTo(maxBytes: number, admits: PayloadRules["admits"] = () => true): PayloadRules {
-  return { maxBytes, admits, isStored: false };
+  return { maxBytes, admits, isStored: false, attaches: false };
 }
 
 /** The rules for the runtime's own data, and for values that have been received. */

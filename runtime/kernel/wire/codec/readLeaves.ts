@@ -4,7 +4,8 @@
  */
 import { isAscii, isUtf8, transcode } from "node:buffer";
 import { ASCII_READERS } from "./asciiText.ts";
-import { MAJOR_BITS, ONE_BYTE_HEAD } from "./heads.ts";
+import { TAG_ATTACHED_BUFFER, TAG_ATTACHED_TEXT, type Attachment } from "./attachments.ts";
+import { MAJOR_BITS, ONE_BYTE_HEAD, UNSIGNED } from "./heads.ts";
 import { PayloadError } from "./payloadError.ts";
 import { decodeWtf8 } from "./wtf8.ts";
 
@@ -20,6 +21,9 @@ class Input {
   source: Uint8Array = new Uint8Array(0);
   /** The source as a `Buffer`, once a long text has needed that. */
   buffer: Buffer | undefined;
+  attached: readonly Attachment[] | undefined;
+  /** True if a byte array among those may be changed, and needed again. */
+  copiesAttached = true;
   position = 0;
   end = 0;
   /** The number of levels by which the payload must stay below the nesting limit. */
@@ -47,6 +51,7 @@ export function seek(source: Uint8Array, start: number, end: number): void {
     from.source = source;
     from.buffer = undefined;
   }
+  from.attached = undefined;
   from.position = start;
   from.end = end;
   from.isUnusual = false;
@@ -151,6 +156,18 @@ function decodeLongUtf8(bytes: Buffer): string {
 
 function requireUtf8(bytes: Uint8Array): void {
   if (!isUtf8(bytes)) throw malformed("text is not UTF-8");
+}
+
+/** Reads the index of an attachment, after its tag. */
+export function readAttached(tag: number): Attachment {
+  if (from.attached === undefined) throw malformed(`unknown tag ${String(tag)}`);
+  const first = readByte();
+  const value = (first & MAJOR_BITS) === UNSIGNED ? from.attached[readArgument(first)] : undefined;
+  const isText = tag === TAG_ATTACHED_TEXT;
+  if (value === undefined || (typeof value === "string") !== isText) throw malformed("an attachment is missing");
+  if (typeof value === "string") return value;
+  const bytes = from.copiesAttached ? new Uint8Array(value) : value;
+  return tag === TAG_ATTACHED_BUFFER ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length) : bytes;
 }
 
 export function readWtf8(length: number): string {

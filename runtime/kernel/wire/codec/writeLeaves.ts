@@ -2,9 +2,16 @@
  * Writes the values that contain no others, for generated code and for the general routine. The caller must have
  * reserved room for one item.
  */
+import {
+  SHORTEST_ATTACHED,
+  TAG_ATTACHED_BUFFER,
+  TAG_ATTACHED_BYTES,
+  TAG_ATTACHED_TEXT,
+  type Attachment,
+} from "./attachments.ts";
 import { TAG_DATE } from "./dates.ts";
 import { BYTES, FLOAT, NEGATIVE, ONE_BYTE_HEAD, TAG, TAG_BUFFER, TEXT, UNSIGNED } from "./heads.ts";
-import { out, reserve } from "./output.ts";
+import { attach, out, reserve } from "./output.ts";
 import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
 
 /** Up to these lengths, a loop is faster than a native call. */
@@ -79,7 +86,20 @@ export function writeDate(position: number, value: Date): number {
 
 /** Writes a `Uint8Array` or a `Buffer`. */
 export function writeByteArray(position: number, value: Uint8Array): number {
-  return writeBytes(Buffer.isBuffer(value) ? writeHead(position, TAG, TAG_BUFFER) : position, value);
+  const isBuffer = Buffer.isBuffer(value);
+  // The sender may change its array afterwards, and structured clone would copy all of the array's buffer.
+  if (isAttached(value))
+    return writeAttached(position, isBuffer ? TAG_ATTACHED_BUFFER : TAG_ATTACHED_BYTES, new Uint8Array(value));
+  return writeBytes(isBuffer ? writeHead(position, TAG, TAG_BUFFER) : position, value);
+}
+
+function isAttached(value: Attachment): boolean {
+  return out.rules.attaches && value.length >= SHORTEST_ATTACHED;
+}
+
+function writeAttached(position: number, tag: number, value: Attachment): number {
+  const index = attach(position, tag, value);
+  return writeHead(writeHead(position, TAG, tag), UNSIGNED, index);
 }
 
 export function writeBytes(position: number, value: Uint8Array): number {
@@ -93,7 +113,7 @@ export function writeBytes(position: number, value: Uint8Array): number {
 
 export function writeText(position: number, value: string): number {
   const { length } = value;
-  if (length > SHORT_TEXT) return writeOtherText(position, value);
+  if (length > SHORT_TEXT) return writeLongText(position, value);
   const content = writeHead(position, TEXT, length);
   const { bytes } = out;
   let units = 0;
@@ -103,6 +123,15 @@ export function writeText(position: number, value: string): number {
     bytes[content + i] = unit;
   }
   return units < 0x80 ? content + length : writeOtherText(position, value);
+}
+
+/** Writes the name of a property, which is never attached. */
+export function writeName(position: number, name: string): number {
+  return name.length > SHORT_TEXT ? writeOtherText(position, name) : writeText(position, name);
+}
+
+function writeLongText(position: number, value: string): number {
+  return isAttached(value) ? writeAttached(position, TAG_ATTACHED_TEXT, value) : writeOtherText(position, value);
 }
 
 function writeOtherText(position: number, value: string): number {

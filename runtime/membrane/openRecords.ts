@@ -5,7 +5,7 @@
 import { isImmutable, rawOf } from "../kernel/state/membraneViews.ts";
 import { CANNOT_FREEZE, hasNameList, Overwritten, restoreRecord, Restructured } from "./trackedRecord.ts";
 import type { RawRecord } from "../kernel/state/properties.ts";
-import { isCollection } from "../kernel/wire/codec/plainData.ts";
+import { isCollection, isObject } from "../kernel/wire/codec/plainData.ts";
 import type { ViewTracker } from "../kernel/state/membrane.ts";
 
 /** Opening a record costs time for each property, however few the handler uses. */
@@ -36,17 +36,17 @@ export class OpenRecords {
     let holdsCollections = false;
     for (const name in record) {
       const value = record[name];
-      const isContainer = typeof value === "object" && value !== null;
       if (content.length === 2 * MAX_PROPERTIES) return this.#decline(record);
-      const needsProxy = isContainer && !isCollection(value) && !isImmutable(value);
-      if (needsProxy) return this.#decline(record);
-      holdsCollections ||= isContainer && isCollection(value);
+      if (isObject(value)) {
+        if (isCollection(value)) holdsCollections = true;
+        else if (!isImmutable(value)) return this.#decline(record);
+      }
       content.push(name, value);
     }
     if (holdsCollections) {
       for (const name in record) {
         const value = record[name];
-        if (isCollection(value)) replace(record, name, value, tracker.expose(value, record, name));
+        if (isObject(value) && isCollection(value)) replace(record, name, value, tracker.expose(value, record, name));
       }
     }
     this.#records.push(record);
@@ -60,7 +60,8 @@ export class OpenRecords {
    * @throws TypeError when the handler froze a record. The activation must then be rolled back.
    */
   close(tracker: ViewTracker): void {
-    for (const [index, record] of this.#records.entries()) {
+    for (let index = 0; index < this.#records.length; index++) {
+      const record = this.#records[index] as RawRecord;
       const content = this.#contents[index] ?? [];
       if (!Object.isExtensible(record)) throw new TypeError(CANNOT_FREEZE);
       if (hasNames(record, content)) closeRecord(record, content, tracker);
@@ -157,5 +158,5 @@ function closeRestructured(record: RawRecord, content: readonly unknown[], track
 
 /** Tests whether `value` is the view of `collection`. */
 function isViewOf(value: unknown, collection: unknown): boolean {
-  return isCollection(value) && isCollection(collection) && rawOf(value) === collection;
+  return isObject(value) && rawOf(value) === collection && isCollection(collection);
 }

@@ -157,7 +157,8 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   protected contains(key: unknown): boolean {
     const { overlay, raw } = this;
     if (overlay === undefined) return raw.has(key);
-    return overlay.tail.has(key) || (raw.has(key) && !overlay.removed.has(key));
+    if (overlay.tail !== NO_TAIL && overlay.tail.has(key)) return true;
+    return raw.has(key) && !overlay.removed.has(key);
   }
 
   protected currentSize(): number {
@@ -201,7 +202,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   private remove(key: unknown): void {
     const overlay = this.overlay ?? this.startOverlay();
-    if (overlay.tail.size === 0 || !overlay.tail.delete(key)) overlay.removed.add(key);
+    if (overlay.tail === NO_TAIL || !overlay.tail.delete(key)) overlay.removed.add(key);
   }
 
   protected writableTail(overlay: Overlay<C>): C {

@@ -94,10 +94,11 @@ export class Durability implements ActivationLog {
     if (!isCommitted) return;
     this.state.freezeStored();
     this.#hasCommitted = true;
-    if (this.#unwrittenBytes > this.#limits.pieceBytes) this.#endRecord();
-    const bytes = this.#bytesSince + this.#unwrittenBytes + HELD_BYTES * this.state.charged;
+    const unwritten = this.#unwrittenBytes();
+    const bytes = this.#bytesSince + unwritten + HELD_BYTES * this.state.charged;
+    if (unwritten > this.#limits.pieceBytes) this.#endRecord();
     if (this.state.isDrafting) this.#continueSnapshot();
-    else if (bytes > Math.max(this.#limits.dueBytes, this.#snapshotBytes)) this.#beginSnapshot();
+    else if (bytes > this.#limits.dueBytes && bytes > this.#snapshotBytes) this.#beginSnapshot();
   }
 
   endTurn(release: () => void): void {
@@ -106,14 +107,20 @@ export class Durability implements ActivationLog {
     else this.#waiting.push({ position: this.#position, release });
   }
 
-  get #unwrittenBytes(): number {
+  peekRecord(): Uint8Array | undefined {
+    this.#journals.rollback();
+    if (this.#unwrittenBytes() === 0) return undefined;
+    return takeRecord(CHANGES, this.state.changes.copy(), this.#journals.entries.copy());
+  }
+
+  #unwrittenBytes(): number {
     return this.state.changes.size + this.#journals.entries.size;
   }
 
   /** Appends the changes and journal entries of the activations since the last record, if there are any. */
   #endRecord(): void {
     this.#journals.rollback(); // After a violation of ownership, the host neither commits nor rolls back.
-    if (this.#unwrittenBytes > 0) this.#append(takeRecord(CHANGES, this.state.changes, this.#journals.entries));
+    if (this.#unwrittenBytes() > 0) this.#append(takeRecord(CHANGES, this.state.changes, this.#journals.entries));
   }
 
   #beginSnapshot(): void {

@@ -16,6 +16,7 @@ import { RecordWriter, type SnapshotDraft, type LoggedState } from "./recordWrit
 import {
   type Change,
   type FieldSlot,
+  type OverlaidCollection,
   type StateActivity,
   listenToTargets,
   NO_ACTIVITY,
@@ -134,11 +135,16 @@ export class DurableState implements DurableFields {
   }
 
   get isChangedFromOutside(): boolean {
-    const { changes, overlaid, bytes } = this.#activity ?? NO_ACTIVITY;
-    if (changes.length === 0 && overlaid.length === 0 && bytes.size === 0) return false;
+    const activity = this.#activity ?? NO_ACTIVITY;
+    const { changes, overlaid, bytes } = activity;
+    return changes.length + overlaid.length + bytes.size > 0 && this.#changesDurable(activity);
+  }
+
+  /** Its closure would make {@link isChangedFromOutside} allocate a context for every activation. */
+  #changesDurable({ changes, overlaid, bytes }: StateActivity): boolean {
     return (
       this.#hasDurable(changes) ||
-      overlaid.some(({ raw }) => this.has(raw)) ||
+      overlaid.some(this.#isDurableCollection) ||
       [...bytes].some(([raw, before]) => this.has(raw) && Buffer.compare(raw, before) !== 0)
     );
   }
@@ -193,7 +199,15 @@ export class DurableState implements DurableFields {
 
   /** Tests cheaply whether an activation needs a writer. Most activations of most components do not. */
   #mayBeDurable({ changes, overlaid, bytes }: StateActivity): boolean {
-    if (overlaid.length > 0 || bytes.size > 0 || this.#hasDurable(changes)) return true;
+    if (bytes.size > 0 || (changes.length > 0 && this.#hasDurable(changes))) return true;
+    if (overlaid.length > 0 && overlaid.some(this.#isDurableCollection)) return true;
+    return this.#own.length > 0 && this.#hasOwnChanges();
+  }
+
+  readonly #isDurableCollection = ({ raw }: OverlaidCollection): boolean => this.has(raw);
+
+  #hasOwnChanges(): boolean {
+    this.#hasFoundDurable = false;
     for (const own of this.#own) own.report(this.#finder);
     return this.#hasFoundDurable;
   }

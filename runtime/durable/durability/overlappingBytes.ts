@@ -27,8 +27,12 @@ export class OverlappingBytes {
    * @throws TypeError when the activation has changed an array that overlaps an older one, and either is durable.
    */
   check(): void {
-    const { bytes, slots } = this.tracker;
     this.#hasSearched = false;
+    if (this.#areSeparate || this.tracker.bytes.size > 0) this.#checkArrays();
+  }
+
+  #checkArrays(): void {
+    const { bytes, slots } = this.tracker;
     // An activation can reach old memory only through the arrays that it has read.
     if (this.#areSeparate) this.#areSeparate = !anyOverlap(new Set([...bytes.keys(), ...this.#storedBytes()]));
     if (this.#areSeparate || bytes.size === 0) return;

@@ -66,6 +66,8 @@ export interface ActivationLog {
    * keep their order.
    */
   endTurn(release: () => void): void;
+  /** Encodes the changes that no record holds yet, without appending them. The simulator attributes them to activations. */
+  peekRecord(): Uint8Array | undefined;
   /** Raises the limit on the record of the running activation. See `SizeLimits`. */
   logsLoan(): void;
 }

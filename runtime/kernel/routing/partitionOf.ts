@@ -27,7 +27,9 @@ const floatBytes = new Uint8Array(float.buffer);
  * const partition = partitionOf("alice", 4);
  */
 export function partitionOf(key: KeyValue, partitions: number): number {
-  return partitions === 1 ? 0 : hashKey(key) % partitions;
+  if (partitions === 1) return 0;
+  // The shifts let V8 divide integers. The remainder of two doubles takes longer than the hash.
+  return ((mix(addKey(FNV_OFFSET, key)) >>> 0) % (partitions >>> 0)) >>> 0;
 }
 
 /**
@@ -54,7 +56,7 @@ export function partitionOfMessage<From>(
  * @throws TypeError when the value is not a valid key, such as an object.
  */
 export function hashKey(key: KeyValue): number {
-  return mix(addKey(FNV_OFFSET, key));
+  return mix(addKey(FNV_OFFSET, key)) >>> 0;
 }
 
 function addKey(hash: number, key: KeyValue): number {
@@ -143,5 +145,5 @@ function mix(hash: number): number {
   current = Math.imul(current, 0x85ebca6b);
   current ^= current >>> 13;
   current = Math.imul(current, 0xc2b2ae35);
-  return (current ^ (current >>> 16)) >>> 0;
+  return current ^ (current >>> 16);
 }

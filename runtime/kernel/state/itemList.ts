@@ -46,6 +46,12 @@ export class ItemList {
     this.append(payload, 1);
   }
 
+  copy(): ItemList {
+    const copy = new ItemList();
+    copy.append({ block: this.#block, start: 0, end: this.size }, this.count);
+    return copy;
+  }
+
   /** Writes the array as the next of the encoder's {@link items}, and empties the list. */
   moveToItems(): void {
     items.array(this.count);

@@ -1,27 +1,28 @@
 /** Seeded runtime bugs, as interceptors for the simulator. The verifier's tests require that it catches each of them. */
 import {
-  type Acknowledgement,
   type ComponentHost,
   coordinationKind,
+  createMessage,
   type DeployedInstance,
   type DeployedNode,
   type Deployment,
   HEADER_BYTES,
-  type Incoming,
-  type Outgoing,
+  type Message,
+  type MessageParts,
   type Segment,
   SEGMENT_HEAD,
 } from "../../runtime/index.ts";
 import { LoanRound } from "../../runtime/coordination/loans/loanRound.ts";
 import { PartitionParticipant } from "../../runtime/coordination/barriers/partitionParticipant.ts";
-import { OutputGate } from "../../runtime/durable/durability/outputGate.ts";
+import { Outbox } from "../../runtime/kernel/host/outbox.ts";
+import { encodePayload } from "../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { ACKNOWLEDGEMENT } from "../../runtime/kernel/wire/reservedHandlers.ts";
 import { isReliable } from "../../tools/simulator/forwards.ts";
 import type { SimulatedClock } from "../../tools/simulator/host/simulatedClock.ts";
 import type { SimulatedStorage } from "../../tools/simulator/host/simulatedStorage.ts";
 import { layOutTorn, type RecoveredLog } from "../../tools/simulator/host/tornLog.ts";
 import type { BootingProcess, InterceptorContext, InterceptorFactory } from "../../tools/simulator/index.ts";
 import type { Packet } from "../../tools/simulator/network.ts";
-import type { Stamp } from "../../runtime/kernel/wire/stamp.ts";
 
 type Mutant = InterceptorFactory;
 type Selector = (instance: DeployedInstance) => boolean;
@@ -182,7 +183,7 @@ export const acceptsStaleForwards: Mutant = (context) => {
       next(renewed);
     },
     lose(packet, next) {
-      // The process that would retransmit a stale forward has crashed.
+      // The process that would send a stale forward again has crashed.
       if (!stale.has(packet) || !isReliable(packet.content)) next();
     },
   };
@@ -190,78 +191,59 @@ export const acceptsStaleForwards: Mutant = (context) => {
 
 // Channels
 
-/** Handles ordered forwards once each, but in their order of arrival. */
-export const ignoresOrder: Mutant = () => {
-  const handled = new WeakSet<Outgoing>();
-  return {
-    accept(_packet, message, next) {
-      if (orderedStamp(message) === undefined) return next();
-      if (handled.has(message)) return [];
-      handled.add(message);
-      return [message];
-    },
-  };
-};
+/** A link lets ordered forwards overtake each other. */
+export const ignoresOrder: Mutant = () => ({
+  transmit: (arrival, next) => next(isOrderedForward(arrival.packet) ? { ...arrival, fifo: false } : arrival),
+});
 
-/** Handles ordered forwards on arrival, and drops those that a later one has overtaken. */
-export const skipsGaps: Mutant = () => {
-  const positions = new Map<string, number>();
-  return {
-    accept({ destination }, message, next) {
-      const stamp = orderedStamp(message);
-      if (stamp === undefined) return next();
-      const stream = `${stamp.channel} ${String(stamp.sender)} ${String(destination.number)}`;
-      if (stamp.sequence <= (positions.get(stream) ?? 0)) return [];
-      positions.set(stream, stamp.sequence);
-      return [message];
-    },
-  };
-};
+/** A link drops one in four ordered forwards. */
+export const dropsForwards: Mutant = ({ scheduler }) => ({
+  arrive(packet, next) {
+    if (!isOrderedForward(packet) || scheduler.choose(4, "network") > 0) next(packet);
+  },
+});
 
 /** Treats a forward as acknowledged when it is sent, which releases the messages that should wait for it. */
-export const acknowledgesOnSend: Mutant = (context) => ({
-  send(outgoing, origin, next) {
-    next(outgoing);
-    const { stamp, destination } = outgoing;
-    if (stamp !== undefined) context.acknowledge(origin, acknowledgementOf(stamp, destination));
-  },
+export const acknowledgesOnSend = patchHosts(({ channels, instance }) => {
+  if (channels === undefined) return;
+  const { pass } = channels;
+  const counts = new Map<DeployedInstance, number>();
+  const acknowledge = ({ destination }: Message): void => {
+    const count = (counts.get(destination) ?? 0) + 1;
+    counts.set(destination, count);
+    const payload = encodePayload([destination.number, "acknowledged", count]);
+    channels.accept(createMessage({ destination: instance, handler: ACKNOWLEDGEMENT, from: instance.node, payload }));
+  };
+  override(channels, {
+    pass(messages, activation) {
+      pass(messages, activation);
+      for (const message of messages) if (message.stream?.channel === "acknowledged") acknowledge(message);
+    },
+  });
 });
 
-/** Acknowledges an ordered forward on arrival, although it may have to wait for earlier ones. */
-export const acknowledgesOnArrival: Mutant = (context) => ({
-  accept({ origin, destination }, message, next) {
-    const stamp = orderedStamp(message);
-    if (stamp !== undefined) {
-      context.transmit({
-        origin: destination,
-        destination: origin,
-        incarnation: context.incarnationOf(destination.node),
-        content: { kind: "acknowledgement", acknowledgement: acknowledgementOf(stamp, destination) },
-      });
-    }
-    return next();
-  },
-});
+/** Acknowledges a forward before its record is stable. */
+export const acknowledgesBeforeSync = bypassesGate(({ handler }) => handler === ACKNOWLEDGEMENT);
 
 /** Leaves messages parked after the state that they wait for has arrived. */
 export const losesWakeUps = patchHosts(({ channels }) => {
   if (channels === undefined) return;
   const takeWoken = channels.takeWoken.bind(channels);
-  const forgotten: Incoming[] = [];
+  const forgotten: Message[] = [];
   override(channels, {
     takeWoken() {
       forgotten.push(...takeWoken());
       return [];
     },
     get parked() {
-      const parked = Reflect.get(Object.getPrototypeOf(channels) as object, "parked", channels) as readonly Incoming[];
+      const parked = Reflect.get(Object.getPrototypeOf(channels) as object, "parked", channels) as readonly Message[];
       return [...forgotten, ...parked];
     },
   });
 });
 
-/** Never retransmits on reliable channels. */
-export const neverRetransmits: Mutant = () => ({
+/** A link between siblings does not send again what a broken connection has lost. */
+export const neverResends: Mutant = () => ({
   lose({ content }, next) {
     if (!isReliable(content)) next();
   },
@@ -272,13 +254,13 @@ export const reordersFifoMessages: Mutant = () => ({ transmit: (arrival, next) =
 
 /** Handles some forwards twice, on channels that guarantee exactly-once handling. */
 export const duplicatesForwards = duplicates(
-  ({ content }) => content.kind === "forward" && content.outgoing.stamp?.channel !== "repeatable",
+  ({ content }) => content.kind === "forward" && content.outgoing.stream?.channel !== "repeatable",
 );
 
 /** Handles some messages between nodes twice. */
 export const duplicatesMessages = duplicates(({ content }) => content.kind === "message");
 
-/** Duplicates one in four of the selected packets. The duplicates bypass the receiver's deduplication. */
+/** Duplicates one in four of the selected packets. The receiver's channels do not count the duplicates. */
 function duplicates(isAffected: (packet: Packet) => boolean): Mutant {
   return (context) => {
     const copies = new WeakSet<Packet>();
@@ -286,7 +268,7 @@ function duplicates(isAffected: (packet: Packet) => boolean): Mutant {
       accept(packet, message, next) {
         if (copies.has(packet)) return [message];
         if (isAffected(packet) && context.scheduler.choose(4, "network") === 0) {
-          const copy = { ...packet };
+          const copy: Packet = { ...packet, isDuplicate: true };
           copies.add(copy);
           context.transmit(copy);
         }
@@ -309,7 +291,7 @@ export const ignoresFreeze: Mutant = () => {
     },
     accept({ destination }, message, next) {
       const isFrozen = hosts.get(destination)?.coordination?.isStopped === true;
-      return isFrozen && message.stamp === undefined ? [message] : next();
+      return isFrozen && message.stream === undefined ? [message] : next();
     },
   };
 };
@@ -320,7 +302,9 @@ export const skipsCommits = mutateCommits((commit, _state, context) => [context.
 /** The last partition applies a commit twice if no other round is open. */
 export const repeatsCommits = mutateCommits((commit, { openRounds }, context) =>
   // The fractional round is new to the partition, yet precedes the next real round.
-  openRounds === 0 ? [commit, context.derive(commit, { round: (commit.round ?? 0) + 0.5 })] : [commit],
+  openRounds === 0
+    ? [commit, context.derive(commit, { round: (commit.round ?? 0) + 0.5, stream: undefined })]
+    : [commit],
 );
 
 /** The last partition swaps two commits when several rounds are open. */
@@ -337,12 +321,12 @@ interface CommitState {
   readonly incarnation: number;
   /** The number of rounds in which the partition has voted and not yet received the commit. */
   openRounds: number;
-  delayed?: Incoming | undefined;
+  delayed?: Message | undefined;
 }
 
 /** Replaces each commit that the last partition of a component is about to handle. */
 function mutateCommits(
-  replace: (commit: Incoming, state: CommitState, context: InterceptorContext) => readonly Incoming[],
+  replace: (commit: Message, state: CommitState, context: InterceptorContext) => readonly Message[],
 ): Mutant {
   return (context) => {
     const states = new Map<DeployedInstance, CommitState>();
@@ -371,15 +355,7 @@ function mutateCommits(
 
 /** Runs the later loans of a round on copies that lack the changes of the earlier ones. */
 export const keepsStaleCopies: Mutant = () => ({
-  execute(_, next) {
-    const apply = Reflect.get(LoanRound.prototype, "apply");
-    LoanRound.prototype.apply = () => undefined;
-    try {
-      return next();
-    } finally {
-      LoanRound.prototype.apply = apply;
-    }
-  },
+  execute: (_, next) => overrideDuring(LoanRound.prototype, { apply: () => undefined }, next),
 });
 
 /** Lets a partition handle the messages of `served` while it lends to the handler `borrowing`. */
@@ -403,26 +379,26 @@ export function servesWhileLending(borrowing: string, served: string): Mutant {
 
 /** Releases the selected messages of a round before the records that they depend on are stable. */
 export function leavesBeforeSync(kind: "vote" | "commit" | "reply"): Mutant {
-  const isEarly = ({ handler }: Outgoing): boolean => (coordinationKind(handler) ?? "reply") === kind;
-  return () => ({
-    execute({ instance }, next) {
-      if (kind === "reply" && instance.component !== "coordinator") return next();
-      const pass = Reflect.get(OutputGate.prototype, "pass");
-      OutputGate.prototype.pass = function (position, messages, activation) {
-        pass.call(this, 0, messages.filter(isEarly), activation);
-        pass.call(
-          this,
-          position,
-          messages.filter((message) => !isEarly(message)),
-          activation,
-        );
-      };
-      try {
-        return next();
-      } finally {
-        OutputGate.prototype.pass = pass;
-      }
-    },
+  return bypassesGate(({ handler, stream }, { component }) =>
+    kind === "reply"
+      ? component === "coordinator" && stream === undefined && handler !== ACKNOWLEDGEMENT
+      : coordinationKind(handler) === kind,
+  );
+}
+
+/** Takes the selected messages out of each batch, and passes them to the channels at once. */
+export function bypassesGate(isEarly: (message: Message, sender: DeployedInstance) => boolean): Mutant {
+  return patchHosts(({ turns, channels, counters, instance }) => {
+    if (channels === undefined) return;
+    const end = turns.end.bind(turns);
+    const intact = Reflect.get(Outbox.prototype, "takeBatch");
+    function takeBatch(this: Outbox): readonly Message[] {
+      const batch = intact.call(this);
+      const early = batch.filter((message) => isEarly(message, instance));
+      channels?.pass(early, counters.activations);
+      return batch.filter((message) => !early.includes(message));
+    }
+    turns.end = () => overrideDuring(Outbox.prototype, { takeBatch }, end);
   });
 }
 
@@ -436,8 +412,9 @@ export const appliesLoansTwice = patchHosts(({ coordination }) => {
   if (!(coordination instanceof PartitionParticipant)) return;
   const begin = coordination.begin.bind(coordination);
   coordination.begin = (message, event) => {
-    const chosen = begin(message, event);
-    return coordinationKind(message.handler) === "commit" ? { ...chosen, method: event.method } : chosen;
+    const { method } = event;
+    begin(message, event);
+    if (coordinationKind(message.handler) === "commit") event.method = method;
   };
 });
 
@@ -445,7 +422,7 @@ export const appliesLoansTwice = patchHosts(({ coordination }) => {
 export const servesBeforeRepeat = patchGates((gate, { incarnation }) => {
   const admit = gate.admit.bind(gate);
   gate.admit = (message) =>
-    incarnation > 0 && !gate.isReleased && message.stamp === undefined && !gate.isEscalating
+    incarnation > 0 && !gate.isReleased && message.stream === undefined && !gate.isEscalating
       ? { now: true }
       : admit(message);
 });
@@ -460,13 +437,13 @@ function patchGates(patch: (gate: PartitionParticipant["gate"], process: Booting
 
 /** Delivers each fragment of a sealed message as a separate message. */
 export const skipsMerging: Mutant = () => ({
-  send: (outgoing, _origin, next) => next(outgoing.internal ? outgoing : { ...outgoing, fragment: undefined }),
+  send: (outgoing, _origin, next) => next(outgoing.with({ fragment: undefined })),
 });
 
 /** Makes every partition but the first send under its own name instead of its node's. */
 export const leaksPartitionNames = mutateMessages((outgoing, { partition }) => {
   const { from } = outgoing;
-  return partition === 0 ? outgoing : { ...outgoing, from: { ...from, id: `${from.id}.${String(partition)}` } };
+  return partition === 0 ? {} : { from: { ...from, id: `${from.id}.${String(partition)}` } };
 });
 
 /** Makes the selected senders route keyed messages to the partition after the key's owner. */
@@ -474,15 +451,15 @@ export function misroutes(isAffected: Selector): Mutant {
   return mutateMessages((outgoing, origin, deployment) => {
     const { destination, handler } = outgoing;
     const isKeyed = deployment.roles.get(destination.role)?.handlers.get(handler)?.key !== undefined;
-    if (!isKeyed || !isAffected(origin)) return outgoing;
+    if (!isKeyed || !isAffected(origin)) return {};
     const partitions = partitionsOf(deployment, destination);
-    return { ...outgoing, destination: partitions[(destination.partition + 1) % partitions.length] ?? destination };
+    return { destination: partitions[(destination.partition + 1) % partitions.length] ?? destination };
   });
 }
 
 /** Changes each unfragmented message between nodes as it enters the network, after the run has recorded the original. */
 function mutateMessages(
-  change: (outgoing: Outgoing, origin: DeployedInstance, deployment: Deployment) => Outgoing,
+  change: (outgoing: Message, origin: DeployedInstance, deployment: Deployment) => Partial<MessageParts>,
 ): Mutant {
   return (context) => ({
     transmit(arrival, next) {
@@ -492,9 +469,8 @@ function mutateMessages(
         next(arrival);
         return;
       }
-      const changed = change(content.outgoing, origin, context.deployment);
-      const { destination } = changed;
-      const outgoing = context.derive(content.outgoing, changed);
+      const outgoing = context.derive(content.outgoing, change(content.outgoing, origin, context.deployment));
+      const { destination } = outgoing;
       next({
         ...arrival,
         packet: { ...packet, destination, content: { ...content, outgoing } },
@@ -518,12 +494,20 @@ function override<T extends object>(target: T, members: Partial<T>): void {
   Object.defineProperties(target, Object.getOwnPropertyDescriptors(members));
 }
 
-function orderedStamp({ stamp }: Outgoing): Stamp | undefined {
-  return stamp?.channel === "repeatable" ? undefined : stamp;
+/** Replaces methods of a prototype while some work runs. The replay of the original must see the intact ones. */
+function overrideDuring<T extends object, Result>(prototype: T, methods: Partial<T>, work: () => Result): Result {
+  const intact = Object.fromEntries(Object.keys(methods).map((name) => [name, Reflect.get(prototype, name)]));
+  Object.assign(prototype, methods);
+  try {
+    return work();
+  } finally {
+    Object.assign(prototype, intact);
+  }
 }
 
-function acknowledgementOf({ channel, sender, sequence }: Stamp, receiver: DeployedInstance): Acknowledgement {
-  return { channel, sender, sequence, receiver: receiver.number };
+function isOrderedForward({ content }: Packet): boolean {
+  const channel = content.outgoing.stream?.channel;
+  return content.kind === "forward" && (channel === "ordered" || channel === "acknowledged");
 }
 
 function partitionsOf({ instances }: Deployment, { node, component }: DeployedInstance): readonly DeployedInstance[] {

@@ -159,7 +159,7 @@ test("renders the coverage of channels", () => {
   } as const;
   expect(renderVerification({ ...complete, ...verification }, "echo", plain)).toContain(`
   1 forward between components
-  channels: 2 repeatable, 3 acknowledged; 4 stalled on a sequence gap, 1 redelivered
+  channels: 2 repeatable, 3 acknowledged; 4 stalled at a barrier, 1 redelivered
   5 messages held until a forward was acknowledged, 6 parked
   2 runs needed a witness that reorders commutative activations
 `);

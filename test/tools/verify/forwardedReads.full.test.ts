@@ -1,28 +1,45 @@
 /** A forward may read a record that is not stable, if its instance then releases nothing until it is. */
-import { Durability } from "../../../runtime/durable/durability/durability.ts";
+import { decodePayload } from "../../../runtime/index.ts";
+import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
 import { checkFixture, readFixture, removeScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated } from "../../support/generatedClients.ts";
+import { bypassesGate } from "../../support/runtimeMutants.ts";
 import { serverFixture } from "../../support/serverFixture.ts";
 import { byTier } from "../../support/tier.ts";
 
 afterAll(removeScratchFolder);
-afterEach(() => jest.restoreAllMocks());
 
-async function violationsOf(name: string): Promise<readonly string[]> {
+async function violationsOf(name: string, interceptor: InterceptorFactory): Promise<readonly string[]> {
   const fixture = readFixture(name);
   const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
   return workloads.flatMap(({ system }) =>
-    verifySystem({ system, rewritten, clients: 3, seeds: 300, faults: true }).violations.map(({ summary }) => summary),
+    verifySystem({ system, rewritten, interceptor, clients: 3, seeds: 300, faults: true }).violations.map(
+      ({ summary }) => summary,
+    ),
   );
 }
 
-it.each([
-  ["skipped-write-reveals-an-unlogged-record", /the instance that read locked for it released a message/],
-  ["first-iteration-precedes-the-start-record", /released a message before epoch, which it read/],
-])("refutes %s if the receiver does not hold its later output", async (name, report) => {
-  jest.spyOn(Durability.prototype, "fence").mockReturnValue(undefined);
-  expect((await violationsOf(name)).join("\n")).toMatch(report);
+interface Output {
+  readonly tag: string;
+  readonly v: unknown;
+}
+
+// Each predicate selects the output of code that touches no durable field.
+it.each<[string, (output: Output) => boolean, RegExp]>([
+  [
+    "skipped-write-reveals-an-unlogged-record",
+    ({ v }) => typeof v === "string",
+    /the instance that read locked for it released a message/,
+  ],
+  [
+    "first-iteration-precedes-the-start-record",
+    ({ tag }) => /^\d+$/.test(tag),
+    /released a message before epoch, which it read/,
+  ],
+])("refutes %s if the receiver does not hold its later output", async (name, isEarly, report) => {
+  const mutant = bypassesGate(({ handler, payload }) => handler === "out" && isEarly(decodePayload(payload) as Output));
+  expect((await violationsOf(name, mutant)).join("\n")).toMatch(report);
 });
 
 it("reports no counterexample for a forward that a crash discards while its sender holds it", async () => {

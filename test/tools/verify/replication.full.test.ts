@@ -48,7 +48,7 @@ describe("accepts a correct partial partitioning", () => {
     const result = verifySystem({
       system,
       rewritten,
-      seeds: byTier({ standard: 20, nightly: 60 }),
+      seeds: byTier({ standard: 25, nightly: 60 }),
       faults: true,
       clients: 3,
       operations: 4,

@@ -43,14 +43,14 @@ const wrong: readonly UnsafeCase[] = [
     report: /released a message before|had already been sent/,
   },
   {
-    title: "channels that never retransmit",
-    interceptor: mutants.neverRetransmits,
+    title: "links that never send a lost forward again",
+    interceptor: mutants.neverResends,
     systems: [
       [petition, countedInSets],
       [bank, relayed],
       [registry, storedOnShelves],
     ],
-    report: /the rewritten system never did|has stored nothing/,
+    report: /the rewritten system never did|has stored nothing|sent different messages/,
   },
   {
     title: "messages that are delivered twice",

@@ -84,7 +84,7 @@ function renderChannels({ channels, witnessRuns }: Coverage): readonly string[] 
   const { held, parked, stalled, repeated } = channels;
   return [
     `channels: ${kinds.map((kind) => `${channels[kind]} ${kind}`).join(", ")}; ` +
-      `${stalled} stalled on a sequence gap, ${repeated} redelivered`,
+      `${stalled} stalled at a barrier, ${repeated} redelivered`,
     ...(held + parked === 0
       ? []
       : [`${count(held, "message")} held until a forward was acknowledged, ${parked} parked`]),

@@ -6,7 +6,7 @@ export type Concern = (typeof CONCERNS)[number];
 
 /**
  * - `arrival`: a packet arrives
- * - `resend`: a lost packet is retransmitted
+ * - `resend`: a link resumes, and sends a lost packet again
  * - `operation`: a client issues its next operation
  * - `start`: a process runs its start handlers
  * - `sync`: a disk completes a sync

@@ -195,7 +195,7 @@ export const NO_CHANNELS = {
   repeatable: 0,
   ordered: 0,
   acknowledged: 0,
-  /** Forwards that arrived out of order and waited for earlier ones. */
+  /** Forwards that waited for the end of a barrier. */
   stalled: 0,
   /** Forwards that were handled a second time. */
   repeated: 0,
@@ -291,7 +291,7 @@ export interface Step extends Pick<
   Fragment,
   "accesses" | "inputs" | "failure" | "outcome" | "orders" | "wasPredicted"
 > {
-  /** The messages released immediately. `SimulatedCluster.sync` and `acknowledge` release the others. */
+  /** The messages released immediately. `SimulatedCluster.sync` and `offer` release the others. */
   readonly sent: readonly Message[];
   /** The number of messages not yet released. */
   readonly held: number;

@@ -21,6 +21,8 @@ export class ClientInput {
   /** The instances of the node, by component and partition. */
   readonly #components: readonly (readonly DeployedInstance[])[];
   readonly #hasSchema: boolean;
+  /** The handler of the latest message, which most messages repeat. */
+  #latest: DeployedHandler | undefined;
   readonly #freezesPayloads: boolean;
 
   constructor({ schema }: Deployment, role: DeployedRole, instance: DeployedInstance, freezesPayloads: boolean) {
@@ -33,7 +35,8 @@ export class ClientInput {
 
   /** Returns undefined if the instance accepts the message, which then holds its decoded payload. */
   findProblem(message: Message): string | undefined {
-    const handler = this.#handlers.get(message.handler);
+    if (this.#latest?.name !== message.handler) this.#latest = this.#handlers.get(message.handler);
+    const handler = this.#latest;
     if (handler === undefined) return this.#findNameProblem(message.handler);
     // The link admits forwards, which carry the original sender, only from the node's own components.
     const excess = findSizeProblem(message.size, handler.internal ? "forward" : "external");

@@ -56,6 +56,8 @@ export class ComponentHost {
   readonly turns: Turns;
   readonly #assembly: HostAssembly;
   readonly #clientInput: ClientInput;
+  /** The handler of the latest message, which most messages repeat. */
+  #latest: HostedHandler | undefined;
   /** Describes the events that resume continuations, by name. */
   readonly #resumptions = new Map<string, EntryPoint>();
   /**
@@ -124,7 +126,7 @@ export class ComponentHost {
     const assembly = this.#assembly;
     const { coordination } = this;
     const from = assembly.references.find(message.from);
-    const handler = assembly.handlers.get(message.handler);
+    const handler = this.#handlerNamed(message.handler);
     const refusal = coordination?.refusalOf?.(message);
     if (from === undefined || handler === undefined || refusal !== undefined)
       return this.#deliverWithoutHandler(message, from, refusal);
@@ -136,8 +138,13 @@ export class ComponentHost {
     if (outcome === "stopped") return undefined; // The sender must not learn that its forward was applied.
     coordination?.end?.(message, outcome);
     this.channels?.noteHandled(message);
-    this.#advanceRounds();
+    if (coordination !== undefined) this.#advanceRounds();
     return result;
+  }
+
+  #handlerNamed(name: string): HostedHandler | undefined {
+    if (this.#latest?.name !== name) this.#latest = this.#assembly.handlers.get(name);
+    return this.#latest;
   }
 
   /** Takes the messages of a front, replies, watermarks, and what cannot be delivered. */

@@ -94,7 +94,7 @@ export class NodeRuntime implements Backlog {
   /** The nodes of servers have the numbers below this one. */
   readonly #serverNodes: number;
   /** The runtime validates the messages of all other external nodes on arrival. */
-  readonly #localNodes: ReadonlySet<LogicalAddress>;
+  readonly #localClients: ReadonlySet<LogicalAddress> | undefined;
   /** The messages for coordinators that wait for a connection to every partition. */
   readonly #deferred = new Map<ComponentHost, Message[]>();
   readonly open = new OpenRequests();
@@ -108,6 +108,10 @@ export class NodeRuntime implements Backlog {
   readonly #frozenSince = new Map<ComponentHost, number>();
   #frozenBefore = 0;
   #isSuspended = false;
+  readonly #maySuspend: boolean;
+  /** The handler of the latest message, which most messages repeat, and its entry in {@link handled}. */
+  #latestHandler = "";
+  #latestCounts = { activations: 0 };
   /** The periodic timers that have become due while the process is suspended. */
   readonly #overdue = new Set<() => void>();
   #incarnation = 0;
@@ -122,9 +126,11 @@ export class NodeRuntime implements Backlog {
    */
   constructor(options: NodeRuntimeOptions) {
     this.#options = options;
+    this.#maySuspend = options.parts.async !== undefined;
     const roles = [...options.deployment.roles.values()];
     this.#externalRoles = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
-    this.#localNodes = new Set(options.instances.map(({ node }) => node));
+    const clients = options.instances.filter(({ role }) => this.#externalRoles.has(role));
+    this.#localClients = clients.length > 0 ? new Set(clients.map(({ node }) => node)) : undefined;
     this.#serverNodes = options.deployment.nodes.filter(({ role }) => !this.#externalRoles.has(role)).length;
     const recipient: Recipient = {
       handle: (message) => this.#handle(message),
@@ -464,7 +470,7 @@ export class NodeRuntime implements Backlog {
 
   #isUntrusted({ from, stream }: Message): boolean {
     const isFromServer = from.number !== UNLISTED && from.number < this.#serverNodes;
-    return !isFromServer && stream === undefined && !this.#localNodes.has(from);
+    return !isFromServer && stream === undefined && this.#localClients?.has(from) !== true;
   }
 
   #accept(host: ComponentHost, arrived: Message): void {
@@ -518,17 +524,26 @@ export class NodeRuntime implements Backlog {
   }
 
   #deliverTo(host: ComponentHost, message: Message): void {
-    if (message.handler === FENCE) return this.fences?.answer(host.instance, host.coordination, message);
-    if (isAbandoned(message) && this.#options.replayed === undefined) {
-      this.expired++;
-      const subject = `${printInstance(host.instance)}: skipped ${message.handler}`;
-      return this.#logProblem(`${subject}, because ${printLogical(message.from)} no longer waits.`, "expired requests");
-    }
-    this.open.current = message;
-    if (message.handler !== WATERMARK_PASSED) this.#countsOf(message.handler).activations++;
+    if (this.fences !== undefined && message.handler === FENCE)
+      return this.fences.answer(host.instance, host.coordination, message);
+    if (isAbandoned(message) && this.#options.replayed === undefined) return this.#skip(host, message);
+    if (this.#maySuspend) this.open.current = message;
+    if (message.handler !== this.#latestHandler) this.#count(message.handler);
+    this.#latestCounts.activations++;
     const result = message.trace === undefined ? host.deliver(message) : deliverInSpan(host, message, message.trace);
     message.cause?.release();
     if (result !== undefined) this.#options.onResult?.(host, result);
+  }
+
+  #skip({ instance }: ComponentHost, { handler, from }: Message): void {
+    this.expired++;
+    const subject = `${printInstance(instance)}: skipped ${handler}`;
+    this.#logProblem(`${subject}, because ${printLogical(from)} no longer waits.`, "expired requests");
+  }
+
+  #count(handler: string): void {
+    this.#latestHandler = handler;
+    this.#latestCounts = handler === WATERMARK_PASSED ? { activations: 0 } : this.#countsOf(handler);
   }
 
   /** Delivers `message`, then the messages it unblocks, depth first, before the next one of the inbox. */

@@ -194,7 +194,7 @@ export class Outbox implements Sender {
     const encoded = this.#encode(target, handler, payload);
     const sending = this.#policy?.ofMessage(target.role, handler.message);
     const leaves = sending?.leaves !== false;
-    if (encoded instanceof PayloadTooLarge) return this.unsent.noteOversized(target, handler, encoded.message, leaves);
+    if (typeof encoded === "string") return this.unsent.noteOversized(target, handler, encoded, leaves);
 
     const { block, start, end } = encoded;
     const problem = this.#findProblem(handler, payload, encoded);
@@ -250,11 +250,12 @@ export class Outbox implements Sender {
     return destination !== undefined && channels.isCovered(destination, handler.name, above(payload as never));
   }
 
-  #encode(target: ReferencedNode, handler: DeployedHandler, payload: unknown): Encoded | PayloadTooLarge {
+  /** Returns the reason if the payload is too large. */
+  #encode(target: ReferencedNode, handler: DeployedHandler, payload: unknown): Encoded | string {
     try {
       return handler.codec.write(payload, handler.internal ? this.#deployment.rules.forward : this.#rules);
     } catch (error) {
-      if (error instanceof PayloadTooLarge) return error;
+      if (error instanceof PayloadTooLarge) return error.message;
       this.unsent.noteUnencoded(target, handler, error);
       throw error;
     }

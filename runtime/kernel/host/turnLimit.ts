@@ -24,7 +24,11 @@ export function turnsByCpuTime(budget: CpuBudget = cpuBudget): TurnLimit {
   return (batchSize, left) => {
     const slice = Math.max(MIN_MESSAGES_PER_CHECK, Math.ceil(batchSize / MAX_TURNS_PER_BATCH));
     const isSpent = slice < left ? budget(TURN_MILLISECONDS) : undefined;
-    let handled = 0;
-    return (depth) => ++handled % slice === 0 && depth <= OVERLOAD_DEPTH && isSpent?.() === true;
+    let unchecked = 0;
+    return (depth) => {
+      if (++unchecked < slice) return false;
+      unchecked = 0;
+      return depth <= OVERLOAD_DEPTH && isSpent?.() === true;
+    };
   };
 }

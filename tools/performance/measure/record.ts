@@ -19,6 +19,12 @@ const TRIAL = { growth: 4, seconds: 2, share: 0.25 };
 /** An instance with less than this share of the busiest one's time cannot be the slowest, even with its sockets. */
 const NEGLIGIBLE = 0.01;
 
+/**
+ * The commands in flight queue up at a saturated process, which takes all that have arrived in one turn. With two batches,
+ * the stand-ins prepare one while it handles the other.
+ */
+const BATCHES = 2;
+
 interface Trial {
   /** The time per command of the whole system, and of the handlers of one instance, in microseconds. */
   readonly total: number;
@@ -44,7 +50,7 @@ export function record(deployment: Deployment, options: RecordOptions, progress:
   const recorders = new Map(chosen.map(({ number }) => [number, new Recorder(deployment, number)]));
   const recorderOf = ({ host }: Station): Recorder | undefined => recorders.get(host.instance.number);
   const stations = new Map<number, Station>();
-  const load = { commands, inFlight: options.inFlight };
+  const load = { commands, inFlight: options.inFlight, batches: BATCHES };
   let windows = 0;
   const run = steadyRun(deployment, load, {
     beginTurn: (station) => void stations.set(station.host.instance.number, station),

@@ -1,8 +1,7 @@
 /**
  * The inputs of one instance during a run of the whole system. They determine its behaviour, so a replay needs none of
  * its peers' handlers. A recording has two files: the script for the measured process, and the traffic for the
- * stand-ins of its peers. The traffic stays serialized until it is replayed, so that it does not burden the garbage
- * collector.
+ * stand-ins of its peers.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
@@ -10,6 +9,7 @@ import {
   ByteBlock,
   Message,
   serverInstances,
+  type Extensions,
   type DeployedInstance,
   type DeployedNode,
   type Deployment,
@@ -43,22 +43,19 @@ export interface Traffic {
 export interface TrafficTurn {
   /** The number of messages that the instance had sent to its peers when they produced this turn's inputs. */
   readonly after: number;
-  readonly packed: Uint8Array;
+  /** For each message: the numbers of its sending instance, its handler and its logical sender, and its payload's length. */
+  readonly fields: Uint32Array;
+  /** By the index of each message that has any. */
+  readonly extensions: ReadonlyMap<number, Extensions>;
+  readonly payloads: Uint8Array;
 }
+
+const FIELDS_PER_MESSAGE = 4;
 
 /** A message, with the number of the instance that has sent it. */
-export interface Transmission {
+interface Transmission {
   readonly sender: number;
   readonly message: Message;
-}
-
-type Header = Pick<Message, "stream" | "round" | "fragment" | "ask">;
-/** A message has the numbers of its handler and its logical sender, and the length of its payload. */
-type Packed = readonly [sender: number, handler: number, from: number, length: number, Header?];
-
-interface PackedTurn {
-  readonly items: readonly Packed[];
-  readonly payloads: Uint8Array;
 }
 
 /** Collects the turns of one instance. */
@@ -99,7 +96,7 @@ export class Recorder {
     const timers = inputs.filter((input) => input.kind === "tick" || input.kind === "expiry");
     this.#script.push({ now, runs: this.#runsOf(arrivals), timers });
     const remote = arrivals.filter(({ sender }) => sender !== this.#instance);
-    if (remote.length > 0) this.#traffic.push({ after, packed: serialize(this.#pack(remote)) });
+    if (remote.length > 0) this.#traffic.push({ after, ...this.#pack(remote) });
   }
 
   endWindow(commands: number): void {
@@ -125,16 +122,15 @@ export class Recorder {
     return Uint32Array.from(runs.flatMap(({ sender, count }) => [sender, count]));
   }
 
-  #pack(arrivals: readonly Transmission[]): PackedTurn {
-    const payloads: Uint8Array[] = [];
-    const items = arrivals.map((input): Packed => {
-      const { handler, from, payload, stream, round, fragment, ask } = input.message;
-      payloads.push(payload);
-      const numbers = [input.sender, this.#handlers.get(handler) ?? 0, from.number, payload.length] as const;
-      const hasHeader = (stream ?? round ?? fragment ?? ask) !== undefined;
-      return hasHeader ? [...numbers, { stream, round, fragment, ask }] : numbers;
-    });
-    return { items, payloads: Buffer.concat(payloads) };
+  #pack(arrivals: readonly Transmission[]): Omit<TrafficTurn, "after"> {
+    const fields = new Uint32Array(FIELDS_PER_MESSAGE * arrivals.length);
+    const extensions = new Map<number, Extensions>();
+    for (const [index, { sender, message }] of arrivals.entries()) {
+      const { handler, from, size, stream, round, fragment, ask } = message;
+      fields.set([sender, this.#handlers.get(handler) ?? 0, from.number, size], FIELDS_PER_MESSAGE * index);
+      if ((stream ?? round ?? fragment ?? ask) !== undefined) extensions.set(index, { stream, round, fragment, ask });
+    }
+    return { fields, extensions, payloads: Buffer.concat(arrivals.map(({ message }) => message.payload)) };
   }
 }
 
@@ -146,20 +142,24 @@ export function readTraffic(file: string): Traffic {
   return deserialize(readFileSync(`${file}.traffic`)) as Traffic;
 }
 
+/** Returns the messages of a turn, by the number of their sending instance. All clients count as `firstClient`. */
 export function readTrafficTurn(
-  { packed }: TrafficTurn,
+  { fields, extensions, payloads }: TrafficTurn,
   { handlers, nodes }: Deployment,
   destination: DeployedInstance,
-): readonly Transmission[] {
-  const { items, payloads } = deserialize(packed) as PackedTurn;
+  firstClient: number,
+): ReadonlyMap<number, readonly Message[]> {
   const block = new ByteBlock(payloads);
-  let offset = 0;
-  return items.map((item): Transmission => {
-    const [sender, number, node, length, header] = item;
-    const start = offset;
-    offset += length;
-    const [handler, from] = [handlers[number] as string, nodes[node] as DeployedNode];
-    const message = new Message(destination, handler, from, block, start, offset);
-    return { sender, message: header === undefined ? message : message.with(header) };
-  });
+  const bySender = new Map<number, Message[]>();
+  for (let index = 0, start = 0; index * FIELDS_PER_MESSAGE < fields.length; index++) {
+    const field = (offset: number): number => fields[index * FIELDS_PER_MESSAGE + offset] as number;
+    const [handler, from, end] = [handlers[field(1)] as string, nodes[field(2)] as DeployedNode, start + field(3)];
+    const message = new Message(destination, handler, from, block, start, end);
+    const extension = extensions.get(index);
+    const sender = Math.min(field(0), firstClient);
+    if (!bySender.has(sender)) bySender.set(sender, []);
+    bySender.get(sender)?.push(extension === undefined ? message : Object.assign(message.extend(), extension));
+    start = end;
+  }
+  return bySender;
 }

@@ -3,6 +3,7 @@
  * otherwise vary, and the recorded answers would no longer fit the questions.
  */
 import {
+  MessageList,
   serverInstances,
   type Arrival,
   type ComponentHost,
@@ -61,9 +62,9 @@ export class ScriptPlayer {
   readonly #firstClient: number;
   #queued = 0;
   #isStarved = false;
-  /** The number of turns that have been played to their end. */
+  /** The numbers of turns that the runtime has been given, and that it has played to their end. */
+  #given = 0;
   #played = 0;
-  #turn: ScriptTurn | undefined;
   /** The index of the current run, and the number of its messages that have been released. */
   #position = 0;
   #released = 0;
@@ -72,12 +73,11 @@ export class ScriptPlayer {
     this.#script = script;
     this.#queues = deployment.instances.map(() => []);
     this.#firstClient = serverInstances(deployment).length;
-    this.#turn = script.turns[0];
   }
 
   /** The virtual time, in milliseconds. */
   get now(): number {
-    return this.#turn?.now ?? 0;
+    return this.#script.turns[this.#played]?.now ?? 0;
   }
 
   get isPaused(): boolean {
@@ -99,18 +99,28 @@ export class ScriptPlayer {
     this.#queued += arrival.size;
   }
 
-  /** Plays as much of the script as has arrived. Call it between the turns of the runtime. */
+  /**
+   * Gives the runtime as much of the script as has arrived, just as a saturated process takes all of its input at once.
+   * Call it between the turns of the runtime.
+   */
   advance(stage: Stage): void {
-    const { runtime } = stage;
-    const host = runtime.hosts[0] as ComponentHost;
-    for (let turn = this.#turn; turn !== undefined && !this.isPaused; turn = this.#nextTurn()) {
-      this.#isStarved = !this.#release(turn, stage);
-      if (this.#isStarved || runtime.depth > 0) return;
-      for (const timer of turn.timers) {
-        if (timer.kind === "tick") runtime.tick(host, timer.handler);
-        else runtime.expire(host, timer.handler, timer.key);
-      }
+    for (; this.#given < this.limit; this.#given++) {
+      const turn = this.#script.turns[this.#given];
+      this.#isStarved = turn !== undefined && !this.#release(turn, stage);
+      if (turn === undefined || this.#isStarved) return;
+      this.#position = 0;
+      stage.receive(new MessageList([], () => this.#endTurn(turn, stage.runtime)));
     }
+  }
+
+  #endTurn({ timers }: ScriptTurn, runtime: NodeRuntime): void {
+    const host = runtime.hosts[0] as ComponentHost;
+    for (const timer of timers) {
+      if (timer.kind === "tick") runtime.tick(host, timer.handler);
+      else runtime.expire(host, timer.handler, timer.key);
+    }
+    this.#played++;
+    this.progress++;
   }
 
   /** Passes on the messages of a turn, and returns false if one is missing. */
@@ -131,11 +141,5 @@ export class ScriptPlayer {
       if (this.#released === count) [this.#position, this.#released] = [this.#position + 2, 0];
     }
     return true;
-  }
-
-  #nextTurn(): ScriptTurn | undefined {
-    this.#position = 0;
-    this.progress++;
-    return (this.#turn = this.#script.turns[++this.#played]);
   }
 }

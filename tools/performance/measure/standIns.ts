@@ -9,8 +9,9 @@ import {
   serverInstances,
   TcpTransport,
   type Arrival,
+  type Message,
 } from "../../../runtime/index.ts";
-import { readTrafficTurn, type Traffic, type Transmission } from "./recording.ts";
+import { readTrafficTurn, type Traffic } from "./recording.ts";
 import { endpointOf, HOST, standInName, SUBJECT } from "./replayLinks.ts";
 
 /** A process that rarely sends would otherwise receive the whole recording at once. */
@@ -27,8 +28,9 @@ export class StandIns {
   readonly #transportOf: TcpTransport[] = [];
   #received = 0;
   #next = 0;
-  /** The rest of the current turn, last message first. */
-  #unsent: Transmission[] = [];
+  readonly #firstClient: number;
+  /** The clients' messages that wait for credit, last one first. */
+  #unsent: Message[] = [];
   #isScheduled = false;
 
   /** Begins to connect to the measured process. */
@@ -37,6 +39,7 @@ export class StandIns {
     this.#traffic = traffic;
     this.#subject = deployment.instances[traffic.instance] as DeployedInstance;
     const servers = serverInstances(deployment);
+    this.#firstClient = servers.length;
     const clients = deployment.instances.filter((instance) => !servers.includes(instance));
     const groups = [...servers.filter((one) => one !== this.#subject).map((one) => [one]), clients];
     const endpoint = endpointOf(deployment, tls);
@@ -95,17 +98,20 @@ export class StandIns {
     while (this.#sendUnsent()) {
       const turn = this.#traffic.turns[this.#next];
       if (turn === undefined || turn.after > this.#received || unhandled() > MOST_UNHANDLED_BYTES) return;
-      this.#unsent = readTrafficTurn(turn, this.#deployment, this.#subject).toReversed();
+      for (const [sender, messages] of readTrafficTurn(turn, this.#deployment, this.#subject, this.#firstClient)) {
+        if (sender === this.#firstClient) this.#unsent = messages.toReversed();
+        else this.#transportOf[sender]?.send(messages);
+      }
       this.#next++;
     }
   }
 
   /** Returns false if a client lacks credit. Its link would let the clients take turns, and so change their order. */
   #sendUnsent(): boolean {
+    const transport = this.#transportOf[this.#firstClient];
     for (let next = this.#unsent.at(-1); next !== undefined; next = this.#unsent.at(-1)) {
-      const transport = this.#transportOf[next.sender];
-      if (transport?.wouldHold(next.message) === true) return false;
-      transport?.send([next.message]);
+      if (transport?.wouldHold(next) === true) return false;
+      transport?.send([next]);
       this.#unsent.pop();
     }
     return true;

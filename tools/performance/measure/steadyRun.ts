@@ -26,6 +26,8 @@ export interface Load {
   readonly commands: number;
   /** An upper limit. A short run has fewer in flight, so that a command takes a small part of a virtual second. */
   readonly inFlight: number;
+  /** The number of batches in which the commands travel. @defaultValue Enough to give every round some. */
+  readonly batches?: number;
 }
 
 /** Watches the instances that are not clients. */
@@ -138,7 +140,7 @@ class SteadyRun {
     const first = this.#round;
     let progress = { round: this.#round, time: this.#now };
     for (let window = 0, before = 0; window < WINDOWS;) {
-      this.#issue(Math.ceil(target * Math.min(1, (this.#round - first + 1) / RAMP_ROUNDS)));
+      this.#issue(Math.ceil(target * Math.min(1, (this.#round - first + 1) / (this.#load.batches ?? RAMP_ROUNDS))));
       const completed = this.#completed;
       this.#runRound();
       if (this.#completed > completed) {

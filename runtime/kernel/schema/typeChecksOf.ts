@@ -51,6 +51,10 @@ class SchemaChecks implements TypeChecks {
     });
   }
 
+  ofDate(): string {
+    return this.#test(({ kind }) => String(kind === "date"));
+  }
+
   ofCollection(kind: "array" | "dictionary" | "map"): ReturnType<TypeChecks["ofCollection"]> {
     const partOf = kind === "array" ? elementOf : indexedOf;
     const parts = kind === "map" ? [] : this.#types.flat().flatMap((member) => partOf(member) ?? []);
@@ -121,7 +125,7 @@ function testOfMember(member: Schema, value: string): string {
 }
 
 function isContainerType(member: Schema): boolean {
-  return isRecordType(member) || member.kind === "array" || member.kind === "typedArray";
+  return isRecordType(member) || ["array", "typedArray", "date"].includes(member.kind);
 }
 
 function isRecordType(member: Schema): member is ObjectSchema {

@@ -39,5 +39,5 @@ export function freezeDate(date: Date): Date {
 /** Rounds the fraction separately, which recovers every millisecond in the range of a date. */
 export function dateOfSeconds(seconds: number): Date {
   const whole = Math.trunc(seconds);
-  return freezeDate(new Date(whole * 1000 + Math.round((seconds - whole) * 1000)));
+  return new Date(whole * 1000 + Math.round((seconds - whole) * 1000));
 }

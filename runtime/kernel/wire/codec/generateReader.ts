@@ -11,6 +11,7 @@
  */
 import { ASCII_READERS } from "./asciiText.ts";
 import { TAG_ATTACHED_BUFFER, TAG_ATTACHED_BYTES, TAG_ATTACHED_TEXT } from "./attachments.ts";
+import { TAG_DATE } from "./dates.ts";
 import {
   ARRAY,
   BYTES,
@@ -32,7 +33,7 @@ import {
   UNSIGNED,
 } from "./heads.ts";
 import type { LeafKind, PayloadLayout, RecordLayout } from "./layout.ts";
-import { finished, readBuffer, readDictionary, readMap, readValue } from "./payloadDecoder.ts";
+import { finished, readBuffer, readDate, readDictionary, readMap, readValue } from "./payloadDecoder.ts";
 import { check, firstOf, lines, GeneratedProgram, type Branch } from "./program.ts";
 import { from, readArgument, readAttached, readByte, readBytes, readLength, readText } from "./readLeaves.ts";
 import type { CheckedField, TypeChecks } from "./typeChecks.ts";
@@ -64,7 +65,7 @@ function reread(start: number, depth: number): unknown {
 }
 
 const SCOPE = {
-  ...{ from, finished, reread, readUnexpected, ASCII_READERS },
+  ...{ from, finished, readDate, reread, readUnexpected, ASCII_READERS },
   ...{ readArgument, readAttached, readBuffer, readByte, readBytes, readLength, readMap, readDictionary, readText },
   ...{ Array, Buffer, Math },
 };
@@ -262,6 +263,10 @@ function leafBranches(kind: LeafKind, checks: TypeChecks, value: string): readon
       return [constant(NULL, "null")];
     case "undefined":
       return [constant(UNDEFINED, "undefined")];
+    case "date":
+      return [
+        [`head === ${String(TAG | TAG_DATE)}`, lines(call(value, "readDate()", 1), check("from", checks.ofDate()))],
+      ];
     case "bytes": {
       const checkBytes = check("from", checks.ofBytes(value));
       return [

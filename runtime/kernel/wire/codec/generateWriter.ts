@@ -14,6 +14,7 @@
  * It reads each property once, so a getter cannot show the checks another value than the one that is sent.
  */
 import type { Encoded } from "./block.ts";
+import { isDate } from "./dates.ts";
 import { encodedName, FALSE, NULL, ONE_BYTE_HEAD, RECORD, headOf, TRUE, UNDEFINED } from "./heads.ts";
 import { isFlat, type PayloadLayout, type LeafKind } from "./layout.ts";
 import { OMITTED } from "./outline.ts";
@@ -22,7 +23,7 @@ import { hasGetter, REFUSED, writeArrayHead, writeMap, writeRecord, writeValue }
 import { admitsRecord, kindOf, VIEWED } from "./plainData.ts";
 import { check, firstOf, lines, GeneratedProgram, type Branch } from "./program.ts";
 import type { TypeChecks } from "./typeChecks.ts";
-import { writeByteArray, writeHead, writeName, writeNumber, writeText } from "./writeLeaves.ts";
+import { writeByteArray, writeDate, writeHead, writeName, writeNumber, writeText } from "./writeLeaves.ts";
 
 /** Returns the next position, or the previous payload if that has the same bytes. */
 export type PayloadWriter = (position: number, value: unknown) => number | Encoded;
@@ -86,10 +87,11 @@ function closeRecord(position: number, offset: number, size: number): number {
 }
 
 const SCOPE = {
-  ...{ out, reserveItem, closeRecord, writeUnknownName, isOtherRecord, hasGetter, kindOf, OMITTED, REFUSED, VIEWED },
-  ...{ writeArrayHead, writeByteArray, writeMap, writeNumber, writeRecord, writeText, writeUnexpected },
-  ...{ Array, Buffer, Object, Uint8Array },
-  // oxlint-disable-next-line typescript/unbound-method
+  ...{ out, reserveItem, closeRecord, hasGetter, isDate, isOtherRecord, kindOf, OMITTED, REFUSED, VIEWED },
+  ...{ writeArrayHead, writeMap, writeRecord, writeUnexpected, writeUnknownName },
+  ...{ writeByteArray, writeDate, writeNumber, writeText },
+  ...{ Array, Buffer, Date, Math, Object, Uint8Array },
+  // oxlint-disable-next-line typescript/unbound-method -- V8 removes this call from a `for … in` loop, unlike `Object.hasOwn`
   hasOwn: Object.prototype.hasOwnProperty,
 };
 
@@ -274,6 +276,11 @@ function leafBranch(kind: LeafKind, checks: TypeChecks, value: string): Branch {
       return [`${value} === null`, `out.bytes[p++] = ${String(NULL)};`];
     case "undefined":
       return [`${value} === undefined`, `out.bytes[p++] = ${String(UNDEFINED)};`];
+    case "date":
+      return [
+        `${value} instanceof Date && isDate(${value})`,
+        lines(`p = writeDate(p, ${value});`, check("out", checks.ofDate())),
+      ];
     case "bytes":
       return [
         `${value} instanceof Uint8Array`,

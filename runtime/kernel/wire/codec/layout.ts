@@ -8,7 +8,7 @@
  */
 import { isMap, isObject } from "./plainData.ts";
 
-export type LeafKind = "string" | "number" | "boolean" | "null" | "undefined" | "bytes";
+export type LeafKind = "string" | "number" | "boolean" | "null" | "undefined" | "bytes" | "date";
 
 type Names = readonly string[];
 
@@ -20,7 +20,7 @@ export type RecordLayout =
   /** The names are data. */
   | { readonly form: "dictionary"; readonly values: PayloadLayout };
 
-/** Each part is one alternative. Values of other kinds, such as dates, are not described. */
+/** Each part is one alternative. Values of other kinds, such as Sets, are not described. */
 export interface PayloadLayout {
   readonly leaves: Set<LeafKind>;
   record?: RecordLayout;
@@ -58,7 +58,7 @@ export function isFull(layout: PayloadLayout): boolean {
 
 /** Tests whether every described value has a fixed number of primitives, and nothing else. */
 export function isFlat({ leaves, record, elements, mapValues }: PayloadLayout): boolean {
-  if (leaves.has("bytes") || (elements ?? mapValues) !== undefined) return false;
+  if (leaves.has("bytes") || leaves.has("date") || (elements ?? mapValues) !== undefined) return false;
   return record === undefined || (record.form === "fixed" && [...record.fields.values()].every(isFlat));
 }
 
@@ -155,6 +155,7 @@ function looksLikeDictionary(record: object, names: readonly string[], fieldCoun
 function leafKindOf(value: unknown): LeafKind | undefined {
   if (value === null) return "null";
   if (value instanceof Uint8Array) return "bytes";
+  if (value instanceof Date) return "date";
   const type = typeof value;
   return (["string", "number", "boolean", "undefined"] as const).find((kind) => kind === type);
 }

@@ -11,7 +11,7 @@
  */
 import { isAttachmentTag } from "./attachments.ts";
 import { haveCollisions, LONGEST_CHAIN, LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
-import { dateOfSeconds, TAG_DATE } from "./dates.ts";
+import { dateOfSeconds, freezeDate, TAG_DATE } from "./dates.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
 import { ARRAY, BYTES, FALSE, FLOAT, NULL, RECORD, TAG_BUFFER, TAG_MAP, TAG_SET, TRUE, UNDEFINED } from "./heads.ts";
 import { DEEP_NESTING, MAX_NESTING } from "./plainData.ts";
@@ -245,7 +245,8 @@ function readTypedArray(tag: number): ArrayBufferView {
   return array;
 }
 
-function readDate(): Date {
+/** Reads a date, after its tag. */
+export function readDate(): Date {
   const major = nextMajor();
   const seconds = major < 2 || major === 7 ? readValue(0) : undefined;
   if (typeof seconds !== "number") throw malformed("a date is not a number");
@@ -254,7 +255,7 @@ function readDate(): Date {
     from.hasInvalidDate = true;
     from.isUnusual = true;
   }
-  return from.freezes ? date : new Date(date);
+  return from.freezes ? freezeDate(date) : date;
 }
 
 function readSet(depth: number): ReadonlySet<unknown> {

@@ -9,6 +9,7 @@ export interface TypeChecks {
   /** Tests a primitive. An object passes, and meets one of the following tests. */
   ofValue(value: string): string;
   ofBytes(value: string): string;
+  ofDate(): string;
   ofCollection(kind: "array" | "dictionary" | "map"): { readonly test: string; readonly parts: TypeChecks };
   /** The test covers the primitives in the fields, because the member of a union depends on all of them together. */
   ofRecord(fields: readonly CheckedField[]): { readonly test: string; ofField(name: string): TypeChecks };
@@ -26,6 +27,7 @@ export interface CheckedField {
 export const NO_CHECKS: TypeChecks = {
   ofValue: () => "true",
   ofBytes: () => "true",
+  ofDate: () => "true",
   ofCollection: () => ({ test: "true", parts: NO_CHECKS }),
   ofRecord: () => ({ test: "true", ofField: () => NO_CHECKS }),
 };

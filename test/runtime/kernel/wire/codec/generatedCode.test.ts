@@ -38,7 +38,16 @@ const leaf = fc.oneof(
   fc.integer(),
   fc.double(),
   fc.uint8Array({ maxLength: 80, size: "max" }),
-  fc.constantFrom<unknown[]>("\ud83d", "\ufffd", 7n, new Date(5), new Set(["a"]), Buffer.of(1, 2), Int16Array.of(1)),
+  fc.constantFrom<unknown[]>(
+    "\ud83d",
+    "\ufffd",
+    7n,
+    new Date(5),
+    new Date(NaN),
+    new Set(["a"]),
+    Buffer.of(1, 2),
+    Int16Array.of(1),
+  ),
 );
 
 const { value } = fc.letrec((tie) => ({
@@ -255,6 +264,7 @@ function valuesOf(type: Schema): fc.Arbitrary<unknown> {
     null: null,
     undefined,
     typedArray: Buffer.of(1, 2),
+    date: new Date(5),
     reference: { a: {} },
   };
   return type.kind in examples ? fc.constant(Reflect.get(examples, type.kind)) : value;

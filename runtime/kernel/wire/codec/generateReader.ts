@@ -34,9 +34,9 @@ import {
 } from "./heads.ts";
 import type { LeafKind, PayloadLayout, RecordLayout } from "./layout.ts";
 import { finished, readBuffer, readDate, readDictionary, readMap, readValue } from "./payloadDecoder.ts";
-import { check, firstOf, lines, GeneratedProgram, type Branch } from "./program.ts";
+import { check, firstOf, lines, GeneratedProgram, recursionBranch, type Branch } from "./program.ts";
 import { from, readArgument, readAttached, readByte, readBytes, readLength, readText } from "./readLeaves.ts";
-import type { CheckedField, TypeChecks } from "./typeChecks.ts";
+import { NO_CHECKS, type CheckedField, type TypeChecks } from "./typeChecks.ts";
 
 /** Reads the value at the cursor. The view is that of the cursor's source. */
 export type PayloadReader = (view: DataView) => unknown;
@@ -53,7 +53,7 @@ export function generateReader(layout: PayloadLayout, checks: TypeChecks): Paylo
 /** Reads an item for which there is no generated code, and counts its bytes. */
 export function readUnexpected(depth: number): unknown {
   const start = from.position;
-  const value = readValue(from.headroom + depth);
+  const value = readValue(from.depth + depth);
   from.unexpectedBytes += from.position - start;
   return value;
 }
@@ -96,7 +96,7 @@ class ReaderGenerator {
   }
 
   #containerBranches(
-    { record, elements, mapValues }: PayloadLayout,
+    { record, recursion, elements, mapValues }: PayloadLayout,
     checks: TypeChecks,
     value: string,
     depth: number,
@@ -105,7 +105,7 @@ class ReaderGenerator {
     const entries = (kind: "dictionary" | "map", layout: PayloadLayout, start: string, skipped: number): string => {
       const { test, parts } = checks.ofCollection(kind);
       const read = this.#program.define("readEntry", this.readerOf(layout, parts, depth + 1));
-      const expression = `${start}from.headroom + ${String(depth)}, () => ${read}(view))`;
+      const expression = `${start}from.depth + ${String(depth)}, () => ${read}(view))`;
       return lines(call(value, expression, skipped), check("from", test));
     };
     if (record?.form === "dictionary") {
@@ -123,6 +123,10 @@ class ReaderGenerator {
     }
     if (mapValues !== undefined)
       branches.push([isNext(MAP_TAG), entries("map", mapValues, "readMap(", MAP_TAG.length)]);
+    if (recursion !== undefined) {
+      const read = this.#program.defineOnce(recursion, "readNode", () => this.readerOf(recursion, NO_CHECKS, 0));
+      branches.push(recursionBranch("from", checks, depth, [hasMajor(RECORD), call(value, `${read}(view)`)]));
+    }
     return branches;
   }
 

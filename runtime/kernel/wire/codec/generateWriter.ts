@@ -21,8 +21,8 @@ import { OMITTED } from "./outline.ts";
 import { out, reserveItem } from "./output.ts";
 import { hasGetter, REFUSED, writeArrayHead, writeMap, writeRecord, writeValue } from "./payloadEncoder.ts";
 import { admitsRecord, kindOf, VIEWED } from "./plainData.ts";
-import { check, firstOf, lines, GeneratedProgram, type Branch } from "./program.ts";
-import type { TypeChecks } from "./typeChecks.ts";
+import { check, firstOf, lines, GeneratedProgram, recursionBranch, type Branch } from "./program.ts";
+import { NO_CHECKS, type TypeChecks } from "./typeChecks.ts";
 import { writeByteArray, writeDate, writeHead, writeName, writeNumber, writeText } from "./writeLeaves.ts";
 
 /** Returns the next position, or the previous payload if that has the same bytes. */
@@ -57,7 +57,7 @@ export function generateWriter(layout: PayloadLayout, checks: TypeChecks, task?:
 /** Writes a value for which there is no generated code, and counts its bytes. */
 export function writeUnexpected(position: number, value: unknown, depth = 0): number {
   const before = position - out.start;
-  const end = writeValue(position, value, depth);
+  const end = writeValue(position, value, out.depth + depth);
   out.unexpectedBytes += end - out.start - before;
   return end;
 }
@@ -184,7 +184,7 @@ class WriterGenerator {
   }
 
   #collectionBranches(
-    { record, elements, mapValues }: PayloadLayout,
+    { record, recursion, elements, mapValues }: PayloadLayout,
     checks: TypeChecks,
     value: string,
     depth: number,
@@ -198,22 +198,28 @@ class WriterGenerator {
       branches.push([isRecordTest(value), `p = ${this.#optionalRecord(record.fields, checks, depth)}(p, ${value});`]);
     const entries = (kind: "dictionary" | "map", writer: string, layout: PayloadLayout): string => {
       const { test, parts } = checks.ofCollection(kind);
-      const write = this.#program.define(
-        "writeEntry",
-        `(p, value) => {\n${this.#part(layout, parts, depth)}\nreturn p;\n}`,
-      );
-      return lines(`p = ${writer}(p, ${value}, ${String(depth)}, ${write});`, check("out", test));
+      const write = this.#program.define("writeEntry", this.#writerOf(layout, parts, depth + 1));
+      return lines(`p = ${writer}(p, ${value}, out.depth + ${String(depth)}, ${write});`, check("out", test));
     };
     if (record?.form === "dictionary")
       branches.push([isRecordTest(value), entries("dictionary", "writeRecord", record.values)]);
     if (mapValues !== undefined)
       branches.push([`${isObjectTest(value)} && kindOf(${value}) === "map"`, entries("map", "writeMap", mapValues)]);
+    if (recursion !== undefined) {
+      const write = this.#program.defineOnce(recursion, "writeNode", () => this.#writerOf(recursion, NO_CHECKS, 0));
+      branches.push(recursionBranch("out", checks, depth, [isObjectTest(value), `p = ${write}(p, ${value});`]));
+    }
     return branches;
   }
 
-  /** Returns the statements that write and check `value`, a part of the collection at this depth. */
-  #part(layout: PayloadLayout, checks: TypeChecks, depth: number): string {
-    const { gather, write } = this.codeOf(layout, checks, "value", depth + 1);
+  /** Returns the source of a function that writes and checks one value. */
+  #writerOf(layout: PayloadLayout, checks: TypeChecks, depth: number): string {
+    return lines("(p, value) => {", this.#statements(layout, checks, depth), "return p;", "}");
+  }
+
+  /** Returns the statements that write and check the variable `value`. */
+  #statements(layout: PayloadLayout, checks: TypeChecks, depth: number): string {
+    const { gather, write } = this.codeOf(layout, checks, "value", depth);
     return lines(gather, RESERVE, write, check("out", checks.ofValue("value")));
   }
 
@@ -225,7 +231,7 @@ class WriterGenerator {
       "for (let index = 0; index < length; index++) {",
       "const value = array[index];",
       "if (value === undefined && !(index in array)) throw REFUSED;",
-      this.#part(elements, parts, depth),
+      this.#statements(elements, parts, depth + 1),
       "}",
       check("out", test),
       "return p;",

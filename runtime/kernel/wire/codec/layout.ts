@@ -6,7 +6,7 @@
  *
  * After this message, the payload is a record with exactly `id` and `slots`, and the elements of `slots` are numbers.
  */
-import { isMap, isObject } from "./plainData.ts";
+import { DEEP_NESTING, isMap, isObject } from "./plainData.ts";
 
 export type LeafKind = "string" | "number" | "boolean" | "null" | "undefined" | "bytes" | "date";
 
@@ -24,14 +24,17 @@ export type RecordLayout =
 export interface PayloadLayout {
   readonly leaves: Set<LeafKind>;
   record?: RecordLayout;
-  elements?: PayloadLayout;
-  mapValues?: PayloadLayout;
+  /** In place of `record`: an enclosing place, whose records have had the same names, as the nodes of a tree do. */
+  recursion?: PayloadLayout | undefined;
+  elements?: PayloadLayout | undefined;
+  mapValues?: PayloadLayout | undefined;
 }
 
 /** Bounds the generated code, which a peer could otherwise use to exhaust CPU time or memory. */
 const MAX_PLACES = 256;
-/** Far below the nesting limit, so generated code need not count levels. */
 const MAX_DEPTH = 12;
+/** Generated code recurses only above this level. It thus never gets near the nesting limit, and need not test that. */
+export const DEEPEST_RECURSION = DEEP_NESTING - MAX_DEPTH - 1;
 const MAX_FIELDS = 64;
 /** If the records at one place have this many more names than the current one, the names are probably data. */
 const MAX_ABSENT_FIELDS = 24;
@@ -48,7 +51,7 @@ export function emptyLayout(): PayloadLayout {
 
 /** Widens a layout so that it describes a decoded payload, as far as the bounds allow. */
 export function observe(layout: PayloadLayout, payload: unknown): void {
-  new Observation(MAX_PLACES - countPlaces(layout)).add(layout, payload, 0);
+  new Observation(MAX_PLACES - countPlaces(layout)).add(layout, payload, [], 0);
 }
 
 /** Tests whether a layout may have no room for a further record. */
@@ -57,8 +60,8 @@ export function isFull(layout: PayloadLayout): boolean {
 }
 
 /** Tests whether every described value has a fixed number of primitives, and nothing else. */
-export function isFlat({ leaves, record, elements, mapValues }: PayloadLayout): boolean {
-  if (leaves.has("bytes") || leaves.has("date") || (elements ?? mapValues) !== undefined) return false;
+export function isFlat({ leaves, record, recursion, elements, mapValues }: PayloadLayout): boolean {
+  if (leaves.has("bytes") || leaves.has("date") || (recursion ?? elements ?? mapValues) !== undefined) return false;
   return record === undefined || (record.form === "fixed" && [...record.fields.values()].every(isFlat));
 }
 
@@ -76,50 +79,46 @@ class Observation {
     this.#placesLeft = placesLeft;
   }
 
-  add(layout: PayloadLayout, value: unknown, depth: number): void {
+  /** @param outer The places that enclose this one. */
+  add(layout: PayloadLayout, value: unknown, outer: readonly PayloadLayout[], depth: number): void {
     const leaf = leafKindOf(value);
     if (leaf !== undefined) layout.leaves.add(leaf);
-    else if (isObject(value) && depth < MAX_DEPTH) this.#addContainer(layout, value, depth + 1);
+    else if (isObject(value) && depth < MAX_DEPTH) this.#addContainer(layout, value, outer, depth);
   }
 
-  #addContainer(layout: PayloadLayout, value: object, depth: number): void {
-    if (Array.isArray(value)) {
-      if (layout.elements === undefined && this.#claim(1)) layout.elements = emptyLayout();
-      this.#addAll(layout.elements, value, depth);
-    } else if (isMap(value)) {
-      if (layout.mapValues === undefined && this.#claim(1)) layout.mapValues = emptyLayout();
-      this.#addAll(layout.mapValues, [...value.values()], depth);
-    } else if (Object.getPrototypeOf(value) === Object.prototype) {
-      this.#addRecord(layout, value as Readonly<Record<string, unknown>>, depth);
-    }
-  }
+  #addContainer(layout: PayloadLayout, value: object, outer: readonly PayloadLayout[], depth: number): void {
+    const addParts = (place: PayloadLayout | undefined, parts: readonly unknown[]): void => {
+      if (place !== undefined) for (const part of sampleOf(parts)) this.add(place, part, [...outer, layout], depth + 1);
+    };
+    if (Array.isArray(value)) return addParts((layout.elements ??= this.#newPlace()), value);
+    if (isMap(value)) return addParts((layout.mapValues ??= this.#newPlace()), [...value.values()]);
+    if (Object.getPrototypeOf(value) !== Object.prototype) return;
 
-  #addAll(layout: PayloadLayout | undefined, values: readonly unknown[], depth: number): void {
-    if (layout === undefined) return;
-    for (const value of sampleOf(values)) this.add(layout, value, depth);
-  }
-
-  #addRecord(layout: PayloadLayout, value: Readonly<Record<string, unknown>>, depth: number): void {
+    if (layout.record === undefined) layout.recursion ??= outer.find(({ record }) => hasHadNames(record, value));
+    const { recursion } = layout;
+    if (recursion !== undefined) return this.add(recursion, value, outer.slice(0, outer.indexOf(recursion)), depth);
     const record = this.#widen(layout.record, value);
     if (record === undefined) return;
     layout.record = record;
-    if (record.form === "dictionary") return this.#addAll(record.values, Object.values(value), depth);
-    for (const [name, field] of record.fields) if (Object.hasOwn(value, name)) this.add(field, value[name], depth);
+    if (record.form === "dictionary") return addParts(record.values, Object.values(value));
+    for (const [name, part] of Object.entries(value)) addParts(record.fields.get(name), [part]);
+  }
+
+  #newPlace(): PayloadLayout | undefined {
+    return this.#claim(1) ? emptyLayout() : undefined;
   }
 
   /** Returns a layout that covers the names of a record, or undefined if there is no room for one. */
   #widen(known: RecordLayout | undefined, value: object): RecordLayout | undefined {
-    if (known?.form === "dictionary") return known;
+    if (known?.form === "dictionary" || hasHadNames(known, value)) return known;
     const names = Object.keys(value);
-    const orders = known?.form === "fixed" ? [[...known.fields.keys()]] : (known?.orders ?? []);
-    if (orders.some((order) => areEqual(order, names))) return known;
     const added = names.filter((name) => known?.fields.has(name) !== true);
     if (looksLikeDictionary(value, names, (known?.fields.size ?? 0) + added.length))
       return known !== undefined || this.#claim(1) ? { form: "dictionary", values: emptyLayout() } : undefined;
     if (!this.#claim(added.length)) return undefined;
     const fields = new Map([...(known?.fields ?? []), ...added.map((name) => [name, emptyLayout()] as const)]);
     if (known === undefined && names.length > 0) return { form: "fixed", fields };
-    return { form: "optional", fields, orders: [...orders, names].slice(0, MAX_ORDERS) };
+    return { form: "optional", fields, orders: [...ordersOf(known), names].slice(0, MAX_ORDERS) };
   }
 
   #claim(places: number): boolean {
@@ -141,8 +140,16 @@ function sampleOf(values: readonly unknown[]): readonly unknown[] {
   });
 }
 
-function areEqual(a: Names, b: Names): boolean {
-  return a.length === b.length && a.every((name, index) => name === b[index]);
+function ordersOf(record: RecordLayout | undefined): readonly Names[] {
+  if (record?.form === "fixed") return [[...record.fields.keys()]];
+  return record?.form === "optional" ? record.orders : [];
+}
+
+function hasHadNames(record: RecordLayout | undefined, value: object): boolean {
+  const names = Object.keys(value);
+  return ordersOf(record).some(
+    (order) => order.length === names.length && order.every((name, index) => name === names[index]),
+  );
 }
 
 /** @param fieldCount The number of names that this record and the earlier ones have together. */

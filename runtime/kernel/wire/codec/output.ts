@@ -26,6 +26,8 @@ class Output {
   start = 0;
   /** The end of the last payload, or of the last of a series of items. */
   position = 0;
+  /** The levels around the running generated code, which counts further ones from zero. */
+  depth = 0;
   isBusy = false;
   rules = UNRESTRICTED;
   /** The payload holds something that a receiver may refuse whatever its type. */
@@ -54,6 +56,7 @@ export function begin(rules: Output["rules"]): number {
   if (out.isBusy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
   out.isBusy = true;
   if (out.rules !== rules) out.rules = rules;
+  out.depth = 0;
   out.isUnusual = false;
   out.isUnproven = false;
   out.unexpectedBytes = 0;

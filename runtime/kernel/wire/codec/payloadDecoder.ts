@@ -71,6 +71,7 @@ function decodeWhole(bytes: Uint8Array, isUntrusted: boolean, freezes: boolean):
 /** Sets the rules for the next payload. */
 export function configure(headroom: number, isUntrusted: boolean, freezes: boolean): void {
   from.headroom = headroom;
+  from.depth = headroom;
   from.isUntrusted = isUntrusted;
   from.freezes = freezes;
 }

@@ -1,5 +1,7 @@
 /** Collects the source of a generated reader or writer, and compiles it. */
 import { compile } from "./compile.ts";
+import { DEEPEST_RECURSION } from "./layout.ts";
+import { NO_CHECKS, type TypeChecks } from "./typeChecks.ts";
 
 /** Deployments in one process mostly have the same layouts. They share the code, which V8 then optimizes only once. */
 const compiled = new Map<string, unknown>();
@@ -7,6 +9,7 @@ const MAX_COMPILED = 512;
 
 export class GeneratedProgram {
   readonly #declarations: string[] = [];
+  readonly #defined = new Map<object, string>();
   #count = 0;
 
   /** Returns an unused identifier. */
@@ -18,6 +21,16 @@ export class GeneratedProgram {
   define(prefix: string, value: string): string {
     const name = this.name(prefix);
     this.declare(`const ${name} = ${value};`);
+    return name;
+  }
+
+  /** Like {@link define}, but once for each key. The definition may refer to itself. */
+  defineOnce(key: object, prefix: string, sourceOf: () => string): string {
+    const known = this.#defined.get(key);
+    if (known !== undefined) return known;
+    const name = this.name(prefix);
+    this.#defined.set(key, name);
+    this.declare(`const ${name} = ${sourceOf()};`);
     return name;
   }
 
@@ -51,4 +64,23 @@ export function firstOf(branches: readonly Branch[], otherwise: string): string 
 /** Returns the statement that notes the failure of a test of `TypeChecks`. */
 export function check(cursor: "out" | "from", test: string): string {
   return test === "true" ? "" : `if (!(${test})) ${cursor}.isUnproven = true;`;
+}
+
+/** Returns the branch that calls the code of an enclosing place. That has no checks, so the validator must decide. */
+export function recursionBranch(
+  cursor: "out" | "from",
+  checks: TypeChecks,
+  depth: number,
+  [test, call]: Branch,
+): Branch {
+  const levels = String(depth);
+  return [
+    `${test} && ${cursor}.depth + ${levels} < ${String(DEEPEST_RECURSION)}`,
+    lines(
+      `${cursor}.depth += ${levels};`,
+      call,
+      `${cursor}.depth -= ${levels};`,
+      check(cursor, String(checks === NO_CHECKS)),
+    ),
+  ];
 }

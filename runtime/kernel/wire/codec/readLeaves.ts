@@ -28,6 +28,8 @@ class Input {
   end = 0;
   /** The number of levels by which the payload must stay below the nesting limit. */
   headroom = 0;
+  /** The levels around the running generated code, which counts further ones from zero. */
+  depth = 0;
   isUntrusted = false;
   freezes = true;
   /** The payload holds NaN or an invalid date, or is deeply nested. */

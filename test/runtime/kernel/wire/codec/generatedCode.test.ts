@@ -196,6 +196,25 @@ describe("generated code agrees with the general routine", () => {
     }
   });
 
+  it("on a tree of any depth, around the limits of nesting", () => {
+    const tree = (levels: number): unknown =>
+      levels === 0
+        ? new Map([["a", { a: [] }]])
+        : { id: levels, children: [{ id: 0, children: [] }, tree(levels - 1)] };
+    const layout = layoutOf([tree(2), tree(1)]);
+    const [write, read] = [writerOf(layout, NO_CHECKS), readerOf(layout, NO_CHECKS)];
+    write(tree(20));
+    expect(out.unexpectedBytes).toBe(0);
+    for (let levels = 25; levels <= 40; levels++) {
+      const [bytes, { isUnusual }] = [write(tree(levels)), out];
+      expect([hex(bytes), isUnusual]).toEqual([hex(encodePayload(tree(levels))), out.isUnusual]);
+      expect(outcome(() => read(encodedOf(bytes)))).toBe(outcome(() => decodeUntrusted(bytes)));
+    }
+    expect(() => read(encodedOf(write(tree(106))))).not.toThrow();
+    const tooDeep = Buffer.concat([encodePayload({ id: 0, children: [0] }).subarray(0, -1), write(tree(106))]);
+    expect(() => read(encodedOf(tooDeep))).toThrow("nested more than");
+  });
+
   it("on payloads that outgrow their block at any point", () => {
     const rows = (length: number): object[] =>
       Array.from({ length }, (_, id) => ({ id, ...(id % 2 === 0 && { at: { text: "x".repeat(id % 90) } }) }));

@@ -177,6 +177,14 @@ describe("a broadcast", () => {
   });
 });
 
+it("refuses a cycle in a recursive layout", () => {
+  const codec = trainedOn([{ next: { next: null } }]);
+  const cycle: { next: unknown } = { next: null };
+  cycle.next = cycle;
+  expect(() => write(codec, cycle)).toThrow("cannot be cyclic");
+  expect(write(codec, { next: nest(1, MAX_NESTING - 1) })).toHaveLength(MAX_NESTING + 6);
+});
+
 describe("learning", () => {
   it("generates nothing for a few messages, and code for the first large one", () => {
     const codec = new MessageCodec();
@@ -193,10 +201,10 @@ describe("learning", () => {
   });
 
   it("recovers from payloads that have used up the layout", () => {
-    const wide = (content: unknown): object =>
-      Object.fromEntries(Array.from({ length: 16 }, (_, index) => [`p${String(index)}`, content]));
+    const wide = (prefix: string, content: unknown): object =>
+      Object.fromEntries(Array.from({ length: 16 }, (_, index) => [`${prefix}${String(index)}`, content]));
     const codec = new MessageCodec();
-    for (let i = 0; i < 8; i++) codec.write(wide(wide(wide(i))), UNRESTRICTED);
+    for (let i = 0; i < 8; i++) codec.write(wide("a", wide("b", wide("c", i))), UNRESTRICTED);
     const usual = { id: "a".repeat(1_000) };
     expect(isGeneratedFor(trainedOn([usual], codec), usual)).toBe(true);
   });

@@ -2,7 +2,7 @@
  * Generates the reader for a layout. It produces the values and the errors of the general routine, to which it leaves
  * each item that the layout does not describe. For `{ id: "b1" }`, it is in essence:
  *
- *     if (p + 4 >= end || view.getInt32(p, true) !== 0x646962a1) return reread(start, 0); // the head, and the name
+ *     if (p + 4 >= end || view.getInt32(p, true) !== 0x646962a1) return readUnexpected(0); // the head, and the name
  *     p += 4;
  *     const id = source[p] >> 5 === 3 ? readText(…) : readUnexpected(1);
  *     return finished({ id });
@@ -33,7 +33,7 @@ import {
   UNSIGNED,
 } from "./heads.ts";
 import type { LeafKind, PayloadLayout, RecordLayout } from "./layout.ts";
-import { finished, readBuffer, readDate, readDictionary, readMap, readValue } from "./payloadDecoder.ts";
+import { finished, readBuffer, readDate, readDictionary, readMap, readProperties, readValue } from "./payloadDecoder.ts";
 import { check, firstOf, lines, GeneratedProgram, recursionBranch, type Branch } from "./program.ts";
 import { from, readArgument, readAttached, readByte, readBytes, readLength, readText } from "./readLeaves.ts";
 import { NO_CHECKS, type CheckedField, type TypeChecks } from "./typeChecks.ts";
@@ -58,14 +58,19 @@ export function readUnexpected(depth: number): unknown {
   return value;
 }
 
-/** Starts a record again, whose names are not the expected ones. */
-function reread(start: number, depth: number): unknown {
-  from.position = start;
-  return readUnexpected(depth);
+/**
+ * Completes a record after an unexpected name. Starting it again would let a peer have the innermost part of a tree
+ * read once for each level.
+ */
+function readRest(record: Record<string, unknown>, count: number, depth: number): object {
+  const start = from.position;
+  readProperties(record, count, from.depth + depth, readValue);
+  from.unexpectedBytes += from.position - start;
+  return finished(record);
 }
 
 const SCOPE = {
-  ...{ from, finished, readDate, reread, readUnexpected, ASCII_READERS },
+  ...{ from, finished, readDate, readRest, readUnexpected, ASCII_READERS },
   ...{ readArgument, readAttached, readBuffer, readByte, readBytes, readLength, readMap, readDictionary, readText },
   ...{ Array, Buffer, Math },
 };
@@ -138,20 +143,32 @@ class ReaderGenerator {
       isAbsent: "false",
     }));
     const checked = checks.ofRecord(fields);
-    const giveUp = `return reread(start, ${String(depth)});`;
+    const giveUp = `return readUnexpected(${String(depth)});`;
     const reads = fields.map(({ name, layout, value }, index) => {
       const prefix = [...(index === 0 ? headOf(RECORD, fields.length) : []), ...encodedName(name)];
       return lines(
-        `if (!(${isNext(prefix)})) ${giveUp}`,
+        `if (!(${isNext(prefix)})) ${index === 0 ? giveUp : "break expected;"}`,
         `p += ${String(prefix.length)};`,
-        `let ${value};`,
         "head = source[p];",
         this.#read(layout, checked.ofField(name), value, depth + 1),
+        "known++;",
       );
     });
-    // The general routine compares the size with the remaining bytes before it meets any other fault.
-    const start = `const start = p;\nif (p + ${String(fields.length + 2)} > end) ${giveUp}`;
-    return functionOf(lines(start, ...reads, check("from", checked.test)), `finished(${literalOf(fields)})`);
+    const size = String(fields.length);
+    const body = lines(
+      // The general routine compares the size with the remaining bytes before it meets any other fault.
+      `if (p + ${size} + 2 > end) ${giveUp}`,
+      `let known = 0, ${fields.map(({ value }) => value).join(", ")};`,
+      "expected: {",
+      ...reads,
+      check("from", checked.test),
+      "from.position = p;",
+      `return finished(${literalOf(fields)});`,
+      "}",
+      "const record = {};",
+      ...fields.map((field, index) => `if (known > ${String(index)}) ${assignmentOf(field)}`),
+    );
+    return functionOf(body, `readRest(record, ${size} - known, ${String(depth)})`);
   }
 
   #optionalRecord(record: Extract<RecordLayout, { form: "optional" }>, checks: TypeChecks, depth: number): string {
@@ -164,7 +181,7 @@ class ReaderGenerator {
       const bytes = encodedName(name);
       const body = lines(
         `p += ${String(bytes.length)};`,
-        `${index} = index;`,
+        `${index} = known;`,
         "head = source[p];",
         this.#read(layout, checked.ofField(name), value, depth + 1),
       );
@@ -176,22 +193,19 @@ class ReaderGenerator {
       const tests = present.map(({ index }, position) => `${index} === ${String(position)}`);
       return [[`size === ${String(order.length)}`, ...tests].join(" && "), `record = ${literalOf(present)};`];
     });
-    const assignments = fields.map(
-      ({ name, value, index }) => `if (${index} === index) record[${JSON.stringify(name)}] = ${value};`,
-    );
+    const assignments = fields.map((field) => `if (${field.index} === index) ${assignmentOf(field)}`);
     const body = lines(
-      "const start = p;",
       ...fields.map(({ value, index }) => `let ${value}, ${index} = -1;`),
       READ_SIZE,
-      forEachIndex(
-        "const first = p < end ? source[p] : 0xff;",
-        firstOf(reads, `return reread(start, ${String(depth)});`),
-      ),
+      "let known = 0, record;",
+      "for (; known < size; known++) {",
+      "const first = p < end ? source[p] : 0xff;",
+      firstOf(reads, "break;"),
+      "}",
       check("from", checked.test),
-      "let record;",
-      firstOf(literals, lines("record = {};", forEachIndex(...assignments))),
+      firstOf(literals, lines("record = {};", forEachIndex("known", ...assignments))),
     );
-    return functionOf(body, "finished(record)");
+    return functionOf(body, `known === size ? finished(record) : readRest(record, size - known, ${String(depth)})`);
   }
 
   #array(elements: PayloadLayout, checks: TypeChecks, depth: number): string {
@@ -199,7 +213,7 @@ class ReaderGenerator {
     const body = lines(
       READ_SIZE,
       `const array = new Array(Math.min(size, ${String(LONGEST_PREALLOCATED)}));`,
-      forEachIndex(
+      forEachIndex("size",
         "let value;",
         LOAD_HEAD,
         this.#read(elements, parts, "value", depth + 1),
@@ -220,8 +234,12 @@ function functionOf(body: string, result: string): string {
   return lines("(view) => {", PROLOGUE, body, "from.position = p;", `return ${result};`, "}");
 }
 
-function forEachIndex(...statements: readonly string[]): string {
-  return lines("for (let index = 0; index < size; index++) {", ...statements, "}");
+function forEachIndex(count: string, ...statements: readonly string[]): string {
+  return lines(`for (let index = 0; index < ${count}; index++) {`, ...statements, "}");
+}
+
+function assignmentOf({ name, value }: CheckedField): string {
+  return `record[${JSON.stringify(name)}] = ${value};`;
 }
 
 function literalOf(fields: readonly CheckedField[]): string {

@@ -181,7 +181,8 @@ export function readDictionary(length: number, depth: number, read: Reader): obj
   return finished(Object.setPrototypeOf(record, Object.prototype) as object);
 }
 
-function readProperties(record: Record<string, unknown>, length: number, depth: number, read: Reader): object {
+/** Adds the next `length` properties to a record. */
+export function readProperties(record: Record<string, unknown>, length: number, depth: number, read: Reader): object {
   enter(depth);
   for (let i = 0; i < length; i++) {
     const first = readByte();

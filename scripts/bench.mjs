@@ -48,6 +48,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       about: "latency of connect(), overload and failover; takes idle, overload or failover",
       command: tsx("bench/cluster.ts"),
     },
+    codec: {
+      about: "CPU time to encode and decode payloads, relative to structuredClone",
+      command: tsx("bench/codec.ts"),
+    },
     durable: {
       about: "durable calls to a service and to better-sqlite3, which it installs",
       before: [BUILD, ["scripts/install.mjs", "bench/durable/sqlite"]],

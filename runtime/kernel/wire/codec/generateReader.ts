@@ -33,7 +33,15 @@ import {
   UNSIGNED,
 } from "./heads.ts";
 import type { LeafKind, PayloadLayout, RecordLayout } from "./layout.ts";
-import { finished, readBuffer, readDate, readDictionary, readMap, readProperties, readValue } from "./payloadDecoder.ts";
+import {
+  finished,
+  readBuffer,
+  readDate,
+  readDictionary,
+  readMap,
+  readProperties,
+  readValue,
+} from "./payloadDecoder.ts";
 import { check, firstOf, lines, GeneratedProgram, recursionBranch, type Branch } from "./program.ts";
 import { from, readArgument, readAttached, readByte, readBytes, readLength, readText } from "./readLeaves.ts";
 import { NO_CHECKS, type CheckedField, type TypeChecks } from "./typeChecks.ts";
@@ -213,7 +221,8 @@ class ReaderGenerator {
     const body = lines(
       READ_SIZE,
       `const array = new Array(Math.min(size, ${String(LONGEST_PREALLOCATED)}));`,
-      forEachIndex("size",
+      forEachIndex(
+        "size",
         "let value;",
         LOAD_HEAD,
         this.#read(elements, parts, "value", depth + 1),

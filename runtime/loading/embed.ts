@@ -10,7 +10,7 @@ import type { Deployment } from "../kernel/system/deployment.ts";
 import { declaredMembership, deployMembership, type Membership, type Program } from "../kernel/system/membership.ts";
 import { requireCurrent } from "../kernel/system/requireCurrent.ts";
 import { defaultIds, type Ports } from "../kernel/system/system.ts";
-import { printLogical, type DeployedInstance, type LogicalAddress } from "../kernel/wire/address.ts";
+import { printLogical, type DeployedInstance } from "../kernel/wire/address.ts";
 import type { Message } from "../kernel/wire/message.ts";
 import { reportAbsentClient, type Log, type Transport, type Receive } from "../kernel/wire/transport.ts";
 import { loadParts, PART_MODULES } from "./loadParts.ts";
@@ -80,7 +80,8 @@ export interface ServersOptions {
   readonly parts: Parts;
   readonly data: DataDirectory | undefined;
   readonly log: Log;
-  readonly toClients: (messages: readonly Message[]) => void;
+  /** @param mayRunNow See {@link Receive}. */
+  readonly toClients: (messages: readonly Message[], mayRunNow?: boolean) => void;
   /** Ends the system, because its servers have failed. */
   readonly onFailure: (error: Error) => void;
 }
@@ -138,7 +139,6 @@ class Embedded {
   readonly #context: Omit<ServersOptions, "toClients" | "onFailure">;
   /** By printed address. */
   readonly #clients = new Map<string, Connected>();
-  #latest: { readonly address?: LogicalAddress; readonly key: string } = { key: "" };
   #servers!: Servers;
   #created = 0;
   #stopping: Promise<void> | undefined;
@@ -158,7 +158,7 @@ class Embedded {
   async open(hosting: Hosting): Promise<void> {
     this.#servers = await hosting.open({
       ...this.#context,
-      toClients: (messages) => this.#deliver(messages),
+      toClients: (messages, mayRunNow) => this.#deliver(messages, mayRunNow),
       onFailure: (error) => this.#fail(error),
     });
   }
@@ -201,7 +201,7 @@ class Embedded {
         },
       };
     });
-    this.#clients.set(key, { client, instance, receive: (arrival) => toInbox(arrival) });
+    this.#clients.set(key, { client, instance, receive: (arrival, mayRunNow) => toInbox(arrival, mayRunNow) });
     return client;
   }
 
@@ -229,26 +229,25 @@ class Embedded {
     void this.stop(false);
   }
 
-  #deliver(messages: readonly Message[]): void {
+  #deliver(messages: readonly Message[], mayRunNow = false): void {
     const batches = new Map<Connected, Message[]>();
+    // Most systems have one client, which need not be looked up again for each reply.
+    let address: DeployedInstance | undefined;
+    let connected: Connected | undefined;
+    let batch: Message[] = [];
     for (const message of messages) {
-      const connected = this.#clientAt(message.destination);
-      if (connected === undefined) {
-        reportAbsentClient(message, this.#context.log);
-        continue;
+      if (message.destination !== address) {
+        address = message.destination;
+        connected = this.#clients.get(printLogical(address));
+        if (connected !== undefined) batches.set(connected, (batch = batches.get(connected) ?? []));
       }
-      message.destination = connected.instance;
-      const batch = batches.get(connected);
-      if (batch === undefined) batches.set(connected, [message]);
-      else batch.push(message);
+      if (connected === undefined) reportAbsentClient(message, this.#context.log);
+      else {
+        message.destination = connected.instance;
+        batch.push(message);
+      }
     }
-    for (const [{ receive }, batch] of batches) receive(new MessageList(batch));
-  }
-
-  /** Most systems have one client, whose address need not be printed again for each reply. */
-  #clientAt(address: LogicalAddress): Connected | undefined {
-    if (this.#latest.address !== address) this.#latest = { address, key: printLogical(address) };
-    return this.#clients.get(this.#latest.key);
+    for (const [{ receive }, own] of batches) receive(new MessageList(own), mayRunNow);
   }
 
   #freeId(role: string): string {

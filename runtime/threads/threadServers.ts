@@ -4,7 +4,7 @@ import { DRAIN_MILLISECONDS } from "../kernel/host/openRequests.ts";
 import type { PortCalls } from "../kernel/parts/asyncPart.ts";
 import { serverInstances } from "../kernel/system/membership.ts";
 import type { Message } from "../kernel/wire/message.ts";
-import { resumptionOf } from "../kernel/wire/reservedHandlers.ts";
+import { isResumption } from "../kernel/wire/reservedHandlers.ts";
 import type { Transport } from "../kernel/wire/transport.ts";
 import type { Servers, ServersOptions } from "../loading/embed.ts";
 import { LIMIT_BYTES, RECHECK_MILLISECONDS, type Backlogs } from "./backlogs.ts";
@@ -55,7 +55,7 @@ export class ThreadServers implements Servers {
       causes,
       onBatch: (batch, bytes) => {
         this.#receive(takeMessages(batch));
-        // The clients handle the messages in the next turn, and the workers may send more once they have.
+        // The clients handle the messages by the next turn, and the workers may send more once they have.
         nextTurn(() => backlogs.discharge(thread, bytes));
       },
     });
@@ -144,7 +144,8 @@ export class ThreadServers implements Servers {
 
   #receive(messages: readonly Message[]): void {
     const ports = this.#ports;
-    this.#options.toClients(ports === undefined ? messages : messages.flatMap((one) => this.#callPort(ports, one)));
+    const toClients = ports === undefined ? messages : messages.flatMap((message) => this.#callPort(ports, message));
+    this.#options.toClients(toClients, true);
   }
 
   /** Returns the message unless it calls a port. */
@@ -157,7 +158,7 @@ export class ThreadServers implements Servers {
 
   /** A reply never waits, because the overloaded worker may hold its messages until that very reply arrives. */
   #send(message: Message, onAdmitted: OnAdmitted): void {
-    const mustWait = this.#recheck !== undefined && resumptionOf(message.handler) === undefined;
+    const mustWait = this.#recheck !== undefined && !isResumption(message.handler);
     if (mustWait) return void this.#withheld.set(message, onAdmitted);
     this.#links.append(message);
     onAdmitted(message);

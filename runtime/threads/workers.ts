@@ -63,13 +63,16 @@ export class Workers {
     return this.#workers.flatMap(({ activity }) => activity.describe() ?? []).map((clause) => `${clause}.`);
   }
 
-  /** The workers keep the process alive while the calls of this exceed those of {@link release}. */
+  /**
+   * The workers keep the process alive while the calls of this exceed those of {@link release}. The first suffices,
+   * because its end is that of all.
+   */
   hold(): void {
-    if (this.#holds++ === 0) for (const { worker } of this.#workers) worker.ref();
+    if (this.#holds++ === 0) this.#workers[0]?.worker.ref();
   }
 
   release(): void {
-    if (--this.#holds === 0) for (const { worker } of this.#workers) worker.unref();
+    if (--this.#holds === 0) this.#workers[0]?.worker.unref();
   }
 
   /**
@@ -93,6 +96,7 @@ export class Workers {
   async terminate(): Promise<void> {
     if (this.#ending === undefined) {
       this.hold();
+      for (const { worker } of this.#workers) worker.ref();
       clearInterval(this.#watch);
       this.#ending = Promise.all(this.#workers.map(({ worker }) => worker.terminate()));
     }

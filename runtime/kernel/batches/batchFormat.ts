@@ -39,6 +39,8 @@ export const HAS_TRACE = 32;
 export const HAS_CAUSE = 64;
 
 export const CHANNELS: readonly InternalChannel[] = ["repeatable", "ordered", "acknowledged"];
+/** About fifty days, which stands for no deadline. No request waits that long in a queue. */
+export const LONGEST_WAIT = 2 ** 32 - 1;
 export const LONGEST_REQUEST_ID = 64;
 export const TRACE_LENGTH = 49;
 

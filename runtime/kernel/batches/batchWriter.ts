@@ -17,6 +17,7 @@ import {
   HAS_STREAM,
   HAS_TRACE,
   LENGTH_BYTES,
+  LONGEST_WAIT,
   MAX_HEADER_BYTES,
   NAME_ENTRY,
 } from "./batchFormat.ts";
@@ -33,9 +34,6 @@ const FRAME_HEADER_BYTES = LENGTH_BYTES + BATCH_HEADER_BYTES;
 
 /** Above this length, a native copy is faster than a loop. */
 const SHORT_COPY = 192;
-
-/** About fifty days. No request waits that long in a queue. */
-const LONGEST_WAIT = 2 ** 32 - 1;
 
 export class BatchWriter {
   readonly #numbering: Numbering;
@@ -159,7 +157,7 @@ export class BatchWriter {
     }
     if (expires !== undefined) {
       flags |= HAS_DEADLINE;
-      this.#writeUint32(Math.min(Math.max(0, Math.ceil(expires - performance.now())), LONGEST_WAIT));
+      this.#writeUint32(waitUntil(expires));
     }
     this.#hasRequests ||= flags !== 0;
     if (stream !== undefined) {
@@ -220,6 +218,11 @@ export class BatchWriter {
     this.#block.view.setFloat64(this.#position, value, true);
     this.#position += 8;
   }
+}
+
+function waitUntil(expires: number): number {
+  if (expires === Infinity) return LONGEST_WAIT;
+  return Math.min(Math.max(0, Math.ceil(expires - performance.now())), LONGEST_WAIT);
 }
 
 /** Returns the position after the copy. */

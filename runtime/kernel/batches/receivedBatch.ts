@@ -18,6 +18,7 @@ import {
   HAS_STREAM,
   HAS_TRACE,
   LONGEST_REQUEST_ID,
+  LONGEST_WAIT,
   NAME_ENTRY,
   TRACE_LENGTH,
 } from "./batchFormat.ts";
@@ -139,7 +140,7 @@ export class ReceivedBatch implements Arrival {
     if ((flags & (HAS_ASK | HAS_DEADLINE)) !== 0 && !this.hasRequests) throw new FrameError("an unannounced request");
     message.caller = this.caller;
     if ((flags & HAS_ASK) !== 0) message.ask = takeAsk(message);
-    if ((flags & HAS_DEADLINE) !== 0) message.expires = this.#time + takeUint32(message);
+    if ((flags & HAS_DEADLINE) !== 0) message.expires = this.#time + takeWait(message);
     if ((flags & HAS_STREAM) !== 0)
       message.stream = addresses.stream(takeUint16(message), takeUint16(message), message.destination);
     if ((flags & HAS_ROUND) !== 0) {
@@ -177,6 +178,11 @@ function takeUint16(message: Message): number {
 
 function takeUint32(message: Message): number {
   return message.block.view.getUint32(take(message, 4), true);
+}
+
+function takeWait(message: Message): number {
+  const milliseconds = takeUint32(message);
+  return milliseconds === LONGEST_WAIT ? Infinity : milliseconds;
 }
 
 function takeCount(message: Message, least: number): number {

@@ -8,12 +8,11 @@
  * If the deadline passes before the message has left, the call rejects with `NotSent`, and is safe to repeat.
  * Afterwards it rejects with `OutcomeUnknown`, because the counter may have been incremented.
  */
-import { randomBytes } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import type { Arguments } from "../../../decorators/references.ts";
 import type { NodeRuntime } from "../host/nodeRuntime.ts";
-import { ProcessClock, LONGEST_TIMEOUT } from "../host/processClock.ts";
+import { LONGEST_TIMEOUT } from "../host/processClock.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
 import { callsApplication } from "../system/callsApplication.ts";
 import type { DeployedAsk, Deployment } from "../system/deployment.ts";
@@ -23,13 +22,14 @@ import { CallerContext, inContextOf, inEmptyContext } from "../wire/asyncContext
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Message } from "../wire/message.ts";
 import { describeReset, type Reset } from "../wire/transport.ts";
-import { ClientOutbox } from "./clientOutbox.ts";
+import { CallTable } from "./callTable.ts";
+import { ClientOutbox, takesSeveral, type ClientEndpoint } from "./clientOutbox.ts";
+import { Deadlines } from "./deadlines.ts";
 import { PendingCall, type Completion } from "./pendingCall.ts";
 import { deployProxies } from "./proxyDriver.ts";
 import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../system/replies.ts";
 import { targetOf } from "../system/references.ts";
-import { resumptionOf } from "../wire/reservedHandlers.ts";
-import { argumentListOf } from "../system/argumentLists.ts";
+import { isResumption } from "../wire/reservedHandlers.ts";
 
 /**
  * The message did not leave the client, so it had no effect and is safe to send again. It was invalid, or its
@@ -225,12 +225,19 @@ type Listener = (payload: never, from: LogicalAddress) => unknown;
 type ResetListener = Parameters<Client<object>["onReset"]>[0];
 type AnyOptions = SendOptions & Partial<CallOptions<string, PropertyKey>>;
 /** The calls that wait for one kind of answer, by the values of the properties `by`. */
-type CallTable = { readonly by: readonly PropertyKey[]; readonly calls: Map<string, PendingCall> };
-type AnswerSlot = readonly [calls: CallTable["calls"], key: string];
+type AnswerTable = { readonly by: readonly PropertyKey[]; readonly calls: Map<string, PendingCall> };
+type AnswerSlot = readonly [calls: AnswerTable["calls"], key: string];
+
+/** The handler that a call names. A method of `at` keeps one, so it finds its endpoint once for each deployment. */
+interface Callee {
+  readonly role: RoleClass | string;
+  readonly id: string;
+  readonly handler: string;
+  outbox: ClientOutbox | undefined;
+  endpoint: ClientEndpoint | undefined;
+}
 
 const DEADLINE_MILLISECONDS = 10_000;
-/** The clock knows the deadline of a call by this name and the call's id. */
-const DEADLINE = "deadline";
 /**
  * A client records the stack of this many calls, which covers a test. Doing so for every call would slow a service
  * down, so a later rejection names only the functions that await it.
@@ -247,18 +254,13 @@ export class ApplicationClient<C> implements Client<C> {
   readonly #listeners = new Map<string, Set<Listener>>();
   readonly #resetListeners = new Set<ResetListener>();
   readonly #repliers = new Map<string, Listener>();
-  /** Begins the id of each call. A reply may still be on its way to an earlier client with this client's id. */
-  readonly #prefix = randomBytes(6).toString("base64url");
   #called = 0;
-  /** By id. */
-  readonly #pending = new Map<string, PendingCall>();
+  readonly #pending = new CallTable<PendingCall>();
   /** By the kind of answer, then by the names of the `by` properties. */
-  readonly #tables = new Map<string, Map<string, CallTable>>();
-  readonly #deadlines = new ProcessClock((_, id = "") => {
-    const call = this.#pending.get(id);
-    if (call !== undefined) this.#fail(call, `the deadline of ${String(call.deadline)} ms passed`);
-    return true;
-  });
+  readonly #tables = new Map<string, Map<string, AnswerTable>>();
+  readonly #deadlines = new Deadlines(this.#pending, (call) =>
+    this.#fail(call, `the deadline of ${String(call.deadline)} ms passed`),
+  );
   #closing: Promise<void> | undefined;
   /** The error that has ended the system, if that is why the client is closed. */
   #failure: Error | undefined;
@@ -292,12 +294,12 @@ export class ApplicationClient<C> implements Client<C> {
       onDropped: (node) => this.#announceLoss(node, "dropped"),
     });
     this.#carrier.runtime.onAsk = (message) => {
-      if (resumptionOf(message.handler) === undefined) void inContextOf(message.cause, () => this.#reply(message));
-      else this.#receiveReply(message);
+      if (isResumption(message.handler)) this.#receiveReply(message);
+      else this.#receiveRequest(message);
     };
-    for (const call of this.#pending.values()) {
+    for (const call of this.#pendingCalls()) {
       const payload = call.route.codec.read(call, false);
-      const routed = this.#outbox.route(call.destination, call.route.message, payload);
+      const routed = this.#outbox.endpointOf(call.destination, call.route.message).route(payload);
       if (typeof routed === "string") this.#refuse(call, routed);
       else if (call.reroute(self.node, routed).awaitsCredit) this.#send(call);
     }
@@ -314,15 +316,17 @@ export class ApplicationClient<C> implements Client<C> {
       .filter(({ internal }) => !internal)
       .map(({ message, ask, parameters }) => {
         const completion = ask === undefined ? "credit" : "reply";
+        const isList = takesSeveral(parameters);
+        const callee = calleeOf(to.role, id, message);
         const call = (...values: readonly unknown[]): Promise<unknown> =>
-          this.#request(to, message, takesSeveral(parameters) ? values : values[0], completion, options);
+          this.#request(callee, isList ? values : values[0], completion, options);
         return [message, call] as const;
       });
     return Object.fromEntries(methods) as Remote<R>;
   }
 
   ask<T>(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<T> {
-    return this.#request({ role, id }, handler, payload, "reply", options) as Promise<T>;
+    return this.#request(calleeOf(role, id, handler), payload, "reply", options) as Promise<T>;
   }
 
   answer(kind: string, reply: Listener): () => void {
@@ -343,11 +347,11 @@ export class ApplicationClient<C> implements Client<C> {
     payload: unknown,
     options: CallOptions<A, PropertyKey>,
   ): Promise<Answer<C, A>> {
-    return this.#request({ role, id }, handler, payload, "answer", options) as Promise<Answer<C, A>>;
+    return this.#request(calleeOf(role, id, handler), payload, "answer", options) as Promise<Answer<C, A>>;
   }
 
   send(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<void> {
-    return this.#request({ role, id }, handler, payload, "credit", options) as Promise<void>;
+    return this.#request(calleeOf(role, id, handler), payload, "credit", options) as Promise<void>;
   }
 
   on(kind: string, listener: Listener): () => void {
@@ -363,14 +367,14 @@ export class ApplicationClient<C> implements Client<C> {
 
   close(): Promise<void> {
     this.#closing ??= Promise.resolve().then(() => this.#carrier.close());
-    for (const call of this.#pending.values()) this.#fail(call, "the client was closed");
+    for (const call of this.#pendingCalls()) this.#fail(call, "the client was closed");
     return this.#closing;
   }
 
   /** Closes the client of a system that has failed. Its pending and later calls name the cause. */
   abort(failure: Error): Promise<void> {
     this.#failure = failure;
-    for (const call of this.#pending.values()) {
+    for (const call of this.#pendingCalls()) {
       const { route, destination } = call;
       const subject = `${route.message} to ${printLogical(destination)}`;
       const error = call.hasLeft
@@ -381,47 +385,45 @@ export class ApplicationClient<C> implements Client<C> {
     return this.close();
   }
 
-  #request(
-    { role, id }: { readonly role: RoleClass | string; readonly id: string },
-    handler: string,
-    given: unknown,
-    completion: Completion,
-    options: AnyOptions,
-  ): Promise<unknown> {
+  #request(callee: Callee, given: unknown, completion: Completion, options: AnyOptions): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const { signal } = options;
-      const to = { role: typeof role === "string" ? role : roleOf(role).name, id };
-      if (signal?.aborted === true) throw notSent(handler, to, "it was aborted", signal.reason);
-      if (this.#failure !== undefined) throw notSent(handler, to, this.#failure.message, this.#failure);
-      const payload = this.#payloadOf(to.role, handler, given);
-      const routed = this.#findProblem(options) ?? this.#outbox.route(to, handler, payload);
-      if (typeof routed === "string") throw notSent(handler, to, routed);
+      if (signal?.aborted === true) throw refusalOf(callee, "it was aborted", signal.reason);
+      if (this.#failure !== undefined) throw refusalOf(callee, this.#failure.message, this.#failure);
+      const endpoint = this.#endpointOf(callee);
+      const payload = endpoint.payloadOf(given);
+      const routed = this.#findProblem(options) ?? endpoint.route(payload);
+      if (typeof routed === "string") throw refusalOf(callee, routed);
       const ask = completion === "reply" ? routed.handler.ask : undefined;
-      if (completion === "reply" && ask === undefined) throw notSent(handler, to, "the handler is not marked @Ask()");
+      if (completion === "reply" && ask === undefined) throw refusalOf(callee, "the handler is not marked @Ask()");
       const slots = completion === "answer" ? this.#answerSlotsOf(options, payload) : undefined;
-      if (typeof slots === "string") throw notSent(handler, to, slots);
+      if (typeof slots === "string") throw refusalOf(callee, slots);
 
       const { deadline = ask?.deadline ?? DEADLINE_MILLISECONDS } = options;
-      const callId = this.#prefix + (this.#called++).toString(36);
-      const call = new PendingCall(callId, this.#self.node, routed, completion, deadline, resolve, reject);
+      const id = this.#pending.nextId();
+      const call = new PendingCall(id, this.#called++, this.#self.node, routed, completion, deadline, resolve, reject);
+      this.#pending.add(call);
       // oxlint-disable-next-line typescript/unbound-method -- only marks the frames to omit
       if (this.#called <= TRACED_CALLS) Error.captureStackTrace((call.site = {}), this.#request);
       if (this.#recordsContexts) call.cause = new CallerContext();
-      this.#pending.set(callId, call);
       if (this.#pending.size === 1) this.#carrier.onBusy?.(true);
-      if (deadline !== Infinity) this.#deadlines.set(DEADLINE, callId, deadline);
+      this.#deadlines.add(call);
+      call.startSpan();
       if (signal !== undefined) this.#abortOn(signal, call);
       if (slots !== undefined) this.#awaitAnswer(call, slots, options.resend);
       this.#transmit(call);
     });
   }
 
-  #payloadOf(role: string, handler: string, given: unknown): unknown {
-    const parameters = this.#deployment.roles.get(role)?.handlers.get(handler)?.parameters;
-    if (parameters === undefined) return given;
-    return argumentListOf(parameters).pack(
-      ...(takesSeveral(parameters) && Array.isArray(given) ? (given as unknown[]) : [given]),
-    );
+  #endpointOf(callee: Callee): ClientEndpoint {
+    if (callee.endpoint !== undefined && callee.outbox === this.#outbox) return callee.endpoint;
+    callee.outbox = this.#outbox;
+    return (callee.endpoint = this.#outbox.endpointOf(addressOf(callee), callee.handler));
+  }
+
+  /** Lists the pending calls in the order in which they were made. */
+  #pendingCalls(): readonly PendingCall[] {
+    return this.#pending.list().sort((a, b) => a.ordinal - b.ordinal);
   }
 
   #findProblem({ deadline, resend }: AnyOptions): string | undefined {
@@ -466,7 +468,7 @@ export class ApplicationClient<C> implements Client<C> {
 
   #reset(reset: Reset): void {
     const lost = new Set(reset.instances.map(printInstance));
-    for (const call of this.#pending.values())
+    for (const call of this.#pendingCalls())
       if (call.hasLeft && !call.repeats && lost.has(printInstance(call.destination)))
         this.#fail(call, describeReset(reset));
     const { role, id } = reset.instances[0] as DeployedInstance;
@@ -491,9 +493,9 @@ export class ApplicationClient<C> implements Client<C> {
   }
 
   #settle(call: PendingCall, outcome: Outcome): void {
-    if (!this.#pending.delete(call.id)) return;
+    if (!this.#pending.delete(call)) return;
     if (this.#pending.size === 0) this.#carrier.onBusy?.(false);
-    if (call.deadline !== Infinity) this.#deadlines.clear(DEADLINE, call.id);
+    this.#deadlines.delete(call);
     if (call.awaitsCredit && !this.#carrier.withdraw(call)) this.#carrier.runtime.fences?.withdraw(call);
     call.settle(outcome);
   }
@@ -515,6 +517,10 @@ export class ApplicationClient<C> implements Client<C> {
 
   #askOf(role: string, handler: string): DeployedAsk | undefined {
     return this.#deployment.roles.get(role)?.handlers.get(handler)?.ask;
+  }
+
+  #receiveRequest(request: Message): void {
+    void inContextOf(request.cause, () => this.#reply(request));
   }
 
   async #reply(message: Message): Promise<void> {
@@ -546,7 +552,7 @@ export class ApplicationClient<C> implements Client<C> {
     for (const kind of answers) {
       if (this.#deployment.roles.get(this.#self.role)?.handlers.has(kind) !== true)
         return `${this.#self.role} has no message ${kind}`;
-      const tables = this.#tables.get(kind) ?? new Map<string, CallTable>();
+      const tables = this.#tables.get(kind) ?? new Map<string, AnswerTable>();
       const table = tables.get(names) ?? { by, calls: new Map<string, PendingCall>() };
       this.#tables.set(kind, tables.set(names, table));
       if (table.calls.has(key)) return `another call with the same ${names} is waiting for ${kind}`;
@@ -565,6 +571,18 @@ export class ApplicationClient<C> implements Client<C> {
   }
 }
 
+function calleeOf(role: RoleClass | string, id: string, handler: string): Callee {
+  return { role, id, handler, outbox: undefined, endpoint: undefined };
+}
+
+function addressOf({ role, id }: Callee): LogicalAddress {
+  return { role: typeof role === "string" ? role : roleOf(role).name, id };
+}
+
+function refusalOf(callee: Callee, reason: string, cause?: unknown): NotSent {
+  return notSent(callee.handler, addressOf(callee), reason, cause);
+}
+
 function notSent(handler: string, to: LogicalAddress, reason: string, cause?: unknown): NotSent {
   return new NotSent(`${handler} to ${printLogical(to)} was not sent: ${reason.replace(/\.$/, "")}.`, { cause });
 }
@@ -576,12 +594,4 @@ function findDurationProblem(option: string, value: number | undefined): string 
 function keyOf(by: readonly PropertyKey[], payload: unknown): string {
   const values = by.map((name): unknown => Reflect.get(Object(payload) as object, name));
   return Buffer.from(encodePayload(values)).toString("latin1");
-}
-
-/**
- * Tests whether `ask` and `send` take a list of arguments. A sole argument stands alone, because it may itself be a
- * list.
- */
-function takesSeveral(parameters: readonly string[] = []): boolean {
-  return parameters.length > 1;
 }

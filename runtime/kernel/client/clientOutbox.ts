@@ -7,67 +7,111 @@
  */
 import type { Encoded } from "../wire/codec/block.ts";
 import { printRejection } from "../schema/inputRules.ts";
-import { type DeployedHandler, type Deployment, receives } from "../system/deployment.ts";
-import { References, sendToOutbox, type Sender, type ReferencedNode } from "../system/references.ts";
+import { argumentListOf } from "../system/argumentLists.ts";
+import { type DeployedHandler, type DeployedRole, type Deployment, receives } from "../system/deployment.ts";
+import { routeChooserOf, targetOf, type ReferencedNode } from "../system/references.ts";
 import { findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { PayloadTooLarge } from "../wire/codec/payloadError.ts";
+import type { PayloadRules } from "../wire/codec/payloadRules.ts";
 
 /** A message that is ready to leave. */
-export interface Routed {
+export interface Routed extends Encoded {
   readonly destination: DeployedInstance;
   /** For a message with variants, the handler of the payload's variant. */
   readonly handler: DeployedHandler;
-  /** Valid until the next message is encoded. */
-  readonly encoded: Encoded;
 }
 
-export class ClientOutbox implements Sender {
+/** One message handler of one node, with all that its calls have in common. */
+export interface ClientEndpoint {
+  /** Turns an argument, or the list of several, into the payload. */
+  readonly payloadOf: (given: unknown) => unknown;
+  /** Returns the message, or the reason why it cannot be sent. */
+  readonly route: (payload: unknown) => Routed | string;
+}
+
+export class ClientOutbox {
   readonly #deployment: Deployment;
   readonly #self: DeployedInstance;
-  readonly #references: References;
+  readonly #rules: PayloadRules;
   readonly #router: Router;
+  /** By node and message. */
+  readonly #endpoints = new Map<ReferencedNode["instances"], Map<string, ClientEndpoint>>();
 
   constructor(deployment: Deployment, self: DeployedInstance) {
     this.#deployment = deployment;
     this.#self = self;
-    this.#references = new References(deployment, self.node, this);
+    this.#rules = deployment.rules.external;
     this.#router = new Router(self);
   }
 
-  /** Returns the message, or the reason why it cannot be sent. */
-  route(to: LogicalAddress, message: string, payload: unknown): Routed | string {
+  /** Returns an endpoint that refuses every message if there is no such handler. */
+  endpointOf(to: LogicalAddress, message: string): ClientEndpoint {
     const role = this.#deployment.roles.get(to.role);
-    if (role?.external !== false) return `the system has no role ${to.role} that clients can send to`;
-    const reference = this.#references.find(to);
-    if (reference === undefined) return `there is no such node; there are ${role.nodes.map(({ id }) => id).join(", ")}`;
-    if (!receives(role, message)) return `${to.role} has no such message handler`;
-    try {
-      // The reference chooses the variant, and returns the result of `send`.
-      return sendToOutbox(reference, message, payload) as Routed | string;
-    } catch (error) {
-      if (error instanceof PayloadTooLarge) return `its payload is too large: ${error.message}`;
-      return `the message cannot be sent: ${error instanceof Error ? error.message : String(error)}`;
-    }
+    if (role?.external !== false) return refusing(`the system has no role ${to.role} that clients can send to`);
+    const node = role.instances.get(to.id);
+    if (node === undefined)
+      return refusing(`there is no such node; there are ${role.nodes.map(({ id }) => id).join(", ")}`);
+    const known = this.#endpoints.get(node)?.get(message);
+    if (known !== undefined) return known;
+    if (!receives(role, message)) return refusing(`${to.role} has no such message handler`);
+    const endpoint = this.#createEndpoint(role, targetOf(role, to.id), message);
+    this.#endpoints.set(node, (this.#endpoints.get(node) ?? new Map<string, ClientEndpoint>()).set(message, endpoint));
+    return endpoint;
   }
 
-  send(target: ReferencedNode, handler: DeployedHandler, written: unknown): Routed | string {
-    const { input, codec } = handler;
-    const { external } = this.#deployment.rules;
-    const result = input?.write(this.#self.role, written, external) ?? {
-      encoded: codec.write(written, external),
-      payload: written,
+  #createEndpoint(role: DeployedRole, target: ReferencedNode, message: string): ClientEndpoint {
+    const choose = routeChooserOf(role, message);
+    const parameters = role.handlers.get(message)?.parameters;
+    return {
+      payloadOf: packerOf(parameters),
+      route: (payload) => {
+        try {
+          return this.#route(target, choose(payload), payload);
+        } catch (error) {
+          if (error instanceof PayloadTooLarge) return `its payload is too large: ${error.message}`;
+          return `the message cannot be sent: ${error instanceof Error ? error.message : String(error)}`;
+        }
+      },
     };
-    if (result.problem !== undefined) return this.#reject(target, handler, result.problem);
+  }
+
+  #route(target: ReferencedNode, handler: DeployedHandler, payload: unknown): Routed | string {
+    const { input, codec, key, variant, component } = handler;
+    const rules = this.#rules;
+    const written = input?.write(this.#self.role, payload, rules) ?? { encoded: codec.write(payload, rules), payload };
+    if (written.problem !== undefined) return this.#reject(target, handler, written.problem);
+    const { block, start, end } = written.encoded;
+    const isKeyed = key !== undefined && target.instances[component]?.length !== 1;
     // A getter may give another result each time, and the route must fit the result that was encoded.
-    const { encoded, payload: sent } = result;
+    const sent = isKeyed || variant !== undefined ? written.payload : undefined;
     const problem = findVariantProblem(handler, sent);
     if (problem !== undefined) return this.#reject(target, handler, problem);
     const destination = this.#router.destinationOf(target, handler, sent, this.#self.node);
-    return destination === undefined ? `there is no ${printLogical(target)}` : { destination, handler, encoded };
+    if (destination === undefined) return `there is no ${printLogical(target)}`;
+    return { destination, handler, block, start, end };
   }
 
   #reject({ role }: ReferencedNode, { message }: DeployedHandler, problem: string): string {
     return printRejection(printLogical(this.#self), role, message, problem);
   }
+}
+
+function refusing(problem: string): ClientEndpoint {
+  return { payloadOf: (given) => given, route: () => problem };
+}
+
+/**
+ * Tests whether `ask` and `send` take a list of arguments. A sole argument stands alone, because it may itself be a
+ * list.
+ */
+export function takesSeveral(parameters: readonly string[] = []): boolean {
+  return parameters.length > 1;
+}
+
+function packerOf(parameters: readonly string[] | undefined): ClientEndpoint["payloadOf"] {
+  if (parameters === undefined) return (given) => given;
+  const { pack } = argumentListOf(parameters);
+  if (!takesSeveral(parameters)) return pack;
+  return (given) => (Array.isArray(given) ? pack(...(given as unknown[])) : pack(given));
 }

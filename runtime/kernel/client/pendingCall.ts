@@ -31,15 +31,23 @@ export class PendingCall extends ExtendedMessage {
   repeats = false;
   /** Holds the stack of the caller, if the client has recorded it. */
   site: { readonly stack?: string } | undefined;
-  readonly #span: Span;
+  /** True once the clock knows the deadline. */
+  hasTimer = false;
+  /** The deadline, as a reading of `performance.now()`. */
+  readonly due: number;
+  #span: Span | undefined;
   /** Most calls have no signal, no repetition and no awaited answer, and so nothing to release. */
   #releases: (() => void)[] | undefined;
 
-  /** @param deadline In milliseconds. */
+  /**
+   * @param ordinal The number of the client's earlier calls.
+   * @param deadline In milliseconds.
+   */
   constructor(
     readonly id: string,
+    readonly ordinal: number,
     from: DeployedNode,
-    { destination, handler, encoded: { block, start, end } }: Routed,
+    { destination, handler, block, start, end }: Routed,
     readonly completion: Completion,
     readonly deadline: number,
     private readonly resolve: (value: unknown) => void,
@@ -48,8 +56,13 @@ export class PendingCall extends ExtendedMessage {
     super(destination, handler.name, from, block, start, end);
     this.route = handler;
     this.ask = completion === "reply" ? { component: 0, partition: 0, id } : undefined;
-    this.expires = completion === "credit" || handler.isOrdered === true ? undefined : performance.now() + deadline;
-    this.#span = trace.getTracer("riven").startSpan(`${destination.role}.${handler.message}`, CLIENT_SPAN);
+    this.due = deadline === Infinity ? Infinity : performance.now() + deadline;
+    this.expires = completion === "credit" || handler.isOrdered === true ? undefined : this.due;
+  }
+
+  startSpan(): void {
+    if (!hasTelemetry()) return;
+    this.#span = trace.getTracer("riven").startSpan(`${this.destination.role}.${this.route.message}`, CLIENT_SPAN);
     this.trace = traceOf(this.#span);
   }
 
@@ -65,10 +78,10 @@ export class PendingCall extends ExtendedMessage {
   settle(outcome: Outcome): void {
     if (this.#releases !== undefined) for (const release of this.#releases) release();
     if ("error" in outcome) {
-      this.#span.setStatus({ code: SpanStatusCode.ERROR });
+      this.#span?.setStatus({ code: SpanStatusCode.ERROR });
       this.#rejectAtCaller(outcome.error);
     } else this.resolve(outcome.value);
-    this.#span.end();
+    this.#span?.end();
   }
 
   /** Replaces the frames of an error, which are those of the transport, by the handler's, if known, and the caller's. */
@@ -88,3 +101,10 @@ export class PendingCall extends ExtendedMessage {
 }
 
 const CLIENT_SPAN = { kind: SpanKind.CLIENT };
+
+/** All copies of the API share this global, which the first tracer or context manager creates. */
+const TELEMETRY = Symbol.for("opentelemetry.js.api.1");
+
+function hasTelemetry(): boolean {
+  return (globalThis as { readonly [TELEMETRY]?: unknown })[TELEMETRY] !== undefined;
+}

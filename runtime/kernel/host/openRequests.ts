@@ -14,7 +14,8 @@ type Lifetime = Pick<Extensions, "expires" | "caller">;
 
 /** Tests whether a request has passed its deadline, or the incarnation that has sent it has ended. */
 export function isAbandoned({ expires, caller }: Lifetime): boolean {
-  return expires !== undefined && (caller?.hasEnded === true || performance.now() >= expires);
+  if (expires === undefined) return false;
+  return caller?.hasEnded === true || (expires !== Infinity && performance.now() >= expires);
 }
 
 /** Adds the deadline to the request of a host, which reads no clock. */

@@ -239,15 +239,10 @@ function referenceClass(role: DeployedRole): ReferenceClass {
   if (known !== undefined) return known;
   class RoleReference extends NodeReference {}
   const handlers = [...role.handlers.values()].filter(({ internal }) => !internal);
-  const lastByMessage = new Map(handlers.map((route) => [route.message, route]));
-  for (const handler of lastByMessage.values()) {
-    const { message, variant, parameters } = handler;
-    const routes = handlers.filter((route) => route.message === message);
-    const variants = new Map<unknown, DeployedHandler>(routes.map((route) => [route.variant?.value, route]));
+  for (const [message, { parameters }] of new Map(handlers.map((route) => [route.message, route]))) {
+    const choose = routeChooserOf(role, message);
     const send: Send = function (payload) {
-      // Any route refuses a payload that is of no variant.
-      const own = variant === undefined ? handler : (variants.get(followPath(payload, variant.path)) ?? handler);
-      return NodeReference.send(this, own, payload);
+      return NodeReference.send(this, choose(payload), payload);
     };
     const value = parameters === undefined ? send : takingArguments(send, parameters);
     Object.defineProperty(RoleReference.prototype, message, { value });
@@ -272,13 +267,20 @@ function takingArguments(send: Send, parameters: readonly string[]): Send {
 
 /** Sends a whole payload through a reference, whether or not the handler lists its parameters. */
 export function sendPayload(reference: object, message: string, payload: unknown): Promise<unknown> | undefined {
-  return sendToOutbox(reference, message, payload) as Promise<unknown> | undefined;
+  const method = Reflect.get(reference, message) as Send;
+  return (payloadSenders.get(method) ?? method).call(reference as NodeReference, payload) as
+    Promise<unknown> | undefined;
 }
 
-/** Does the same for a reference whose outbox is not that of a host, and returns the result of {@link Sender.send}. */
-export function sendToOutbox(reference: object, message: string, payload: unknown): unknown {
-  const method = Reflect.get(reference, message) as Send;
-  return (payloadSenders.get(method) ?? method).call(reference as NodeReference, payload);
+/** Returns the function that finds the route of a payload, for a message that the role receives. */
+export function routeChooserOf(role: DeployedRole, message: string): (payload: unknown) => DeployedHandler {
+  const routes = [...role.handlers.values()].filter((route) => !route.internal && route.message === message);
+  const last = routes.at(-1) as DeployedHandler;
+  const { variant } = last;
+  if (variant === undefined) return () => last;
+  const variants = new Map<unknown, DeployedHandler>(routes.map((route) => [route.variant?.value, route]));
+  // Any route refuses a payload that is of no variant.
+  return (payload) => variants.get(followPath(payload, variant.path)) ?? last;
 }
 
 export function targetOf(role: DeployedRole, id: string): ReferencedNode {

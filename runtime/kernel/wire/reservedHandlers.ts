@@ -77,9 +77,14 @@ export interface Resumption {
   readonly handler: string;
 }
 
+/** Allocates nothing, unlike {@link resumptionOf}. */
+export function isResumption(name: string): boolean {
+  return name.includes("@");
+}
+
 /** Returns undefined for the name of a protocol's handler. */
 export function resumptionOf(name: string): Resumption | undefined {
-  if (!name.includes("@")) return undefined; // V8 compiles this search, but calls its runtime for `lastIndexOf`
+  if (!isResumption(name)) return undefined; // V8 compiles that search, but calls its runtime for `lastIndexOf`
   const at = name.lastIndexOf("@");
   return { kind: name.slice(at + 1) as Resumption["kind"], handler: name.slice(0, at) };
 }

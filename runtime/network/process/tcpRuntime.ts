@@ -24,7 +24,12 @@ export function createTcpRuntime(options: TcpRuntimeOptions): TcpRuntime {
     const runtime: NodeRuntime = new NodeRuntime({
       ...options,
       transport: (receive) =>
-        (created[0] = new TcpTransport({ ...options, receive, onReset, wake: () => runtime.wake() })),
+        (created[0] = new TcpTransport({
+          ...options,
+          receive: (arrival) => receive(arrival),
+          onReset,
+          wake: () => runtime.wake(),
+        })),
     });
     return { runtime, transport: runtime.transport as TcpTransport };
   } catch (error) {

@@ -13,6 +13,7 @@ import {
   type DeployedInstance,
   type DeployedNode,
   type Deployment,
+  isChannelControl,
 } from "../../../runtime/index.ts";
 import type { Input, Timer } from "./station.ts";
 
@@ -83,7 +84,9 @@ export class Recorder {
   }
 
   sent(messages: readonly Message[]): void {
-    for (const { destination } of messages) if (destination.number !== this.#instance) this.#sent++;
+    // The number of acknowledgements depends on that of the turns, which a replay does not repeat.
+    for (const { destination, handler } of messages)
+      if (destination.number !== this.#instance && !isChannelControl(handler)) this.#sent++;
   }
 
   /** Call it in every round. */

@@ -10,11 +10,12 @@ import {
   TcpTransport,
   type Arrival,
   type Message,
+  isChannelControl,
 } from "../../../runtime/index.ts";
 import { readTrafficTurn, type Traffic } from "./recording.ts";
 import { endpointOf, HOST, standInName, SUBJECT } from "./replayLinks.ts";
 
-/** A process that rarely sends would otherwise receive the whole recording at once. */
+/** The limit for each link. A process that rarely sends would otherwise receive the whole recording at once. */
 const MOST_UNHANDLED_BYTES = 1024 * 1024;
 const CONNECT_MILLISECONDS = 60_000;
 const IDLE = { depth: 0, held: 0, unsynced: 0 };
@@ -78,7 +79,8 @@ export class StandIns {
   }
 
   #count(arrival: Arrival): void {
-    while (arrival.next() !== undefined) this.#received++;
+    for (let message = arrival.next(); message !== undefined; message = arrival.next())
+      if (!isChannelControl(message.handler)) this.#received++;
     arrival.finish();
   }
 
@@ -94,7 +96,7 @@ export class StandIns {
 
   #sendDueTurns(): void {
     const links = this.#transports.flatMap((transport) => [...transport.links]);
-    const unhandled = (): number => links.reduce((bytes, link) => bytes + link.queuedBytes, 0);
+    const unhandled = (): number => Math.max(0, ...links.map(({ queuedBytes }) => queuedBytes));
     while (this.#sendUnsent()) {
       const turn = this.#traffic.turns[this.#next];
       if (turn === undefined || turn.after > this.#received || unhandled() > MOST_UNHANDLED_BYTES) return;

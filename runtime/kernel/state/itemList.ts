@@ -55,6 +55,7 @@ export class ItemList {
   /** Writes the array as the next of the encoder's {@link items}, and empties the list. */
   moveToItems(): void {
     items.array(this.count);
+    if (this.size === 0) return;
     items.encoded(this.#block.bytes.subarray(0, this.size));
     this.count = this.size = 0;
     if (this.#block.bytes.length > KEPT_BYTES) this.#block = new ByteBlock(new Uint8Array(FIRST_BYTES));

@@ -189,7 +189,7 @@ export interface BuiltSources {
 /**
  * A way in which a payload differs from a copy that `structuredClone` makes.
  *
- * - `frozen`: no code changes it, so the runtime freezes it, and can then send and store it faster.
+ * - `frozen`: no code changes it, so the runtime may freeze it, and can then track and log it faster.
  * - `closed`: a proof relies on clients sending no undeclared properties.
  */
 export type PayloadFact = "frozen" | "closed";

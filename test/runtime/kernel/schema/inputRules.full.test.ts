@@ -6,12 +6,12 @@ import { writeEmitted } from "../../../../plugin/emit/output/writeEmitted.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
 import { verifySystem } from "../../../../tools/verify/index.ts";
 import { planRuns } from "../../../../tools/verify/campaign/plannedRun.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { printRunResult } from "../../../../tools/cluster/load/printRunResult.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/kernel/system/system.ts";
+import { messageTo } from "../../../support/messages.ts";
 import { receivedBy, runScript, type ScriptedMessage } from "../../../support/scriptedClients.ts";
 import { riven } from "../../../tools/cli/riven.ts";
 import { Network, until } from "../../network/transport/network.ts";
@@ -161,8 +161,7 @@ test("a server validates messages from a client process over TCP, and sends back
     await network.join();
     for (const [index, handler, payload, reason] of cases) {
       const [destination, from] = [servers[index], clients[0]?.node];
-      if (destination && from)
-        client.transport.send([{ destination, handler, from, payload: encodePayload(payload), internal: false }]);
+      if (destination && from) client.transport.send([messageTo(destination, handler, from, payload)]);
       client.flush();
       await until(() => client.log.length > 0);
       expect(client.log.splice(0)).toEqual([expect.stringContaining(reason)]);

@@ -33,7 +33,7 @@ const DIFFERENCES = new Map([
   ["books-that-share-their-ids", / tracked: .* its handler place wrote to ids, which is constant/],
   // RVN340: only views check the keys that a loop meets; see the limits in ownership.md.
   ["acceptor-promised-from-the-start", / tracked: .* its handler prepare accessed log\[0\]/],
-  ["initial-stock-announced", / tracked: .* its handler reset accessed stock\["b"\]/],
+  ["initial-stock-announced", / tracked: .* its handler reset accessed stock\["[ab]"\]/],
   // Two fields hold one container. Both instances stop, and each names another of the fields.
   ["constructor-aliases-fields", / untracked: .* accessed visits,.*\n +tracked: .* accessed loans,/],
   ["constructor-shares-a-container", / untracked: .* accessed published,.*\n +tracked: .* accessed counts,/],

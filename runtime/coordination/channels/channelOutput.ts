@@ -108,8 +108,12 @@ export class ChannelOutput {
 
   /** Counts one second, and returns the streams that have made no progress in it. */
   tick(): readonly Stall[] {
-    const waiting = this.#streams.filter(({ unacknowledged }) => unacknowledged.length > 0);
-    return waiting
+    const firstHeld = this.#firstUnapplied();
+    // A receiver is not to blame for a forward that is still held here.
+    const hasSent = ({ channel, unacknowledged: [oldest] }: Stream): boolean =>
+      oldest !== undefined && (channel === "acknowledged" || oldest.batch < firstHeld);
+    return this.#streams
+      .filter(hasSent)
       .map((stream) => ({
         receiver: stream.receiver,
         forwards: stream.unacknowledged.length,

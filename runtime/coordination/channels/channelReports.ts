@@ -8,7 +8,7 @@ import { printInstance, type DeployedInstance } from "../../kernel/wire/address.
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { createMessage, type ForwardStream, type Message } from "../../kernel/wire/message.ts";
-import { ACKNOWLEDGEMENT, WATERMARK, WATERMARK_PASSED } from "../../kernel/wire/reservedHandlers.ts";
+import { ACKNOWLEDGEMENT, coordinationKind, WATERMARK, WATERMARK_PASSED } from "../../kernel/wire/reservedHandlers.ts";
 
 export interface ChannelReport {
   /** The other end of the stream. */
@@ -21,6 +21,8 @@ export interface ChannelReport {
 interface Applied extends ForwardStream {
   count: number;
   isReported: boolean;
+  /** True between a coordinator and its partition. */
+  readonly carriesRounds: boolean;
 }
 
 export class ChannelReports {
@@ -29,25 +31,32 @@ export class ChannelReports {
   readonly #applied: Applied[] = [];
   #due: Message[] = [];
 
-  constructor({ instances }: DeployedRole, instance: DeployedInstance) {
+  constructor({ instances }: Pick<DeployedRole, "instances">, instance: DeployedInstance) {
     this.#instance = instance;
     this.#siblings = instances.get(instance.id)?.flat() ?? [];
   }
 
-  noteApplied({ channel, sender }: ForwardStream): void {
+  /** Counts a message of a stream. */
+  noteApplied({ channel, sender }: ForwardStream, { handler, round }: Message): void {
     for (const applied of this.#applied) {
       if (applied.sender !== sender || applied.channel !== channel) continue;
       applied.count++;
       applied.isReported = false;
       return;
     }
-    this.#applied.push({ channel, sender, count: 1, isReported: false });
+    const carriesRounds = round !== undefined || coordinationKind(handler) !== undefined;
+    this.#applied.push({ channel, sender, count: 1, isReported: false, carriesRounds });
   }
 
-  /** Queues one cumulative acknowledgement for each stream that has advanced. */
-  acknowledge(): void {
+  /**
+   * Queues one cumulative acknowledgement for each stream that has advanced.
+   *
+   * @param isFull Withholds them, except on the streams of rounds. Those run in both directions, so a full coordinator
+   *   and a full partition would wait for each other for ever.
+   */
+  acknowledge(isFull: boolean): void {
     for (const applied of this.#applied) {
-      if (applied.isReported) continue;
+      if (applied.isReported || (isFull && !applied.carriesRounds)) continue;
       applied.isReported = true;
       this.#add(ACKNOWLEDGEMENT, { ...applied, sibling: this.#siblingNumbered(applied.sender) });
     }

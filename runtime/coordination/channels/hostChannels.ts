@@ -158,7 +158,7 @@ export class HostChannels implements Channels {
 
   takeReports(): readonly Message[] {
     const reports = this.#reports;
-    if (!this.isFull) reports.acknowledge();
+    reports.acknowledge(this.isFull);
     if (this.#parking.size > 0)
       for (const request of this.#watermarks.takeRequests(this.#parking.latestTicket))
         reports.requestWatermark(request);
@@ -189,7 +189,7 @@ export class HostChannels implements Channels {
 
   noteHandled(message: Message): void {
     const { stream } = message;
-    if (stream !== undefined) this.#reports.noteApplied(stream);
+    if (stream !== undefined) this.#reports.noteApplied(stream, message);
     if (message.handler === WATERMARK_PASSED) this.#watermarks.notePassed(this.#reports.read(message));
     else this.#wake(message);
   }

@@ -128,7 +128,7 @@ export interface ChannelCounters {
    * failure.
    */
   fragmentsDropped: number;
-  /** Message messages held until forwards were applied. */
+  /** Outgoing messages held until forwards were applied. */
   held: number;
   /** Messages parked until an entry existed. */
   parked: number;

@@ -17,13 +17,13 @@ export interface Arrival {
 
 /** Messages that exist already, such as those that a process sends to itself. */
 export class MessageList implements Arrival {
-  readonly caller = undefined;
   readonly #messages: readonly Message[];
   #position = 0;
 
   constructor(
     messages: readonly Message[],
     readonly finish: () => void = () => undefined,
+    readonly caller: Caller | undefined = undefined,
   ) {
     this.#messages = messages;
   }

@@ -246,6 +246,9 @@ export class NodeProcess {
         report: () => ({ ...reportOf(incarnation.agreement), ...incarnation.silence.trouble }),
         runsWith: (sibling) => runsWith(incarnation.agreement, sibling),
         onReport: (from, report) => this.#advance(incarnation, { from, report }),
+        onGap: (from) => {
+          if (incarnation === this.#current) this.#restart(incarnation, `messages from ${from} were malformed`);
+        },
       },
     });
     const canWork = (): boolean =>
@@ -321,8 +324,8 @@ export class NodeProcess {
   }
 
   /** Discards the hosts without exiting, because orchestrators penalize exits with back-off. */
-  #restart({ runtime, transport }: Incarnation): void {
-    this.#options.log("Discarding the volatile state, because a sibling has lost its volatile state.");
+  #restart({ runtime, transport }: Incarnation, reason = "a sibling has lost its volatile state"): void {
+    this.#options.log(`Discarding the volatile state, because ${reason}.`);
     this.#current = undefined;
     transport.abort();
     this.#changing = runtime

@@ -71,6 +71,8 @@ export interface LinkOwner {
   /** Called when a message of an application has received credit. It can no longer be withdrawn. */
   readonly onAdmitted: ((message: Message) => void) | undefined;
   onDisconnected(link: Link, reason: string | undefined): void;
+  /** Called when the rest of a malformed batch is dropped. The stream continues after it. */
+  readonly onGap?: ((peer: Peer) => void) | undefined;
   /** Called when a message will never be sent. */
   readonly onRefused?: ((message: Message, reason: string) => void) | undefined;
   /** Called at most once in a tick, if the peer has rejected or dropped messages of this process. */
@@ -232,7 +234,9 @@ export class Link {
     const streams: Streams = new Streams(this.#owner.numbering, this.peer, {
       onHandled: () => this.#owner.onWork(this),
       onMalformed: ({ message }) => {
-        if (this.streams === streams) this.disconnect(`it sent ${message}`);
+        if (this.streams !== streams) return;
+        this.disconnect(`it sent ${message}`);
+        this.#owner.onGap?.(this.peer);
       },
     });
     return streams;

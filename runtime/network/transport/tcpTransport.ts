@@ -43,6 +43,8 @@ export interface Siblings {
   /** Receives each report of a sibling, or null when its connection has closed. */
   onReport(sibling: string, report: SiblingReport | null): void;
   runsWith(sibling: string): boolean;
+  /** Called when messages of a sibling are lost although both run. No channel survives that, so the node must restart. */
+  onGap?(sibling: string): void;
   /** Called after each status of a sibling, and when its connection has closed. */
   onLink?(link: Link): void;
 }
@@ -128,6 +130,7 @@ export class TcpTransport implements Transport {
       onAdmitted: options.onAdmitted,
       onRefused: options.onRefused,
       onDropped: ({ instances: [first] }) => first && options.onDropped?.({ role: first.role, id: first.id }),
+      onGap: ({ kind, name }) => (kind === "sibling" ? siblings?.onGap?.(name) : undefined),
       onWork: (link) => this.flow.noteWork(link),
       onArrival: (link) => this.flow.noteArrival(link),
       onStatus: (link, { report }) => {

@@ -2,9 +2,9 @@ import { inferMessageFlow } from "../../../plugin/analysis/footprints/inferMessa
 import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { deploy, receives } from "../../../runtime/kernel/system/deployment.ts";
-import { findArrivalProblem } from "../../../runtime/kernel/host/validateArrival.ts";
-import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { ClientInput } from "../../../runtime/kernel/host/clientInput.ts";
 import { checkFixture, loadBoth, readFixture, removeScratchFolder } from "../../support/fixtures.ts";
+import { messageTo } from "../../support/messages.ts";
 
 const protocol = readProtocol(
   openInMemory({
@@ -85,7 +85,9 @@ describe("the variants of a handler", () => {
     if (store === undefined || clock === undefined || from === undefined) throw new Error("The fixture has changed.");
     expect(["receive", "receive:Tick"].map((name) => receives(store, name))).toEqual([true, false]);
     const problemOf = (body: object): string | undefined =>
-      findArrivalProblem(deployment, clock, { handler: "receive:Tick", from, payload: encodePayload({ id: 1, body }) });
+      new ClientInput(deployment, store, clock, false).findProblem(
+        messageTo(clock, "receive:Tick", from, { id: 1, body }),
+      );
     expect(problemOf({ kind: 2 })).toBeUndefined();
     expect(problemOf({ kind: 1, name: "key" })).toBe("it is of another variant");
   });

@@ -112,7 +112,6 @@ it(`runs reactions in the order of V8 (seed ${String(SEED)})`, async () => {
     scope,
     observer: undefined,
     save: () => () => undefined,
-    onContinue: () => undefined,
     onStray: (error) => {
       throw error;
     },

@@ -4,12 +4,12 @@
  * crashes nodes that have just promised or proposed, and changes leaders constantly. Runs are short, so many can be
  * tried.
  */
-import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import type { Deployment } from "../../../runtime/kernel/system/deployment.ts";
-import type { Outgoing } from "../../../runtime/kernel/wire/message.ts";
+import type { Message } from "../../../runtime/kernel/wire/message.ts";
 import type { DeployedInstance, DeployedNode } from "../../../runtime/kernel/wire/address.ts";
 import { randomScheduler, SimulatedCluster, withoutHostCalls, type Command } from "../../../tools/simulator/index.ts";
 import { findDisagreementsAmong, type Sent } from "./logInvariants.ts";
+import { messageTo } from "../../support/messages.ts";
 
 const STEPS = 150;
 const COMMANDS = 6;
@@ -32,9 +32,8 @@ const TIMER_RARITY = 5;
 const REPLICA_RARITY = 8;
 
 interface Link {
-  readonly origin: DeployedNode;
   readonly destination: DeployedInstance;
-  readonly messages: Outgoing[];
+  readonly messages: Message[];
   /** The first step at which the link delivers messages. */
   readonly from: number;
 }
@@ -98,11 +97,9 @@ class Attack {
     if (this.#commands < COMMANDS && this.#choose(2) === 0) {
       const sequence = this.#commands++;
       const operation = { kind: "append", key: "key", value: String(sequence) };
-      const payload = encodePayload({ sequence, answered: 0, operation });
-      this.#perform(this.#nodes.find(({ node }) => node === this.#lastToSpeak) ?? this.#pick(proposers), {
-        kind: "deliver",
-        incoming: { handler: "request", from: this.#client, payload },
-      });
+      const proposer = this.#nodes.find(({ node }) => node === this.#lastToSpeak) ?? this.#pick(proposers);
+      const incoming = messageTo(proposer, "request", this.#client, { sequence, answered: 0, operation });
+      this.#perform(proposer, { kind: "deliver", incoming });
       return;
     }
     const node = this.#pick(this.#happens(REPLICA_RARITY) ? this.#nodesOf("Replica") : proposers);
@@ -113,11 +110,10 @@ class Attack {
     if (orders.length > 0) this.#perform(node, this.#pick(orders));
   }
 
-  #arrive({ origin, destination, messages }: Link): void {
+  #arrive({ destination, messages }: Link): void {
     const [message] = messages.splice(this.#happens(OVERTAKING) ? this.#choose(messages.length) : 0, 1);
     if (message === undefined || this.#happens(this.#rates.losses)) return;
-    const { handler, payload } = message;
-    this.#perform(destination, { kind: "deliver", incoming: { handler, from: origin, payload } });
+    this.#perform(destination, { kind: "deliver", incoming: message });
   }
 
   #perform(node: DeployedInstance, order: Command): void {
@@ -127,14 +123,13 @@ class Attack {
     if (sent.some(({ handler }) => PROMISES.has(handler)) && this.#happens(this.#rates.after)) this.#crash(node);
   }
 
-  #send(message: Outgoing): void {
+  #send(message: Message): void {
     const { from: origin, destination, handler, payload } = message;
     this.#sent.push({ from: origin, handler, payload });
     if (handler === "heartbeat") this.#lastToSpeak = origin;
     if (destination.role === "Client") return;
     const name = `${String(origin.number)} ${String(destination.number)}`;
     const link = this.#links.get(name) ?? {
-      origin,
       destination,
       messages: [],
       from: this.#opening(origin, destination),

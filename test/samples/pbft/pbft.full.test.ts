@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { withoutChecksum } from "../../../plugin/emit/output/ownFiles.ts";
 import { compile, isUneditedPlan } from "../../../plugin/internal.ts";
-import { decodePayload, deploy, type DeployedInstance, type Outgoing } from "../../../runtime/index.ts";
+import { decodePayload, deploy, type DeployedInstance, type Message } from "../../../runtime/index.ts";
 import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { digestOf, voteText, type Proposal } from "../../../samples/pbft/messages.ts";
 import rewritten from "../../../samples/pbft/rewritten/index.ts";
@@ -17,11 +17,11 @@ const PATIENCE = 1000;
 const PRIMARY = "replica-1";
 
 /** Returns the message as it is delivered, or undefined to drop it. */
-type Adversary = (message: Outgoing) => Outgoing | undefined;
+type Adversary = (message: Message) => Message | undefined;
 
 function network(rewrite: typeof rewritten | undefined) {
   const deployment = deploy(pbft(PATIENCE, 2), { rewritten: rewrite, clients: 1 });
-  const queue: Outgoing[] = [];
+  const queue: Message[] = [];
   const replies: string[] = [];
   let now = 0;
   const boot = (instance: DeployedInstance): Station =>
@@ -48,7 +48,7 @@ function network(rewrite: typeof rewritten | undefined) {
       for (const station of stations) for (const timer of station.dueTimers()) station.apply(timer);
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
         // The components of one node always reach each other.
-        const message = next.stamp !== undefined || next.from.id === next.destination.id ? next : adversary(next);
+        const message = next.stream !== undefined || next.from.id === next.destination.id ? next : adversary(next);
         const station = message && stations[message.destination.number];
         if (message === undefined || station === undefined) continue;
         if (message.handler === "replied")
@@ -58,8 +58,7 @@ function network(rewrite: typeof rewritten | undefined) {
               .trim(),
           );
         station.apply({ kind: "message", sender: 0, message });
-        for (const acknowledgement of station.endTurn())
-          stations[acknowledgement.sender]?.apply({ kind: "acknowledgement", sender: 0, acknowledgement });
+        station.sync();
       }
       return replies.splice(0).sort();
     },
@@ -114,7 +113,7 @@ describe.each([
         return message;
       const { view, slot } = decodePayload(message.payload) as Proposal;
       const signature = sign(SECRET, PRIMARY, voteText("pre-prepare", view, slot, digestOf(null)));
-      return { ...message, payload: encodePayload({ view, slot, request: null, signature }) };
+      return message.with({ payload: encodePayload({ view, slot, request: null, signature }) });
     };
     request();
     expect(run(equivocating)).toEqual([]);
@@ -140,10 +139,9 @@ describe.each([
     const { request, run } = network(rewrite);
     const forging: Adversary = (message) =>
       message.handler === "prepare" && ["replica-3", "replica-4"].includes(message.from.id)
-        ? {
-            ...message,
+        ? message.with({
             payload: encodePayload({ ...(decodePayload(message.payload) as object), signature: new Uint8Array(64) }),
-          }
+          })
         : message;
     request();
     expect(run(forging)).toEqual([]);

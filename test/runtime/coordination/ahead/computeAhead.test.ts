@@ -5,8 +5,8 @@ import { deploy, type DeployedHandler, type DeployedRole } from "../../../../run
 import { Router } from "../../../../runtime/kernel/system/router.ts";
 import type { DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import { LinkDecoder, numberingOf, type Peer } from "../../../../runtime/network/transport/linkCodec.ts";
-import type { MessageFrame } from "../../../../runtime/network/transport/frame.ts";
+import { numberingOf } from "../../../../runtime/kernel/batches/numbering.ts";
+import { PeerAddresses, type Peer } from "../../../../runtime/kernel/batches/peerAddresses.ts";
 import { Ask, On, pure, Role } from "riven";
 import { instances, system } from "riven/runtime";
 import { start } from "../../../../runtime/loading/start.ts";
@@ -137,12 +137,11 @@ it("accepts results from a sibling, and from no client or other node", () => {
   const receive =
     (kind: Peer["kind"], sender = front) =>
     () => {
-      const decoder = new LinkDecoder(numberingOf(deployment, [main]), { name: kind, kind, instances: [sender] });
-      decoder.name(0, client);
+      const addresses = new PeerAddresses(numberingOf(deployment, [main]), { name: kind, kind, instances: [sender] });
       const handler = deployment.handlers.indexOf(
         deployment.roles.get("Server")?.handlers.get("take")?.onward?.name ?? "",
       );
-      decoder.message({ handler, to: 0, from: sender.node.number, payload: encodePayload([]) } as MessageFrame);
+      addresses.handler(handler, sender.node, main);
     };
   expect(receive("sibling")).not.toThrow();
   expect(receive("server", other)).toThrow("internal channel");

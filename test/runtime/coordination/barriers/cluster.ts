@@ -1,23 +1,19 @@
 /** Hosts every instance of the register. The test plays the client, and controls the network and the disks. */
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import type { Acknowledgement } from "../../../../runtime/kernel/wire/stamp.ts";
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
-import type { Incoming, Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+import type { Message } from "../../../../runtime/kernel/wire/message.ts";
 import type { DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
+import { isChannelControl } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import { SimulatedStorage } from "../../../../tools/simulator/host/simulatedStorage.ts";
 import { Register, register, rewrittenRegister, type Entry, type RegisterOptions } from "./register.ts";
+import { messageTo } from "../../../support/messages.ts";
 
 export type Answer =
   | { readonly kind: "written" | "rejected"; readonly id: string; readonly epoch: number }
   | { readonly kind: "opened"; readonly id: string; readonly epoch: number; readonly entries: readonly Entry[] };
-
-type Packet =
-  | { readonly kind: "message"; readonly message: Outgoing }
-  | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement };
 
 interface Member {
   readonly instance: DeployedInstance;
@@ -36,7 +32,7 @@ export class Cluster {
   readonly seenEpochs = new Map<string, number>();
   /** The number of protocol messages sent, by handler, excluding fragments. */
   readonly sentCounts = new Map<string, number>();
-  network: Packet[] = [];
+  network: Message[] = [];
   /** A partition whose forwards are delayed while any other message is in flight. */
   slow: number | undefined;
   readonly #partitions: number;
@@ -87,40 +83,34 @@ export class Cluster {
     this.#send("open", { id, epoch }, "coordinator", 0);
   }
 
-  /** Delivers one message in flight. With `again`, channel traffic also stays in flight as a duplicate. */
-  deliver(index: number, again: boolean): void {
-    const fast = this.network.filter((packet) => !this.#isSlow(packet));
+  /** Delivers one message in flight. A link keeps the order of a stream, so a forward gives way to an earlier one. */
+  deliver(index: number): void {
+    const fast = this.network.filter((message) => !this.#isSlow(message));
     const candidates = fast.length > 0 ? fast : this.network;
-    const packet = candidates[index % candidates.length];
-    if (packet === undefined) return;
-    const at = this.network.indexOf(packet);
-    const isRepeatable = packet.kind === "acknowledgement" || packet.message.stamp !== undefined;
-    if (!again || !isRepeatable) this.network.splice(at, 1);
-    if (packet.kind === "acknowledgement") {
-      const member = this.#memberOf(packet.acknowledgement.sender);
-      member.host.channels?.acknowledge(packet.acknowledgement);
-      this.#acknowledge(member);
-      return;
-    }
-    this.receive(packet.message.destination.number, packet.message);
+    const chosen = candidates[index % candidates.length];
+    if (chosen === undefined) return;
+    const at = this.network.findIndex((message) => message === chosen || isSameStream(message, chosen));
+    const [message = chosen] = this.network.splice(at, 1);
+    this.receive(message.destination.number, message);
   }
 
-  #isSlow(packet: Packet): boolean {
-    if (packet.kind !== "message" || packet.message.stamp === undefined) return false;
-    const { component, partition } = packet.message.destination;
-    return component === "main" && partition === this.slow;
+  #isSlow({ stream, destination: { component, partition } }: Message): boolean {
+    return stream !== undefined && component === "main" && partition === this.slow;
   }
 
-  receive(to: number, incoming: Incoming): void {
+  receive(to: number, arrival: Message): void {
     const member = this.#memberOf(to);
-    for (const message of member.host.channels?.accept(incoming) ?? [incoming]) this.#handle(member, message);
-    this.#acknowledge(member);
+    const { channels, turns } = member.host;
+    turns.within(() => {
+      const message = channels === undefined ? arrival : channels.accept(arrival);
+      if (message !== undefined) this.#handle(member, message);
+    });
   }
 
   /** Delivers all messages in order, and syncs only the instances in `stable`. */
   deliverAll(stable: readonly number[]): void {
     while (this.network.length > 0) {
-      this.deliver(0, false);
+      this.deliver(0);
       for (const index of stable) this.sync(index);
     }
   }
@@ -130,16 +120,13 @@ export class Cluster {
     const member = this.#members[index % this.#members.length];
     if (member === undefined) return;
     member.storage.endSync(member.storage.length);
-    this.#acknowledge(member);
   }
 
   /** Kills all processes of the node, and restarts them with their stable records and up to two more. */
   crash(unsynced: number): void {
     this.#incarnation++;
     const node = this.#members.filter(({ instance }) => instance.role === "Register");
-    this.network = this.network.filter(
-      (packet) => packet.kind === "message" && (packet.message.stamp === undefined || !isFromNode(packet.message)),
-    );
+    this.network = this.network.filter((message) => !isOfChannel(message));
     for (const member of node) {
       member.storage.crash(member.storage.stable + (unsynced % 3));
       member.started = false;
@@ -157,7 +144,7 @@ export class Cluster {
         this.sync(index);
       });
       if (this.network.length === 0) return;
-      this.deliver(0, false);
+      this.deliver(0);
     }
   }
 
@@ -173,10 +160,7 @@ export class Cluster {
     const from = this.client.instance.node;
     this.seenEpochs.set(payload.id, Math.max(0, ...this.answers.map(({ epoch }) => epoch)));
     if (destination === undefined) throw new Error(`There is no ${component}.${String(partition)}.`);
-    this.network.push({
-      kind: "message",
-      message: { destination, handler, from, payload: encodePayload(payload), internal: false },
-    });
+    this.network.push(messageTo(destination, handler, from, payload));
   }
 
   #start(members: readonly Member[]): void {
@@ -193,20 +177,15 @@ export class Cluster {
     member.host.start();
   }
 
-  #handle(member: Member, message: Incoming): void {
+  #handle(member: Member, message: Message): void {
     if (member.host === this.client) this.#answer(message);
     else member.host.deliver(message);
     this.#ensureStarted(member);
     for (const woken of member.host.channels?.takeWoken() ?? []) this.#handle(member, woken);
   }
 
-  #answer({ handler, payload }: Incoming): void {
+  #answer({ handler, payload }: Message): void {
     this.answers.push({ kind: handler, ...(decodePayload(payload) as object) } as Answer);
-  }
-
-  #acknowledge({ host }: Member): void {
-    for (const acknowledgement of host.channels?.takeAcknowledgements() ?? [])
-      this.network.push({ kind: "acknowledgement", acknowledgement });
   }
 
   #createHost(instance: DeployedInstance, storage: SimulatedStorage<undefined>): Pick<Member, "host" | "object"> {
@@ -219,9 +198,9 @@ export class Cluster {
       storage: () => storage,
       emit: (messages) => {
         for (const message of messages) {
-          this.network.push({ kind: "message", message });
-          const { internal, handler, fragment } = message;
-          if (!internal && fragment === undefined)
+          this.network.push(message);
+          const { handler, fragment } = message;
+          if (!isOfChannel(message) && fragment === undefined)
             this.sentCounts.set(handler, (this.sentCounts.get(handler) ?? 0) + 1);
         }
       },
@@ -265,6 +244,11 @@ export class Cluster {
   }
 }
 
-function isFromNode({ stamp }: Outgoing): boolean {
-  return stamp !== undefined;
+/** Tests whether a message belongs to a stateful channel, and so ends with the incarnation of its node. */
+function isOfChannel({ stream, handler }: Message): boolean {
+  return stream !== undefined || isChannelControl(handler);
+}
+
+function isSameStream({ stream, destination }: Message, other: Message): boolean {
+  return stream !== undefined && stream.sender === other.stream?.sender && destination === other.destination;
 }

@@ -1,22 +1,21 @@
 import fc from "fast-check";
-import { OutputGate } from "../../../../runtime/durable/durability/outputGate.ts";
 import { ApplicationClient, NotSent, type Client } from "../../../../runtime/kernel/client/client.ts";
-import { nextTurn } from "../../../../runtime/kernel/host/mailbox.ts";
+import { nextTurn } from "../../../../runtime/kernel/host/inbox.ts";
 import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import type { HandlerRoute, LevelRoute, RoleRoutes } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import { MemoryTransport } from "../../../../runtime/kernel/wire/memoryTransport.ts";
-import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+import { MessageList } from "../../../../runtime/kernel/wire/arrival.ts";
+import type { Message } from "../../../../runtime/kernel/wire/message.ts";
 import { FENCE, FENCE_PASSED } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
-import { deliveryOf, type Delivery } from "../../../../runtime/kernel/wire/transport.ts";
+import { directTransport, type Receive } from "../../../../runtime/kernel/wire/transport.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { start } from "../../../support/start.ts";
 import { Network, select, until } from "../../network/transport/network.ts";
 import { buildPrices, KINDS, step, type Step } from "./prices.ts";
 import { register, rewrittenRegister } from "./register.ts";
+import { messageTo } from "../../../support/messages.ts";
 
 const prices = buildPrices();
 const KEYS = [0, 1, 2, 3, 4, 5];
@@ -41,15 +40,15 @@ afterEach(async () => {
 
 /** Runs the cache and a client as one process per instance, on ordered links that deliver only on request. */
 class Links {
-  readonly sent: Outgoing[] = [];
+  readonly sent: Message[] = [];
   readonly log: string[] = [];
   readonly runtimes = new Map<number, NodeRuntime>();
   readonly client: Client<object>;
   readonly self: DeployedInstance;
   isDown = (_: DeployedInstance): boolean => false;
   lacksCredit = false;
-  readonly #queues = new Map<string, Outgoing[]>();
-  readonly #receivers = new Map<number, (delivery: Delivery) => void>();
+  readonly #queues = new Map<string, Message[]>();
+  readonly #receivers = new Map<number, Receive>();
   readonly #deployment: Deployment;
 
   /** @param ofClient The program of the client, if it has another routing table. */
@@ -90,17 +89,18 @@ class Links {
       const ready = [...this.#queues.values()].filter(([first]) => first && !this.isDown(first.destination));
       const message = ready.at(choose() % ready.length)?.shift();
       if (message === undefined) return;
-      this.#receivers.get(message.destination.number)?.(deliveryOf(message));
+      this.#receivers.get(message.destination.number)?.(new MessageList([message]));
     }
   }
 
-  #open(deployment: Deployment, instance: DeployedInstance, onSent?: (message: Outgoing) => void): NodeRuntime {
-    const divert = (message: Outgoing): boolean => {
-      const link = [instance.number, message.destination.number].join();
-      this.#queues.set(link, [...(this.#queues.get(link) ?? []), message]);
-      this.sent.push(message);
-      onSent?.(message);
-      return true;
+  #open(deployment: Deployment, instance: DeployedInstance, onSent?: (message: Message) => void): NodeRuntime {
+    const enqueue = (messages: readonly Message[]): void => {
+      for (const message of messages) {
+        const link = [instance.number, message.destination.number].join();
+        this.#queues.set(link, [...(this.#queues.get(link) ?? []), message]);
+        this.sent.push(message);
+        onSent?.(message);
+      }
     };
     const runtime = new NodeRuntime({
       parts: ALL_PARTS,
@@ -110,15 +110,11 @@ class Links {
       onStorageFailure: ({ message }) => this.log.push(message),
       transport: (receive) => {
         this.#receivers.set(instance.number, receive);
-        const transport = new MemoryTransport(
-          receive,
-          { onAcknowledgement: (one) => this.runtimes.get(one.sender)?.hosts[0]?.channels?.acknowledge(one) },
-          divert,
-        );
-        return Object.assign(transport, {
-          isDisconnected: (member: DeployedInstance) => this.isDown(member),
+        return {
+          ...directTransport(enqueue),
+          isDisconnected: (member) => this.isDown(member),
           wouldHold: () => this.lacksCredit,
-        });
+        };
       },
     });
     this.runtimes.set(instance.number, runtime);
@@ -326,13 +322,9 @@ describe("a sender that predicts escalation", () => {
     await network.join();
     const sender = client.instances[0] as DeployedInstance;
     const partitions = first.instances.filter(({ component }) => component === "main");
-    const messages = [...raises(20), ...raises(20)].map((raise) => ({
-      destination: partitions[partitionOf(raise.key, partitions.length)] as DeployedInstance,
-      handler: "raise",
-      from: sender.node,
-      payload: encodePayload(raise),
-      internal: false,
-    }));
+    const messages = [...raises(20), ...raises(20)].map((raise) =>
+      messageTo(partitions[partitionOf(raise.key, partitions.length)] as DeployedInstance, "raise", sender.node, raise),
+    );
     const isFenced = async (): Promise<boolean> => {
       client.runtime?.send(sender, messages);
       const { held = 0 } = client.runtime ?? {};
@@ -341,7 +333,7 @@ describe("a sender that predicts escalation", () => {
     };
     expect([await isFenced(), await isFenced()]).toEqual([true, false]);
     first.transport.abort();
-    await until(() => client.transport.wouldHold(messages[0] as Outgoing));
+    await until(() => client.transport.wouldHold(messages[0] as Message));
     await network.start(deployment, "Cache", { withHosts: true, incarnation: 2 });
     await network.join();
     expect([await isFenced(), await isFenced()]).toEqual([true, false]);
@@ -353,9 +345,9 @@ it("exerts back-pressure at a fence, and omits messages only for a failed receiv
   const links = new Links();
   await links.call([step("put")]);
   const runtime = links.runtimes.get(links.self.number) as NodeRuntime;
-  const large = { ...(links.sent[0] as Outgoing), payload: new Uint8Array(2 ** 20) };
+  const large = (links.sent[0] as Message).with({ payload: new Uint8Array(2 ** 20) });
   void links.call([step("clear")]);
-  runtime.send(links.self, Array<Outgoing>(70).fill(large));
+  runtime.send(links.self, Array<Message>(70).fill(large));
   expect(runtime.held).toBeGreaterThan(70 * 2 ** 20);
   jest.advanceTimersByTime(2000);
   runtime.send(links.self, [large]);
@@ -370,10 +362,9 @@ it("lets a server's round expire while a partition is down, and then reaches the
   const links = new Links();
   await Promise.all([links.call([step("size"), step("get")]), links.run()]);
   const server = select(deploy(prices.system, prices), "Server")[0] as DeployedInstance;
-  const [size, get] = ["size", "get"].map((handler) => {
-    const { destination, payload, ask } = links.sent.find((one) => one.handler === handler) as Outgoing;
-    return { destination, handler, payload, ask, from: server.node, internal: false };
-  }) as [Outgoing, Outgoing];
+  const [size, get] = ["size", "get"].map((handler) =>
+    links.sent.find((one) => one.handler === handler)?.with({ from: server.node, expires: undefined }),
+  ) as [Message, Message];
   links.isDown = ({ component, partition }) => component === "main" && partition !== get.destination.partition;
   links.sent.length = 0;
   const runtime = links.runtimes.get(links.self.number) as NodeRuntime;
@@ -406,20 +397,6 @@ describe("a role as the sender", () => {
   });
 });
 
-it("lets no message to a partition overtake one to its coordinator that waits for the log", () => {
-  const deployment = deploy(register, { rewritten: rewrittenRegister() });
-  const released: number[] = [];
-  const gate = new OutputGate((_, activation) => released.push(activation));
-  const to = (instance: string): readonly Outgoing[] =>
-    select(deployment, `Register/register#${instance}`).map((destination) => {
-      return { destination, handler: "", from: destination.node, payload: new Uint8Array(), internal: false };
-    });
-  gate.pass(1, to("coordinator.0"), 1);
-  gate.pass(0, to("main.0"), 2);
-  gate.advance(1);
-  expect(released).toEqual([1, 2]);
-});
-
 it("keeps the order over TCP", async () => {
   const network = new Network();
   closers.push(() => network.close());
@@ -430,9 +407,8 @@ it("keeps the order over TCP", async () => {
   await network.join();
   const sender = instances[0] as DeployedInstance;
   const send = (to: number, handler: string, epoch: number): void => {
-    const payload = encodePayload({ id: "a", key: "k", epoch });
     runtime?.send(sender, [
-      { destination: servers[to] as DeployedInstance, handler, from: sender.node, payload, internal: false },
+      messageTo(servers[to] as DeployedInstance, handler, sender.node, { id: "a", key: "k", epoch }),
     ]);
   };
   const epochs = Array.from({ length: 30 }, (_, i) => i + 1);
@@ -440,7 +416,7 @@ it("keeps the order over TCP", async () => {
     send(3, "open", epoch);
     send(0, "write", epoch);
   }
-  const answers = (): Delivery[] => received.filter(({ handler }) => ["written", "rejected"].includes(handler));
+  const answers = (): Message[] => received.filter(({ handler }) => ["written", "rejected"].includes(handler));
   await until(() => answers().length === epochs.length);
   expect(answers().map(({ handler }) => handler)).toEqual(epochs.map(() => "written"));
 });

@@ -5,13 +5,14 @@ import { FragmentIntake } from "../../../../runtime/coordination/barriers/fragme
 import type { Fragment } from "../../../../runtime/kernel/wire/fragment.ts";
 import { Fragments, type FragmentHeader } from "../../../../runtime/coordination/barriers/fragments.ts";
 import { mergePayloads } from "../../../../runtime/coordination/barriers/mergePayloads.ts";
-import type { Incoming } from "../../../../runtime/kernel/wire/message.ts";
+import type { Message } from "../../../../runtime/kernel/wire/message.ts";
 import type { MergedColumn } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { PATIENCE_SECONDS } from "../../../../runtime/coordination/barriers/partitionGate.ts";
 import type { DeployedAsk, DeployedRole } from "../../../../runtime/kernel/system/deployment.ts";
 import { OutcomeUnknown, readReply } from "../../../../runtime/kernel/system/replies.ts";
 import { MessageCodec } from "../../../../runtime/kernel/wire/codec/messageCodec.ts";
 import { Cluster } from "./cluster.ts";
+import { messageTo } from "../../../support/messages.ts";
 
 const by = "open";
 
@@ -23,6 +24,14 @@ function fragmentOf(
 ): FragmentHeader & { fragment: Fragment } {
   const fragment = { epoch: 0, round, ordinal: 1, partition: number, partitions: of, by, ...more };
   return { handler: "opened", from: { role: "Register", id: "register" }, fragment };
+}
+
+function messageOf(
+  { client }: Cluster,
+  { handler, from, fragment }: ReturnType<typeof fragmentOf>,
+  value: unknown,
+): Message {
+  return messageTo(client.instance, handler, from, value, { fragment });
 }
 
 function intakeOf(lines: string[]): { readonly cluster: Cluster; readonly intake: FragmentIntake } {
@@ -96,10 +105,9 @@ describe("merged fragments", () => {
     const lines: string[] = [];
     const { cluster, intake } = intakeOf(lines);
     const entries = "x".repeat(9_000_000);
-    const pieces = [0, 1].map((number): Incoming => {
-      const payload = encodePayload({ id: "o", epoch: 1, entries: [{ key: entries, epoch: number }] });
-      return { ...fragmentOf(1, number, 2), payload };
-    });
+    const pieces = [0, 1].map((number) =>
+      messageOf(cluster, fragmentOf(1, number, 2), { id: "o", epoch: 1, entries: [{ key: entries, epoch: number }] }),
+    );
     expect(pieces.map((one) => intake.accept(one))).toEqual([undefined, undefined]);
     expect(lines).toEqual([
       expect.stringMatching(/^Editor.* 2 fragments of the message opened .* it has 18\d+ bytes or more/),
@@ -114,12 +122,13 @@ it("rejects a request whose reply stays incomplete among too many others", () =>
   const role = cluster.deployment.roles.get(instance.role) as DeployedRole;
   const replies = new Map([["Register.open", [{ path: ["value"] }]]]);
   const intake = new FragmentIntake({ instance, role, replies, counters, onDrop: () => undefined });
-  const payload = encodePayload({ value: [] });
-  for (let round = 1; round <= 4097; round++)
-    intake.accept({ ...fragmentOf(round, 0, 2), payload, ask: { component: 0, partition: 0, id: String(round) } });
+  for (let round = 1; round <= 4097; round++) {
+    const ask = { component: 0, partition: 0, id: String(round) };
+    intake.accept(messageOf(cluster, fragmentOf(round, 0, 2), { value: [] }).with({ ask }));
+  }
   const rejections = Array.from({ length: PATIENCE_SECONDS }, () => intake.tick()).flat();
   const ask = { message: "open", codec: new MessageCodec() } as DeployedAsk;
-  expect(rejections.map((reply) => [reply.ask?.id, readReply(ask, reply.from, reply.payload)])).toEqual([
+  expect(rejections.map((reply) => [reply.ask?.id, readReply(ask, reply.from, reply)])).toEqual([
     ["1", { error: expect.any(OutcomeUnknown) as Error }],
   ]);
 });

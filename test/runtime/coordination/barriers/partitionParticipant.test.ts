@@ -4,26 +4,24 @@ import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { coordinationHandler } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
 import { SimulatedStorage } from "../../../../tools/simulator/host/simulatedStorage.ts";
 import { Cluster } from "./cluster.ts";
+import { messageTo } from "../../../support/messages.ts";
 
 describe("a partition that has voted", () => {
   it("handles no message before the commit, which other partitions may already have applied", () => {
     const cluster = new Cluster({ partitions: 2 });
     cluster.open("o", 1);
     for (;;) {
-      const next = cluster.network.findIndex(
-        (one) => one.kind !== "message" || one.message.round === undefined || !isCommitToSecond(one.message),
-      );
+      const next = cluster.network.findIndex((one) => one.round === undefined || !isCommitToSecond(one));
       if (next < 0) break;
-      cluster.deliver(next, false);
+      cluster.deliver(next);
     }
     expect(cluster.state.epochs).toEqual([1, 0]);
     const key = ["a", "b", "c", "d"].find((one) => partitionOf(one, 2) === 1) ?? "";
     cluster.write("w", key, 0);
-    cluster.deliver(cluster.network.length - 1, false);
+    cluster.deliver(cluster.network.length - 1);
     expect(cluster.answers).toEqual([]);
     expect(cluster.partitions[1]?.channels?.stopped.map(({ handler }) => handler)).toEqual(["write"]);
     cluster.settle();
@@ -79,7 +77,7 @@ describe("a round that is repeated after a crash", () => {
       onDeadLetter: () => undefined,
     });
     const deliver = (handler: string, payload: object, round?: number): unknown =>
-      host.deliver({ handler, from: instance.node, payload: encodePayload(payload), round });
+      host.deliver(messageTo(instance, handler, instance.node, payload, { round }));
     deliver("arm", { key: "repeated" }, 1);
     expect(host.inspect()).toMatchObject({ last: "repeated" });
     deliver(coordinationHandler("release", "main"), { round: 1 });

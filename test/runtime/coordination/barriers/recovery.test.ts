@@ -120,9 +120,9 @@ describe("a restarted node", () => {
   it("without durable state does not mix fragments of two incarnations", () => {
     const cluster = new Cluster({ partitions: PARTITIONS });
     cluster.open("o", 1);
-    for (let i = 0; i < 40 && cluster.network.some(({ kind }) => kind === "message"); i++) {
-      if (cluster.network.some((one) => one.kind === "message" && one.message.fragment !== undefined)) break;
-      cluster.deliver(0, false);
+    for (let i = 0; i < 40 && cluster.network.length > 0; i++) {
+      if (cluster.network.some((one) => one.fragment !== undefined)) break;
+      cluster.deliver(0);
     }
     cluster.crash(0);
     cluster.open("p", 1);
@@ -180,9 +180,9 @@ describe("a partition", () => {
     const cluster = new Cluster();
     const [first] = cluster.partitions;
     cluster.open("o", 1);
-    const [packet] = cluster.network.splice(0);
-    if (packet?.kind !== "message" || first === undefined) throw new Error("Nothing was sent.");
-    cluster.receive(first.instance.number, packet.message);
+    const [message] = cluster.network.splice(0);
+    if (message === undefined || first === undefined) throw new Error("Nothing was sent.");
+    cluster.receive(first.instance.number, message);
     expect(cluster.log).toEqual(["Register/register#main.0 accepts it only from its coordinator"]);
     expect(cluster.state.epochs).toEqual([0, 0, 0]);
   });

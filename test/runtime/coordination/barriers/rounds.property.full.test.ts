@@ -4,7 +4,7 @@ import { Cluster, type Answer } from "./cluster.ts";
 type Step =
   | { readonly kind: "write"; readonly key: number; readonly epoch: number }
   | { readonly kind: "open"; readonly epoch: number }
-  | { readonly kind: "deliver"; readonly index: number; readonly again: boolean; readonly times: number }
+  | { readonly kind: "deliver"; readonly index: number; readonly times: number }
   /** Delays the coordinator's messages to one partition, which lets the others get far ahead of it. */
   | { readonly kind: "slow"; readonly partition: number }
   | { readonly kind: "sync"; readonly index: number }
@@ -15,7 +15,6 @@ const open = fc.record({ kind: fc.constant("open" as const), epoch: fc.integer({
 const deliver = fc.record({
   kind: fc.constant("deliver" as const),
   index: fc.nat(100),
-  again: fc.boolean(),
   times: fc.integer({ min: 1, max: 8 }),
 });
 const slow = fc.record({ kind: fc.constant("slow" as const), partition: fc.nat(3) });
@@ -45,7 +44,7 @@ function perform(cluster: Cluster, steps: readonly Step[]): void {
         cluster.open(`o${String(n)}`, step.epoch);
         break;
       case "deliver":
-        for (let i = 0; i < step.times; i++) cluster.deliver(step.index + 7 * i, step.again);
+        for (let i = 0; i < step.times; i++) cluster.deliver(step.index + 7 * i);
         break;
       case "slow":
         cluster.slow = step.partition;

@@ -1,5 +1,6 @@
 import { PATIENCE_SECONDS } from "../../../../runtime/coordination/barriers/partitionGate.ts";
 import { BACKLOG_LIMIT } from "../../../../runtime/coordination/channels/hostChannels.ts";
+import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import type { HandlerRoute } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { createHub } from "./hosts.ts";
@@ -10,12 +11,12 @@ describe("an acknowledged channel", () => {
     const { main, shelf, acknowledge } = createHub("acknowledged");
     main.ask("put", { id: "a", n: 1 });
     const { forwards, answers } = main.take();
-    expect([forwards.length, answers, main.channels.held]).toEqual([1, [], 1]);
+    expect([forwards.length, answers, main.host.counters.held]).toEqual([1, [], 1]);
     for (const forward of forwards) shelf.receive(forward);
     expect(main.take().answers).toEqual([]);
     acknowledge();
     expect(main.take().answers).toEqual(['done {"id":"a"}']);
-    expect([main.channels.held, main.host.counters.held]).toEqual([0, 1]);
+    expect([main.channels.backlog, main.host.counters.held]).toEqual([0, 1]);
   });
 
   it("holds the output of later activations to any destination, and releases it in order", () => {
@@ -60,10 +61,8 @@ describe("an acknowledged channel", () => {
     const { main, shelf, acknowledge } = createHub("acknowledged", ["shelf"]);
     main.ask("put", { id: "a", n: 1 });
     for (const forward of main.take().forwards) shelf.receive(forward);
-    acknowledge();
-    expect([main.take().answers, shelf.due]).toEqual([[], 0]);
+    expect(shelf.reports).toEqual([]);
     shelf.storage.endSync(shelf.storage.length);
-    expect(shelf.due).toBe(1);
     acknowledge();
     expect(main.take().answers).toEqual(['done {"id":"a"}']);
   });
@@ -75,15 +74,55 @@ describe("an unresponsive receiver", () => {
     let n = 0;
     for (; main.channels.backlog < BACKLOG_LIMIT; n++) main.ask("put", { id: "a", n });
     expect(main.channels.isFull).toBe(false);
-    for (let second = 0; second <= PATIENCE_SECONDS; second++) main.channels.takeOverdue();
-    expect([main.take().forwards.length, main.channels.isFull, main.log]).toEqual([n, true, []]);
+    main.tick(PATIENCE_SECONDS + 1);
+    const { forwards } = main.take();
+    expect([forwards.length, main.channels.isFull]).toEqual([n, true]);
+    main.log.length = 0;
     main.ask("put", { id: "b", n: 1 });
     expect([main.take(), main.host.counters.shed]).toEqual([{ forwards: [], answers: [] }, 1]);
     expect(main.log).toEqual([expect.stringMatching(/dropped message put, because \d+ bytes wait for a sibling/)]);
-    for (const forward of main.channels.inFlight().slice(0, 10)) shelf.receive(forward);
+    for (const forward of forwards.slice(0, 10)) shelf.receive(forward);
     acknowledge();
     main.ask("put", { id: "c", n: 1 });
-    expect([main.take().forwards.length, main.channels.unacknowledged]).toEqual([1, n - 9]);
+    expect(main.take().forwards).toHaveLength(1);
+  });
+
+  it("is logged once for each stall", () => {
+    const { main, shelf, acknowledge } = createHub("acknowledged");
+    for (const id of ["a", "b"]) main.ask("put", { id, n: 1 });
+    main.tick(5);
+    expect(main.log).toEqual([]);
+    main.tick(20);
+    expect(main.log).toEqual([
+      expect.stringContaining("Hub/hub#main.0: Hub/hub#shelf.0 has not acknowledged 2 forwards for 5 seconds."),
+    ]);
+    shelf.receive(...main.take().forwards);
+    acknowledge();
+    main.tick(10);
+    expect(main.log).toHaveLength(1);
+    main.ask("put", { id: "c", n: 1 });
+    main.tick(10);
+    expect(main.log).toHaveLength(2);
+  });
+});
+
+describe("a full instance", () => {
+  it("applies forwards, but acknowledges them only once it has room again", () => {
+    const { main, shelf } = createHub("ordered");
+    // The main component stands in the middle of a chain, whose shelf also forwards to it.
+    const stream = { channel: "ordered", sender: shelf.host.instance.number } as const;
+    const id = "x".repeat(2 ** 22);
+    while (main.channels.backlog < BACKLOG_LIMIT) main.ask("put", { id, n: 1 });
+    main.tick(PATIENCE_SECONDS + 1);
+    const { forwards } = main.take();
+    main.receive(main.messageOf("greet", { id: "a" }).with({ stream }));
+    main.tick(1);
+    expect([main.take().answers, main.reports]).toEqual([['done {"id":"a"}'], []]);
+    shelf.receive(...forwards.slice(0, 2));
+    main.receive(...shelf.reports);
+    expect(main.reports.map(({ payload }) => decodePayload(payload))).toEqual([
+      [main.host.instance.number, "ordered", 1],
+    ]);
   });
 });
 
@@ -99,17 +138,16 @@ describe("an ordered channel", () => {
     expect(shelf.take().answers).toEqual(['found {"id":"a","n":1}']);
   });
 
-  it("applies forwards in order regardless of arrival order, and holds no output", () => {
+  it("applies forwards in order, and holds no output", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
     for (const id of ["a", "b", "c"]) main.ask("put", { id, n: 1 });
     const { forwards, answers } = main.take();
     expect(answers).toHaveLength(3);
-    for (const forward of [...forwards].reverse()) shelf.receive(forward);
     for (const forward of forwards) shelf.receive(forward);
     shelf.ask("tell", null);
     expect(shelf.take().answers).toEqual(['found {"id":"a b c","n":0}']);
     acknowledge();
-    expect([main.channels.unacknowledged, shelf.channels.stashed]).toEqual([0, 0]);
+    expect(main.channels.backlog).toBe(0);
   });
 
   it("sends nothing and leaves no gap after an oversized forward, although the handler catches its error", () => {
@@ -131,43 +169,25 @@ describe("an ordered channel", () => {
     shelf.ask("tell", null);
     expect(shelf.take().answers).toEqual(['found {"id":"a evil c","n":0}']);
     acknowledge();
-    expect([main.log, shelf.log, main.channels.unacknowledged]).toEqual([["Error: negative"], ["Error: evil"], 0]);
+    expect([main.log, shelf.log, main.channels.backlog]).toEqual([["Error: negative"], ["Error: evil"], 0]);
   });
 
-  it("retransmits only after an interval without acknowledgements", () => {
+  it("counts a forward that it cannot deliver, so that later acknowledgements stay right", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
-    main.ask("put", { id: "a", n: 1 });
-    main.ask("put", { id: "b", n: 1 });
-    expect(main.channels.takeOverdue()).toEqual([]);
-    expect(main.channels.takeOverdue()).toMatchObject([{ channel: "ordered", times: 1, messages: [{}, {}] }]);
-    const [first] = main.take().forwards;
-    if (first === undefined) throw new Error("There were forwards.");
-    shelf.receive(first);
-    acknowledge();
-    expect(main.channels.takeOverdue()).toEqual([]);
-    const [overdue] = main.channels.takeOverdue();
-    expect(overdue).toMatchObject({ times: 1, messages: [{ stamp: { sequence: 2 } }] });
-    for (const message of overdue?.messages ?? []) shelf.receive(message);
-    acknowledge();
-    expect([main.channels.takeOverdue(), main.channels.takeOverdue()]).toEqual([[], []]);
-  });
-});
-
-describe("a repeatable channel", () => {
-  it("applies forwards on arrival, including duplicates", () => {
-    const { main, shelf, acknowledge } = createHub("repeatable");
     for (const id of ["a", "b"]) main.ask("put", { id, n: 1 });
-    const [first, second] = main.take().forwards;
-    if (first === undefined || second === undefined) throw new Error("There were two forwards.");
-    shelf.receive(second);
+    const stranger = { role: "Writer", id: "stranger", number: -1 };
+    shelf.receive(...main.take().forwards.map((forward, n) => (n === 0 ? forward.with({ from: stranger }) : forward)));
     acknowledge();
-    expect(main.channels.unacknowledged).toBe(2);
-    shelf.receive(second);
-    shelf.receive(first);
-    shelf.ask("tell", null);
-    expect(shelf.take().answers).toEqual(['found {"id":"b b a","n":0}']);
+    expect([shelf.log, main.channels.backlog]).toEqual([[expect.stringContaining("not part of this system")], 0]);
+  });
+
+  it("acknowledges the forwards of a turn with one message", () => {
+    const { main, shelf, acknowledge } = createHub("ordered");
+    for (const id of ["a", "b", "c"]) main.ask("put", { id, n: 1 });
+    shelf.receive(...main.take().forwards);
+    expect(shelf.reports).toHaveLength(1);
     acknowledge();
-    expect(main.channels.unacknowledged).toBe(0);
+    expect(main.channels.backlog).toBe(0);
   });
 });
 
@@ -206,51 +226,48 @@ describe("a message that needs an entry", () => {
   });
 
   it("is never dropped, and shares one request for a watermark with all others", () => {
-    const { main, shelf } = createHub("repeatable");
+    const { main, shelf, acknowledge } = createHub("repeatable");
     for (let n = 0; n < 70_000; n++) shelf.ask("fetch", { id: String(n) });
     expect(shelf.channels.backlog).toBeGreaterThan(70_000);
-    const requests = shelf.channels.takeAcknowledgements();
-    expect([requests.length, shelf.channels.takeAcknowledgements()]).toEqual([1, []]);
+    expect(shelf.reports).toHaveLength(1);
     main.ask("put", { id: "0", n: 1 });
-    main.acknowledge(requests);
-    shelf.acknowledge(main.channels.takeAcknowledgements());
-    for (const forward of main.take().forwards) shelf.receive(forward);
+    // The first request covers one message, and the second all that were parked meanwhile.
+    for (let exchanges = 0; exchanges < 2; exchanges++) {
+      acknowledge();
+      shelf.receive(...main.take().forwards);
+    }
     expect([shelf.take().answers, shelf.host.counters.parkedInVain]).toEqual([['found {"id":"0","n":1}'], 69_999]);
     expect(shelf.channels.backlog).toBe(0);
   });
 
-  it.each(["repeatable", "ordered"] as const)("waits for a lost %s forward, but for no later one", (channel) => {
+  it.each(["repeatable", "ordered"] as const)("waits for a slow %s forward, but for no later one", (channel) => {
     const { main, shelf, acknowledge } = createHub(channel);
-    for (const id of ["lost", "b"]) main.ask("put", { id, n: 1 });
-    for (const id of ["lost", "later"]) shelf.ask("fetch", { id });
-    for (const forward of main.take().forwards.slice(1)) shelf.receive(forward);
+    for (const id of ["slow", "b"]) main.ask("put", { id, n: 1 });
+    shelf.receive(...["slow", "later"].map((id) => shelf.messageOf("fetch", { id })));
     acknowledge();
-    shelf.acknowledge(main.channels.takeAcknowledgements());
     expect(shelf.channels.parked.length).toBe(2);
     main.ask("put", { id: "later", n: 2 });
-    for (const forward of main.channels.inFlight()) shelf.receive(forward);
-    expect([shelf.take().answers, shelf.channels.parked.length]).toEqual([['found {"id":"lost","n":1}'], 0]);
+    shelf.receive(...main.take().forwards);
+    expect([shelf.take().answers, shelf.channels.parked.length]).toEqual([['found {"id":"slow","n":1}'], 0]);
   });
 
-  it("ignores a watermark that was requested before it arrived, and repeats a lost request", () => {
+  it("ignores a watermark that was requested before it arrived, and asks again", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
     shelf.ask("fetch", { id: "a" });
     acknowledge();
-    const stale = main.channels.takeAcknowledgements();
     shelf.ask("fetch", { id: "b" });
-    shelf.acknowledge(stale);
-    expect(shelf.channels.takeAcknowledgements()).toHaveLength(1);
-    shelf.acknowledge(stale);
+    shelf.receive(...main.take().forwards);
     expect(shelf.channels.parked.length).toBe(1);
-    shelf.channels.takeOverdue();
     acknowledge();
-    shelf.acknowledge(main.channels.takeAcknowledgements());
+    shelf.receive(...main.take().forwards);
     expect(shelf.channels.parked.length).toBe(0);
+    acknowledge();
+    expect(main.channels.backlog).toBe(0);
   });
 
   it("fails instead of parking when it is malformed", () => {
     const { shelf } = createHub("repeatable");
-    shelf.receive({ handler: "fetch", from: { role: "Writer", id: "writer-1" }, payload: Uint8Array.of(0xff) });
+    shelf.receive(shelf.messageOf("fetch", null).with({ payload: Uint8Array.of(0xff) }));
     expect([shelf.host.counters.failures, shelf.host.counters.parked]).toEqual([1, 0]);
   });
 });

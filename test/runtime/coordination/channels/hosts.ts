@@ -1,24 +1,26 @@
 /** Hosts for the hub's two components, on a network that the test controls. */
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
+import type { ComponentHostOptions } from "../../../../runtime/kernel/host/hostOptions.ts";
 import type { Channels } from "../../../../runtime/kernel/parts/coordinationPart.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
-import type { Incoming, Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+import type { Message } from "../../../../runtime/kernel/wire/message.ts";
 import type { InternalChannel } from "../../../../runtime/kernel/routing/routingTable.ts";
-import type { Acknowledgement } from "../../../../runtime/kernel/wire/stamp.ts";
+import { isChannelControl } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
 import { SimulatedStorage } from "../../../../tools/simulator/host/simulatedStorage.ts";
 import { hub, rewrittenHub } from "./hub.ts";
+import { messageTo } from "../../../support/messages.ts";
 
 export class HubComponent {
   readonly host: ComponentHost;
   readonly storage = new SimulatedStorage<undefined>(undefined);
-  readonly sent: Outgoing[] = [];
+  readonly sent: Message[] = [];
+  /** The acknowledgements and the requests for watermarks that have left. */
+  readonly reports: Message[] = [];
   readonly log: string[] = [];
-  due = 0;
 
-  constructor(deployment: Deployment, component: string) {
+  constructor(deployment: Deployment, component: string, options: Partial<ComponentHostOptions> = {}) {
     const instance = deployment.instances.find((one) => one.component === component && one.role === "Hub");
     if (instance === undefined) throw new Error(`The hub has no ${component}.`);
     this.host = new ComponentHost({
@@ -26,11 +28,14 @@ export class HubComponent {
       tracksAll: true,
       deployment,
       instance,
-      emit: (messages) => this.sent.push(...messages),
+      emit: (messages) => {
+        for (const message of messages) (isReport(message) ? this.reports : this.sent).push(message);
+      },
       onFailure: ({ error }) => this.log.push(String(error)),
       onDeadLetter: ({ reason }) => this.log.push(reason),
       storage: () => this.storage,
-      channels: { onDue: () => this.due++, onDrop: (line) => this.log.push(line) },
+      channels: { onDrop: (line) => this.log.push(line) },
+      ...options,
     });
     this.storage.endSync(this.storage.length);
   }
@@ -40,42 +45,54 @@ export class HubComponent {
     return this.host.channels;
   }
 
-  /** Delivers a message as `NodeRuntime` does. */
-  receive(incoming: Incoming): void {
-    for (const message of this.channels.accept(incoming)) this.#deliver(message);
+  /** Delivers messages in one turn, as `NodeRuntime` does. */
+  receive(...arrivals: readonly Message[]): void {
+    this.host.turns.within(() => {
+      for (const arrival of arrivals) {
+        const message = this.channels.accept(arrival);
+        if (message !== undefined) this.#deliver(message);
+      }
+    });
   }
 
-  acknowledge(acknowledgements: readonly Acknowledgement[]): void {
-    for (const acknowledgement of acknowledgements) this.channels.acknowledge(acknowledgement);
-    for (const woken of this.channels.takeWoken()) this.#deliver(woken);
+  messageOf(handler: string, payload: unknown): Message {
+    return messageTo(this.host.instance, handler, { role: "Writer", id: "writer-1" }, payload);
   }
 
   ask(handler: string, payload: unknown): void {
-    const from = { role: "Writer", id: "writer-1" };
-    this.receive({ handler, from, payload: encodePayload(payload) });
+    this.receive(this.messageOf(handler, payload));
   }
 
-  /** Removes and returns the output: forwards as objects, client messages as text. */
-  take(): { readonly forwards: readonly Outgoing[]; readonly answers: readonly string[] } {
+  /** Lets seconds pass. */
+  tick(seconds: number): void {
+    for (let second = 0; second < seconds; second++) this.host.turns.within(() => this.channels.tick());
+  }
+
+  /** Removes and returns the output, apart from reports: the streams as objects, and client messages as text. */
+  take(): { readonly forwards: readonly Message[]; readonly answers: readonly string[] } {
     const sent = this.sent.splice(0);
     return {
-      forwards: sent.filter(({ internal }) => internal),
+      forwards: sent.filter(({ destination }) => destination.role === "Hub"),
       answers: sent
-        .filter(({ internal }) => !internal)
+        .filter(({ destination }) => destination.role !== "Hub")
         .map(({ handler, payload }) => `${handler} ${JSON.stringify(decodePayload(payload))}`),
     };
   }
 
-  #deliver(message: Incoming): void {
+  #deliver(message: Message): void {
     this.host.deliver(message);
     for (const woken of this.channels.takeWoken()) this.#deliver(woken);
   }
 }
 
+function isReport({ handler, stream }: Message): boolean {
+  return stream === undefined && isChannelControl(handler);
+}
+
 export interface Halves {
   readonly main: HubComponent;
   readonly shelf: HubComponent;
-  /** Delivers the shelf's pending acknowledgements. */
+  /** Delivers the shelf's reports. */
   readonly acknowledge: () => void;
 }
 
@@ -85,8 +102,6 @@ export function createHub(channel: InternalChannel | undefined, durable: readonl
   return {
     main,
     shelf,
-    acknowledge: () => {
-      for (const acknowledgement of shelf.channels.takeAcknowledgements()) main.channels.acknowledge(acknowledgement);
-    },
+    acknowledge: () => main.receive(...shelf.reports.splice(0)),
   };
 }

@@ -2,17 +2,10 @@ import { contractOf } from "../../../../runtime/network/cluster/contract.ts";
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import {
-  controlFrame,
-  frame,
-  handshake,
-  intrude,
-  Network,
-  select,
-  send,
-  until,
-  type TestProcess,
-} from "../../network/transport/network.ts";
+import { HAS_STREAM } from "../../../../runtime/kernel/batches/batchFormat.ts";
+import { ACKNOWLEDGEMENT } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
+import { batch, entry, nameEntry, uint16s } from "../../kernel/batches/rawBatches.ts";
+import { handshake, intrude, Network, select, send, until, type TestProcess } from "../../network/transport/network.ts";
 import { TcpProxy } from "../../network/transport/proxy.ts";
 import { hub, rewrittenHub } from "./hub.ts";
 
@@ -65,14 +58,14 @@ describe("over TCP", () => {
       Array.from({ length: 500 }, (_, n) => ({ id: String(n) })),
     );
     expect(shelf.runtime?.counters.activations).toBe(500);
-    expect(main.runtime?.hosts[0]?.channels).toMatchObject({ held: 0, unacknowledged: 0 });
+    expect(main.runtime?.held).toBe(0);
     expect(main.transport.counters.dropped).toBe(0);
   });
 
   it("sends the acknowledgements of a turn in one write", async () => {
     const { main, shelf, writers } = await connected(deploy(hub, { rewritten: rewrittenHub("ordered") }));
     send(writers, main, "put", ...puts(300));
-    await until(() => writers.received.length === 300 && main.runtime?.hosts[0]?.channels?.unacknowledged === 0);
+    await until(() => writers.received.length === 300 && main.runtime?.held === 0);
     expect(shelf.runtime?.counters.activations).toBe(300);
     expect(shelf.transport.counters.writes).toBeLessThan(100);
   });
@@ -92,38 +85,47 @@ describe("over TCP", () => {
       (name) => select(deployment, name)[0]?.number,
     );
     const store = deployment.handlers.indexOf("store");
+    const acknowledgement = deployment.handlers.indexOf(ACKNOWLEDGEMENT);
     const payload = encodePayload({ id: "a", n: 1 });
-    const named = controlFrame({ kind: "name", slot: 0, role: "Writer", id: "writer-1" });
+    const named = nameEntry(0, "Writer", "writer-1");
+    const [hubNode, writerSlot] = [0, deployment.nodes.filter(({ role }) => role === "Hub").length];
+    const forward = (sender: number): Buffer =>
+      entry({ handler: store, flags: HAS_STREAM, to: shelf, from: writerSlot }, uint16s(1, sender), payload);
     const [asMain, asWriter] = [handshake(deployment, MAIN), handshake(deployment, "Writer")];
     const otherBuild = handshake(deployment, MAIN, { contract: contractOf(deployment, "other") });
 
     it.each([
       ["the handshake of a sibling with another build", otherBuild, [], /different builds/],
-      ["a client's forward", asWriter, [0xfd, 0x7f, 1, writer, store, shelf, 1], /on the internal channel store/],
-      [
-        "a forward with a forged sender",
-        asMain,
-        [0xfd, 0x7f, 1, shelf, store, shelf, 0],
-        /a forward with a forged sender/,
-      ],
+      ["a client's forward", asWriter, [forward(writer)], /on the internal channel store/],
+      ["a forward with a forged sender", asMain, [forward(shelf)], /a forward with a forged sender/],
       [
         "a client's acknowledgement",
         asWriter,
-        [0xff, 0x7f, 1, 1, shelf, writer],
-        /an acknowledgement with a forged sender/,
+        [entry({ handler: acknowledgement, to: shelf, from: writerSlot }, encodePayload([main, "ordered", 1]))],
+        /on the internal channel \(acknowledgement\)/,
       ],
       [
         "an acknowledgement for an instance hosted elsewhere",
         asMain,
-        [0xff, 0x7f, 1, 1, main, main],
-        /an acknowledgement for instance/,
+        [entry({ handler: acknowledgement, to: main, from: hubNode }, encodePayload([main, "ordered", 1]))],
+        /which this process does not host/,
       ],
-    ])("%s", async (_, introduction, body, reason) => {
+    ])("%s", async (_, introduction, entries, reason) => {
       const target = await network.start(deployment, SHELF);
       network.place({ name: MAIN, instances: select(deployment, MAIN), address: undefined });
-      await intrude(await network.intruder(target), introduction, named, frame(...body, ...payload));
+      await intrude(await network.intruder(target), introduction, batch([named, ...entries]));
       await until(() => target.log.length > 0);
       expect([target.log, target.received]).toEqual([[expect.stringMatching(reason)], []]);
+    });
+
+    it("a malformed batch as a sibling, and reports the gap in its channels", async () => {
+      const onGap = jest.fn();
+      const report = () => ({ view: [], phase: "running", recovers: false }) as const;
+      const siblings = { onGap, report, onReport: () => undefined, runsWith: () => true };
+      const target = await network.start(deployment, SHELF, { siblings });
+      network.place({ name: MAIN, instances: select(deployment, MAIN), address: undefined });
+      await intrude(await network.intruder(target), asMain, batch([named, forward(shelf), forward(main)]));
+      expect([onGap.mock.calls, target.received]).toEqual([[[MAIN]], []]);
     });
   });
 });

@@ -8,11 +8,11 @@ import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import type { DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import type { Incoming, Outgoing } from "../../../../runtime/kernel/wire/message.ts";
-import { coordinationKind } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
+import type { Message } from "../../../../runtime/kernel/wire/message.ts";
+import { ACKNOWLEDGEMENT, coordinationKind } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { SimulatedStorage } from "../../../../tools/simulator/host/simulatedStorage.ts";
+import { messageTo } from "../../../support/messages.ts";
 
 @Role({ external: true })
 abstract class User {}
@@ -99,10 +99,11 @@ class Node {
   /** The values of the replies, without those of handlers that return nothing. */
   readonly replies: unknown[] = [];
   /** The messages between the coordinator and the partitions. */
-  forwards: Outgoing[] = [];
+  forwards: Message[] = [];
   syncs = 0;
-  #network: Outgoing[] = [];
+  #network: Message[] = [];
   #hosts: readonly ComponentHost[] = [];
+  readonly #acknowledged = new Map<number, number>();
   readonly #started = new Set<ComponentHost>();
   readonly #disks = new Map(
     deployment.instances
@@ -127,10 +128,11 @@ class Node {
     return this.#hosts.find(({ instance }) => instance.component === "coordinator");
   }
 
-  /** Takes the acknowledgements that the partitions owe, and returns their sequence numbers. */
+  /** Takes the acknowledgements that the partitions have sent, and returns the latest count of each. */
   takeAcknowledged(): readonly number[] {
-    const partitions = this.#hosts.filter((host) => host !== this.coordinator);
-    return partitions.flatMap(({ channels }) => channels?.takeAcknowledgements() ?? []).map(({ sequence }) => sequence);
+    const counts = [...this.#acknowledged.values()];
+    this.#acknowledged.clear();
+    return counts;
   }
 
   ask(handler: string, payload?: { readonly key: string; readonly text?: string }): void {
@@ -139,7 +141,7 @@ class Node {
     const from = USER;
     if (destination === undefined || from === undefined) throw new Error("An instance is missing.");
     const ask = { component: 0, partition: 0, id: "request" };
-    this.#network.push({ destination, handler, from, payload: encodePayload(payload), internal: false, ask });
+    this.#network.push(messageTo(destination, handler, from, payload, { ask }));
   }
 
   /** Delivers all messages, but completes no sync. */
@@ -149,8 +151,15 @@ class Node {
       const host = this.#hosts.find(({ instance }) => instance === destination);
       const reply = host === undefined ? (decodePayload(payload) as { value?: unknown }) : {};
       if (reply.value !== undefined) this.replies.push(reply.value);
-      if (message.internal) this.forwards.push(message);
-      if (host !== undefined) this.#handle(host, host.channels?.accept(message) ?? []);
+      if (message.stream !== undefined) this.forwards.push(message);
+      if (message.handler === ACKNOWLEDGEMENT && host === this.coordinator) {
+        const [partition, , count] = decodePayload(payload) as [number, string, number];
+        this.#acknowledged.set(partition, count);
+      }
+      host?.turns.within(() => {
+        const accepted = host.channels?.accept(message);
+        if (accepted !== undefined) this.#handle(host, [accepted]);
+      });
     }
   }
 
@@ -181,7 +190,7 @@ class Node {
     this.settle();
   }
 
-  #handle(host: ComponentHost, messages: readonly Incoming[]): void {
+  #handle(host: ComponentHost, messages: readonly Message[]): void {
     for (const message of messages) {
       host.deliver(message);
       this.#start(host);
@@ -260,6 +269,7 @@ it("acknowledges a commit only after its sync, even on a partition without chang
   node.deliver();
   expect(node.takeAcknowledged().filter((sequence) => sequence > lend)).toEqual([]);
   node.sync();
+  node.deliver();
   expect(node.takeAcknowledged()).toEqual([lend + 2, lend + 2]);
 });
 
@@ -283,8 +293,7 @@ describe("waiting loans", () => {
     const node = new Node({});
     const backlogs = [1, 2].map(() => {
       const { coordinator } = node;
-      const message = { handler: "join", from: USER ?? { role: "", id: "" }, payload: encodePayload(BOTH) };
-      coordinator?.deliver(message);
+      coordinator?.deliver(messageTo(coordinator.instance, "join", USER ?? { role: "", id: "" }, BOTH));
       return coordinator?.channels?.backlog ?? 0;
     });
     expect(backlogs[1]).toBeGreaterThan(backlogs[0] ?? 0);

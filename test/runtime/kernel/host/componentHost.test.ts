@@ -1,27 +1,21 @@
 import { On, Role, type Ref } from "../../../../decorators/index.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
-import { findArrivalProblem } from "../../../../runtime/kernel/host/validateArrival.ts";
-import {
-  type Incoming,
-  type Outgoing,
-  MAX_FORWARD_BYTES,
-  MAX_PAYLOAD_BYTES,
-} from "../../../../runtime/kernel/wire/message.ts";
-import { printInstance } from "../../../../runtime/kernel/wire/address.ts";
+import { type Message, MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../../../../runtime/kernel/wire/message.ts";
+import { printInstance, type DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
 import { banking, Depositor, rewrittenBanking, type Customer } from "./banking.ts";
 import type { ComponentHostOptions } from "../../../../runtime/kernel/host/hostOptions.ts";
 import type { ActivationFailure, DeadLetter } from "../../../../runtime/kernel/parts/step.ts";
+import { messageTo } from "../../../support/messages.ts";
 
 interface Stage {
   readonly host: ComponentHost;
-  /** The emitted messages, grouped by activation. */
-  readonly emitted: (readonly Outgoing[])[];
+  /** The emitted messages, grouped by turn. */
+  readonly emitted: (readonly Message[])[];
   readonly failures: ActivationFailure[];
   readonly lost: DeadLetter[];
 }
@@ -30,7 +24,7 @@ function host(deployment: Deployment, name: string, options: Partial<ComponentHo
   const instance = deployment.instances.find((candidate) => printInstance(candidate) === name);
   if (instance === undefined) throw new Error(`No ${name} among ${deployment.instances.map(printInstance).join(", ")}`);
   const stage = {
-    emitted: [] as (readonly Outgoing[])[],
+    emitted: [] as (readonly Message[])[],
     failures: [] as ActivationFailure[],
     lost: [] as DeadLetter[],
   };
@@ -46,8 +40,9 @@ function host(deployment: Deployment, name: string, options: Partial<ComponentHo
   return { host: created, ...stage };
 }
 
-function message(handler: string, payload: unknown, role = "Customer", id = "customer-1"): Incoming {
-  return { handler, from: { role, id }, payload: encodePayload(payload) };
+function message(handler: string, payload: unknown, role = "Customer", id = "customer-1"): Message {
+  // A host does not read the destination.
+  return messageTo(asWritten.instances[0] as DeployedInstance, handler, { role, id }, payload);
 }
 
 /** Formats messages as text. */
@@ -55,8 +50,8 @@ function shown(stage: Stage): readonly string[] {
   return stage.emitted
     .flat()
     .map(
-      ({ destination, handler, from, payload, internal }) =>
-        `${from.role}/${from.id} -> ${printInstance(destination)} ${handler}${internal ? " (internal)" : ""} ${JSON.stringify(decodePayload(payload))}`,
+      ({ destination, handler, from, payload }) =>
+        `${from.role}/${from.id} -> ${printInstance(destination)} ${handler} ${JSON.stringify(decodePayload(payload))}`,
     );
 }
 
@@ -113,7 +108,7 @@ describe("an activation", () => {
 
   it("fails without side effects on a malformed payload", () => {
     const bank = host(asWritten, "Bank/bank#main.0");
-    bank.host.deliver({ ...message("deposit", {}), payload: Uint8Array.from([0xff]) });
+    bank.host.deliver(message("deposit", {}).with({ payload: Uint8Array.from([0xff]) }));
     bank.host.deliver(message("deposit", { id: "d1", amount: 5 }));
     expect([bank.failures.length, bank.emitted.length]).toEqual([1, 1]);
   });
@@ -164,9 +159,9 @@ describe("dead letters", () => {
     const main = host(deployment, "Bank/bank#main.0");
     main.host.deliver(message("deposit", large));
     const forwards = main.emitted.flat().filter(({ handler }) => handler === "confirm");
-    expect(forwards.map((forward) => findArrivalProblem(deployment, forward.destination, forward))).toEqual([
-      undefined,
-    ]);
+    expect(
+      forwards.map((forward) => host(deployment, printInstance(forward.destination)).host.findInputProblem(forward)),
+    ).toEqual([undefined]);
   });
 
   it("exclude oversized forwards, which fail the activation", () => {
@@ -190,9 +185,9 @@ describe("dead letters", () => {
   });
 
   it("exclude external payloads above half of the limit, which are rejected on arrival", () => {
-    const { instance } = host(asWritten, "Bank/bank#main.0").host;
+    const bank = host(asWritten, "Bank/bank#main.0");
     const problemOf = (length: number): string | undefined =>
-      findArrivalProblem(asWritten, instance, message("deposit", { id: "x".repeat(length), amount: 5 }));
+      bank.host.findInputProblem(message("deposit", { id: "x".repeat(length), amount: 5 }));
     expect(problemOf(MAX_PAYLOAD_BYTES / 2 - 100)).toBeUndefined();
     expect(problemOf(MAX_PAYLOAD_BYTES / 2)).toMatch(/the limit is 8388096/);
   });
@@ -267,7 +262,7 @@ describe("components of a rewritten role", () => {
     main.host.deliver(message("deposit", { id: "d1", amount: 5 }, "Customer", "customer-2"));
     const partition = String(partitionOf(["d1", "customer-2"], 4));
     expect(shown(main)).toEqual([
-      `Customer/customer-2 -> Bank/bank#clerk.${partition} confirm (internal) {"id":"d1","balance":5}`,
+      `Customer/customer-2 -> Bank/bank#clerk.${partition} confirm {"id":"d1","balance":5}`,
     ]);
   });
 
@@ -280,7 +275,7 @@ describe("components of a rewritten role", () => {
   it("forward under their own id when no message caused the activation", () => {
     const main = host(rewritten, "Bank/bank#main.0");
     main.host.start();
-    expect(shown(main)).toEqual(['Bank/bank -> Bank/bank#clerk.0 opening (internal) {"bank":"bank"}']);
+    expect(shown(main)).toEqual(['Bank/bank -> Bank/bank#clerk.0 opening {"bank":"bank"}']);
   });
 
   it("run their timers in one partition only", () => {

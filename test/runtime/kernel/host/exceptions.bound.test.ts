@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { Durable, Role } from "../../../../decorators/index.ts";
 import { fault } from "../../../support/fault.ts";
 import { Actor as Base, Stage, type Action } from "../../async/stage.ts";
+import { messageTo } from "../../../support/messages.ts";
 
 type State = Pick<Actor, keyof Undecorated>;
 type Say = (value: unknown) => void;
@@ -268,7 +269,8 @@ describe("an instance with untracked state", () => {
 
   it("continues after a payload that cannot be decoded", () => {
     const stage = new Stage(UNTRACKED);
-    stage.host.deliver({ handler: "act", from: { role: "Audience", id: "audience" }, payload: Uint8Array.of(0xc1) });
+    const message = messageTo(stage.host.instance, "act", { role: "Audience", id: "audience" }, undefined);
+    stage.host.deliver(message.with({ payload: Uint8Array.of(0xc1) }));
     expect([stage.failures.length, stage.stops, stage.read(({ count }) => count)]).toEqual([1, [], 0]);
   });
 });

@@ -3,18 +3,20 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
-import { nextTurn } from "../../../../runtime/kernel/host/mailbox.ts";
+import { nextTurn } from "../../../../runtime/kernel/host/inbox.ts";
 import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
 import { ProcessClock } from "../../../../runtime/kernel/host/processClock.ts";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
-import { MemoryTransport } from "../../../../runtime/kernel/wire/memoryTransport.ts";
-import type { DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+import { MessageList } from "../../../../runtime/kernel/wire/arrival.ts";
+import { directTransport } from "../../../../runtime/kernel/wire/transport.ts";
+import type { DeployedInstance, DeployedNode } from "../../../../runtime/kernel/wire/address.ts";
+import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import type { Message } from "../../../../runtime/kernel/wire/message.ts";
 import { register, rewrittenRegister } from "../../coordination/barriers/register.ts";
 import { banking } from "./banking.ts";
 import { saving } from "../../durable/durability/vault.ts";
+import { messageTo } from "../../../support/messages.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "riven-runtime-"));
 afterAll(() => {
@@ -41,7 +43,7 @@ describe("a process with durable instances", () => {
       deployment,
       instances: deployment.instances.filter(({ role }) => role === "Vault"),
       data: join(folder, "opened"),
-      transport: (receive) => new MemoryTransport(receive),
+      transport: (receive) => directTransport((messages) => receive(new MessageList(messages))),
       log: () => undefined,
     });
     const before = runtime.logs[0]?.counters.syncs;
@@ -58,7 +60,7 @@ describe("a process with durable instances", () => {
           parts: ALL_PARTS,
           deployment,
           instances: deployment.instances,
-          transport: (receive) => new MemoryTransport(receive),
+          transport: (receive) => directTransport((messages) => receive(new MessageList(messages))),
           log: () => undefined,
         }),
     ).toThrow("Vault has durable state, and needs a directory");
@@ -77,8 +79,8 @@ it("begins no round while a partition is disconnected, and then begins those of 
   jest.useFakeTimers();
   const deployment = deploy(register, { rewritten: rewrittenRegister({ timer: true }) });
   const instances = deployment.instances.filter(({ component }) => component === "coordinator");
-  const from = deployment.instances.find(({ role }) => role !== "Register")?.node;
-  const sent: Outgoing[] = [];
+  const from = deployment.nodes.find(({ role }) => role !== "Register") as DeployedNode;
+  const sent: Message[] = [];
   let isDown = true;
   const runtime = new NodeRuntime({
     parts: ALL_PARTS,
@@ -86,12 +88,12 @@ it("begins no round while a partition is disconnected, and then begins those of 
     instances,
     log: () => undefined,
     transport: (receive) => {
-      const payload = encodePayload({ id: "a", epoch: 1 });
-      setImmediate(() => from && receive({ to: instances[0]?.number ?? 0, handler: "open", from, payload }));
-      return Object.assign(new MemoryTransport(receive), {
-        send: (messages: readonly Outgoing[]) => sent.push(...messages),
-        isDisconnected: ({ partition }: DeployedInstance) => isDown && partition === 1,
-      });
+      const open = messageTo(instances[0] as DeployedInstance, "open", from, { id: "a", epoch: 1 });
+      setImmediate(() => receive(new MessageList([open])));
+      return {
+        ...directTransport((messages) => sent.push(...messages)),
+        isDisconnected: ({ partition }) => isDown && partition === 1,
+      };
     },
   });
   runtime.start();
@@ -107,6 +109,31 @@ it("begins no round while a partition is disconnected, and then begins those of 
   expect(sent.at(-1)?.round).toBe(2);
   jest.useRealTimers();
   await runtime.stop();
+});
+
+it("ends a host's turn when its batch is full, and keeps the order", async () => {
+  const deployment = deploy(banking);
+  const bank = deployment.instances.find(({ role }) => role === "Bank") as DeployedInstance;
+  const from = deployment.nodes.find(({ role }) => role === "Customer") as DeployedNode;
+  const ids = Array.from({ length: 3000 }, (_, n) => String(n));
+  const batches: (readonly Message[])[] = [];
+  const runtime = new NodeRuntime({
+    parts: ALL_PARTS,
+    deployment,
+    instances: [bank],
+    log: () => undefined,
+    turnLimit: () => () => false,
+    transport: (receive) => {
+      receive(new MessageList(ids.map((id) => messageTo(bank, "deposit", from, { id, amount: 1 }))));
+      return directTransport((batch) => batches.push(batch));
+    },
+  });
+  runtime.start();
+  batches.length = 0;
+  await turn();
+  await runtime.stop();
+  expect(batches).toHaveLength(2);
+  expect(batches.flat().map(({ payload }) => (decodePayload(payload) as { id: string }).id)).toEqual(ids);
 });
 
 describe("the clock of a process", () => {
@@ -155,8 +182,10 @@ describe("the clock of a process", () => {
       const log: string[] = [];
       const clock = new ProcessClock((handler) => log.push(handler) > 0);
       clock.set("before", undefined, 5);
+      clock.endTurn();
       jest.advanceTimersByTime(5);
       clock.set("after", undefined, 5);
+      clock.endTurn();
       clock.stop();
       jest.advanceTimersByTime(1000);
       expect(log).toEqual(["before"]);

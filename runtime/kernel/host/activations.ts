@@ -12,7 +12,13 @@
  *   plan lets the handler *borrow*, it is undone silently, and a coordinator runs it again on copies of the entries: a
  *   *loan*.
  */
-import { NATIVE_PROMISE, type ContinuationScheduler, type Thenable, type TimerChange } from "../parts/asyncPart.ts";
+import {
+  NATIVE_PROMISE,
+  type ContinuationScheduler,
+  type Thenable,
+  type TimerChange,
+  type TimerClock,
+} from "../parts/asyncPart.ts";
 import type { ActivationLog, LogWrite } from "../parts/durablePart.ts";
 import type { EntryPoint, InstanceEvent, StepOutcome } from "../parts/step.ts";
 import type { Failure, Problems } from "./problems.ts";
@@ -22,16 +28,18 @@ import { InputError } from "../schema/inputRules.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import { printableError, isStackOverflow } from "./thrownErrors.ts";
 import { isPromise } from "../system/componentObject.ts";
-import { printInstance } from "../wire/address.ts";
+import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
-import type { ComponentHostOptions, HostCounters, Watchdog } from "./hostOptions.ts";
+import type { HostCounters, Watchdog } from "./hostOptions.ts";
 import type { Outbox } from "./outbox.ts";
 import type { OneShotTimers } from "./oneShotTimers.ts";
 import type { OwnershipCheck } from "./ownershipCheck.ts";
 
 /** The parts of a host that an activation commits or rolls back. */
 export interface ActivationParts {
-  readonly options: Pick<ComponentHostOptions, "instance" | "guard" | "clock">;
+  readonly instance: DeployedInstance;
+  readonly guard: Watchdog | undefined;
+  readonly clock: TimerClock | undefined;
   readonly isServer: boolean;
   readonly counters: Pick<HostCounters, "activations" | "sent" | "abandoned">;
   readonly problems: Problems;
@@ -72,11 +80,10 @@ export class Activations {
 
   /** Runs an event and the reactions that follow it as one activation. */
   step(event: InstanceEvent): StepOutcome {
-    const { options, isServer, scope, continuations, ownership } = this.#parts;
+    const { guard, isServer, scope, continuations, ownership } = this.#parts;
     this.result = undefined;
     if (this.#hasCrashed || ownership?.violation !== undefined) return "stopped";
     const { entry } = event;
-    const { guard } = options;
     this.#begin(event);
     let result: unknown;
     let write: LogWrite | undefined;
@@ -118,7 +125,7 @@ export class Activations {
   }
 
   setTimers(changes: readonly TimerChange[]): void {
-    const { clock } = this.#parts.options;
+    const { clock } = this.#parts;
     for (const { handler, key, milliseconds } of changes) {
       if (clock === undefined) throw new Error("A handler set a timer, but this host has no clock.");
       if (milliseconds === undefined) clock.clear(handler, key);
@@ -245,11 +252,11 @@ export class Activations {
 
   /** Runs the reactions that the activation has queued. */
   #drain(continuations: ContinuationScheduler): void {
-    const { options, ownership } = this.#parts;
+    const { guard, ownership } = this.#parts;
     // The activation will be undone, which a continuation of an earlier one would prevent.
     if (ownership?.violation !== undefined) return;
-    if (options.guard === undefined) continuations.drain();
-    else options.guard(() => continuations.drain());
+    if (guard === undefined) continuations.drain();
+    else guard(() => continuations.drain());
     continuations.conclude();
   }
 
@@ -347,7 +354,7 @@ export class Activations {
   /** Refuses all further events, and returns the error that says why. */
   #crash(handler: string, cause: unknown): Error {
     this.#hasCrashed = true;
-    const subject = `${printInstance(this.#parts.options.instance)} has stopped: ${handler}`;
+    const subject = `${printInstance(this.#parts.instance)} has stopped: ${handler}`;
     return new Error(`${subject} can be neither committed nor rolled back. ${String(cause)}`, { cause });
   }
 }

@@ -198,7 +198,9 @@ export class HostAssembly {
     this.membrane = this.#wrapState(object);
     this.freezesPayloads = this.#needsFrozenPayloads();
     this.activations = new Activations({
-      options,
+      instance,
+      guard: options.guard,
+      clock: options.clock,
       isServer: !role.external,
       counters: this.counters,
       problems: this.problems,

@@ -322,7 +322,10 @@ function unlessRepeated(program: GeneratedProgram, { write, leaves }: Code): str
   program.declare(`let ${remembered.map(({ last }) => last).join(", ")};`);
   // The size is negative while the variables do not describe the bytes. A termination may end their update halfway.
   program.declare("const previous = { block: out.block, start: 0, end: 0 };\nlet size = -1;");
-  const isSame = remembered.map(({ leaf, last }) => `Object.is(${leaf}, ${last})`);
+  // V8 calls a built-in for `Object.is`, which is needed only to tell 0 from -0.
+  const isSame = remembered.map(
+    ({ leaf, last }) => `${leaf} === ${last} && (${last} !== 0 || Object.is(${leaf}, ${last}))`,
+  );
   return lines(
     `if (${isSame.join(" && ")} && size >= 0 && size <= out.rules.maxBytes) return previous;`,
     write,

@@ -1,4 +1,4 @@
-# Runs the two commands of .ci/run side by side, and the tests of durable state on Windows and macOS.
+# Runs the two tiers of .ci/run side by side, and the tests of durable state on Windows and macOS.
 name: CI
 
 on:

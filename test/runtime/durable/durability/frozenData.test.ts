@@ -15,10 +15,11 @@ import { checkFixture, readFixture } from "../../../support/fixtures.ts";
 const PACKAGES = `declare module "keeper" {
   export const kept: { get(key: string): any; set(key: string, value: unknown): void };
   export const events: { on(name: string, listener: () => void): void; emit(name: string): void };
+  export function isKept(key: string, value: unknown): boolean;
   export function query(callback: (error: any) => void): void;
 }`;
 
-const PROTOCOL = `import { events, kept, query } from "keeper";
+const PROTOCOL = `import { events, isKept, kept, query } from "keeper";
   import { Ask, Durable, Role } from "riven";
   type Account = { readonly cents: number; readonly tags: readonly string[] };
   type Small = { readonly n: number };
@@ -47,7 +48,7 @@ const PROTOCOL = `import { events, kept, query } from "keeper";
     @Ask({ parameters: ["id"] }) emit(id: string): void { events.emit(id); }
     @Ask() insertKept(): void { kept.get("map").set("b", { cents: 1, tags: [] }); }
     @Ask() setProperty(): void { (this.accounts as any)["b"] = 1; }
-    @Ask({ parameters: ["id"] }) isKept(id: string): boolean { return kept.get(id) === this.accounts.get(id); }
+    @Ask({ parameters: ["id"] }) isKept(id: string): boolean { return isKept(id, this.accounts.get(id)); }
     @Ask({ parameters: ["id"] }) async replace(id: string): Promise<boolean> {
       const account = { ...this.accounts.get(id)!, cents: 7 };
       this.accounts.set(id, account);
@@ -123,8 +124,10 @@ afterEach(async () => {
 /** Starts with new modules and packages, as a process does. */
 async function launch({ files, schema } = keeping, ...values: readonly unknown[]): Promise<Remote<Handlers>> {
   callbacks = [];
+  const kept = new Map<string, unknown>();
   const keeper = {
-    kept: new Map(),
+    kept,
+    isKept: (key: string, value: unknown) => kept.get(key) === value,
     events: new EventEmitter(),
     query: (callback: () => void) => callbacks.push(callback),
   };

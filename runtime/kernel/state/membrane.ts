@@ -25,7 +25,7 @@ export interface StateMembrane {
   commit(): void;
   /** Undoes all changes since {@link begin}. */
   rollback(): void;
-  /** Returns a field's value without recording a read or a dependency. The caller must not modify it. */
+  /** Returns a field's value without recording a read. The caller must not modify it. */
   peek(field: string): unknown;
   /** Returns a read-only view of the instance between two activations. */
   inspect(id: string): object;

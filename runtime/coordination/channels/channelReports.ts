@@ -2,6 +2,7 @@
  * The messages by which the two ends of a stream report to each other. They end the batch of a turn, and so pass the gate
  * with the turn's other output.
  */
+import { CHANNELS } from "../../kernel/batches/batchFormat.ts";
 import type { InternalChannel } from "../../kernel/routing/routingTable.ts";
 import type { DeployedRole } from "../../kernel/system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
@@ -77,9 +78,13 @@ export class ChannelReports {
     return due;
   }
 
-  read({ payload }: Message): ChannelReport {
-    const [reporter, channel, count] = decodePayload(payload) as readonly [number, InternalChannel, number];
-    return { sibling: this.#siblingNumbered(reporter), channel, count };
+  /** Returns undefined for a malformed payload, which must not end the process. */
+  read({ payload }: Message): ChannelReport | undefined {
+    const [reporter, name, count] = readList(payload);
+    const sibling = this.#siblings.find(({ number }) => number === reporter);
+    const channel = CHANNELS.find((known) => known === name);
+    if (sibling === undefined || channel === undefined || !Number.isSafeInteger(count)) return undefined;
+    return { sibling, channel, count: count as number };
   }
 
   #add(handler: string, { sibling, channel, count }: ChannelReport, stream?: ForwardStream): void {
@@ -92,5 +97,14 @@ export class ChannelReports {
     const sibling = this.#siblings.find((instance) => instance.number === number);
     if (sibling === undefined) throw new Error(`${printInstance(this.#instance)} has no sibling ${String(number)}.`);
     return sibling;
+  }
+}
+
+function readList(payload: Uint8Array): readonly unknown[] {
+  try {
+    const list = decodePayload(payload);
+    return Array.isArray(list) ? list : [];
+  } catch {
+    return [];
   }
 }

@@ -3,12 +3,12 @@ import type { ChannelsOptions, Channels } from "../../kernel/parts/coordinationP
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { FragmentIntake } from "../barriers/fragmentIntake.ts";
 import { PATIENCE_SECONDS, type PartitionGate } from "../barriers/partitionGate.ts";
-import { WATERMARK, WATERMARK_PASSED, isChannelControl } from "../../kernel/wire/reservedHandlers.ts";
+import { ACKNOWLEDGEMENT, WATERMARK, WATERMARK_PASSED, isChannelControl } from "../../kernel/wire/reservedHandlers.ts";
 import { weigh, type Message, type Emit } from "../../kernel/wire/message.ts";
 import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
 import type { KeyFunction, KeyValue, Bound } from "../../kernel/routing/routingTable.ts";
 import { ChannelOutput } from "./channelOutput.ts";
-import { ChannelReports } from "./channelReports.ts";
+import { ChannelReports, type ChannelReport } from "./channelReports.ts";
 import { Parking } from "./parking.ts";
 import { Watermarks } from "./watermarks.ts";
 
@@ -84,10 +84,19 @@ export class HostChannels implements Channels {
   }
 
   #takeReport(message: Message): undefined {
-    const report = this.#reports.read(message);
+    const report = this.#readReport(message);
+    if (report === undefined) return undefined;
     if (message.handler === WATERMARK) this.#reports.passWatermark(report);
-    else this.#output.acknowledge(report.sibling, report.channel, report.count);
+    if (message.handler === ACKNOWLEDGEMENT) this.#output.acknowledge(report.sibling, report.channel, report.count);
     return undefined;
+  }
+
+  #readReport(message: Message): ChannelReport | undefined {
+    const { instance, onDrop } = this.#options;
+    const report = this.#reports.read(message);
+    if (report === undefined)
+      onDrop(`${printInstance(instance)}: dropped message ${message.handler}, because it is malformed.`);
+    return report;
   }
 
   /** Tests whether a message may pass the barrier gate now, and queues it otherwise. */
@@ -190,8 +199,9 @@ export class HostChannels implements Channels {
   noteHandled(message: Message): void {
     const { stream } = message;
     if (stream !== undefined) this.#reports.noteApplied(stream, message);
-    if (message.handler === WATERMARK_PASSED) this.#watermarks.notePassed(this.#reports.read(message));
-    else this.#wake(message);
+    if (message.handler !== WATERMARK_PASSED) return this.#wake(message);
+    const report = this.#readReport(message);
+    if (report !== undefined) this.#watermarks.notePassed(report);
   }
 
   #wake(message: Message): void {

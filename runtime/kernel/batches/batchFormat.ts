@@ -22,6 +22,8 @@ export const ENTRY_HEADER_BYTES = 12;
 
 /** The handler of an entry that is no message. It gives its destination's number to the client `[role, id]`. */
 export const NAME_ENTRY = 0xffff;
+/** A name precedes only a message that needs it, as its destination or as its sender. */
+export const NAMES_PER_MESSAGE = 2;
 
 /** The asking component u16, its partition u16, and the request's id, as a length u8 and ASCII text. */
 export const HAS_ASK = 1;
@@ -37,12 +39,14 @@ export const HAS_FRAGMENT = 16;
 export const HAS_TRACE = 32;
 /** The slot of the cause u32, only between threads. */
 export const HAS_CAUSE = 64;
+export const ALL_FLAGS = 2 * HAS_CAUSE - 1;
 
 export const CHANNELS: readonly InternalChannel[] = ["repeatable", "ordered", "acknowledged"];
 /** About fifty days, which stands for no deadline. No request waits that long in a queue. */
 export const LONGEST_WAIT = 2 ** 32 - 1;
 export const LONGEST_REQUEST_ID = 64;
 export const TRACE_LENGTH = 49;
+export const TRACE_CONTEXT = /^[\da-f]{32}-[\da-f]{16}$/;
 
 /** Exceeds the header of an entry with all extensions. */
 export const MAX_HEADER_BYTES = 256;

@@ -101,6 +101,11 @@ export class BatchWriter {
     this.#onBatch(bytes.subarray(start, end), messages);
   }
 
+  /** Gives up the memory of an idle link. The next batch begins in a small block. */
+  shrink(): void {
+    if (this.size === 0) this.#use(NO_BLOCK);
+  }
+
   #numberOf(handler: string): number {
     return this.#numbering.handlers.get(handler) ?? 0;
   }

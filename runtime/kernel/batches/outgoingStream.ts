@@ -95,6 +95,11 @@ export class OutgoingStream {
     return lost;
   }
 
+  /** See {@link BatchWriter.shrink}. */
+  shrink(): void {
+    this.#writer.shrink();
+  }
+
   #indexAt(offset: number): number | undefined {
     if (offset === this.#sealed) return this.#frames.length;
     const index = this.#frames.findIndex(({ start }) => start >= offset);

@@ -7,6 +7,7 @@ import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import { ExtendedMessage, MAX_PAYLOAD_BYTES, Message, type Caller, type ReplyAddress } from "../wire/message.ts";
 import {
+  ALL_FLAGS,
   BATCH_HEADER_BYTES,
   ENTRY_HEADER_BYTES,
   FrameError,
@@ -20,6 +21,8 @@ import {
   LONGEST_REQUEST_ID,
   LONGEST_WAIT,
   NAME_ENTRY,
+  NAMES_PER_MESSAGE,
+  TRACE_CONTEXT,
   TRACE_LENGTH,
 } from "./batchFormat.ts";
 import type { CauseSlots } from "./numbering.ts";
@@ -30,10 +33,10 @@ export interface BatchSource extends Caller {
   readonly peer: Peer;
   readonly addresses: PeerAddresses;
   readonly causes?: CauseSlots | undefined;
+  /** Present once a batch has proved malformed. No later message is read, because it would follow a gap. */
+  readonly failure?: FrameError | undefined;
   onMalformed(error: FrameError): void;
 }
-
-const TRACE = /^[\da-f]{32}-[\da-f]{16}$/;
 
 export class ReceivedBatch implements Arrival {
   size: number;
@@ -64,14 +67,14 @@ export class ReceivedBatch implements Arrival {
 
   next(): Message | undefined {
     try {
-      return this.#readMessage();
+      if (this.caller.failure === undefined) return this.#readMessage();
     } catch (error) {
       if (!(error instanceof FrameError)) throw error;
-      this.size = 0;
-      this.#position = this.#end;
       this.caller.onMalformed(error);
-      return undefined;
     }
+    this.size = 0;
+    this.#position = this.#end;
+    return undefined;
   }
 
   finish(): void {
@@ -81,8 +84,10 @@ export class ReceivedBatch implements Arrival {
   }
 
   #readMessage(): Message | undefined {
-    while (this.#position < this.#end) {
+    for (let names = 0; this.#position < this.#end; names++) {
       const message = this.#readEntry();
+      // Names need no credit, and a frame full of them would occupy the process for a second.
+      if (message === undefined && names === NAMES_PER_MESSAGE) throw new FrameError("names without a message");
       if (message === undefined) continue;
       if (this.size === 0) throw new FrameError("a batch with more messages than it announces");
       this.size--;
@@ -105,7 +110,10 @@ export class ReceivedBatch implements Arrival {
     const handlerAndFlags = block.view.getInt32(entry + 4, true);
     const numbers = block.view.getInt32(entry + 8, true);
     this.#position = end;
-    if (handlerAndFlags === NAME_ENTRY) return this.#readName(numbers & 0xffff, start, end);
+    if (handlerAndFlags === NAME_ENTRY) {
+      this.#readName(numbers & 0xffff, start, end);
+      return undefined;
+    }
 
     const to = addresses.destination(numbers & 0xffff);
     const from = addresses.sender(numbers >>> 16);
@@ -119,13 +127,12 @@ export class ReceivedBatch implements Arrival {
     return message;
   }
 
-  #readName(slot: number, start: number, end: number): undefined {
+  #readName(slot: number, start: number, end: number): void {
     try {
       this.caller.addresses.nameClient(slot, decodeUntrusted(this.#block.bytes.subarray(start, end)));
     } catch (error) {
       throw error instanceof PayloadError ? new FrameError("a malformed name") : error;
     }
-    return undefined;
   }
 
   #requireSize({ size }: Message): void {
@@ -136,6 +143,7 @@ export class ReceivedBatch implements Arrival {
   /** Moves the start of the payload past each extension. */
   #readExtensions(message: ExtendedMessage, flags: number): Message {
     const { addresses, causes, peer } = this.caller;
+    if (flags > ALL_FLAGS) throw new FrameError("an unknown extension");
     // The budget postpones requests by their batch.
     if ((flags & (HAS_ASK | HAS_DEADLINE)) !== 0 && !this.hasRequests) throw new FrameError("an unannounced request");
     message.caller = this.caller;
@@ -217,6 +225,6 @@ function takeFragment(message: Message, addresses: PeerAddresses): Fragment {
 
 function takeTrace(message: Message): string {
   const trace = takeAscii(message, TRACE_LENGTH);
-  if (trace === undefined || !TRACE.test(trace)) throw new FrameError("a malformed trace context");
+  if (trace === undefined || !TRACE_CONTEXT.test(trace)) throw new FrameError("a malformed trace context");
   return trace;
 }

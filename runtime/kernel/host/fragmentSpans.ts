@@ -5,14 +5,17 @@
  * process, a trace shows two spans for `put`, and the span of `logged` as a child of the second.
  */
 import { ROOT_CONTEXT, SpanKind, SpanStatusCode, trace, TraceFlags, type Span } from "@opentelemetry/api";
+import { TRACE_CONTEXT } from "../batches/batchFormat.ts";
 import { printInstance, printLogical } from "../wire/address.ts";
 import type { Message } from "../wire/message.ts";
 import type { ComponentHost } from "./componentHost.ts";
 
-/** Returns the context that a message carries, or undefined if the span is not sampled. */
+/** Returns the context that a message carries, or undefined if the span is not sampled, or a link would refuse its ids. */
 export function traceOf(span: Span): string | undefined {
   const { traceId, spanId, traceFlags } = span.spanContext();
-  return traceFlags % 2 === 1 ? `${traceId}-${spanId}` : undefined;
+  if (traceFlags % 2 !== 1) return undefined;
+  const context = `${traceId}-${spanId}`.toLowerCase();
+  return TRACE_CONTEXT.test(context) ? context : undefined;
 }
 
 /** Delivers a message inside a span. Without an OpenTelemetry SDK, the parent's context passes through. */

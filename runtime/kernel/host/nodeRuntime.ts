@@ -35,7 +35,7 @@ import { DRAIN_MILLISECONDS, isAbandoned, OpenRequests } from "./openRequests.ts
 import { type Message, detach } from "../wire/message.ts";
 import { ProcessClock, setLongInterval } from "./processClock.ts";
 import { isRefusal, describeFailure, describeDeadLetter } from "./thrownErrors.ts";
-import { type Arrival, MessageList } from "../wire/arrival.ts";
+import { MessageList } from "../wire/arrival.ts";
 
 export interface NodeRuntimeOptions {
   readonly deployment: Deployment;
@@ -419,7 +419,7 @@ export class NodeRuntime implements Backlog {
   }
 
   #endTurn(): void {
-    this.transport.resume?.((arrival) => this.#handleSome(arrival), this);
+    this.transport.resume?.((message) => void this.#handle(message), this);
     this.#retryDeferred();
     this.#endHostTurns();
     this.fences?.flush();
@@ -436,13 +436,6 @@ export class NodeRuntime implements Backlog {
     if (hosts.length === 0) return;
     this.#inTurn = [];
     for (const { turns } of hosts) turns.end();
-  }
-
-  /** Handles the messages of a postponed batch until output has left. */
-  #handleSome(arrival: Arrival): void {
-    for (let message = arrival.next(); message !== undefined; message = arrival.next())
-      if (this.#handle(message)) return;
-    this.#endHostTurns();
   }
 
   /** Returns true if the message has filled a batch, which has then left. */

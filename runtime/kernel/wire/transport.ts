@@ -66,8 +66,7 @@ export interface Transport {
   wouldHold?(message: Message): boolean;
   /** Takes the rest of a batch back if the process has no room for its output now. {@link resume} returns it. */
   postpones?(arrival: Arrival, backlog: Backlog): boolean;
-  /** @param handleSome Handles the messages of a batch until it is exhausted, or output has left. */
-  resume?(handleSome: (arrival: Arrival) => void, backlog: Backlog): void;
+  resume?(handle: (message: Message) => void, backlog: Backlog): void;
   /** Sends the queued frames, with one write per peer. It is called once per turn of the event loop. */
   flush(backlog: Backlog): void;
   close(): Promise<void>;

@@ -6,6 +6,7 @@ import { Queue } from "../../kernel/wire/queue.ts";
 import type { Backlog } from "../../kernel/wire/transport.ts";
 import { ACKNOWLEDGE_BYTES, type Link } from "./link.ts";
 import type { Arrival } from "../../kernel/wire/arrival.ts";
+import type { Message } from "../../kernel/wire/message.ts";
 import type { Streams } from "./streams.ts";
 
 /** The input of a client waits while this part of the budget is queued for that client. */
@@ -71,12 +72,14 @@ export class Budget {
   }
 
   /** Handles postponed messages, with the peers taking turns. Returns true if the time ran out before the budget. */
-  resume(handleSome: (arrival: Arrival) => void, backlog: Backlog): boolean {
+  resume(handle: (message: Message) => void, backlog: Backlog): boolean {
     const end = performance.now() + RESUME_MILLISECONDS;
     for (const [name, queue] of this.#postponed) {
       const arrival = queue.at(0) as Arrival;
       if (arrival.size > 0 && this.#mustWait(arrival, backlog)) continue;
-      handleSome(arrival);
+      // A whole batch of expensive messages could delay the heartbeats.
+      const message = arrival.next();
+      if (message !== undefined) handle(message);
       if (arrival.size === 0) {
         queue.delete(arrival);
         arrival.finish();

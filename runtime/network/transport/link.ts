@@ -71,7 +71,7 @@ export interface LinkOwner {
   /** Called when a message of an application has received credit. It can no longer be withdrawn. */
   readonly onAdmitted: ((message: Message) => void) | undefined;
   onDisconnected(link: Link, reason: string | undefined): void;
-  /** Called when the rest of a malformed batch is dropped. The stream continues after it. */
+  /** Called after a malformed batch. The link then accepts no messages until it is reset. */
   readonly onGap?: ((peer: Peer) => void) | undefined;
   /** Called when a message will never be sent. */
   readonly onRefused?: ((message: Message, reason: string) => void) | undefined;
@@ -235,6 +235,7 @@ export class Link {
       onHandled: () => this.#owner.onWork(this),
       onMalformed: ({ message }) => {
         if (this.streams !== streams) return;
+        this.#owner.onWork(this);
         this.disconnect(`it sent ${message}`);
         this.#owner.onGap?.(this.peer);
       },
@@ -511,10 +512,11 @@ export class Link {
 
   /** The limit in bytes is well above any room that a client is given, because that room may have shrunk since. */
   #exceedsCredit(messages: number): boolean {
-    const { receivedMessages, granted, received, handled } = this.streams;
-    return (
-      receivedMessages + messages > granted || received - handled > this.#owner.maxQueueBytes / 2 + CONGESTED_BYTES
-    );
+    const { receivedMessages, handledMessages, unhandledBatches, granted, received, handled } = this.streams;
+    // The name of a message's sender may take a batch of its own.
+    const hasTooManyBatches = unhandledBatches >= 2 * (granted - handledMessages);
+    const hasTooManyBytes = received - handled > this.#owner.maxQueueBytes / 2 + CONGESTED_BYTES;
+    return receivedMessages + messages > granted || hasTooManyBatches || hasTooManyBytes;
   }
 
   #readStatus(status: Status): void {
@@ -523,8 +525,8 @@ export class Link {
     const { received, handled } = status;
     const isFirst = this.status === undefined;
     const isOrdered = handled <= received && received <= furthest;
-    if (!isOrdered || (isFirst && !queue.resume(received)) || !queue.acknowledge(handled))
-      throw new FrameError("an acknowledgement of data that was not sent");
+    const isResumed = isOrdered && (!isFirst || queue.resume(received));
+    if (!isResumed || !queue.acknowledge(handled)) throw new FrameError("an acknowledgement of data that was not sent");
     if (isFirst) this.counters.retransmittedBytes += furthest - received;
     if (isFirst || handled > acknowledged) this.#ticksWithoutProgress = 0;
     if (this.queuedBytes < CONGESTED_BYTES) this.#isDropping = false;

@@ -1,10 +1,9 @@
-import type { FrameError } from "../../kernel/batches/batchFormat.ts";
+import { LENGTH_BYTES, type FrameError } from "../../kernel/batches/batchFormat.ts";
 import type { Numbering } from "../../kernel/batches/numbering.ts";
 import { OutgoingStream } from "../../kernel/batches/outgoingStream.ts";
 import { PeerAddresses, type Peer } from "../../kernel/batches/peerAddresses.ts";
 import { ReceivedBatch, type BatchSource } from "../../kernel/batches/receivedBatch.ts";
 import type { ByteBlock } from "../../kernel/wire/codec/block.ts";
-import { LENGTH_BYTES } from "../../kernel/batches/batchFormat.ts";
 
 export interface StreamEvents {
   /** Called when the incoming stream has been handled further. */
@@ -28,9 +27,10 @@ export class Streams implements BatchSource {
   lagTicks = 0;
   /** True once the peer has lost these streams. A sibling only passes on the requests of others, who may still wait. */
   hasEnded = false;
+  failure: FrameError | undefined = undefined;
+  unhandledBatches = 0;
   readonly #events: StreamEvents;
   #awaited = 0;
-  #unhandledBatches = 0;
 
   constructor(
     numbering: Numbering,
@@ -43,16 +43,24 @@ export class Streams implements BatchSource {
   }
 
   tick(): void {
+    // Otherwise each of 10,000 idle clients could keep a full block.
+    if (this.queue.end === this.#awaited) this.queue.shrink();
     if (this.queue.acknowledged < this.#awaited) this.lagTicks++;
     else [this.#awaited, this.lagTicks] = [this.queue.end, 0];
   }
 
-  /** Opens the body of a frame. It counts as received only after {@link noteBatch}. */
+  /**
+   * Opens the body of a frame. It counts as received only after {@link noteBatch}.
+   *
+   * @throws FrameError when it has no header, or an earlier batch was malformed.
+   */
   openBatch(block: ByteBlock, start: number, end: number): ReceivedBatch {
+    if (this.failure !== undefined) throw this.failure;
     const offset = this.received + LENGTH_BYTES + end - start;
     const batch = new ReceivedBatch(this, block, start, end, () => {
+      if (this.failure !== undefined) return;
       // Control frames may follow the last batch.
-      this.handled = --this.#unhandledBatches === 0 ? this.received : offset;
+      this.handled = --this.unhandledBatches === 0 ? this.received : offset;
       this.handledMessages = messages;
       this.#events.onHandled();
     });
@@ -63,16 +71,22 @@ export class Streams implements BatchSource {
   noteBatch(bodyBytes: number, messages: number): void {
     this.received += LENGTH_BYTES + bodyBytes;
     this.receivedMessages += messages;
-    this.#unhandledBatches++;
+    this.unhandledBatches++;
   }
 
   /** Counts a frame of the stream that is handled on arrival. */
   noteControl(bodyBytes: number): void {
     this.received += LENGTH_BYTES + bodyBytes;
-    if (this.#unhandledBatches === 0) this.handled = this.received;
+    if (this.unhandledBatches === 0) this.handled = this.received;
   }
 
+  /**
+   * Ends the incoming stream before the malformed batch. Skipping it would lose messages unnoticed, and reading it again
+   * would repeat some. The peer retains it, and counts it as lost when the link is reset.
+   */
   onMalformed(error: FrameError): void {
+    this.failure = error;
+    this.received = this.handled;
     this.#events.onMalformed(error);
   }
 }

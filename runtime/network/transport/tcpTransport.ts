@@ -259,8 +259,8 @@ export class TcpTransport implements Transport {
     return !this.#owner.isClient && this.flow.budget.postpones(arrival, backlog);
   }
 
-  resume(handleSome: (arrival: Arrival) => void, backlog: Backlog): void {
-    if (this.flow.budget.hasPostponed && this.flow.budget.resume(handleSome, backlog)) this.#options.wake();
+  resume(handle: (message: Message) => void, backlog: Backlog): void {
+    if (this.flow.budget.hasPostponed && this.flow.budget.resume(handle, backlog)) this.#options.wake();
   }
 
   flush(backlog: Backlog): void {

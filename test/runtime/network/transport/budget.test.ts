@@ -1,9 +1,36 @@
+import { On, Role, type Ref } from "../../../../decorators/index.ts";
 import { isAbandoned } from "../../../../runtime/kernel/host/openRequests.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
-import type { Delivery, Reset } from "../../../../runtime/kernel/wire/transport.ts";
+import { MessageList, type Arrival } from "../../../../runtime/kernel/wire/arrival.ts";
+import { instances, system } from "../../../../runtime/kernel/system/system.ts";
+import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import type { Message } from "../../../../runtime/kernel/wire/message.ts";
+import type { Reset } from "../../../../runtime/kernel/wire/transport.ts";
 import { Link } from "../../../../runtime/network/transport/link.ts";
 import { banking } from "../../kernel/host/banking.ts";
 import { Network, send, until, type TestProcess } from "./network.ts";
+
+@Role({ external: true })
+abstract class Reader {
+  abstract volume(m: Uint8Array): void;
+}
+
+class Borrower extends Reader {
+  request(): string {
+    return "";
+  }
+
+  volume(): void {
+    // The test reads the replies itself.
+  }
+}
+
+@Role()
+class Library {
+  @On() fetch(_m: object, from: Ref<Reader>): void {
+    from.volume(new Uint8Array(2e6));
+  }
+}
 
 const deployment = deploy(banking, { clients: 2 });
 const IDLE = { depth: 0, held: 0, unsynced: 0 };
@@ -32,7 +59,7 @@ it("cuts off the slowest client, tells it, and gives the others credit again", a
   send(bank, slow, "confirmed", ...blocks(12));
   send(bank, other, "confirmed", ...blocks(2));
   expect(bank.transport.flow.admission.isClosed).toBe(true);
-  for (let n = 0; n < 9; n++) for (const { streams } of bank.transport.links) streams.queue.tick();
+  for (let n = 0; n < 9; n++) for (const { streams } of bank.transport.links) streams.tick();
   await until(() => resets.length > 0 && !bank.transport.flow.admission.isClosed);
   expect([resets.map(({ reason }) => reason), bank.transport.slowClients]).toEqual([["disconnected"], 1]);
   expect(bank.log).toEqual([expect.stringMatching(/customer-1.* reads too slowly/)]);
@@ -54,19 +81,43 @@ it("does not cut off a client that reads a burst", async () => {
 });
 
 it("postpones only the input of a client with a backlog, and keeps its order", async () => {
-  send(slow, bank, "deposit", 1, 2);
-  await until(() => bank.received.length === 2);
-  send(other, bank, "deposit", 3);
-  await until(() => bank.received.length === 3);
-  const [first, second, third] = bank.received as [Delivery, Delivery, Delivery];
-  const resumed: Delivery[] = [];
-  const resume = (): number => (bank.transport.resume((one) => resumed.push(one), IDLE), resumed.length);
+  send(slow, bank, "deposit", 1, 2, 3);
+  send(other, bank, "deposit", 4);
+  await until(() => bank.received.length === 4);
+  const messagesOf = (client: TestProcess): Message[] =>
+    bank.received.filter(({ from }) => from === client.instances[0]?.node);
+  const finished: number[] = [];
+  const batchOf = (client: TestProcess, start: number, end?: number): Arrival =>
+    new MessageList(
+      messagesOf(client).slice(start, end),
+      () => void finished.push(start),
+      linkOf(bank, client).streams,
+    );
+  const resumed: Message[] = [];
+  const resume = (): number => {
+    bank.transport.resume((message) => void resumed.push(message), IDLE);
+    return resumed.length;
+  };
   send(bank, slow, "confirmed", ...blocks(3));
-  expect([...[first, third].map((one) => bank.transport.postpones(one, IDLE)), resume()]).toEqual([true, false, 0]);
+  const arePostponed = [batchOf(slow, 0, 2), batchOf(other, 0)].map((batch) => bank.transport.postpones(batch, IDLE));
+  expect([...arePostponed, resume()]).toEqual([true, false, 0]);
   await until(() => linkOf(bank, slow).queuedBytes === 0);
-  expect(bank.transport.postpones(second, IDLE)).toBe(true);
-  await until(() => resume() === 2);
-  expect(resumed.map((one) => bank.received.indexOf(one))).toEqual([0, 1]);
+  expect(bank.transport.postpones(batchOf(slow, 2), IDLE)).toBe(true);
+  await until(() => resume() === 3);
+  expect([resumed.map(({ payload }) => decodePayload(payload)), finished]).toEqual([
+    [1, 2, 3],
+    [0, 2],
+  ]);
+});
+
+it("ends a turn in the middle of a postponed batch whose messages are expensive", () => {
+  const messages = send(slow, bank, "deposit", 1, 2, 3);
+  const batch = new MessageList(messages, undefined, linkOf(bank, slow).streams);
+  expect(bank.transport.postpones(batch, { ...IDLE, held: Infinity })).toBe(true);
+  let now = 0;
+  jest.spyOn(performance, "now").mockImplementation(() => now);
+  bank.transport.resume(() => void (now += 100), IDLE);
+  expect(batch.size).toBe(2);
 });
 
 it("limits the bytes that a client sends ahead", async () => {
@@ -94,11 +145,32 @@ it("visits only the links with work in a turn", () => {
 });
 
 it("abandons the requests of a caller that has gone, but not its other messages", async () => {
-  slow.transport.send(send(slow, bank, "deposit", 1).map((message) => ({ ...message, expires: Infinity })));
+  slow.transport.send(send(slow, bank, "deposit", 1).map((message) => message.with({ expires: Infinity })));
   slow.flush();
   await until(() => bank.received.length === 2);
   expect(bank.received.map(isAbandoned)).toEqual([false, false]);
   await slow.transport.close();
   await until(() => bank.transport.links.size === 2);
   expect(bank.received.map(isAbandoned)).toEqual([false, true]);
+});
+
+it("postpones the rest of a batch of tiny requests whose replies have 2 MB each", async () => {
+  const library = deploy(system({ name: "library", roles: [instances(Library, 1)], clients: { driver: Borrower } }));
+  const separate = new Network();
+  const server = await separate.start(library, "Library", { withHosts: true, maxQueueBytes: 16e6 });
+  const reader = await separate.start(library, "Reader");
+  await separate.join();
+  reader.depth = Infinity;
+  send(reader, server, "fetch", ...Array.from({ length: 400 }, () => ({})));
+  await until(() => server.transport.flow.budget.hasPostponed && linkOf(server, reader).hasDelivered);
+  // A turn ends at the latest with the fifth reply, which fills its batch.
+  const { length: first } = server.received;
+  expect(first).toBeLessThanOrEqual(5);
+  expect(linkOf(reader, server).streams.queue.acknowledged).toBe(0);
+  reader.depth = 0;
+  reader.flush();
+  reader.depth = Infinity;
+  await until(() => reader.received.length > first && linkOf(server, reader).hasDelivered);
+  expect(server.received.length).toBeLessThanOrEqual(first + 5);
+  await separate.close();
 });

@@ -339,6 +339,14 @@ describe("a process logs a reason and closes only the offending connection on", 
     expect(bank.log).toEqual([expect.stringMatching(/a message without credit/)]);
   });
 
+  it("empty batches beyond a client's credit", async () => {
+    const bank = await network.start(deployment, "Bank");
+    bank.depth = Infinity;
+    await intrude(await network.intruder(bank), customer, ...numbers(20_000).map(() => batch([])));
+    await until(() => bank.log.length > 0);
+    expect(bank.log).toEqual([expect.stringMatching(/a message without credit/)]);
+  });
+
   it("bytes beyond a client's room", async () => {
     const bank = await network.start(deployment, "Bank", { maxQueueBytes: 1e6 });
     bank.depth = Infinity;

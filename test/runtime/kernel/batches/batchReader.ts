@@ -1,0 +1,47 @@
+/** Both ends of a link between siblings, without a connection. */
+import { LENGTH_BYTES } from "../../../../runtime/kernel/batches/batchFormat.ts";
+import { numberingOf, type Numbering } from "../../../../runtime/kernel/batches/numbering.ts";
+import { PeerAddresses, type Peer } from "../../../../runtime/kernel/batches/peerAddresses.ts";
+import { ReceivedBatch, type BatchSource } from "../../../../runtime/kernel/batches/receivedBatch.ts";
+import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
+import { unlistedInstance, type DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
+import { takeMessages } from "../../../../runtime/kernel/wire/arrival.ts";
+import { ByteBlock } from "../../../../runtime/kernel/wire/codec/block.ts";
+import { createMessage, type Message, type MessageParts } from "../../../../runtime/kernel/wire/message.ts";
+import { banking, rewrittenBanking } from "../host/banking.ts";
+
+export const deployment = deploy(banking, { rewritten: rewrittenBanking, open: ["Customer"] });
+export const [main, clerk] = deployment.instances as readonly [DeployedInstance, DeployedInstance];
+/** The receiver hosts every instance and every client. */
+export const numbering = numberingOf(deployment, [...deployment.instances, customer("any")]);
+
+export function customer(id: string): DeployedInstance {
+  return unlistedInstance("Customer", id);
+}
+
+export function messageWith(parts: Partial<MessageParts>): Message {
+  return createMessage({ destination: clerk, handler: "confirm", from: main.node, payload: Buffer.alloc(0), ...parts });
+}
+
+/** Throws for a malformed batch. */
+export class BatchReader {
+  readonly messages: Message[] = [];
+  readonly #source: BatchSource;
+
+  constructor(causes?: Numbering["causes"]) {
+    const peer: Peer = { name: "main", instances: [main], kind: "sibling" };
+    const onMalformed = (error: Error): never => {
+      throw error;
+    };
+    this.#source = { peer, addresses: new PeerAddresses(numbering, peer), causes, hasEnded: false, onMalformed };
+  }
+
+  /** Returns the number of messages that the frame announces. */
+  read(frame: Uint8Array): number {
+    const batch = new ReceivedBatch(this.#source, new ByteBlock(frame), LENGTH_BYTES, frame.length, () => undefined);
+    const { size } = batch;
+    this.messages.push(...takeMessages(batch));
+    batch.finish();
+    return size;
+  }
+}

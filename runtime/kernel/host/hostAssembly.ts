@@ -184,7 +184,7 @@ export class HostAssembly {
     this.timers = this.#listPeriodicTimers(initial);
     const initialTimers = [...(continuations?.takeTimerChanges() ?? [])];
     // A front may construct the role to read its configuration, but that object never acts.
-    this.startTimers = isFront ? noop : () => this.#startTimers(initialTimers.splice(0));
+    this.startTimers = isFront ? noop : () => this.activations.setTimers(initialTimers.splice(0));
     for (const error of continuations?.commit() ?? []) throw error;
 
     // These depend on what the constructor has created.
@@ -244,12 +244,6 @@ export class HostAssembly {
   /** See {@link OneShotTimers.takeCause}. */
   takeCauseOfTimer(handler: string, key: string | undefined): Cause | undefined {
     return this.#oneShots?.takeCause(handler, key);
-  }
-
-  /** No turn may follow, so the delays must start here. */
-  #startTimers(timers: readonly TimerChange[]): void {
-    this.activations.setTimers(timers);
-    this.options.clock?.endTurn?.();
   }
 
   /** Stops the process too, because a `catch` in the handler would hide the error. */

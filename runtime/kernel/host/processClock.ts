@@ -69,6 +69,7 @@ export class ProcessClock implements TimerClock {
   readonly #late = new Map<string, Set<Key>>();
   /** Defined from the first setting of a turn until its end. */
   #reading: Reading | undefined;
+  #isInTurn = false;
 
   /**
    * @param expire Fires a timer, or returns false to defer it until {@link catchUp}.
@@ -87,7 +88,7 @@ export class ProcessClock implements TimerClock {
     this.#clearLate(handler, key);
     const { latest } = pending;
     const lane = latest?.milliseconds === milliseconds ? latest : this.#changeLane(handler, pending, milliseconds);
-    const setAt = (this.#reading ??= { time: undefined });
+    const setAt = this.#isInTurn ? (this.#reading ??= { time: undefined }) : { time: performance.now() };
     const timer: Timer = { key, setAt, lane, earlier: lane.last, later: undefined };
     if (lane.last === undefined) {
       lane.first = timer;
@@ -114,8 +115,14 @@ export class ProcessClock implements TimerClock {
     return (pending.latest = lane);
   }
 
-  /** Starts the delays of the timers that have been set since the last call. */
+  /** Lets the timers that are set from now on share one reading. Outside a turn, each reads the clock itself. */
+  beginTurn(): void {
+    this.#isInTurn = true;
+  }
+
+  /** Starts the delays of the timers of the turn. */
   endTurn(): void {
+    this.#isInTurn = false;
     if (this.#reading !== undefined) this.#reading.time = performance.now();
     this.#reading = undefined;
   }
@@ -131,7 +138,6 @@ export class ProcessClock implements TimerClock {
   }
 
   #ring(handler: string, pending: Pending, lane: Lane): void {
-    this.endTurn();
     const now = performance.now();
     const expired: Timer[] = [];
     for (let timer = lane.first; timer !== undefined; timer = timer.later) {
@@ -145,7 +151,6 @@ export class ProcessClock implements TimerClock {
       remove(timer, pending);
       if (!this.#expire(handler, timer.key)) this.#defer(handler, timer.key);
     }
-    this.endTurn();
     if (lane.first === undefined) close(lane, pending);
     else this.#setAlarm(handler, pending, lane, timeLeft(lane.first, performance.now()));
   }

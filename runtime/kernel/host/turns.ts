@@ -43,6 +43,7 @@ export class Turns {
 
   begin(): void {
     this.isOpen = true;
+    this.#parts.clock?.beginTurn?.();
   }
 
   /** Runs some work as a turn of its own, unless one is open. */

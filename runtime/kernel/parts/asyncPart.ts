@@ -151,7 +151,8 @@ export interface TimerClock {
   set(handler: string, key: string | undefined, milliseconds: number): void;
   /** Cancels a timer if it is set. */
   clear(handler: string, key: string | undefined): void;
-  /** Follows each series of settings, so that a real clock is read only once for all of them. */
+  /** These two enclose the settings of a turn, so that a real clock is read only once for all of them. */
+  beginTurn?(): void;
   endTurn?(): void;
 }
 

@@ -22,7 +22,6 @@ describe("timers of an instance stopped at a barrier", () => {
     const month = 30 * 24 * 3_600_000;
     const { clock, tried } = clockOf();
     clock.set("once", undefined, 2 * month);
-    clock.endTurn();
     setLongInterval(() => tried.push("every"), month + 2);
     jest.advanceTimersByTime(month);
     expect(tried).toEqual([]);
@@ -36,13 +35,11 @@ describe("timers of an instance stopped at a barrier", () => {
     const instance = { stopped: true };
     const { clock, tried } = clockOf(instance);
     for (const key of ["a", "b", "c"]) clock.set("late", key, 10);
-    clock.endTurn();
     jest.advanceTimersByTime(60_000);
     expect(tried).toEqual(["late a", "late b", "late c"]);
     expect(jest.getTimerCount()).toBe(0);
     clock.clear("late", "b");
     clock.set("late", "c", 10);
-    clock.endTurn();
     clock.catchUp();
     expect(tried.splice(0)).toEqual(["late a", "late b", "late c", "late a"]);
     instance.stopped = false;
@@ -64,7 +61,6 @@ describe("timers of an instance stopped at a barrier", () => {
     });
     clock.set("late", "a", 1);
     clock.set("late", "b", 1);
-    clock.endTurn();
     jest.advanceTimersByTime(1);
     stopped = false;
     clock.catchUp();
@@ -105,7 +101,6 @@ describe("timers of a busy instance", () => {
         for (const { kind, key, milliseconds } of steps) {
           if (kind === "set") {
             clock.set("late", key, milliseconds);
-            clock.endTurn();
             due.set(key, performance.now() + milliseconds);
           } else if (kind === "clear") {
             clock.clear("late", key);
@@ -135,6 +130,7 @@ describe("timers of a busy instance", () => {
     const now = performance.now.bind(performance);
     let spent = 0;
     const reading = jest.spyOn(performance, "now").mockImplementation(() => now() + spent);
+    clock.beginTurn();
     clock.set("late", "first", 10);
     spent = 6;
     clock.set("late", "second", 10);
@@ -164,7 +160,6 @@ describe("timers of a busy instance", () => {
     });
     const begun = performance.now();
     clock.set("beat", undefined, 10);
-    clock.endTurn();
     jest.advanceTimersByTime(35);
     clock.stop();
     jest.advanceTimersByTime(100);

@@ -30,6 +30,11 @@ import { cpuTime } from "./stopwatch.ts";
 const SLICES = 8;
 /** The recording of a process that is nearly idle would otherwise be repeated for minutes. */
 const MOST_PASSES = 16;
+/**
+ * V8 has optimised the code after this many, however cheap they are. Further passes would only show it the objects of
+ * several incarnations, which no deployed process has.
+ */
+const WARM_ACTIVATIONS = 200_000;
 /** A replay whose counts differ from the recorded ones by more than this share has taken other paths. */
 const DIVERGED = 0.01;
 const STALLED_SECONDS = 15;
@@ -64,7 +69,8 @@ export async function replay(deployment: Deployment, options: ReplayOptions, par
     const subject = new Subject(deployment, script, options.tls, data);
     try {
       await subject.begin(partners);
-      if (cpuTime() >= warm || pass === MOST_PASSES) windows.push(...(await subject.measure(partners)));
+      const isWarm = cpuTime() >= warm || subject.activations >= WARM_ACTIVATIONS;
+      if (isWarm || pass === MOST_PASSES) windows.push(...(await subject.measure(partners)));
     } catch (error) {
       if (error instanceof Diverged) return { divergence: error.message };
       throw error;
@@ -115,6 +121,10 @@ class Subject {
     this.#transport.place(
       peers.map((one) => ({ name: standInName(one.number), instances: [one], address: undefined })),
     );
+  }
+
+  get activations(): number {
+    return this.#runtime.counters.activations;
   }
 
   /** Connects the stand-ins, and plays the windows in which the state grows to its steady size. */

@@ -78,11 +78,16 @@ export class Activations {
     this.#parts = parts;
   }
 
+  /** True after a violation of ownership, or a fault that cannot be undone. */
+  get hasStopped(): boolean {
+    return this.#hasCrashed || this.#parts.ownership?.violation !== undefined;
+  }
+
   /** Runs an event and the reactions that follow it as one activation. */
   step(event: InstanceEvent): StepOutcome {
-    const { guard, isServer, scope, continuations, ownership } = this.#parts;
+    const { guard, isServer, scope, continuations } = this.#parts;
     this.result = undefined;
-    if (this.#hasCrashed || ownership?.violation !== undefined) return "stopped";
+    if (this.hasStopped) return "stopped";
     const { entry } = event;
     this.#begin(event);
     let result: unknown;

@@ -153,15 +153,22 @@ export class ComponentHost {
     const { instance } = this;
     const onward = front && routes.role.handlers.get(message.handler)?.onward;
     if (front && onward && from) return this.#computeAhead(front, onward, message, from);
-    if (message.handler === WATERMARK_PASSED) return this.channels?.noteHandled(message);
+    if (message.handler === WATERMARK_PASSED) return this.#noteSkipped(message);
     const resumption = message.ask === undefined ? undefined : resumptionOf(message.handler);
     if (resumption?.kind === "reply")
       return this.#resume(message.handler, () => continuations?.receiveReply(resumption.handler, message));
     const stranger = `it comes from ${printLogical(message.from)}, which is not part of this system`;
     const reason = from === undefined ? stranger : (refusal ?? `${printInstance(instance)} does not handle it`);
     problems.reportDeadLetter({ instance, to: instance.node, handler: message.handler, reason });
-    // Otherwise every later acknowledgement would count one forward too few.
-    this.channels?.noteHandled(message);
+    return this.#noteSkipped(message);
+  }
+
+  /**
+   * Counts a message of a stream that runs no handler, or every later acknowledgement would be one too low. After a stop,
+   * it would be taken for the forward that has caused that.
+   */
+  #noteSkipped(message: Message): undefined {
+    if (!this.#assembly.activations.hasStopped) this.channels?.noteHandled(message);
     return undefined;
   }
 

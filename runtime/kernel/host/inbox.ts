@@ -115,8 +115,7 @@ export class Inbox {
     const isOver = left > 1 ? this.#limit(this.#currentSize, left) : undefined;
     for (let arrival = this.#current[this.#next]; arrival !== undefined; arrival = this.#current[this.#next]) {
       if (this.#recipient.postpones(arrival)) {
-        this.depth -= arrival.size;
-        this.#next++;
+        this.#skip(arrival);
         continue;
       }
       const continues = this.#handleSome(arrival, isOver);
@@ -127,6 +126,17 @@ export class Inbox {
       if (!continues && this.#next < this.#current.length) return;
     }
     this.#current = [];
+  }
+
+  /** A postponed message computes its pure calls itself, when it is handled at last. */
+  #skip({ size }: Arrival): void {
+    const { lookahead } = this;
+    this.depth -= size;
+    this.#next++;
+    for (let skipped = 0; lookahead !== undefined && skipped < size; skipped++) {
+      lookahead.prepareHead();
+      lookahead.shift();
+    }
   }
 
   /** Stops when output has left. Returns false if the turn must end. */
@@ -151,5 +161,5 @@ export class Inbox {
 function showTo(lookahead: Lookahead, arrival: Arrival): Arrival {
   const messages = takeMessages(arrival);
   for (const message of messages) lookahead.push(message);
-  return new MessageList(messages, () => arrival.finish());
+  return new MessageList(messages, () => arrival.finish(), arrival.caller);
 }

@@ -18,7 +18,7 @@
  * - Out of the role, it leads from the instance at which the activation enters to the one that sends.
  * - A loop over partitioned entries has lost the order of its iterations, so its sends must commute.
  *
- * Argument. Links and mailboxes keep their order, so only messages on different paths change places. Each conflict of
+ * Argument. Links and inboxes keep their order, so only messages on different paths change places. Each conflict of
  * two messages implies equal routing keys at every hop, and hence one path. Messages on different paths therefore have
  * no conflict: swapping them changes no state, and at most swaps further messages, for which the same holds.
  *

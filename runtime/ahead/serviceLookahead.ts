@@ -1,5 +1,5 @@
 /**
- * Runs the predictors of a service for the calls in its mailbox. The mailbox keeps their order, and hands over a call
+ * Runs the predictors of a service for the calls in its inbox. The inbox keeps their order, and hands over a call
  * once its results have arrived. The argument of callQueue.ts therefore holds here too.
  */
 import { availableCores } from "../kernel/host/availableCores.ts";

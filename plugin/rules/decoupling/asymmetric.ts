@@ -39,7 +39,7 @@
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
- * Quiescence: forwards are retransmitted until acknowledged and are consumed unconditionally, which releases the held
+ * Quiescence: their link loses no forward, and each is consumed unconditionally, which releases the held
  * outputs. A forward that must exceed a monotone maximum may be suppressed once the maximum is known to be at least as
  * large, because it would have no effect. `pushDown.ts` states the conditions.
  *

@@ -37,7 +37,7 @@
  * - `@Determines` gives a function of the key only for the handlers that it names, and separate declarations may have
  *   different functions. Handlers that share one must build the key from columns of the same types;
  * - if only one activation ever forwards a key, because a counter or a mark in C1 ensures it, then everything in that
- *   forward is a function of the key. Its retransmissions store the same value.
+ *   forward is a function of the key. A duplicate would store the same value.
  *
  * Otherwise two writes to the cell would not commute, and a reader could observe them against the order of τ.
  *

@@ -15,14 +15,14 @@
  * Parking ends. After a message d has arrived at time t without its entry, C2 asks every instance of every upstream
  * component for its watermark, and handles the forwards up to it. If one creates the entry, d runs with it. Otherwise d
  * is parked in vain: it runs without the entry, and τ(d) = t.
- * - Conflict order. An instance answers after t, and counts every forward that it has committed, even one that is held
+ * - Conflict order. An instance answers after t, behind every forward that it has committed, even one that is held
  *   or waits for the log. No activation takes effect before it has run, and no start handler forwards to C2
  *   (`refuseTriggers`), so the fragment of each a with τ(a) ≤ t has been handled. The entry was absent at t and no
  *   fragment has created it since, so in τ order it is absent at t too. Then d has no effect, whatever else it reads.
  * - Causal and external order. The message was sent before t, and d sends nothing.
  * - Channel order. No `@Fifo` handler is parked.
  *
- * A lost forward leaves a gap below the watermark until it is retransmitted, and a lost request or answer is repeated.
+ * The answer follows those forwards on their link, which loses neither them nor a request or an answer.
  * An answer names the latest message that it covers, so a late one ends no later wait. A crash at either end of the
  * channel begins a new incarnation, which discards the parked messages and rejects the earlier answers.
  */

@@ -55,7 +55,7 @@
  *
  * Every edge either leads from an earlier τ to a later one or has no path back, so there is no cycle.
  *
- * Quiescence: forwards are retransmitted until acknowledged and are consumed unconditionally. A lost connection between
+ * Quiescence: their link loses no forward, and C2 consumes each unconditionally. A lost connection between
  * C1 and C2 stalls the node, which then counts as slow or failed.
  *
  * Durability: a forward leaves C1, and an output leaves C2, once everything that its fragment read or wrote there is

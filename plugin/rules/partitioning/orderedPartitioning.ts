@@ -35,8 +35,7 @@
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
- * Quiescence: each partition has its own stream, which S retransmits until it is acknowledged, and consumes it
- * unconditionally.
+ * Quiescence: each partition has its own stream, of which its link loses nothing, and consumes it unconditionally.
  *
  * Crashes. One partition may have applied a later forward while another has lost an earlier one. That partition applies
  * nothing after the gap, so no activation observes it, and the lost fragment's sends are omissions. The restart

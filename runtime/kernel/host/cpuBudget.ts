@@ -1,5 +1,5 @@
 /**
- * Tells a mailbox when a turn has worked long enough. If `@On() verify(m)` takes 2 ms and 100 messages are queued, the
+ * Tells an inbox when a turn has worked long enough. If `@On() verify(m)` takes 2 ms and 100 messages are queued, the
  * first replies should not wait 200 ms for the last.
  */
 

@@ -6,8 +6,8 @@
 import { cpuBudget, type CpuBudget } from "./cpuBudget.ts";
 
 /**
- * Begins a turn of a mailbox, which has `left` messages of a batch of `batchSize` to handle. The result is asked after
- * each message, with the mailbox's depth, whether the turn should end.
+ * Begins a turn of an inbox, which has `left` messages of a batch of `batchSize` to handle. The result is asked after
+ * each message, with the inbox's depth, whether the turn should end.
  */
 export type TurnLimit = (batchSize: number, left: number) => (depth: number) => boolean;
 

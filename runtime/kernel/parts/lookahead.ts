@@ -1,5 +1,5 @@
 /**
- * The interface through which a mailbox has the pure calls of its queued messages computed early, on other threads.
+ * The interface through which an inbox has the pure calls of its queued messages computed early, on other threads.
  *
  *     @Service({ ahead: { append: (text) => digest(text) } })
  *
@@ -12,7 +12,7 @@ import { isObject } from "../wire/codec/plainData.ts";
 import type { Log } from "../wire/transport.ts";
 import type { Message } from "../wire/message.ts";
 
-/** Follows the queue of a mailbox, whose oldest message is its *head*. */
+/** Follows the queue of an inbox, whose oldest message is its *head*. */
 export interface Lookahead {
   push(delivery: Message): void;
   /** Runs the predictors that are due, and tests whether the results for the head have arrived. */
@@ -35,7 +35,7 @@ export interface LookaheadHost {
   methodOf(delivery: Message): string | undefined;
   /** Returns a copy of the arguments, or undefined if the message will be rejected or skipped. */
   argumentsOf(delivery: Message): readonly unknown[] | undefined;
-  /** Schedules a turn of the mailbox. */
+  /** Schedules a turn of the inbox. */
   wake(): void;
 }
 

@@ -161,7 +161,11 @@ export { type Arrival, MessageList } from "./kernel/wire/arrival.ts";
 export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./network/transport/security.ts";
 export { type Connection, listen } from "./network/transport/connection.ts";
 export { readGreeting, RefusedError, type Endpoint } from "./network/transport/handshake.ts";
-export type { Peer } from "./kernel/batches/peerAddresses.ts";
+export { LENGTH_BYTES } from "./kernel/batches/batchFormat.ts";
+export { type Numbering, numberingOf } from "./kernel/batches/numbering.ts";
+export { OutgoingStream } from "./kernel/batches/outgoingStream.ts";
+export { type Peer, PeerAddresses } from "./kernel/batches/peerAddresses.ts";
+export { type BatchSource, ReceivedBatch } from "./kernel/batches/receivedBatch.ts";
 export { TcpTransport, type TcpTransportOptions } from "./network/transport/tcpTransport.ts";
 export type { Backlog, Log, Receive } from "./kernel/wire/transport.ts";
 export {

@@ -9,11 +9,13 @@ import {
   HEADER_BYTES,
   type Message,
   type MessageParts,
+  OutgoingStream,
   type Segment,
   SEGMENT_HEAD,
 } from "../../runtime/index.ts";
 import { LoanRound } from "../../runtime/coordination/loans/loanRound.ts";
 import { PartitionParticipant } from "../../runtime/coordination/barriers/partitionParticipant.ts";
+import { Durability } from "../../runtime/durable/durability/durability.ts";
 import { Outbox } from "../../runtime/kernel/host/outbox.ts";
 import { encodePayload } from "../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { ACKNOWLEDGEMENT } from "../../runtime/kernel/wire/reservedHandlers.ts";
@@ -113,6 +115,54 @@ function readWithoutChecksums(segments: readonly Segment[]): RecoveredLog {
   }
   return { before: first - 1, records };
 }
+
+// Batches
+
+/** Releases the batch of a turn before its sync, if the turn has at least this many activations. */
+export function opensGate(activations: number): Mutant {
+  const intact = Reflect.get(Durability.prototype, "endTurn");
+  function endTurn(this: Durability, release: () => void): void {
+    intact.call(this, () => undefined);
+    release();
+  }
+  return patchHosts(({ turns, counters }) => {
+    const end = turns.end.bind(turns);
+    let before = counters.activations;
+    turns.end = () => {
+      const isAffected = counters.activations - before >= activations;
+      before = counters.activations;
+      overrideDuring(Durability.prototype, isAffected ? { endTurn } : {}, end);
+    };
+  });
+}
+
+const intactResume = Reflect.get(OutgoingStream.prototype, "resume");
+
+/** A stream resumes behind the first batch that its peer lacks. */
+export const resumesTooLate = patchPrototype(OutgoingStream.prototype, {
+  resume(received) {
+    const hasResumed = intactResume.call(this, received);
+    this.take();
+    return hasResumed;
+  },
+});
+
+/** A stream resumes at the latest acknowledgement, although its peer has received more. */
+export const resumesTooEarly = patchPrototype(OutgoingStream.prototype, {
+  resume() {
+    return intactResume.call(this, this.acknowledged);
+  },
+});
+
+/** The messages of an activation that is undone stay in the batch. */
+export const keepsFailedSends = patchPrototype(Outbox.prototype, { discard: () => undefined });
+
+/** An activation that is undone takes back the messages of its whole turn. */
+export const discardsWholeBatch = patchPrototype(Outbox.prototype, {
+  discard() {
+    this.takeBatch();
+  },
+});
 
 // Restarts
 
@@ -354,9 +404,7 @@ function mutateCommits(
 // Loans
 
 /** Runs the later loans of a round on copies that lack the changes of the earlier ones. */
-export const keepsStaleCopies: Mutant = () => ({
-  execute: (_, next) => overrideDuring(LoanRound.prototype, { apply: () => undefined }, next),
-});
+export const keepsStaleCopies = patchPrototype(LoanRound.prototype, { apply: () => undefined });
 
 /** Lets a partition handle the messages of `served` while it lends to the handler `borrowing`. */
 export function servesWhileLending(borrowing: string, served: string): Mutant {
@@ -487,6 +535,11 @@ function patchHosts(patch: (host: ComponentHost, process: BootingProcess) => voi
       return host;
     },
   });
+}
+
+/** Replaces methods of a prototype while a process runs a handler or ends its turn. */
+function patchPrototype<T extends object>(prototype: T, methods: Partial<T> & ThisType<T>): Mutant {
+  return () => ({ execute: (_process, next) => overrideDuring(prototype, methods, next) });
 }
 
 /** Replaces members of `target`, including read-only fields and accessors. */

@@ -18,7 +18,7 @@ import type { Scheduler } from "./schedulers/scheduler.ts";
 export interface Interceptor {
   /** A process is created, at the start of the run or after a crash. `next` recovers its state from the log. */
   boot(process: BootingProcess, next: () => ComponentHost): ComponentHost;
-  /** A process runs a handler. `next` returns the handler's result. */
+  /** A process runs a handler, or ends a turn of several. `next` returns the handler's result. */
   execute(process: SimulatedProcess, next: () => unknown): unknown;
   /** A running process crashes. `next` discards the log records that do not survive. */
   crash(process: SimulatedProcess, next: () => void): void;

@@ -24,6 +24,7 @@ import { SimulatedStorage } from "./host/simulatedStorage.ts";
 import { currentGuard, isRunaway } from "./host/watchdog.ts";
 import type { DeferredCall, DurableFields, Step } from "./trace/run.ts";
 import { SimulatedInputs, type RecordedInput } from "./host/simulatedInputs.ts";
+import type { Wires } from "./wires.ts";
 import { simulatePort } from "./workload/simulatePort.ts";
 
 const COUNTED = ["held", "parked", "predicted", "unpredicted"] as const;
@@ -62,6 +63,8 @@ export interface SimulatedClusterOptions {
   readonly choose?: Choose;
   /** The system whose run this cluster replays. Constructors receive the same inputs as they did there. */
   readonly replays?: Deployment;
+  /** Without them, the receiver gets the very objects that the sender has created. */
+  readonly wires?: Wires | undefined;
 }
 
 interface Slot<Owner> {
@@ -74,8 +77,8 @@ interface Slot<Owner> {
 interface RunningProcess<Owner> {
   readonly host: ComponentHost;
   readonly clock: SimulatedClock;
-  /** The owner of each activation of the host, by ordinal. */
-  readonly owners: Map<number, Owner>;
+  /** The owner of the step that has sent each message. */
+  readonly owners: Map<Message, Owner>;
   readonly reports: Message[];
   /** The log position after a coordinator's latest decision. A loan that logs nothing may have read its changes. */
   lastDecision?: number;
@@ -101,7 +104,6 @@ export class SimulatedCluster<Owner> {
   readonly #deployment: Deployment;
   readonly #slots: ReadonlyMap<DeployedInstance, Slot<Owner>>;
   readonly #recorder = new Recorder();
-  #running: Owner | undefined;
   #command: Command | undefined;
   #released: Release<Owner>[] = [];
   #deadLetters: DeadLetter[] = [];
@@ -109,6 +111,7 @@ export class SimulatedCluster<Owner> {
 
   readonly #interceptor: Interceptor;
   readonly #waitsForSync: boolean;
+  readonly #wires: Wires | undefined;
   /** The totals of crashed processes. */
   readonly #countedBefore = { held: 0, parked: 0, predicted: 0, unpredicted: 0 };
 
@@ -118,6 +121,7 @@ export class SimulatedCluster<Owner> {
     this.#inputs = new SimulatedInputs(options.choose, () => this.#recorder.lastCell);
     this.#replays = options.replays ?? deployment;
     this.#waitsForSync = options.waitsForSync ?? true;
+    this.#wires = options.wires;
     takeDeferredCall(); // the watchdog may have ended an earlier run in mid-step
     this.#slots = new Map(instances.map((instance) => [instance, this.#createSlot(instance)]));
     this.#recorder.take();
@@ -127,27 +131,26 @@ export class SimulatedCluster<Owner> {
   perform(instance: DeployedInstance, command: Command, owner: Owner, inputs: readonly RecordedInput[] = []): Step {
     this.#inputs.begin(inputs);
     const { current, storage, durable } = this.#slotOf(instance);
-    this.#running = owner;
     this.#released = [];
     this.#deadLetters = [];
     this.#failure = undefined;
     storage.owner = owner;
     const before = storage.length;
-    const { counters } = current.host;
-    const { sent: sentBefore, activations, abandoned, rounds, predicted, unpredicted } = counters;
+    const { counters, turns } = current.host;
+    const earlier = contentOf([turns.peekRecord()]);
+    const { sent: sentBefore, abandoned, rounds, predicted, unpredicted } = counters;
     const isRound = command.kind === "deliver" && command.incoming.round !== undefined;
     const orders = isRound ? permutableOrders(this.#deployment, current.host) : undefined;
     if (command.kind === "expire") this.#expire(instance, current.clock, command.timer);
     const firing = this.#recorder.take();
-    const returned = this.#interceptor.execute({ instance, storage }, () => {
+    const run = (): unknown => {
       this.#command = command;
       const result = execute(current.host, command);
       this.#command = undefined;
-      for (let ordinal = activations + 1; ordinal <= counters.activations; ordinal++)
-        current.owners.set(ordinal, owner);
+      for (const message of turns.batch) if (!current.owners.has(message)) current.owners.set(message, owner);
       return result;
-    });
-    this.#running = undefined;
+    };
+    const returned = this.#interceptor.execute({ instance, storage }, () => turns.within(run));
     if (!this.#waitsForSync) storage.notifyWaiters(storage.length);
     const isAbandoned = counters.abandoned > abandoned;
     const recorded = this.#recorder.take();
@@ -158,14 +161,19 @@ export class SimulatedCluster<Owner> {
     if (failure?.error instanceof HostCallError)
       failure.error.site ??= { role: instance.role, handler: handlerOf(command) };
     const sent = this.#released.flatMap((release) => release.sent);
-    const wroteRecord = storage.length > before;
-    const records = storage.recordsFrom(before).map(decodeRecord);
-    const hasChanges = records.some(changesFields);
+    // The changes of a long turn will be in the next record.
+    const unwritten = turns.peekRecord();
+    const logged = contentOf([...storage.recordsFrom(before), unwritten]);
+    const changes = logged.changes.slice(earlier.changes.length);
+    const appended = logged.journals.slice(earlier.journals.length);
+    const wroteRecord = storage.length > before || changes.length + appended.length > 0;
+    const written = wroteRecord ? storage.length + Number(unwritten !== undefined) : undefined;
+    const hasChanges = logged.hasSnapshot || changes.some(changesField);
     const hasDecided = counters.rounds > rounds;
-    if (hasDecided && wroteRecord) current.lastDecision = storage.length;
+    if (hasDecided && written !== undefined) current.lastDecision = written;
     // A replicated round that is rolled back still logs its number, but none of its writes.
     const kept = failure?.isRolledBack !== true ? accesses : accesses.filter(({ kind }) => kind === "read");
-    const position = positionOf(kept, durable, wroteRecord ? storage.length : undefined, hasChanges);
+    const position = positionOf(kept, durable, written, hasChanges);
     const hasPureCalls = counters.predicted + counters.unpredicted > predicted + unpredicted;
     return {
       accesses: [...firing, ...kept],
@@ -180,8 +188,21 @@ export class SimulatedCluster<Owner> {
       failure,
       position: hasDecided ? current.lastDecision : position,
       wroteRecord,
-      appended: records.flatMap((record) => (record.kind === "changes" ? record.journals : [])),
+      appended,
     };
+  }
+
+  /** Lets the following steps of an instance share one turn. Otherwise each step is a turn of its own. */
+  beginTurn(instance: DeployedInstance): void {
+    this.hostOf(instance).turns.begin();
+  }
+
+  /** Ends that turn, and returns the messages that leave at once. */
+  endTurn(instance: DeployedInstance): readonly Release<Owner>[] {
+    const { current, storage } = this.#slotOf(instance);
+    this.#released = [];
+    this.#interceptor.execute({ instance, storage }, () => current.host.turns.end());
+    return this.#released;
   }
 
   /** Returns the host of an instance's current process. Only {@link perform} may make it run a handler. */
@@ -218,7 +239,7 @@ export class SimulatedCluster<Owner> {
   takeReports(instance: DeployedInstance): readonly Message[] {
     const { host, reports } = this.#slotOf(instance).current;
     // Parking a message that a barrier has queued takes no activation.
-    if (host.channels !== undefined && host.channels.parked.length > 0) host.turns.end();
+    if (host.channels !== undefined && host.channels.parked.length > 0) host.turns.within(() => undefined);
     return reports.splice(0);
   }
 
@@ -297,7 +318,7 @@ export class SimulatedCluster<Owner> {
     storage: SimulatedStorage<Owner | undefined>,
     incarnation: number,
   ): RunningProcess<Owner> {
-    const owners = new Map<number, Owner>();
+    const owners = new Map<Message, Owner>();
     const reports: Message[] = [];
     const clock = new SimulatedClock((timer, change) => {
       if (resumptionOf(timer.handler) !== undefined) this.continuing.add(instance);
@@ -315,10 +336,13 @@ export class SimulatedCluster<Owner> {
         clock,
         incarnation,
         guard: currentGuard(() => this.#command && identify(this.#deployment, instance, this.#command)),
-        emit: (batch, activation) => {
-          const sent = batch.filter(({ handler }) => !isChannelControl(handler));
-          reports.push(...batch.filter(({ handler }) => isChannelControl(handler)));
-          if (sent.length > 0) this.#release(owners.get(activation) ?? this.#running, sent);
+        emit: (batch) => {
+          const carried = this.#wires?.carry(batch, instance);
+          for (const [index, message] of batch.entries()) {
+            const sent = carried?.[index] ?? [message];
+            if (isChannelControl(message.handler)) reports.push(...sent);
+            else this.#release(owners.get(message), sent);
+          }
         },
         onFailure: ({ error, isRolledBack, isAnswered, handler }) =>
           (this.#failure ??= { error, isRolledBack, ...(isAnswered && !isRolledBack && { request: handler }) }),
@@ -370,13 +394,24 @@ function positionOf(
   return position;
 }
 
+type Changes = Extract<ReturnType<typeof decodeRecord>, { kind: "changes" }>;
+
+function contentOf(encoded: readonly (Uint8Array | undefined)[]): Omit<Changes, "kind"> & { hasSnapshot: boolean } {
+  const records = encoded.filter((record) => record !== undefined).map(decodeRecord);
+  const changing = records.filter((record) => record.kind === "changes");
+  return {
+    changes: changing.flatMap(({ changes }) => changes),
+    journals: changing.flatMap(({ journals }) => journals),
+    hasSnapshot: changing.length < records.length,
+  };
+}
+
 /**
  * A round records its number even if its writes change nothing, as when it clears an empty map. The runtime's fields
  * begin with `#`.
  */
-function changesFields(record: ReturnType<typeof decodeRecord>): boolean {
-  if (record.kind === "snapshot") return true;
-  return record.changes.some(([container, , name]) => container !== 0 || !String(name).startsWith("#"));
+function changesField([container, , name]: Changes["changes"][number]): boolean {
+  return container !== 0 || !String(name).startsWith("#");
 }
 
 function handlerOf(command: Command): string {

@@ -10,12 +10,14 @@ import {
 } from "../../runtime/index.ts";
 import { Activations } from "./activations.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
+import { pick } from "./schedulers/streams.ts";
 import { Departures } from "./departures.ts";
 import { FaultInjector } from "./faults/faultInjector.ts";
 import { FaultProfile } from "./faults/faultProfile.ts";
 import { Forwards } from "./forwards.ts";
 import { Ledger } from "./faults/ledger.ts";
 import { Incarnations } from "./faults/incarnations.ts";
+import { LongTurns } from "./longTurns.ts";
 import { Moves, type Move } from "./moves.ts";
 import { Network, type Arrival, type Packet } from "./network.ts";
 import { OneShots } from "./host/oneShots.ts";
@@ -38,6 +40,7 @@ import type { PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedCluster, type Command, type Release } from "./simulatedCluster.ts";
 import { withoutSinks } from "./trace/access.ts";
 import { digestOf } from "./trace/digest.ts";
+import { Wires } from "./wires.ts";
 
 /** The activation and fragment that a step belongs to. Steps of external nodes have neither. */
 interface Work {
@@ -51,6 +54,8 @@ const EXTERNAL_WORK: Work = { activation: undefined, fragment: undefined };
 const FAULTY_STEPS = 5_000;
 /** The clients of a long run stop after this many steps, because one operation of a replicated protocol takes dozens. */
 const LONG_STEPS = 1_800;
+/** Whether a run has long turns, and passes its batches through frames. The other runs are faster. */
+const BATCHING = [false, false, true, false] as const;
 
 /**
  * Runs a system in this process until it is quiescent, has taken `maxSteps` steps, or violates ownership.
@@ -80,6 +85,8 @@ class Simulation {
   readonly #forwards: Forwards;
   /** Undefined if faults are disabled. */
   readonly #injector: FaultInjector | undefined;
+  /** Undefined if each activation is a turn of its own. */
+  readonly #longTurns: LongTurns | undefined;
   readonly #external: ExternalNodes;
   readonly #moves: Moves;
   readonly #oneShots: OneShots;
@@ -108,8 +115,13 @@ class Simulation {
     this.#interceptor = interceptor;
     const choose = (n: number): number => (n > 1 ? scheduler.choose(n, "workload") : 0);
     this.#oneShots = new OneShots(choose);
-    this.#cluster = new SimulatedCluster(deployment, deployment.instances, { interceptor, choose });
+    const onProblem = (problem: string): void => void this.#problems.push(problem);
+    const draw = (n: number): number => scheduler.choose(n, "batches");
+    const isBatching = pick(draw, BATCHING);
+    const wires = isBatching ? new Wires(deployment, draw, onProblem) : undefined;
+    this.#cluster = new SimulatedCluster(deployment, deployment.instances, { interceptor, choose, wires });
     this.#network = new Network(deployment, (arrival, next) => interceptor.transmit(arrival, next));
+    this.#longTurns = isBatching ? new LongTurns(deployment, this.#network, draw) : undefined;
     this.#incarnations = new Incarnations(deployment, this.#cluster);
     this.#forwards = new Forwards(deployment, scheduler, this.#incarnations);
     const profile = faults === undefined || faults === false ? undefined : new FaultProfile(scheduler, faults);
@@ -122,7 +134,6 @@ class Simulation {
       });
     this.#rounds = new Rounds(deployment, this.#cluster);
     this.#activations = new Activations(deployment, this.#incarnations);
-    const onProblem = (problem: string): void => void this.#problems.push(problem);
     const shared = {
       deployment,
       interceptor,
@@ -157,17 +168,22 @@ class Simulation {
   run(): SimulatedRun {
     for (; this.#now < this.#maxSteps && this.#cluster.violation === undefined; this.#now++) {
       this.#watch?.(this.#now, this.#deployment, (instance) => this.#cluster.hostOf(instance).inspect());
-      if (this.#now >= FAULTY_STEPS) this.#injector?.end(this.#now);
       if (this.#now === LONG_STEPS && this.#deployment.system.generated?.style === "long") this.#external.retire();
-      this.#injector?.inject(this.#now);
-      const move = this.#moves.choose();
+      const move = this.#longTurns?.next ?? this.#injectAndChoose();
       if (move === undefined) return this.#summary(true);
       this.#applyMove(move);
     }
     return this.#summary(false);
   }
 
+  #injectAndChoose(): Move | undefined {
+    if (this.#now >= FAULTY_STEPS) this.#injector?.end(this.#now);
+    this.#injector?.inject(this.#now);
+    return this.#moves.choose();
+  }
+
   #summary(isQuiescent: boolean): SimulatedRun {
+    if (isQuiescent) this.#ledger.finish();
     const { once, repeatable, ordered, acknowledged } = this.#forwards.counts;
     const run: Omit<SimulatedRun, "hash"> = {
       deployment: this.#deployment,
@@ -223,7 +239,7 @@ class Simulation {
   #applyMove(move: Move): void {
     switch (move.kind) {
       case "arrival":
-        return this.#interceptor.arrive(this.#network.take(move), (packet) => this.#arrive({ ...move, packet }));
+        return this.#arriveInTurn(move);
       case "resend":
         return this.#resend();
       case "heal":
@@ -242,6 +258,17 @@ class Simulation {
       case "start":
         return this.#ensureStarted(move.instance);
     }
+  }
+
+  #arriveInTurn(arrival: Arrival): void {
+    const longTurns = this.#longTurns;
+    const { destination } = arrival.packet;
+    const mayBeLong = longTurns?.appliesTo(destination) === true && this.#incarnations.isUp(destination);
+    if (mayBeLong) this.#cluster.beginTurn(destination);
+    this.#interceptor.arrive(this.#network.take(arrival), (packet) => this.#arrive({ ...arrival, packet }));
+    if (!mayBeLong || longTurns.continuesAt(destination)) return;
+    this.#releaseAll(destination, this.#cluster.endTurn(destination));
+    this.#sendReports(destination);
   }
 
   #arrive(arrival: Arrival): void {

@@ -131,6 +131,11 @@ export class Outbox implements Sender {
     this.weight += message.end - message.start + MESSAGE_OVERHEAD_BYTES;
   }
 
+  /** The messages of the open turn. */
+  get batch(): readonly Message[] {
+    return this.#batch;
+  }
+
   /** Ends a turn, and returns its messages. */
   takeBatch(): readonly Message[] {
     const batch = this.#batch;

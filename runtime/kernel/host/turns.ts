@@ -9,7 +9,7 @@
 import type { TimerClock } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
-import { MESSAGE_OVERHEAD_BYTES, type Emit } from "../wire/message.ts";
+import { MESSAGE_OVERHEAD_BYTES, type Emit, type Message } from "../wire/message.ts";
 import type { HostCounters } from "./hostOptions.ts";
 import type { Outbox } from "./outbox.ts";
 
@@ -20,7 +20,7 @@ export interface TurnParts {
   readonly outbox: Outbox;
   readonly counters: Pick<HostCounters, "activations">;
   readonly channels: Channels | undefined;
-  readonly log: Pick<ActivationLog, "endTurn"> | undefined;
+  readonly log: Pick<ActivationLog, "endTurn" | "peekRecord"> | undefined;
   readonly clock: TimerClock | undefined;
   readonly emit: Emit;
 }
@@ -39,6 +39,16 @@ export class Turns {
 
   get isFull(): boolean {
     return this.#outbox.weight >= FULL_WEIGHT;
+  }
+
+  /** The messages that the open turn has collected. The simulator attributes them to their activations. */
+  get batch(): readonly Message[] {
+    return this.#outbox.batch;
+  }
+
+  /** See {@link ActivationLog.peekRecord}. */
+  peekRecord(): Uint8Array | undefined {
+    return this.#parts.log?.peekRecord();
   }
 
   begin(): void {

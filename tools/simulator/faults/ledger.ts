@@ -46,6 +46,11 @@ export class Ledger {
     }
     this.#open.delete(instance);
   }
+
+  /** Notes that the run is quiescent. No crash excuses a message that is still held, so it counts as never sent. */
+  finish(): void {
+    for (const { durability } of [...this.#open.values()].flat()) durability.held = 0;
+  }
 }
 
 function isOpen({ position, stableAt, held }: Durability): boolean {

@@ -1,8 +1,7 @@
 /** A scheduler makes every decision of a simulated run, as a choice among n alternatives. */
 
 /** The subjects of choices. Concerns are independent: an extra choice in one does not shift the others. */
-export const CONCERNS = ["schedule", "network", "workload", "faults"] as const;
-export type Concern = (typeof CONCERNS)[number];
+export type Concern = "schedule" | "network" | "workload" | "faults" | "batches";
 
 /**
  * - `arrival`: a packet arrives

@@ -1,7 +1,7 @@
 /** Seeded pseudorandom streams. */
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
-import { CONCERNS, type Concern } from "./scheduler.ts";
+import type { Concern } from "./scheduler.ts";
 
 /** Draws uniformly from 0 to `n - 1`. It consumes no randomness if `n` is 1. */
 export type Draw = (n: number) => number;
@@ -14,10 +14,14 @@ export type Streams = { readonly [Name in Concern | "strategy"]: Draw };
 
 /** Creates independent random streams from a 32-bit seed. */
 export function streamsOf(seed: number): Streams {
-  const [schedule, network, workload, faults, strategy] = [...CONCERNS, "strategy"].map((_, index) =>
-    streamOf(seed, index),
-  ) as [Draw, Draw, Draw, Draw, Draw];
-  return { schedule, network, workload, faults, strategy };
+  return {
+    schedule: streamOf(seed, 0),
+    network: streamOf(seed, 1),
+    workload: streamOf(seed, 2),
+    faults: streamOf(seed, 3),
+    strategy: streamOf(seed, 4),
+    batches: streamOf(seed, 5),
+  };
 }
 
 function streamOf(seed: number, index: number): Draw {

@@ -112,7 +112,7 @@ export function explainCounterexample(
 
 export interface ReplayOptions extends Pick<VerifyOptions, "system" | "rewritten">, RunSetup {
   /** The scheduler's choices for each concern, in order. Missing choices are 0. */
-  readonly choices: RecordedRun["choices"];
+  readonly choices: Partial<RecordedRun["choices"]>;
 }
 
 export type ReplayVerdict =

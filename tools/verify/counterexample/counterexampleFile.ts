@@ -57,6 +57,8 @@ const asChoices = recordOf<Choices>({
   network: asNumbers,
   workload: asNumbers,
   faults: asNumbers,
+  // A file of an earlier release has none.
+  batches: (value, path) => asNumbers(value ?? [], path),
 });
 const asSetup = recordOf<RunSetup>({
   seed: wholeNumber(0),

@@ -46,6 +46,7 @@ test(${JSON.stringify(`${system}: no ${problem.kind} in this run`)}, () => {
       network: ${list(choices.network)},
       workload: ${list(choices.workload)},
       faults: ${list(choices.faults)},
+      batches: ${list(choices.batches)},
     },
   });
   expect(result).toEqual({ verdict: "refines" });

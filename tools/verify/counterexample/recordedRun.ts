@@ -77,9 +77,9 @@ export class RunReplayer {
    * @param choices The choices to replay. If absent, the seed's scheduler makes them.
    * @throws Error if the setup does not match the system.
    */
-  verify(setup: RunSetup, choices?: Choices, { maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
+  verify(setup: RunSetup, choices?: Partial<Choices>, { maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
     const plan = this.#planFor(setup);
-    let made: Choices = { schedule: [], network: [], workload: [], faults: [] };
+    let made: Choices = { schedule: [], network: [], workload: [], faults: [], batches: [] };
     const planned = (): SimulationOptions => {
       const simulation = plan.planRun(setup.seed);
       const recorded = recordChoices(choices === undefined ? simulation.scheduler : replayScheduler(choices));

@@ -24,7 +24,7 @@ export interface ShrunkChoices<T extends Trial> {
 }
 
 /** Faults are shrunk first, because removing them simplifies a run the most. */
-const ORDER: readonly Concern[] = ["faults", "workload", "network", "schedule"];
+const ORDER: readonly Concern[] = ["faults", "batches", "workload", "network", "schedule"];
 
 /**
  * Returns the smallest failing run that deleting and lowering choices can reach. The search is deterministic. The
@@ -118,6 +118,7 @@ function withoutTrailingZeros(choices: Choices): Choices {
     network: shortened(choices.network),
     workload: shortened(choices.workload),
     faults: shortened(choices.faults),
+    batches: shortened(choices.batches),
   };
 }
 

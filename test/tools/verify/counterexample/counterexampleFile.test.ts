@@ -36,7 +36,7 @@ const good = printCounterexampleFile({
   protocol: "..",
   workload: "declared",
   setup: { seed: 1, clients: 1, operations: 1, partitions: undefined, faults: false },
-  choices: { schedule: [1, 2], network: [], workload: [], faults: [] },
+  choices: { schedule: [1, 2], network: [], workload: [], faults: [], batches: [] },
   problem: { kind: "cycle", summary: "A comes before itself.", trace: [] },
 });
 

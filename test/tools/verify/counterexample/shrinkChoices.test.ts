@@ -76,18 +76,21 @@ test("is idempotent", () => {
 
 test("reduces a single bug to exactly its choices", () => {
   const schedule = [4, 0, 7, 1, 1, 3, 0, 9, 2, 5];
-  const { smallest } = shrinkChoices(trialOf({ schedule, network: [1, 2, 3], workload: [1], faults: [0, 4, 0] }), {
-    budget: 10_000,
-    runCandidate: (candidate) =>
-      has({ concern: "schedule", subsequence: [7, 9] }, candidate) ? trialOf(candidate) : undefined,
-  });
-  expect(smallest.choices).toEqual({ schedule: [7, 9], network: [], workload: [], faults: [] });
+  const { smallest } = shrinkChoices(
+    trialOf({ schedule, network: [1, 2, 3], workload: [1], faults: [0, 4, 0], batches: [] }),
+    {
+      budget: 10_000,
+      runCandidate: (candidate) =>
+        has({ concern: "schedule", subsequence: [7, 9] }, candidate) ? trialOf(candidate) : undefined,
+    },
+  );
+  expect(smallest.choices).toEqual({ schedule: [7, 9], network: [], workload: [], faults: [], batches: [] });
 });
 
 test("stops at the budget and returns the smallest run so far", () => {
   const schedule = Array.from({ length: 64 }, () => 1);
   let tried = 0;
-  const { smallest } = shrinkChoices(trialOf({ schedule, network: [], workload: [], faults: [] }), {
+  const { smallest } = shrinkChoices(trialOf({ schedule, network: [], workload: [], faults: [], batches: [] }), {
     budget: 5,
     runCandidate: (candidate) => {
       tried++;

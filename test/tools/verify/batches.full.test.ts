@@ -1,7 +1,7 @@
 /** The verifier catches faults in the turns and in the links that carry their batches. */
 import { type InterceptorFactory, randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 import { deploy } from "../../../runtime/index.ts";
-import { verifySystem, type VerifyOptions } from "../../../tools/verify/index.ts";
+import { explainCounterexample, shrinkViolation, verifySystem, type VerifyOptions } from "../../../tools/verify/index.ts";
 import { bank, relayed } from "../../fixtures/verify/bank.ts";
 import { counters, countersByName } from "../../fixtures/verify/counters.ts";
 import { notes } from "../../fixtures/verify/notes.ts";
@@ -59,4 +59,14 @@ it("lets the activations of a turn share a record, and a crash lose all of them 
     }
   }
   expect(fates).toEqual(new Set([false, true]));
+});
+
+it("shrinks a counterexample that needs a long turn, and replays it from its choices", () => {
+  const options = { ...IN_COUNTERS, interceptor: mutants.opensGate(2), clients: 3 };
+  const [violation] = verifySystem({ ...options, seeds: 60 }).violations;
+  const { counterexample, effort } = shrinkViolation({ ...options, budget: 100 }, { seed: violation?.seed ?? 0 });
+  expect(effort.stepsAfter).toBeLessThan(effort.stepsBefore);
+  expect(explainCounterexample(options, counterexample)?.problem.summary).toMatch(EARLY);
+  const withShortTurns = { ...counterexample, choices: { ...counterexample.choices, batches: [] } };
+  expect(explainCounterexample(options, withShortTurns)).toBeUndefined();
 });

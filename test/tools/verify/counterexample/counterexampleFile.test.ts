@@ -16,7 +16,7 @@ const someFile: fc.Arbitrary<CounterexampleFile> = fc.record({
     partitions: fc.option(fc.integer({ min: 1, max: 9 }), { nil: undefined }),
     faults: fc.oneof(fc.boolean(), fc.constant({ losses: true, crashes: false })),
   }),
-  choices: fc.record({ schedule: numbers, network: numbers, workload: numbers, faults: numbers }),
+  choices: fc.record({ schedule: numbers, network: numbers, workload: numbers, faults: numbers, batches: numbers }),
   problem: fc.record({
     kind: fc.constantFrom("cycle" as const, "replay mismatch" as const, "crash" as const),
     summary: fc.string({ unit: "binary" }),

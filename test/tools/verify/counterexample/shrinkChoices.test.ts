@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { shrinkChoices, type Trial } from "../../../../tools/verify/counterexample/shrinkChoices.ts";
 import type { Choices, Concern } from "../../../../tools/simulator/index.ts";
 
-const CONCERNS: readonly Concern[] = ["schedule", "network", "workload", "faults"];
+const CONCERNS: readonly Concern[] = ["schedule", "network", "workload", "faults", "batches"];
 
 const numbers = fc.array(fc.nat(9), { maxLength: 24 });
 const someChoices: fc.Arbitrary<Choices> = fc.record({
@@ -10,6 +10,7 @@ const someChoices: fc.Arbitrary<Choices> = fc.record({
   network: numbers,
   workload: numbers,
   faults: numbers,
+  batches: numbers,
 });
 
 /** A synthetic run fails if its choices for `concern` contain `subsequence`. */

@@ -91,8 +91,10 @@ export async function readGreeting(connection: Connection, cluster: string): Pro
   const greeting = (await connection.readJson()) as Partial<Greeting> & { readonly refused?: unknown };
   if (typeof greeting.refused === "string") throw new RefusedError(greeting.refused);
   if (typeof greeting.riven !== "number") throw new Error("it sent a frame that is not a Riven handshake");
-  if (greeting.riven !== WIRE_VERSION)
-    refuse(connection, `the wire format has versions ${String(greeting.riven)} and ${String(WIRE_VERSION)}`);
+  if (greeting.riven !== WIRE_VERSION) {
+    const versions = `the wire format has versions ${String(greeting.riven)} and ${String(WIRE_VERSION)}`;
+    refuse(connection, `${versions}; run all processes and clients with the same version of Riven`);
+  }
   if (greeting.cluster !== cluster) refuse(connection, "the two cluster files have different ids");
   return greeting as Greeting;
 }

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { contractOf, WIRE_VERSION, type Contract } from "../../../../runtime/network/cluster/contract.ts";
 import fc from "fast-check";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
@@ -11,6 +12,7 @@ import { batch, entry, nameEntry, type EntryHeader } from "../../kernel/batches/
 import { banking, rewrittenBanking } from "../../kernel/host/banking.ts";
 import {
   closed,
+  CLUSTER,
   frame,
   handshake,
   intrude,
@@ -240,6 +242,12 @@ describe("a handshake", () => {
     network.place();
     await until(() => bank.log.length > 0 && customers.log.length > 0);
     for (const { log } of [bank, customers]) expect(log[0]).toMatch(/the partitions of Bank differ/);
+  });
+
+  it("tells a peer with an older wire format what to do", async () => {
+    const socket = await network.intruder(await network.start(deployment, "Bank"));
+    socket.write(jsonFrame({ riven: WIRE_VERSION - 1, cluster: CLUSTER }));
+    expect(String(await once(socket, "data"))).toMatch(/"refused":"the wire format .* the same version of Riven"/);
   });
 
   it("lets two servers number their handlers differently, also for messages that were queued before it", async () => {

@@ -27,8 +27,11 @@ class HostScheduler extends Continuations implements ContinuationScheduler {
   }
 
   follow(result: HostedPromise): void {
-    const hasEnded = (): boolean => HostedPromise.stateOf(result) !== "pending";
-    if (!hasEnded()) this.openUntil(hasEnded);
+    if (HostedPromise.stateOf(result) === "pending") this.openUntil(() => HostedPromise.stateOf(result) !== "pending");
+  }
+
+  peek(result: HostedPromise): { readonly value: unknown } | undefined {
+    return HostedPromise.peek(result);
   }
 
   *awaited(): Iterable<AwaitedEvent> {

@@ -11,6 +11,8 @@ import type { SuspendedActivation } from "./holders.ts";
 import type { InitialTimers } from "../kernel/scope/initialTimers.ts";
 import type { Inputs } from "../kernel/scope/inputs.ts";
 
+const NOTHING: readonly never[] = [];
+
 /** An activation that has created promises or timers. Its continuations run as part of it, under its scope and key. */
 export class OriginActivation implements SuspendedActivation {
   pending = 0;
@@ -53,7 +55,10 @@ export class OriginActivation implements SuspendedActivation {
   /** Creates an origin for one pending callback, with the same scope and key but without locals. */
   fork(isTemplate: boolean): OriginActivation {
     const fork = new OriginActivation(this.handler, this.createdIn, this.inherited, this.cause?.hold());
-    return Object.assign(fork, { restore: this.restore, pending: 1, isTemplate });
+    fork.restore = this.restore;
+    fork.pending = 1;
+    fork.isTemplate = isTemplate;
+    return fork;
   }
 }
 
@@ -74,7 +79,6 @@ export const CONTINUATIONS = "#continuations";
  * The same for the promises of the constructor. One cell stands for all of them, although each instance has its own.
  */
 export const INITIAL_PROMISES = "#constructor";
-const NO_FAILURES: readonly unknown[] = [];
 /** A handler gets a warning once this many of its activations have each compared more containers than `SLOW_WORK`. */
 const SLOW_ACTIVATIONS = 20;
 const SLOW_WORK = 500;
@@ -154,6 +158,11 @@ export class Continuations {
       this.#report(origin);
     }
     return origin.createdIn !== this.#scope.activation;
+  }
+
+  /** Tests whether this activation has created the origin, whose code is running, and has queued no reaction. */
+  isAlone(origin: OriginActivation): boolean {
+    return origin === this.#origin && origin.createdIn === this.#scope.activation && this.#jobs.length === 0;
   }
 
   /** Counts a reaction or an alarm that will run the code of `origin`. */
@@ -253,7 +262,9 @@ export class Continuations {
   }
 
   conclude(): void {
-    if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
+    const last = this.#origin;
+    const mayRunAgain = last !== undefined && (last.pending > 1 || last.mayRevive);
+    if (mayRunAgain) last.restore = this.#options.save();
     for (const origin of this.#ran)
       if (origin.pending > 1 && origin.createdIn === this.#scope.activation) this.#report(origin);
   }
@@ -261,20 +272,25 @@ export class Continuations {
   commit(): readonly unknown[] {
     for (const origin of this.#ran) origin.pending--;
     if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
-    for (const origin of this.#ran) this.#noteIfOpen(origin);
+    for (const origin of this.#ran) {
+      this.#noteIfOpen(origin);
+      this.wasSuspended ||= origin.pending > 0 || origin.mayRevive;
+    }
     this.#warnIfSlow();
     for (const check of this.#checks) check();
-    this.wasSuspended ||= this.#ran.some(({ pending, mayRevive }) => pending > 0 || mayRevive);
     this.wasUsed ||= this.isUsed;
     for (const [alarm, captures] of this.#described) this.#detach(alarm, captures);
     for (const origin of this.#ran) if (origin.pending === 0 && !origin.mayRevive) origin.cause?.release();
-    const failures = this.#failures.length === 0 ? NO_FAILURES : this.#failures;
+    const failures = this.#failures.length === 0 ? NOTHING : this.#failures;
     this.#reset();
     return failures;
   }
 
   takeTimerChanges(): readonly TimerChange[] {
-    return this.#timerChanges.splice(0);
+    const changes = this.#timerChanges;
+    if (changes.length === 0) return NOTHING;
+    this.#timerChanges = [];
+    return changes;
   }
 
   rollback(): void {
@@ -317,8 +333,12 @@ export class Continuations {
     this.isUsed = this.hasResumed = false;
     this.#origin = undefined;
     if (this.#described.length > 0) this.#described.length = 0;
-    [this.#ran, this.#jobs, this.#checks, this.#failures] = [[], [], [], []];
-    [this.#undo, this.#timerChanges] = [[], []];
+    this.#ran = [];
+    if (this.#jobs.length > 0) this.#jobs = [];
+    if (this.#checks.length > 0) this.#checks = [];
+    if (this.#failures.length > 0) this.#failures = [];
+    if (this.#undo.length > 0) this.#undo = [];
+    if (this.#timerChanges.length > 0) this.#timerChanges = [];
   }
 
   #run(origin: OriginActivation, job: () => void): void {
@@ -351,7 +371,9 @@ export class Continuations {
     this.isUsed = true;
     origin.ranIn = this.#scope.activation;
     origin.pending++; // its locals are alive until the activation ends
-    this.#ran.push(origin);
+    // A push to an empty array would reserve room for seventeen.
+    if (this.#ran.length === 0) this.#ran = [origin];
+    else this.#ran.push(origin);
   }
 
   #replace(key: string, alarm: Alarm | undefined): void {

@@ -20,6 +20,16 @@ interface Reaction {
 
 export type PromiseState = "pending" | "fulfilled" | "rejected";
 
+/** One call of an `async` function that the loader has lowered; see plugin/loader/binding/helpers.ts. */
+export interface AsyncCall {
+  /** The operand of the latest `await`, or the result. Before a step, it is the value of that `await`. */
+  value: unknown;
+  /** Makes the next step throw at the `await`. */
+  fail(error: unknown): void;
+  /** Runs to the next `await`, and returns false if the function has returned instead. */
+  step(): boolean;
+}
+
 const DERIVED = (): void => undefined;
 
 export class HostedPromise {
@@ -95,22 +105,31 @@ export class HostedPromise {
     return promise.#state;
   }
 
+  /** Starts an `async` function. One that awaits nothing needs no resolving functions. */
+  static ofCall(call: AsyncCall): HostedPromise {
+    const promise = new HostedPromise(DERIVED);
+    promise.#continue(call);
+    return promise;
+  }
+
+  /**
+   * Returns the value of a promise that the running code has created and fulfilled, if a reaction to it would run next.
+   * The caller may then do the work of that reaction at once.
+   */
+  static peek(promise: HostedPromise): { readonly value: unknown } | undefined {
+    const isDue = promise.#state === "fulfilled" && promise.#host.isAlone(promise.#origin);
+    return isDue ? { value: promise.#value } : undefined;
+  }
+
   then(onFulfilled?: Handler, onRejected?: Handler): HostedPromise {
     const host = this.#host;
     if (!host.isRunning) throw new TypeError(`A promise of a node was awaited outside its handlers. ${NATIVE_PROMISE}`);
     const reaction = { origin: host.origin, onFulfilled, onRejected, derived: new HostedPromise(DERIVED) };
-    const isOld = host.visit(this.#origin);
-    const [wasHandled, reactions] = [this.#isHandled, this.#reactions?.length ?? 0];
+    if (host.visit(this.#origin)) this.#undoReactionOnRollback();
     this.#isHandled = true;
     host.suspend(reaction.origin);
     if (this.#state === "pending") (this.#reactions ??= []).push(reaction);
     else this.#enqueue(reaction);
-    if (isOld) {
-      host.onRollback(() => {
-        this.#isHandled = wasHandled;
-        this.#reactions?.splice(reactions);
-      });
-    }
     return reaction.derived;
   }
 
@@ -135,6 +154,37 @@ export class HostedPromise {
 
   get [OPAQUE](): "promise" {
     return "promise";
+  }
+
+  #undoReactionOnRollback(): void {
+    const wasHandled = this.#isHandled;
+    const reactions = this.#reactions?.length ?? 0;
+    this.#host.onRollback(() => {
+      this.#isHandled = wasHandled;
+      this.#reactions?.splice(reactions);
+    });
+  }
+
+  #continue(call: AsyncCall): void {
+    try {
+      if (call.step()) return this.#await(call);
+    } catch (error) {
+      return this.#settle("rejected", error);
+    }
+    this.#host.visit(this.#origin);
+    this.#resolve(call.value);
+  }
+
+  #await(call: AsyncCall): void {
+    const onFulfilled = (value: unknown): void => {
+      call.value = value;
+      this.#continue(call);
+    };
+    const onRejected = (error: unknown): void => {
+      call.fail(error);
+      this.#continue(call);
+    };
+    HostedPromise.resolve(call.value).then(onFulfilled, onRejected);
   }
 
   /** Calls `executor` with a pair of resolving functions, of which only the first call counts. */
@@ -165,18 +215,24 @@ export class HostedPromise {
   }
 
   #resolve(value: unknown): void {
-    if (Object(value) !== value) return this.#settle("fulfilled", value);
+    if (value === null || (typeof value !== "object" && typeof value !== "function"))
+      return this.#settle("fulfilled", value);
     if (value === this)
       return this.#settle("rejected", new TypeError("Chaining cycle detected for promise #<Promise>"));
     if (isPromise(value)) return this.#settle("rejected", new TypeError(NATIVE_PROMISE));
     let then: unknown;
     try {
-      then = this.#host.thenOf(value as object);
+      then = this.#host.thenOf(value);
     } catch (error) {
       return this.#settle("rejected", error);
     }
     if (typeof then !== "function") return this.#settle("fulfilled", value);
-    this.#host.queueMicrotask(() => this.#execute(then as () => unknown, value));
+    this.#adopt(value, then as () => unknown);
+  }
+
+  /** A closure in `#resolve` would make every call of that allocate its context. */
+  #adopt(thenable: object, then: () => unknown): void {
+    this.#host.queueMicrotask(() => this.#execute(then, thenable));
   }
 
   #settle(state: PromiseState, value: unknown): void {
@@ -186,10 +242,13 @@ export class HostedPromise {
     this.#value = value;
     this.#giver = typeof value === "object" && value !== null ? host.origin : undefined;
     this.#reactions = undefined;
-    if (host.visit(this.#origin))
-      host.onRollback(() => ([this.#state, this.#value, this.#reactions] = ["pending", undefined, reactions]));
+    if (host.visit(this.#origin)) this.#unsettleOnRollback(reactions);
     if (state === "rejected" && !this.#isHandled) host.onCommit(this.#failIfUnhandled.bind(this));
     if (reactions !== undefined) for (const reaction of reactions) this.#enqueue(reaction);
+  }
+
+  #unsettleOnRollback(reactions: Reaction[] | undefined): void {
+    this.#host.onRollback(() => ([this.#state, this.#value, this.#reactions] = ["pending", undefined, reactions]));
   }
 
   #failIfUnhandled(): void {

@@ -4,7 +4,7 @@ import { HOSTED_GLOBALS } from "../kernel/scope/hostedGlobals.ts";
 import { timerHandler } from "../kernel/wire/reservedHandlers.ts";
 import { capturesOf } from "./captures.ts";
 import { running, type Alarm, type Continuations } from "./continuations.ts";
-import { HostedPromise } from "./hostedPromise.ts";
+import { HostedPromise, type AsyncCall } from "./hostedPromise.ts";
 
 type Callback = (...args: unknown[]) => unknown;
 
@@ -144,6 +144,7 @@ export const ASYNC_GLOBALS: object = Object.freeze({
   ...timers,
   Promise: HostedPromise,
   queueMicrotask: (callback: () => void): void => running().queueMicrotask(callback),
+  rivenAsync: (call: AsyncCall): HostedPromise => HostedPromise.ofCall(call),
   rivenCaptures: capturesOf,
   rivenModules: {
     ...HOSTED_GLOBALS.rivenModules,

@@ -32,15 +32,7 @@ Call.prototype.step = function () {
 ambient.__async = (self, args, body, drive = ${NATIVE_DRIVER}) => {
   const call = new Call(self, args, body);
   if (ambient.scope === globalThis) return drive(call);
-  const { Promise } = ambient.scope;
-  return new Promise((resolve, reject) => {
-    const fulfilled = (value) => {
-      call.value = value;
-      try { if (call.step()) Promise.resolve(call.value).then(fulfilled, rejected); else resolve(call.value); } catch (error) { reject(error); }
-    };
-    const rejected = (error) => { call.fail(error); fulfilled(error); };
-    fulfilled();
-  });
+  return ambient.scope.rivenAsync(call);
 };`;
 
 /** The state of one `for await`, which takes the steps and the ticks of ECMA-262, 14.7.5.7 and 27.1.6. */

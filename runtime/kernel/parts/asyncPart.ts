@@ -109,6 +109,8 @@ export interface ContinuationScheduler {
   isHosted(value: unknown): value is Thenable;
   /** Tests a promise without handling it. */
   isRejected(promise: Thenable): boolean;
+  /** Returns the value of a fulfilled promise, if using it now is the same as using it in a reaction. */
+  peek(result: Thenable): { readonly value: unknown } | undefined;
   /** Counts the running handler as open until its result settles. Unlike `then`, this does not handle the promise. */
   follow(result: Thenable): void;
   /** Lists the unanswered requests of this host, and the timers of its open handlers. */

@@ -117,5 +117,5 @@ function refusing(globals: object, names: readonly string[]): object {
 /** The globals of a host without the async part. A native promise or timer would run code outside an activation. */
 export const KERNEL_GLOBALS = refusing(
   { ...HOSTED_GLOBALS, rivenModules: refusing(HOSTED_GLOBALS.rivenModules, ["timers", "timers/promises"]) },
-  SCHEDULERS,
+  [...SCHEDULERS, "rivenAsync"],
 );

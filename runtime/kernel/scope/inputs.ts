@@ -60,9 +60,12 @@ export interface Clocks {
   elapsed(): number;
 }
 
+const readClock = (): number => Date.now();
+const readElapsed = (): number => performance.now();
+
 export const MACHINE_CLOCKS: Clocks = {
-  now: () => outsideHost(() => Date.now()),
-  elapsed: () => outsideHost(() => performance.now()),
+  now: () => outsideHost(readClock),
+  elapsed: () => outsideHost(readElapsed),
 };
 
 /** Creates the source of one host in a real process. */

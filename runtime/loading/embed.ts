@@ -62,6 +62,8 @@ export interface EmbeddedSystem {
 
 /** The instances of all roles that are not external. */
 export interface Servers {
+  /** True if they are threads. */
+  readonly carriesAttachments?: boolean;
   /** Creates the transport of one client. It calls `onAdmitted` when a message can no longer be withdrawn. */
   createTransport(onAdmitted: (message: Message) => void): Transport;
   /** Removes a message that has not been admitted. Returns false if it has. */
@@ -193,6 +195,7 @@ class Embedded {
       runtime.start();
       return {
         runtime,
+        carriesAttachments: servers.carriesAttachments,
         withdraw: (message) => servers.withdraw(message),
         onBusy: (isBusy) => servers.onBusy?.(isBusy),
         close: () => {

@@ -115,7 +115,7 @@ function deployCopy(data: SystemData, modules: readonly object[], built: Rewritt
     configurations,
   }));
   const rewritten = built && withRoutesOf(built, Object.keys(membership.roles));
-  return { ...deployMembership({ system: { ...settings, roles }, rewritten }, membership), sendsStacks: true };
+  return { ...deployMembership({ system: { ...settings, roles }, rewritten }, membership), isOnThread: true };
 }
 
 function findRole(className: string, modules: readonly object[]): NodeClass {

@@ -8,12 +8,13 @@ import { UNLISTED, type DeployedInstance } from "../kernel/wire/address.ts";
 import type { Message } from "../kernel/wire/message.ts";
 import { MESSAGE_BYTES, type Backlogs } from "./backlogs.ts";
 import type { Arrival } from "../kernel/wire/arrival.ts";
+import { sizeOf } from "../kernel/wire/codec/attachments.ts";
 import { ByteBlock } from "../kernel/wire/codec/block.ts";
 import { LENGTH_BYTES } from "../kernel/batches/batchFormat.ts";
 import { type Numbering, numberingOf, type CauseSlots } from "../kernel/batches/numbering.ts";
 import { type Peer, PeerAddresses } from "../kernel/batches/peerAddresses.ts";
 import { ReceivedBatch, type BatchSource } from "../kernel/batches/receivedBatch.ts";
-import { BatchWriter } from "../kernel/batches/batchWriter.ts";
+import { BatchWriter, type BatchAttachments } from "../kernel/batches/batchWriter.ts";
 
 export interface ThreadLinksOptions {
   readonly deployment: Deployment;
@@ -56,6 +57,7 @@ export class ThreadLinks {
     this.#numbering = {
       ...numbering,
       causes,
+      carriesAttachments: true,
       local: new Set(numbers.filter((number) => this.threadOf(number) === thread)),
     };
     this.#writers = ports.map((port, other) => port && this.#attach(other, port));
@@ -95,16 +97,27 @@ export class ThreadLinks {
         throw error;
       },
     };
-    port.on("message", (frame: Uint8Array) => {
-      const batch = new ReceivedBatch(source, new ByteBlock(frame), LENGTH_BYTES, frame.length, () => undefined);
-      onBatch(batch, frame.length + batch.size * MESSAGE_BYTES);
+    port.on("message", (posted: Posted) => {
+      const [frame, attachments] = ArrayBuffer.isView(posted) ? [posted] : posted;
+      const batch = new ReceivedBatch(source, new ByteBlock(frame), LENGTH_BYTES, frame.length, ignore, attachments);
+      onBatch(batch, chargeOf(frame, batch.size, attachments));
     });
-    return new BatchWriter(this.#numbering, (frame, messages) => {
-      backlogs.charge(thread, frame.length + messages * MESSAGE_BYTES);
+    return new BatchWriter(this.#numbering, (view, messages, attachments) => {
+      backlogs.charge(thread, chargeOf(view, messages, attachments));
       this.#posted++;
+      // A view is cloned with all of its buffer.
+      const frame = view.length * 2 > view.buffer.byteLength ? view : new Uint8Array(view);
       // The batch is copied. After the first transfer, V8 would test each access to any typed array of this thread for a
       // detached buffer, which slows the author's code and its packages.
-      port.postMessage(frame.length * 2 > frame.buffer.byteLength ? frame : new Uint8Array(frame));
+      port.postMessage((attachments === undefined ? frame : [frame, attachments]) satisfies Posted);
     });
   }
 }
+
+type Posted = Uint8Array | readonly [frame: Uint8Array, attachments: BatchAttachments];
+
+function chargeOf(frame: Uint8Array, messages: number, attachments: BatchAttachments = []): number {
+  return attachments.reduce((bytes, list) => bytes + sizeOf(list), frame.length + messages * MESSAGE_BYTES);
+}
+
+function ignore(): void {}

@@ -24,6 +24,7 @@ const STOP_MILLISECONDS = 5000;
 const EXIT_RECHECK_MILLISECONDS = 20;
 
 export class ThreadServers implements Servers {
+  readonly carriesAttachments = true;
   readonly #options: ServersOptions;
   readonly #workers: Workers;
   readonly #backlogs: Backlogs;

@@ -39,7 +39,9 @@ export const HAS_FRAGMENT = 16;
 export const HAS_TRACE = 32;
 /** The slot of the cause u32, only between threads. */
 export const HAS_CAUSE = 64;
-export const ALL_FLAGS = 2 * HAS_CAUSE - 1;
+/** No bytes, and only between threads. The payload has the next list of attachments that came with the batch. */
+export const HAS_ATTACHMENTS = 128;
+export const ALL_FLAGS = 2 * HAS_ATTACHMENTS - 1;
 
 export const CHANNELS: readonly InternalChannel[] = ["repeatable", "ordered", "acknowledged"];
 /** About fifty days, which stands for no deadline. No request waits that long in a queue. */

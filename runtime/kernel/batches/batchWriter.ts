@@ -1,6 +1,7 @@
 /** Writes the messages for one link into batches; see batchFormat.ts. */
 import type { DeployedNode } from "../wire/address.ts";
-import { ByteBlock, encodedOf, type Encoded } from "../wire/codec/block.ts";
+import type { Attachment } from "../wire/codec/attachments.ts";
+import { ByteBlock, bytesOf, encodedOf, type Encoded } from "../wire/codec/block.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import { ExtendedMessage, type Message, type ReplyAddress } from "../wire/message.ts";
@@ -10,6 +11,7 @@ import {
   CHANNELS,
   ENTRY_HEADER_BYTES,
   HAS_ASK,
+  HAS_ATTACHMENTS,
   HAS_CAUSE,
   HAS_DEADLINE,
   HAS_FRAGMENT,
@@ -23,8 +25,11 @@ import {
 } from "./batchFormat.ts";
 import { NAMED_CLIENTS, type Numbering } from "./numbering.ts";
 
-/** Receives a frame whose bytes are never overwritten, and the number of its messages. */
-export type OnBatch = (frame: Uint8Array, messages: number) => void;
+/** Receives a frame whose bytes are never overwritten, the number of its messages, and their attachments. */
+export type OnBatch = (frame: Uint8Array, messages: number, attachments: BatchAttachments | undefined) => void;
+
+/** One list for each message that has any. */
+export type BatchAttachments = readonly (readonly Attachment[])[];
 
 /** Blocks double in size, so that an idle link keeps little memory. A batch lies in one block. */
 const FIRST_BLOCK_BYTES = 1024;
@@ -45,6 +50,7 @@ export class BatchWriter {
   #position = 0;
   #messages = 0;
   #hasRequests = false;
+  #attachments: (readonly Attachment[])[] | undefined;
   /** The slots of the clients that this link has named. */
   readonly #slots = new Map<DeployedNode, number>();
   /** The handler of the latest message, which most messages of a link repeat. */
@@ -75,10 +81,17 @@ export class BatchWriter {
       this.#handlerNumber = this.#numberOf(handler);
     }
 
-    const start = this.#beginEntry(message.end - message.start);
+    const { attached } = message.block;
+    const inlines = attached !== undefined && this.#numbering.carriesAttachments !== true;
+    const payload = inlines ? encodedOf(bytesOf(message)) : message;
+    const start = this.#beginEntry(payload.end - payload.start);
     this.#position = start + ENTRY_HEADER_BYTES;
-    const flags = message instanceof ExtendedMessage ? this.#writeExtensions(message) : 0;
-    this.#endEntry(start, this.#handlerNumber | (flags << 16), to | (sender << 16), message);
+    let flags = message instanceof ExtendedMessage ? this.#writeExtensions(message) : 0;
+    if (attached !== undefined && !inlines) {
+      flags |= HAS_ATTACHMENTS;
+      (this.#attachments ??= []).push(attached);
+    }
+    this.#endEntry(start, this.#handlerNumber | (flags << 16), to | (sender << 16), payload);
     this.#messages++;
   }
 
@@ -88,6 +101,7 @@ export class BatchWriter {
     const start = this.#start;
     const end = this.#position;
     const messages = this.#messages;
+    const attachments = this.#attachments;
     if (end === start) return;
     view.setUint32(start, end - start - LENGTH_BYTES);
     view.setUint8(start + LENGTH_BYTES, BATCH_FRAME);
@@ -96,9 +110,10 @@ export class BatchWriter {
     this.#start = end;
     this.#messages = 0;
     this.#hasRequests = false;
+    this.#attachments = undefined;
     // Otherwise each idle client would keep its last reply of 2 MB in memory.
     if (this.#capacity > BLOCK_BYTES) this.#use(NO_BLOCK);
-    this.#onBatch(bytes.subarray(start, end), messages);
+    this.#onBatch(bytes.subarray(start, end), messages, attachments);
   }
 
   /** Gives up the memory of an idle link. The next batch begins in a small block. */

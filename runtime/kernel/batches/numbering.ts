@@ -18,6 +18,8 @@ export interface Numbering {
   readonly local: ReadonlySet<number>;
   /** Present between the threads of a system that calls the application back. */
   readonly causes?: CauseSlots | undefined;
+  /** True between threads. Any other link gets the ordinary encoding of a payload with attachments. */
+  readonly carriesAttachments?: boolean;
 }
 
 /** One thread's view of the numbered slots in which the application's thread keeps the causes of messages. */

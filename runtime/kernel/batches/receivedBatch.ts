@@ -6,12 +6,14 @@ import { decodeUntrusted } from "../wire/codec/payloadDecoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import { ExtendedMessage, MAX_PAYLOAD_BYTES, Message, type Caller, type ReplyAddress } from "../wire/message.ts";
+import { isResumption } from "../wire/reservedHandlers.ts";
 import {
   ALL_FLAGS,
   BATCH_HEADER_BYTES,
   ENTRY_HEADER_BYTES,
   FrameError,
   HAS_ASK,
+  HAS_ATTACHMENTS,
   HAS_CAUSE,
   HAS_DEADLINE,
   HAS_FRAGMENT,
@@ -25,6 +27,7 @@ import {
   TRACE_CONTEXT,
   TRACE_LENGTH,
 } from "./batchFormat.ts";
+import type { BatchAttachments } from "./batchWriter.ts";
 import type { CauseSlots } from "./numbering.ts";
 import type { Peer, PeerAddresses } from "./peerAddresses.ts";
 
@@ -47,13 +50,22 @@ export class ReceivedBatch implements Arrival {
   readonly #end: number;
   /** Deadlines count from this reading of `performance.now()`. */
   readonly #time: number;
+  readonly #attachments: BatchAttachments | undefined;
+  #attached = 0;
   #position: number;
 
   /**
    * @param start The position of the frame's body.
    * @throws FrameError when the batch has no header.
    */
-  constructor(source: BatchSource, block: ByteBlock, start: number, end: number, onFinished: () => void) {
+  constructor(
+    source: BatchSource,
+    block: ByteBlock,
+    start: number,
+    end: number,
+    onFinished: () => void,
+    attachments?: BatchAttachments,
+  ) {
     if (end - start < BATCH_HEADER_BYTES) throw cutOff();
     this.hasRequests = block.view.getUint8(start + 1) !== 0;
     this.size = block.view.getUint16(start + 2, true);
@@ -61,6 +73,7 @@ export class ReceivedBatch implements Arrival {
     this.#onFinished = onFinished;
     this.#block = block;
     this.#end = end;
+    this.#attachments = attachments;
     this.#time = this.hasRequests ? performance.now() : 0;
     this.#position = start + BATCH_HEADER_BYTES;
   }
@@ -164,7 +177,15 @@ export class ReceivedBatch implements Arrival {
       if (causes === undefined) throw new FrameError("a cause, which only threads exchange");
       message.cause = causes.fromSlot(takeUint32(message));
     }
+    if ((flags & HAS_ATTACHMENTS) !== 0) this.#attach(message);
     return message;
+  }
+
+  #attach(message: Message): void {
+    const attached = this.#attachments?.[this.#attached++];
+    if (attached === undefined) throw new FrameError("an attachment, which only threads exchange");
+    // A request may run again, but a reply is decoded once.
+    message.block = message.block.withAttached(attached, isResumption(message.handler));
   }
 }
 

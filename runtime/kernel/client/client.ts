@@ -191,6 +191,8 @@ type NoInference<T> = [T][T extends unknown ? 0 : never];
 /** A client's runtime, on a transport that may hold messages back. */
 export interface Carrier {
   readonly runtime: NodeRuntime;
+  /** True if the servers are threads. */
+  readonly carriesAttachments?: boolean | undefined;
   /** Removes a message that has not received credit. Returns false if it has. */
   withdraw(message: Message): boolean;
   /** Returns the reason why there is no connection to an instance. */
@@ -275,7 +277,6 @@ export class ApplicationClient<C> implements Client<C> {
   move(deployment: Deployment, self: DeployedInstance, createCarrier: CreateCarrier): void {
     this.#self = self;
     this.#deployment = deployment;
-    this.#outbox = new ClientOutbox(deployment, self);
     this.#recordsContexts = callsApplication(deployment);
     this.#carrier = createCarrier({
       deployment: deployProxies({
@@ -293,6 +294,7 @@ export class ApplicationClient<C> implements Client<C> {
       onReset: (reset) => this.#reset(reset),
       onDropped: (node) => this.#announceLoss(node, "dropped"),
     });
+    this.#outbox = new ClientOutbox(deployment, self, this.#carrier.carriesAttachments === true);
     this.#carrier.runtime.onAsk = (message) => {
       if (isResumption(message.handler)) this.#receiveReply(message);
       else this.#receiveRequest(message);

@@ -38,10 +38,11 @@ export class ClientOutbox {
   /** By node and message. */
   readonly #endpoints = new Map<ReferencedNode["instances"], Map<string, ClientEndpoint>>();
 
-  constructor(deployment: Deployment, self: DeployedInstance) {
+  /** @param attaches Lets long values travel beside their messages, as they can between threads. */
+  constructor(deployment: Deployment, self: DeployedInstance, attaches: boolean) {
     this.#deployment = deployment;
     this.#self = self;
-    this.#rules = deployment.rules.external;
+    this.#rules = { ...deployment.rules.external, attaches };
     this.#router = new Router(self);
   }
 

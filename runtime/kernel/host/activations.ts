@@ -270,6 +270,8 @@ export class Activations {
   }
 
   #replyLater(request: Request, result: Thenable): void {
+    const outcome = this.#parts.continuations?.peek(result);
+    if (outcome !== undefined) return this.#answer(request, outcome);
     result.then(
       (value) => this.#answer(request, { value }),
       (error) => this.#answer(request, { error }),

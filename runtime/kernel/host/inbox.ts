@@ -67,12 +67,16 @@ export class Inbox {
     this.lookahead?.clear();
   }
 
-  push(arrived: Arrival): void {
+  /** @param mayRunNow See `Receive`. */
+  push(arrived: Arrival, mayRunNow = false): void {
+    const wasIdle = !this.#isScheduled && !this.#isRunning;
     const arrival = this.lookahead === undefined ? arrived : showTo(this.lookahead, arrived);
     this.#waiting.push(arrival);
     this.#waitingSize += arrival.size;
     this.depth += arrival.size;
     this.wake();
+    // The scheduled turn takes any further batches, so a stream of them cannot keep the event loop from its timers.
+    if (mayRunNow && wasIdle) inEmptyContext(this.#turn);
   }
 
   /** Schedules a turn, to handle messages or to flush output. */
@@ -83,10 +87,14 @@ export class Inbox {
     inEmptyContext(this.#schedule);
   }
 
-  readonly #schedule = (): void => nextTurn(this.#turn);
+  readonly #schedule = (): void => nextTurn(this.#scheduledTurn);
+
+  readonly #scheduledTurn = (): void => {
+    this.#isScheduled = false;
+    this.#turn();
+  };
 
   readonly #turn = (): void => {
-    this.#isScheduled = false;
     if (!this.#isOpen) return;
     this.#isRunning = true;
     if (this.#current.length === 0) this.#takeWaiting();

@@ -140,7 +140,7 @@ export class NodeRuntime implements Backlog {
     this.#inbox = new Inbox(recipient, options.turnLimit);
     // A recording contains the replies of ports.
     this.#ports = options.replayed === undefined && options.sendsPortCalls !== true ? this.#openPorts() : undefined;
-    this.transport = options.transport((arrival) => this.#inbox.push(arrival));
+    this.transport = options.transport((arrival, mayRunNow) => this.#inbox.push(arrival, mayRunNow));
     // The peers of a replay only repeat their recorded messages, and would return no fence.
     this.fences = options.replayed === undefined ? this.#createFences() : undefined;
     this.hosts = options.instances.map((instance) => this.#createHost(instance));
@@ -318,8 +318,8 @@ export class NodeRuntime implements Backlog {
 
   /** A node that asks gets no stack, so the errors of a system with several nodes are always logged. */
   get #callerSeesStack(): boolean {
-    const { sendsStacks, nodes } = this.#options.deployment;
-    return sendsStacks === true && nodes.filter(({ role }) => !this.#externalRoles.has(role)).length === 1;
+    const { isOnThread, nodes } = this.#options.deployment;
+    return isOnThread === true && nodes.filter(({ role }) => !this.#externalRoles.has(role)).length === 1;
   }
 
   #countsOf(handler: string): { activations: number; failures: number } {

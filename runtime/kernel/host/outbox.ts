@@ -28,7 +28,6 @@ import {
   createMessage,
   ExtendedMessage,
   Message,
-  MESSAGE_OVERHEAD_BYTES,
   weigh,
   type ForwardStream,
   type MessageParts,
@@ -128,7 +127,7 @@ export class Outbox implements Sender {
   /** Adds a message to the batch, whether or not an activation is running. */
   add(message: Message): void {
     this.#batch.push(this.trace === undefined ? message : message.with({ trace: this.trace }));
-    this.weight += message.end - message.start + MESSAGE_OVERHEAD_BYTES;
+    this.weight += weigh(message);
   }
 
   /** The messages of the open turn. */
@@ -187,7 +186,12 @@ export class Outbox implements Sender {
   /** Returns the reply, this partition's fragment of it, or undefined if this instance sends nothing. */
   shareOfReply(request: Request, outcome: Outcome): Message | undefined {
     // Encoding may throw, so it runs even if another partition replies.
-    const reply = replyTo(request, this.#instance.node, this.#withFrames(outcome, request));
+    const reply = replyTo(
+      request,
+      this.#instance.node,
+      this.#withFrames(outcome, request),
+      this.#deployment.isOnThread,
+    );
     const sending = this.#policy?.ofReply();
     if (reply === undefined || sending?.leaves === false) return undefined;
     return sending?.fragment === undefined ? reply : reply.with({ fragment: sending.fragment });
@@ -316,8 +320,8 @@ export class Outbox implements Sender {
   }
 
   #withFrames(outcome: Outcome, { asker }: Request): Outcome {
-    const { sendsStacks, roles } = this.#deployment;
-    if (sendsStacks !== true || "value" in outcome || roles.get(asker.role)?.external !== true) return outcome;
+    const { isOnThread, roles } = this.#deployment;
+    if (isOnThread !== true || "value" in outcome || roles.get(asker.role)?.external !== true) return outcome;
     return { error: outcome.error, frames: framesOf(printableError(outcome.error)) };
   }
 }

@@ -86,6 +86,8 @@ export interface DeployedAsk {
   readonly errors: ErrorClasses;
   /** The rules for a reply, and the test for a class whose errors keep their data to themselves. */
   readonly rules: PayloadRules;
+  /** The same rules, with attachments. */
+  readonly threadRules: PayloadRules;
   readonly hides: (prototype: object) => boolean;
   readonly isOfPort: boolean;
   /** Encodes and decodes the replies. */
@@ -205,9 +207,9 @@ export interface Deployment {
   readonly handlers: readonly string[];
   /**
    * True in a worker thread. Its clients are the same program, so they get the stack of a handler's error, and the
-   * error is not logged as well.
+   * error is not logged as well. Its replies may have attachments.
    */
-  readonly sendsStacks?: true;
+  readonly isOnThread?: true;
 }
 
 /**
@@ -609,13 +611,15 @@ function deployAsk(
   const isOfApplication = roleSchemaOf(schema, role)?.external === true;
   // The compiler has not read the application's own errors, and a legacy decorator leaves no trace on them.
   const mayHide = (prototype: object): boolean => tests.hides(prototype) || ![...errors.values()].includes(prototype);
+  const rules = senderRulesOf(tests)[isOfApplication ? "answer" : "server"];
   return {
     message,
     reply: replyHandler(message),
     deadline: milliseconds,
     findProblem,
     errors,
-    rules: senderRulesOf(tests)[isOfApplication ? "answer" : "server"],
+    rules,
+    threadRules: { ...rules, attaches: true },
     hides: isOfApplication && schema?.inputClasses !== undefined ? mayHide : tests.hides,
     isOfPort: roleSchemaOf(schema, role)?.isPort === true,
     codec: new MessageCodec([]),

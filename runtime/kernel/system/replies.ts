@@ -102,11 +102,19 @@ export function readReply(
 /**
  * Creates the reply to a request; undefined if the address names no instance of the asker.
  *
+ * @param attaches Lets long values travel beside the reply, as they can between threads.
  * @throws Error when the value is not plain data, or is too large.
  */
-export function replyTo({ ask, asker, address }: Request, from: DeployedNode, outcome: Outcome): Message | undefined {
+export function replyTo(
+  { ask, asker, address }: Request,
+  from: DeployedNode,
+  outcome: Outcome,
+  attaches = false,
+): Message | undefined {
   const { block, start, end } =
-    "error" in outcome ? encodedOf(encodeRejection(ask, outcome.error, outcome.frames)) : encodeValue(ask, outcome);
+    "error" in outcome
+      ? encodedOf(encodeRejection(ask, outcome.error, outcome.frames))
+      : encodeValue(ask, outcome, attaches);
   const destination = address && asker.instances[address.component]?.[address.partition];
   if (destination === undefined) return undefined;
   const reply = new ExtendedMessage(destination, ask.reply, from, block, start, end);
@@ -121,9 +129,9 @@ function encodeRejection(ask: DeployedAsk, error: unknown, frames: string | unde
   });
 }
 
-function encodeValue({ codec, rules }: DeployedAsk, outcome: Outcome): Encoded {
+function encodeValue({ codec, rules, threadRules }: DeployedAsk, outcome: Outcome, attaches: boolean): Encoded {
   try {
-    return codec.write(outcome, rules);
+    return codec.write(outcome, attaches ? threadRules : rules);
   } catch (error) {
     throw error instanceof PayloadTooLarge ? oversizedReply() : error;
   }

@@ -116,9 +116,9 @@ export class Message implements Encoded, Extensions {
     this.decoded = undefined;
   }
 
-  /** The length of the payload, in bytes. */
+  /** The length of the payload, in bytes. An attached string counts with its length. */
   get size(): number {
-    return this.end - this.start;
+    return this.end - this.start + this.block.attachedBytes;
   }
 
   /** Creates a view of the payload, which costs more than the whole message. */

@@ -57,6 +57,20 @@ describe("a service on threads", () => {
     expect(balances).toEqual(ACCOUNTS.map((account) => plain.balance(account)));
   });
 
+  it("carries long strings to a thread and back, and stores them like short ones", async () => {
+    const [from, to] = ["a".repeat(5000), "€\ud800".repeat(5000)];
+    const tickets = await openTickets();
+    const names = [from, "short", to];
+    const replies = await Promise.all(names.map((name) => tickets.approved(name)));
+    expect(replies).toEqual(names.map((name) => `${name} 0`));
+    const bank = await openBank();
+    await Promise.all([from, to].map((account) => bank.deposit(account, 5)));
+    await Promise.all([to, ...ACCOUNTS].map((account) => bank.transfer(from, account)));
+    await stop(bank);
+    const restarted = await openBank();
+    expect([await restarted.balance(from), await restarted.balance(to)]).toEqual([4 - ACCOUNTS.length, 6]);
+  });
+
   it("rejects with the class, the data and the author's line of an error, and does not log it", async () => {
     const bank = await openBank();
     const error = await failureOf(bank.deposit("ada", -7));

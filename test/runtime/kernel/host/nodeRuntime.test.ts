@@ -182,10 +182,8 @@ describe("the clock of a process", () => {
       const log: string[] = [];
       const clock = new ProcessClock((handler) => log.push(handler) > 0);
       clock.set("before", undefined, 5);
-      clock.endTurn();
       jest.advanceTimersByTime(5);
       clock.set("after", undefined, 5);
-      clock.endTurn();
       clock.stop();
       jest.advanceTimersByTime(1000);
       expect(log).toEqual(["before"]);

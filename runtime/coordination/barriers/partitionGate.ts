@@ -17,7 +17,7 @@ import { Queue } from "../../kernel/wire/queue.ts";
 /** A process for which others have waited this long, without any progress, has failed. Only then do queues drop. */
 export const PATIENCE_SECONDS = 30;
 
-export type Arrival =
+export type ArrivalKind =
   /** A request to vote. */
   | "prepare"
   /** A request to vote with copies of the state. */
@@ -28,7 +28,7 @@ export type Arrival =
   | "message";
 
 export interface PartitionGateOptions<M> {
-  readonly kindOf: (message: M) => Arrival;
+  readonly kindOf: (message: M) => ArrivalKind;
   /** Freezes the partition from the start until {@link PartitionGate.release}. */
   readonly stopped: boolean;
   /** True if a message may escalate. Queued messages then leave one at a time. */
@@ -42,7 +42,7 @@ interface Queued<M> {
 }
 
 export class PartitionGate<M> {
-  readonly #kindOf: (message: M) => Arrival;
+  readonly #kindOf: (message: M) => ArrivalKind;
   /** The queued messages other than prepares. */
   readonly #messages: Queue<Queued<M>>;
   #arrivals = 0;
@@ -140,16 +140,16 @@ export class PartitionGate<M> {
     return round;
   }
 
-  #mayVote(kind: Arrival): boolean {
+  #mayVote(kind: ArrivalKind): boolean {
     if (!this.#released || (kind === "loan" && this.#open > 0)) return false;
     return this.isEscalating ? this.#open === 0 && this.#rounds.size === 0 : this.weight === 0;
   }
 
-  #enter(kind: Arrival): void {
+  #enter(kind: ArrivalKind): void {
     if (isRound(kind)) this.#open++;
   }
 }
 
-function isRound(kind: Arrival): boolean {
+function isRound(kind: ArrivalKind): boolean {
   return kind === "prepare" || kind === "loan";
 }

@@ -14,7 +14,7 @@ import { Lender } from "../loans/lender.ts";
 import type { Escalation, LoanEnd, LoanRequest, LoanVote } from "../loans/messages.ts";
 import { REPORT_DEFECT } from "../../kernel/host/ownershipError.ts";
 import { HandledLevels } from "./levels.ts";
-import { PartitionGate, type Arrival } from "./partitionGate.ts";
+import { PartitionGate, type ArrivalKind } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import { containerOf } from "../../../decorators/lattice.ts";
 
@@ -248,7 +248,7 @@ function empty(instance: object, field: string): void {
   else for (const name of Object.keys(collection)) Reflect.deleteProperty(collection, name);
 }
 
-function arrivalOf({ handler, round }: Message): Arrival {
+function arrivalOf({ handler, round }: Message): ArrivalKind {
   const kind = coordinationKind(handler);
   if (kind === "prepare") return "prepare";
   if (kind === "lend") return "loan";

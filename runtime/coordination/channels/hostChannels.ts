@@ -77,18 +77,22 @@ export class HostChannels implements Channels {
 
   accept(message: Message): Message | undefined {
     if (message.stream !== undefined) return this.#passesGate(message) ? message : undefined;
-    if (isChannelControl(message.handler)) return this.#takeReport(message);
-    if (this.isFull) return this.#shed(message);
+    if (isChannelControl(message.handler)) this.#takeReport(message);
+    else if (this.isFull) this.#shed(message);
+    else return this.#admit(message);
+    return undefined;
+  }
+
+  #admit(message: Message): Message | undefined {
     const whole = this.#intake.accept(message);
     return whole !== undefined && this.#passesGate(whole) && this.#hasEntryOrPark(whole) ? whole : undefined;
   }
 
-  #takeReport(message: Message): undefined {
+  #takeReport(message: Message): void {
     const report = this.#readReport(message);
-    if (report === undefined) return undefined;
+    if (report === undefined) return;
     if (message.handler === WATERMARK) this.#reports.passWatermark(report);
     if (message.handler === ACKNOWLEDGEMENT) this.#output.acknowledge(report.sibling, report.channel, report.count);
-    return undefined;
   }
 
   #readReport(message: Message): ChannelReport | undefined {
@@ -124,14 +128,13 @@ export class HostChannels implements Channels {
     return false;
   }
 
-  #shed(message: Message): undefined {
+  #shed(message: Message): void {
     const { instance, counters, onDrop } = this.#options;
     counters.shed++;
     onDrop(
       `${printInstance(instance)}: dropped message ${message.handler}, because ${String(this.backlog)} bytes wait for a sibling that makes no progress.`,
       message,
     );
-    return undefined;
   }
 
   takeWoken(): readonly Message[] {

@@ -153,23 +153,23 @@ export class ComponentHost {
     const { instance } = this;
     const onward = front && routes.role.handlers.get(message.handler)?.onward;
     if (front && onward && from) return this.#computeAhead(front, onward, message, from);
-    if (message.handler === WATERMARK_PASSED) return this.#noteSkipped(message);
     const resumption = message.ask === undefined ? undefined : resumptionOf(message.handler);
     if (resumption?.kind === "reply")
       return this.#resume(message.handler, () => continuations?.receiveReply(resumption.handler, message));
     const stranger = `it comes from ${printLogical(message.from)}, which is not part of this system`;
     const reason = from === undefined ? stranger : (refusal ?? `${printInstance(instance)} does not handle it`);
-    problems.reportDeadLetter({ instance, to: instance.node, handler: message.handler, reason });
-    return this.#noteSkipped(message);
+    if (message.handler !== WATERMARK_PASSED)
+      problems.reportDeadLetter({ instance, to: instance.node, handler: message.handler, reason });
+    this.#noteSkipped(message);
+    return undefined;
   }
 
   /**
    * Counts a message of a stream that runs no handler, or every later acknowledgement would be one too low. After a stop,
    * it would be taken for the forward that has caused that.
    */
-  #noteSkipped(message: Message): undefined {
+  #noteSkipped(message: Message): void {
     if (!this.#assembly.activations.hasStopped) this.channels?.noteHandled(message);
-    return undefined;
   }
 
   #eventOf(message: Message, handler: HostedHandler, from: NodeReference): InstanceEvent {

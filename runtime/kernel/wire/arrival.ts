@@ -17,15 +17,17 @@ export interface Arrival {
 
 /** Messages that exist already, such as those that a process sends to itself. */
 export class MessageList implements Arrival {
+  readonly caller: Caller | undefined;
   readonly #messages: readonly Message[];
   #position = 0;
 
   constructor(
     messages: readonly Message[],
     readonly finish: () => void = () => undefined,
-    readonly caller: Caller | undefined = undefined,
+    caller?: Caller,
   ) {
     this.#messages = messages;
+    this.caller = caller;
   }
 
   get size(): number {

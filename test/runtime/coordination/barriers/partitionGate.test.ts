@@ -1,7 +1,7 @@
-import { PartitionGate, type Arrival } from "../../../../runtime/coordination/barriers/partitionGate.ts";
+import { PartitionGate, type ArrivalKind } from "../../../../runtime/coordination/barriers/partitionGate.ts";
 
 interface Message {
-  readonly kind: Arrival;
+  readonly kind: ArrivalKind;
   readonly n: number;
 }
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { ChannelOutput } from "../../../../runtime/coordination/channels/channelOutput.ts";
-import { ChannelReports } from "../../../../runtime/coordination/channels/channelReports.ts";
+import { ChannelReports, type ChannelReport } from "../../../../runtime/coordination/channels/channelReports.ts";
 import type { InternalChannel } from "../../../../runtime/kernel/routing/routingTable.ts";
 import type { Message } from "../../../../runtime/kernel/wire/message.ts";
 import { messageTo } from "../../../support/messages.ts";
@@ -45,7 +45,7 @@ class Receiver {
   endTurn(isFull: boolean): void {
     this.reports.acknowledge(isFull);
     for (const report of this.reports.take()) {
-      const isCovered = ({ stream }: Message): boolean => stream?.channel === this.reports.read(report).channel;
+      const isCovered = ({ stream }: Message): boolean => stream?.channel === this.reports.read(report)?.channel;
       this.returning.push({ report, covers: this.#unreported.filter(isCovered) });
       this.#unreported = this.#unreported.filter((forward) => !isCovered(forward));
     }
@@ -75,7 +75,7 @@ class Node {
   takeReport({ returning, reports }: Receiver): void {
     const { report, covers = [] } = returning.shift() ?? {};
     if (report === undefined) return;
-    const { sibling, channel, count } = reports.read(report);
+    const { sibling, channel, count } = reports.read(report) as ChannelReport;
     this.reported.push(...covers);
     this.output.acknowledge(sibling, channel, count);
   }

@@ -1,4 +1,4 @@
-import { ChannelReports } from "../../../../runtime/coordination/channels/channelReports.ts";
+import { ChannelReports, type ChannelReport } from "../../../../runtime/coordination/channels/channelReports.ts";
 import type { InternalChannel } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { coordinationHandler } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
 import { messageTo } from "../../../support/messages.ts";
@@ -14,7 +14,7 @@ function apply(reports: ChannelReports, sender: number, channel: InternalChannel
 function endTurn(reports: ChannelReports, isFull = false): readonly unknown[] {
   reports.acknowledge(isFull);
   return reports.take().map((message) => {
-    const { channel, count } = reports.read(message);
+    const { channel, count } = reports.read(message) ?? {};
     return [message.destination.number, channel, count];
   });
 }
@@ -42,7 +42,7 @@ it("withholds acknowledgements while the instance is full, except those of round
 it("returns a watermark within the stream that it was requested for", () => {
   const [downstream, upstream] = [new ChannelReports(role, receiver), new ChannelReports(role, SENDER)];
   downstream.requestWatermark({ sibling: SENDER, channel: "repeatable", count: 7 });
-  for (const request of downstream.take()) upstream.passWatermark(upstream.read(request));
+  for (const request of downstream.take()) upstream.passWatermark(upstream.read(request) as ChannelReport);
   expect(upstream.take().map((answer) => [answer.destination, answer.stream, downstream.read(answer)])).toEqual([
     [receiver, { channel: "repeatable", sender: 0 }, { sibling: SENDER, channel: "repeatable", count: 7 }],
   ]);

@@ -18,7 +18,7 @@ describe("a turn", () => {
   it("sends the messages of all its activations as one batch, in their order, when it ends", () => {
     const { stage, batches } = batching();
     stage.host.turns.within(() => {
-      for (const n of [0, 2, 4]) stage.act((_, say) => [say(n), say(n + 1)]);
+      for (const n of [0, 2, 4]) stage.act((_, say) => [n, n + 1].forEach(say));
       expect(batches).toEqual([]);
     });
     stage.act((_, say) => say(6));
@@ -41,7 +41,10 @@ describe("a turn", () => {
   it("does not wait for the records of a later turn", () => {
     const { stage, batches } = batching({ isSlow: true });
     const positions = ["a", "b"].map((key) => {
-      stage.act(({ stored }, say) => [stored.set(key, { n: 1 }), say(key)]);
+      stage.act(({ stored }, say) => {
+        stored.set(key, { n: 1 });
+        say(key);
+      });
       return stage.disk.length;
     });
     stage.disk.endSync(positions[0] ?? 0);
@@ -80,7 +83,10 @@ describe("a fault in the middle of a turn", () => {
     stage.host.turns.within(() => {
       stage.act((_, say) => say("first"));
       // The log cannot store a function.
-      stage.act(({ stored }, say) => [say("undone"), stored.set("a", { n: 1, extra: () => 0 })]);
+      stage.act(({ stored }, say) => {
+        say("undone");
+        stored.set("a", { n: 1, extra: () => 0 });
+      });
       stage.act((_, say) => say("third"));
     });
     expect([batches, stage.failures.map(({ isRolledBack }) => isRolledBack)]).toEqual([[["first", "third"]], [true]]);

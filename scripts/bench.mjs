@@ -19,6 +19,11 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       before: [BUILD],
       command: tsx("bench/threads/main.ts"),
     },
+    payloads: {
+      about: "CPU time to send large values to a service's thread and back, relative to structured clone",
+      before: [BUILD],
+      command: tsx("bench/threads/payloads/main.ts"),
+    },
     search: {
       about: "samples/search beside its plain class and Piscina, for direct calls and over HTTP",
       before: [BUILD],

@@ -204,7 +204,7 @@ export class Activations {
     );
     for (const letter of deadLetters) problems.reportDeadLetter(letter);
     for (const rejection of rejections) problems.reportRejection(rejection);
-    for (const one of failures) problems.reportFailure(one, false);
+    for (const reported of failures) problems.reportFailure(reported, false);
     return failures.length > 0 ? "threw" : "committed";
   }
 

@@ -265,8 +265,8 @@ export const acknowledgesOnSend = patchHosts(({ channels, instance }) => {
     channels.accept(createMessage({ destination: instance, handler: ACKNOWLEDGEMENT, from: instance.node, payload }));
   };
   override(channels, {
-    pass(messages, activation) {
-      pass(messages, activation);
+    pass(messages) {
+      pass(messages);
       for (const message of messages) if (message.stream?.channel === "acknowledged") acknowledge(message);
     },
   });
@@ -436,14 +436,14 @@ export function leavesBeforeSync(kind: "vote" | "commit" | "reply"): Mutant {
 
 /** Takes the selected messages out of each batch, and passes them to the channels at once. */
 export function bypassesGate(isEarly: (message: Message, sender: DeployedInstance) => boolean): Mutant {
-  return patchHosts(({ turns, channels, counters, instance }) => {
+  return patchHosts(({ turns, channels, instance }) => {
     if (channels === undefined) return;
     const end = turns.end.bind(turns);
     const intact = Reflect.get(Outbox.prototype, "takeBatch");
     function takeBatch(this: Outbox): readonly Message[] {
       const batch = intact.call(this);
       const early = batch.filter((message) => isEarly(message, instance));
-      channels?.pass(early, counters.activations);
+      channels?.pass(early);
       return batch.filter((message) => !early.includes(message));
     }
     turns.end = () => overrideDuring(Outbox.prototype, { takeBatch }, end);

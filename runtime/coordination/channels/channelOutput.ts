@@ -26,7 +26,6 @@ interface Stream {
 interface HeldBatch {
   readonly number: number;
   readonly messages: readonly Message[];
-  readonly activation: number;
 }
 
 /** A stream that makes no progress. */
@@ -68,18 +67,18 @@ export class ChannelOutput {
    *
    * @returns the messages that are held.
    */
-  pass(messages: readonly Message[], activation: number): readonly Message[] {
+  pass(messages: readonly Message[]): readonly Message[] {
     const number = ++this.#batches;
     for (const message of messages) if (message.stream !== undefined) this.#retain(message, message.stream.channel);
     if (this.#firstUnapplied() > number) {
-      this.#emit(messages, activation);
+      this.#emit(messages);
       return [];
     }
     const forwards = messages.filter(isAcknowledgedForward);
     const waiting = messages.filter((message) => !isAcknowledgedForward(message));
-    if (waiting.length > 0) this.#held.push({ number, messages: waiting, activation });
+    if (waiting.length > 0) this.#held.push({ number, messages: waiting });
     for (const message of waiting) this.weight += weigh(message);
-    if (forwards.length > 0) this.#emit(forwards, activation);
+    if (forwards.length > 0) this.#emit(forwards);
     return waiting;
   }
 
@@ -130,9 +129,9 @@ export class ChannelOutput {
   #release(): void {
     const first = this.#firstUnapplied();
     const blocked = this.#held.findIndex(({ number }) => number >= first);
-    for (const { messages, activation } of this.#held.splice(0, blocked < 0 ? Infinity : blocked)) {
+    for (const { messages } of this.#held.splice(0, blocked < 0 ? Infinity : blocked)) {
       for (const message of messages) this.weight -= weigh(message);
-      this.#emit(messages, activation);
+      this.#emit(messages);
     }
   }
 

@@ -194,8 +194,8 @@ export class HostChannels implements Channels {
     return this.#output.isCovered(destination, handler, bound);
   }
 
-  readonly pass: Emit = (messages, activation) => {
-    const held = this.#output.pass(messages, activation);
+  readonly pass: Emit = (messages) => {
+    const held = this.#output.pass(messages);
     this.#options.counters.held += held.filter(({ handler }) => !isChannelControl(handler)).length;
   };
 

@@ -212,8 +212,8 @@ export class HostAssembly {
       oneShots: this.#oneShots,
       durability: this.durability,
     });
-    const { outbox, counters, channels, durability } = this;
-    this.turns = new Turns({ outbox, counters, channels, log: durability, clock: options.clock, emit: options.emit });
+    const { outbox, channels, durability } = this;
+    this.turns = new Turns({ outbox, channels, log: durability, clock: options.clock, emit: options.emit });
     this.recovered = this.#recover();
     this.handlers = this.#findHandlers(object, initial);
   }

@@ -10,7 +10,6 @@ import type { TimerClock } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
 import { MESSAGE_OVERHEAD_BYTES, type Emit, type Message } from "../wire/message.ts";
-import type { HostCounters } from "./hostOptions.ts";
 import type { Outbox } from "./outbox.ts";
 
 /** A batch of this weight ends its turn, so that the budget sees the output, and its receivers can begin. */
@@ -18,7 +17,6 @@ const FULL_WEIGHT = 2048 * MESSAGE_OVERHEAD_BYTES;
 
 export interface TurnParts {
   readonly outbox: Outbox;
-  readonly counters: Pick<HostCounters, "activations">;
   readonly channels: Channels | undefined;
   readonly log: Pick<ActivationLog, "endTurn" | "peekRecord"> | undefined;
   readonly clock: TimerClock | undefined;
@@ -69,8 +67,7 @@ export class Turns {
 
   /** Seals the batch, and sends it or holds it. */
   end(): void {
-    const { outbox, counters, channels, log, clock, emit } = this.#parts;
-    const { activations } = counters;
+    const { outbox, channels, log, clock, emit } = this.#parts;
     this.isOpen = false;
     clock?.endTurn?.();
     for (const report of channels?.takeReports() ?? []) outbox.add(report);
@@ -78,7 +75,7 @@ export class Turns {
     const batch = outbox.takeBatch();
     const release = (): void => {
       this.unsynced -= weight;
-      if (batch.length > 0) (channels?.pass ?? emit)(batch, activations);
+      if (batch.length > 0) (channels?.pass ?? emit)(batch);
     };
     this.unsynced += weight;
     if (log === undefined) release();

@@ -173,8 +173,8 @@ export function detach(message: Message): Message {
   return message.with({ payload: new Uint8Array(message.payload) });
 }
 
-/** Sends the messages of a turn. `activation` is the ordinal of the latest one within the host. */
-export type Emit = (batch: readonly Message[], activation: number) => void;
+/** Sends the messages of a turn. */
+export type Emit = (batch: readonly Message[]) => void;
 
 /** The charge for the objects around a retained payload, and for the block that it shares with others. */
 export const MESSAGE_OVERHEAD_BYTES = 4096;

@@ -26,7 +26,7 @@ export interface Load {
   readonly commands: number;
   /** An upper limit. A short run has fewer in flight, so that a command takes a small part of a virtual second. */
   readonly inFlight: number;
-  /** The number of batches in which the commands travel. @defaultValue Enough to give every round some. */
+  /** The number of batches that the commands in flight form. @defaultValue Enough to give every round some. */
   readonly batches?: number;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Between threads, a long string or byte array travels beside its payload, by structured clone, which copies it faster
+ * Between threads, a long string or byte array is sent beside its payload, by structured clone, which copies it faster
  * than the codec could. The payload has a private tag and an index in its place:
  *
  *     store.put({ key: "a", text: longText }); // sends { key: "a", text: tag(0) }, and the list [longText]

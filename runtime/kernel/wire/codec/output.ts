@@ -37,7 +37,7 @@ class Output {
   /** The number of bytes that generated code has left to the general routine. */
   unexpectedBytes = 0;
   attachments: AttachmentList | undefined;
-  /** See outline.ts. Whoever has asked for it takes it from here. */
+  /** See outline.ts. The caller that has asked for it takes it from here. */
   outline: unknown;
   isOutlineComplete = false;
 }

@@ -69,7 +69,8 @@ class Node {
 
   send(sendings: readonly Sending[]): void {
     const batch = sendings.map(messageOf);
-    this.output.pass(batch, this.batches.push(batch));
+    this.batches.push(batch);
+    this.output.pass(batch);
   }
 
   takeReport({ returning, reports }: Receiver): void {

@@ -59,7 +59,7 @@ interface Harness {
   readonly host: ComponentHost;
   readonly storage: HeldStorage;
   readonly failures: ActivationFailure[];
-  /** The sent messages, each as activation, receiver, handler and payload. */
+  /** The sent messages, each as receiver, handler and payload. */
   readonly sent: string[];
   /** The calls made to the clock. */
   readonly timers: string[];
@@ -81,9 +81,9 @@ function createHarness(durable: readonly Uint8Array[] = []): Harness {
       set: (handler, key, milliseconds) => timers.push(`set ${handler} ${String(key)} ${String(milliseconds)}`),
       clear: (handler, key) => timers.push(`clear ${handler} ${String(key)}`),
     },
-    emit: (messages, activation) => {
+    emit: (messages) => {
       for (const { destination, handler, payload } of messages)
-        sent.push(`${String(activation)} ${destination.id} ${handler} ${JSON.stringify(decodePayload(payload))}`);
+        sent.push(`${destination.id} ${handler} ${JSON.stringify(decodePayload(payload))}`);
     },
     onFailure: (failure) => failures.push(failure),
     onDeadLetter: () => undefined,
@@ -108,7 +108,7 @@ describe("messages of a component with durable state", () => {
     deliver(vault, "save", { id: "a", amount: 1 });
     expect([vault.sent, vault.host.turns.unsynced > 0]).toEqual([[], true]);
     vault.storage.release();
-    expect([vault.sent, vault.host.turns.unsynced]).toEqual([['1 saver-1 saved {"id":"a","balance":1}'], 0]);
+    expect([vault.sent, vault.host.turns.unsynced]).toEqual([['saver-1 saved {"id":"a","balance":1}'], 0]);
   });
 
   it("wait for the records that their activation read", () => {
@@ -117,9 +117,9 @@ describe("messages of a component with durable state", () => {
     deliver(vault, "readTotal", {}, "saver-2");
     expect(vault.sent).toEqual([]);
     vault.storage.release();
-    expect(vault.sent).toEqual(['1 saver-1 saved {"id":"a","balance":1}', '2 saver-2 notified {"text":"1"}']);
+    expect(vault.sent).toEqual(['saver-1 saved {"id":"a","balance":1}', 'saver-2 notified {"text":"1"}']);
     deliver(vault, "readTotal", {});
-    expect(vault.sent.at(-1)).toBe('3 saver-1 notified {"text":"1"}');
+    expect(vault.sent.at(-1)).toBe('saver-1 notified {"text":"1"}');
   });
 
   it("wait for records that their activation depends on through volatile state", () => {
@@ -129,14 +129,14 @@ describe("messages of a component with durable state", () => {
     deliver(vault, "readCache", { saver: "saver-2" });
     expect(vault.sent).toEqual([]);
     vault.storage.release();
-    expect(vault.sent.at(-1)).toBe('3 saver-2 notified {"text":"1"}');
+    expect(vault.sent.at(-1)).toBe('saver-2 notified {"text":"1"}');
   });
 
   it("do not wait while every record is stable", () => {
     const vault = started();
     deliver(vault, "cacheTotal", {});
     deliver(vault, "readCache", { saver: "saver-2" });
-    expect(vault.sent).toEqual(['2 saver-2 notified {"text":"0"}']);
+    expect(vault.sent).toEqual(['saver-2 notified {"text":"0"}']);
   });
 
   it("leave in activation order for each receiver", () => {
@@ -145,14 +145,14 @@ describe("messages of a component with durable state", () => {
     deliver(vault, "greet", { saver: "saver-1" });
     expect(vault.sent).toEqual([]);
     vault.storage.release();
-    expect(vault.sent.map((line) => line.split(" ")[2])).toEqual(["saved", "notified"]);
+    expect(vault.sent.map((line) => line.split(" ")[1])).toEqual(["saved", "notified"]);
   });
 
   it("are released as far as each sync reaches, while activations continue", () => {
     const vault = started();
     for (const id of ["a", "b", "c"]) deliver(vault, "save", { id, amount: 1 });
     vault.storage.release(2);
-    expect(vault.sent.map((line) => line.split(" ")[0])).toEqual(["1", "2"]);
+    expect(vault.sent).toEqual(['saver-1 saved {"id":"a","balance":1}', 'saver-1 saved {"id":"b","balance":2}']);
     vault.storage.release();
     expect(vault.sent).toHaveLength(3);
   });
@@ -218,7 +218,7 @@ describe("an activation", () => {
     vault.storage.release();
     expect([vault.storage.durable.length, vault.timers.length]).toEqual([2, 1]);
     deliver(vault, "readTotal", {});
-    expect(vault.sent).toEqual(['1 saver-1 saved {"id":"a","balance":-1}', '2 saver-1 notified {"text":"-1"}']);
+    expect(vault.sent).toEqual(['saver-1 saved {"id":"a","balance":-1}', 'saver-1 notified {"text":"-1"}']);
   });
 
   it("fails when a value cannot be stored", () => {
@@ -226,7 +226,7 @@ describe("an activation", () => {
     deliver(vault, "spoil", {});
     expect(vault.failures.map(({ error }) => String(error))).toEqual([expect.stringMatching(/would hold a function/)]);
     deliver(vault, "readTotal", {});
-    expect(vault.sent).toEqual(['2 saver-1 notified {"text":"0"}']);
+    expect(vault.sent).toEqual(['saver-1 notified {"text":"0"}']);
   });
 
   it("has its records retained beyond snapshots when there is a journal", () => {
@@ -247,7 +247,7 @@ describe("a restarted host", () => {
     expect([vault.host.recovered, vault.host.startHandlers]).toEqual([false, ["open"]]);
     vault.host.start();
     vault.storage.release();
-    expect(vault.sent).toEqual(['1 saver-1 notified {"text":"open"}', '1 saver-2 notified {"text":"open"}']);
+    expect(vault.sent).toEqual(['saver-1 notified {"text":"open"}', 'saver-2 notified {"text":"open"}']);
     for (let i = 0; i < 3; i++) {
       vault = crash(vault);
       expect([vault.host.recovered, vault.host.startHandlers]).toEqual([true, ["reopen"]]);
@@ -267,13 +267,13 @@ describe("a restarted host", () => {
     const after = crash(before);
     after.host.start();
     after.storage.release();
-    expect(after.sent[0]).toBe('1 saver-1 notified {"text":"reopen with 2"}');
+    expect(after.sent[0]).toBe('saver-1 notified {"text":"reopen with 2"}');
     expect(after.timers).toEqual(["set reminded saver-1 100"]);
     deliver(after, "readCache", { saver: "saver-1" });
-    expect(after.sent.at(-1)).toBe('2 saver-1 notified {"text":""}');
+    expect(after.sent.at(-1)).toBe('saver-1 notified {"text":""}');
     deliver(after, "save", { id: "c", amount: 1 });
     after.storage.release();
-    expect(after.sent.at(-1)).toBe('3 saver-1 saved {"id":"c","balance":3}');
+    expect(after.sent.at(-1)).toBe('saver-1 saved {"id":"c","balance":3}');
   });
 });
 
@@ -286,9 +286,9 @@ describe("one-shot timers", () => {
     vault.host.expire("reminded", "x");
     expect(vault.sent).toEqual([]);
     vault.storage.release();
-    expect(vault.sent.at(-1)).toBe('3 saver-2 notified {"text":"reminder of x"}');
+    expect(vault.sent.at(-1)).toBe('saver-2 notified {"text":"reminder of x"}');
     vault.host.expire("reminded", "x");
-    expect(vault.sent.at(-1)).toBe('4 saver-2 notified {"text":"reminder of x"}');
+    expect(vault.sent.at(-1)).toBe('saver-2 notified {"text":"reminder of x"}');
   });
 
   it("are set and cleared when the handler has returned, and fire with their key", () => {

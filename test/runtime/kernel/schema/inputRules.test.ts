@@ -48,7 +48,7 @@ it.each<[string, object, string]>([
   }
 });
 
-it("judges each sender anew after it has accepted another", () => {
+it("checks each sender anew after it has accepted another", () => {
   const input = rulesAfter([VALID]);
   const wrong = encodedOf(encodePayload({}));
   const nan = encodedOf(encodePayload({ ...VALID, amount: NaN }));

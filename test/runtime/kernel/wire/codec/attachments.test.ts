@@ -42,7 +42,7 @@ describe.each<[string, unknown]>([
   const payload = around(long);
   const ordinary = encodePayload(payload);
 
-  it.each([false, true])("travels beside the payload (generated: %p)", (isGenerated) => {
+  it.each([false, true])("is sent beside the payload (generated: %p)", (isGenerated) => {
     const codec = isGenerated ? trainedOn(payload) : new MessageCodec();
     const { encoded } = codec.writeChecked(payload, ATTACHING);
     expect([encoded.end - encoded.start < 50, encoded.block.attached?.length, codec.isProven]).toEqual([

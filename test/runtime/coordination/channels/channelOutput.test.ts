@@ -105,8 +105,8 @@ const event = fc.record({
   sendings: fc.array(sending, { minLength: 1, maxLength: 4 }),
 });
 
-/** Checks a property after each event of many runs, and when the node has come to rest. */
-function always(check: (node: Node) => void, atRest: (node: Node) => void = check): void {
+/** Checks a property after each event of many runs, and when the node has settled. */
+function always(check: (node: Node) => void, atTheEnd: (node: Node) => void = check): void {
   const property = fc.property(fc.array(event, { maxLength: 60, size: "max" }), (events) => {
     const node = new Node();
     for (const { kind, to: number, sendings } of events) {
@@ -118,7 +118,7 @@ function always(check: (node: Node) => void, atRest: (node: Node) => void = chec
       check(node);
     }
     node.settle();
-    atRest(node);
+    atTheEnd(node);
   });
   fc.assert(property, { numRuns: 60, seed: 1 });
 }

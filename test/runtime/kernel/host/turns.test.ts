@@ -61,7 +61,7 @@ describe("a turn", () => {
         return sent;
       });
     expect(fill("")).toBeGreaterThan(2000);
-    expect(fill("x".repeat(2 ** 20))).toBe(8);
+    expect(fill("x".repeat(2 ** 16))).toBe(8);
   });
 });
 

@@ -163,14 +163,12 @@ it("postpones the rest of a batch of tiny requests whose replies have 2 MB each"
   reader.depth = Infinity;
   send(reader, server, "fetch", ...Array.from({ length: 400 }, () => ({})));
   await until(() => server.transport.flow.budget.hasPostponed && linkOf(server, reader).hasDelivered);
-  // A turn ends at the latest with the fifth reply, which fills its batch.
-  const { length: first } = server.received;
-  expect(first).toBeLessThanOrEqual(5);
+  expect(server.received).toHaveLength(1);
   expect(linkOf(reader, server).streams.queue.acknowledged).toBe(0);
   reader.depth = 0;
   reader.flush();
   reader.depth = Infinity;
-  await until(() => reader.received.length > first && linkOf(server, reader).hasDelivered);
-  expect(server.received.length).toBeLessThanOrEqual(first + 5);
+  await until(() => reader.received.length > 1 && linkOf(server, reader).hasDelivered);
+  expect(server.received).toHaveLength(2);
   await separate.close();
 });

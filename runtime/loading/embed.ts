@@ -82,8 +82,7 @@ export interface ServersOptions {
   readonly parts: Parts;
   readonly data: DataDirectory | undefined;
   readonly log: Log;
-  /** @param mayRunNow See {@link Receive}. */
-  readonly toClients: (messages: readonly Message[], mayRunNow?: boolean) => void;
+  readonly toClients: (messages: readonly Message[]) => void;
   /** Ends the system, because its servers have failed. */
   readonly onFailure: (error: Error) => void;
 }
@@ -160,7 +159,7 @@ class Embedded {
   async open(hosting: Hosting): Promise<void> {
     this.#servers = await hosting.open({
       ...this.#context,
-      toClients: (messages, mayRunNow) => this.#deliver(messages, mayRunNow),
+      toClients: (messages) => this.#deliver(messages),
       onFailure: (error) => this.#fail(error),
     });
   }
@@ -204,7 +203,7 @@ class Embedded {
         },
       };
     });
-    this.#clients.set(key, { client, instance, receive: (arrival, mayRunNow) => toInbox(arrival, mayRunNow) });
+    this.#clients.set(key, { client, instance, receive: (arrival) => toInbox(arrival) });
     return client;
   }
 
@@ -232,7 +231,7 @@ class Embedded {
     void this.stop(false);
   }
 
-  #deliver(messages: readonly Message[], mayRunNow = false): void {
+  #deliver(messages: readonly Message[]): void {
     const batches = new Map<Connected, Message[]>();
     // Most systems have one client, which need not be looked up again for each reply.
     let address: DeployedInstance | undefined;
@@ -250,7 +249,7 @@ class Embedded {
         batch.push(message);
       }
     }
-    for (const [{ receive }, own] of batches) receive(new MessageList(own), mayRunNow);
+    for (const [{ receive }, own] of batches) receive(new MessageList(own));
   }
 
   #freeId(role: string): string {

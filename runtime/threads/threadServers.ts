@@ -56,7 +56,7 @@ export class ThreadServers implements Servers {
       causes,
       onBatch: (batch, bytes) => {
         this.#receive(takeMessages(batch));
-        // The clients handle the messages by the next turn, and the workers may send more once they have.
+        // The clients handle the messages in the next turn, and the workers may send more once they have.
         nextTurn(() => backlogs.discharge(thread, bytes));
       },
     });
@@ -146,7 +146,7 @@ export class ThreadServers implements Servers {
   #receive(messages: readonly Message[]): void {
     const ports = this.#ports;
     const toClients = ports === undefined ? messages : messages.flatMap((message) => this.#callPort(ports, message));
-    this.#options.toClients(toClients, true);
+    this.#options.toClients(toClients);
   }
 
   /** Returns the message unless it calls a port. */

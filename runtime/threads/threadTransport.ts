@@ -47,8 +47,8 @@ export class ThreadTransport implements Transport {
     this.#links = new ThreadLinks({
       ...options,
       onBatch: (batch, bytes) => {
-        this.#charges.push({ bytes, deliveries: this.#deliveries + batch.size });
-        this.#receive(batch, true);
+        this.#receive(batch);
+        this.#charges.push({ bytes, deliveries: this.#deliveries });
       },
     });
   }
@@ -105,9 +105,9 @@ export class ThreadTransport implements Transport {
     return this.#links.threadOf(instance) === this.#options.thread;
   }
 
-  #receive(arrival: Arrival, mayRunNow = false): void {
+  #receive(arrival: Arrival): void {
     this.#deliveries += arrival.size;
-    this.#options.receive(arrival, mayRunNow);
+    this.#options.receive(arrival);
   }
 
   #pause(): void {

@@ -67,16 +67,12 @@ export class Inbox {
     this.lookahead?.clear();
   }
 
-  /** @param mayRunNow See `Receive`. */
-  push(arrived: Arrival, mayRunNow = false): void {
-    const wasIdle = !this.#isScheduled && !this.#isRunning;
+  push(arrived: Arrival): void {
     const arrival = this.lookahead === undefined ? arrived : showTo(this.lookahead, arrived);
     this.#waiting.push(arrival);
     this.#waitingSize += arrival.size;
     this.depth += arrival.size;
     this.wake();
-    // The scheduled turn takes any further batches, so a stream of them cannot keep the event loop from its timers.
-    if (mayRunNow && wasIdle) inEmptyContext(this.#turn);
   }
 
   /** Schedules a turn, to handle messages or to flush output. */
@@ -87,14 +83,10 @@ export class Inbox {
     inEmptyContext(this.#schedule);
   }
 
-  readonly #schedule = (): void => nextTurn(this.#scheduledTurn);
-
-  readonly #scheduledTurn = (): void => {
-    this.#isScheduled = false;
-    this.#turn();
-  };
+  readonly #schedule = (): void => nextTurn(this.#turn);
 
   readonly #turn = (): void => {
+    this.#isScheduled = false;
     if (!this.#isOpen) return;
     this.#isRunning = true;
     if (this.#current.length === 0) this.#takeWaiting();

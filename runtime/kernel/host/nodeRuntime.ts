@@ -140,7 +140,7 @@ export class NodeRuntime implements Backlog {
     this.#inbox = new Inbox(recipient, options.turnLimit);
     // A recording contains the replies of ports.
     this.#ports = options.replayed === undefined && options.sendsPortCalls !== true ? this.#openPorts() : undefined;
-    this.transport = options.transport((arrival, mayRunNow) => this.#inbox.push(arrival, mayRunNow));
+    this.transport = options.transport((arrival) => this.#inbox.push(arrival));
     // The peers of a replay only repeat their recorded messages, and would return no fence.
     this.fences = options.replayed === undefined ? this.#createFences() : undefined;
     this.hosts = options.instances.map((instance) => this.#createHost(instance));

@@ -72,12 +72,8 @@ export interface Transport {
   close(): Promise<void>;
 }
 
-/**
- * Passes a batch to the runtime of its receivers.
- *
- * @param mayRunNow Lets an idle runtime handle the batch before it returns. Only a callback of the event loop may set it.
- */
-export type Receive = (arrival: Arrival, mayRunNow?: boolean) => void;
+/** Passes a batch to the runtime of its receivers. */
+export type Receive = (arrival: Arrival) => void;
 
 /** Creates a transport within one thread, which hands messages over as they are. Their payloads are still encoded. */
 export function directTransport(deliver: (messages: readonly Message[]) => void): Transport {

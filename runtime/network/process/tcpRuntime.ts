@@ -26,7 +26,7 @@ export function createTcpRuntime(options: TcpRuntimeOptions): TcpRuntime {
       transport: (receive) =>
         (created[0] = new TcpTransport({
           ...options,
-          receive: (arrival) => receive(arrival),
+          receive,
           onReset,
           wake: () => runtime.wake(),
         })),

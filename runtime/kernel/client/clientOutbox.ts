@@ -9,7 +9,7 @@ import type { Encoded } from "../wire/codec/block.ts";
 import { printRejection } from "../schema/inputRules.ts";
 import { argumentListOf } from "../system/argumentLists.ts";
 import { type DeployedHandler, type DeployedRole, type Deployment, receives } from "../system/deployment.ts";
-import { routeChooserOf, targetOf, type ReferencedNode } from "../system/references.ts";
+import { routeFinderOf, targetOf, type ReferencedNode } from "../system/references.ts";
 import { findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { PayloadTooLarge } from "../wire/codec/payloadError.ts";
@@ -38,7 +38,7 @@ export class ClientOutbox {
   /** By node and message. */
   readonly #endpoints = new Map<ReferencedNode["instances"], Map<string, ClientEndpoint>>();
 
-  /** @param attaches Lets long values travel beside their messages, as they can between threads. */
+  /** @param attaches Sends long values as attachments, which only threads exchange. */
   constructor(deployment: Deployment, self: DeployedInstance, attaches: boolean) {
     this.#deployment = deployment;
     this.#self = self;
@@ -62,13 +62,13 @@ export class ClientOutbox {
   }
 
   #createEndpoint(role: DeployedRole, target: ReferencedNode, message: string): ClientEndpoint {
-    const choose = routeChooserOf(role, message);
+    const findRoute = routeFinderOf(role, message);
     const parameters = role.handlers.get(message)?.parameters;
     return {
       payloadOf: packerOf(parameters),
       route: (payload) => {
         try {
-          return this.#route(target, choose(payload), payload);
+          return this.#route(target, findRoute(payload), payload);
         } catch (error) {
           if (error instanceof PayloadTooLarge) return `its payload is too large: ${error.message}`;
           return `the message cannot be sent: ${error instanceof Error ? error.message : String(error)}`;

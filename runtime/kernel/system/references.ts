@@ -240,9 +240,9 @@ function referenceClass(role: DeployedRole): ReferenceClass {
   class RoleReference extends NodeReference {}
   const handlers = [...role.handlers.values()].filter(({ internal }) => !internal);
   for (const [message, { parameters }] of new Map(handlers.map((route) => [route.message, route]))) {
-    const choose = routeChooserOf(role, message);
+    const findRoute = routeFinderOf(role, message);
     const send: Send = function (payload) {
-      return NodeReference.send(this, choose(payload), payload);
+      return NodeReference.send(this, findRoute(payload), payload);
     };
     const value = parameters === undefined ? send : takingArguments(send, parameters);
     Object.defineProperty(RoleReference.prototype, message, { value });
@@ -273,7 +273,7 @@ export function sendPayload(reference: object, message: string, payload: unknown
 }
 
 /** Returns the function that finds the route of a payload, for a message that the role receives. */
-export function routeChooserOf(role: DeployedRole, message: string): (payload: unknown) => DeployedHandler {
+export function routeFinderOf(role: DeployedRole, message: string): (payload: unknown) => DeployedHandler {
   const routes = [...role.handlers.values()].filter((route) => !route.internal && route.message === message);
   const last = routes.at(-1) as DeployedHandler;
   const { variant } = last;

@@ -102,7 +102,7 @@ export function readReply(
 /**
  * Creates the reply to a request; undefined if the address names no instance of the asker.
  *
- * @param attaches Lets long values travel beside the reply, as they can between threads.
+ * @param attaches Sends long values as attachments, which only threads exchange.
  * @throws Error when the value is not plain data, or is too large.
  */
 export function replyTo(

@@ -46,7 +46,7 @@ export class Watermarks {
   }
 
   notePassed({ channel, sibling, count: ticket }: ChannelReport): void {
-    const feed = this.#feeds.find((one) => one.sibling === sibling && one.channel === channel);
+    const feed = this.#feeds.find((other) => other.sibling === sibling && other.channel === channel);
     if (feed !== undefined) feed.cleared = Math.max(feed.cleared, ticket);
   }
 }

@@ -53,7 +53,7 @@ export class PeerAddresses {
   /** Gives a slot to the client that `name` describes. */
   nameClient(slot: number, name: unknown): void {
     const { deployment, nodes, instances } = this.#numbering;
-    const [role, id]: readonly unknown[] = Array.isArray(name) ? name : [];
+    const [role, id]: readonly unknown[] = Array.isArray(name) ? (name as unknown[]) : [];
     const listed =
       typeof role === "string" && typeof id === "string" ? findClient(deployment, { role, id }) : undefined;
     if (listed === undefined || slot >= NAMED_CLIENTS) throw new FrameError("a name that is not that of a client");

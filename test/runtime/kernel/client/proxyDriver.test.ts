@@ -36,5 +36,5 @@ it("relays for a driver that issues operations with issueOperation", () => {
   const instance = deployment.instances.find(({ role }) => role === "Client") ?? fail();
   const emit = jest.fn();
   new ComponentHost({ parts: ALL_PARTS, deployment, instance, emit, onFailure: fail, onDeadLetter: fail }).request(0);
-  expect(emit).toHaveBeenCalledWith([expect.objectContaining({ handler: "ping" })], 1);
+  expect(emit).toHaveBeenCalledWith([expect.objectContaining({ handler: "ping" })]);
 });

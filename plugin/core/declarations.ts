@@ -21,7 +21,7 @@ import type { Analysed } from "./interpreter/results.ts";
 import type { IrFunction, Slot } from "./ir/ir.ts";
 import type { Isolation, ProgramContext } from "./memory/activation.ts";
 import type { Precision } from "./memory/precision.ts";
-import type { HeldClass } from "./interpreter/instances.ts";
+import type { ComparedCopy, HeldClass } from "./interpreter/instances.ts";
 
 export type { Analysed, FrozenConstant, Loading, Precision, TopLevel };
 
@@ -226,13 +226,4 @@ export interface Analysis extends Coverage {
   exportedConstants(): readonly Span[];
   /** @param code Returns the key function. */
   key(code: IrFunction, message: ActivationInput): AnalysedKey;
-}
-
-/** A comparison by identity of constants with a received object. */
-export interface ComparedCopy {
-  readonly span: Span;
-  /** The code that has created the constants. */
-  readonly constants: readonly Span[];
-  /** The role itself may supply the constant, as in `(m.options ?? DEFAULTS) === DEFAULTS`. */
-  readonly mayMatch: boolean;
 }

@@ -6,7 +6,7 @@ import { BOUND } from "../../decorators/binding.ts";
 import type { PortCalls, PortCallsOptions } from "../kernel/parts/asyncPart.ts";
 import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
 import type { DeployedAsk, DeployedRole, Deployment } from "../kernel/system/deployment.ts";
-import { targetOf, type Sender } from "../kernel/system/references.ts";
+import { targetOf, type MessageSender } from "../kernel/system/references.ts";
 import { describeError } from "../kernel/system/errors.ts";
 import { rejectionTo } from "../kernel/system/rejectionTo.ts";
 import { replyTo, type Request } from "../kernel/system/replies.ts";
@@ -26,7 +26,7 @@ export function isPort({ schema }: Deployment, role: string): boolean {
 }
 
 /** Creates the object that `port()` returns. */
-export function bindPort(deployment: Deployment, outbox: Sender, name: string, deadline: number): object {
+export function bindPort(deployment: Deployment, outbox: MessageSender, name: string, deadline: number): object {
   const role = deployment.roles.get(name);
   if (role === undefined || !isPort(deployment, name))
     throw new Error(`The system's schema has no port ${name}. Run riven build, and pass its output as rewritten.`);

@@ -16,7 +16,6 @@
  */
 import type { HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
-import type { ComparedCopy } from "../declarations.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf, chainOf } from "../domain/classes.ts";
 import { isWritten, mayBeConstant, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { NOTHING } from "../domain/types.ts";
@@ -180,6 +179,15 @@ export function comparedKeptCollections(instance: Instance): readonly Span[] {
     .flatMap((collection) => [collection, ...collection.elements.objects, ...collection.keys.objects])
     .filter((object) => kept.has(object) && VIEWED_KINDS.has(object.kind))
     .flatMap(({ witnesses }) => witnesses.comparedAt ?? []);
+}
+
+/** A comparison by identity of constants with a received object. */
+export interface ComparedCopy {
+  readonly span: Span;
+  /** The code that has created the constants. */
+  readonly constants: readonly Span[];
+  /** The role itself may supply the constant, as in `(m.options ?? DEFAULTS) === DEFAULTS`. */
+  readonly mayMatch: boolean;
 }
 
 /**

@@ -2,6 +2,7 @@
 import { ts } from "ts-morph";
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { nameOf, type CallGraph } from "./callGraph.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 
 /** The functions, classes and constants of the language and of Node, with their members. */
 const LIBRARY: ReadonlySet<string> = new Set([
@@ -18,11 +19,6 @@ const EXCLUDED: ReadonlySet<string> = new Set([
   ...["random", "assign", "copy", "encodeInto", "defineProperty", "defineProperties", "setPrototypeOf"],
   ...["freeze", "seal", "preventExtensions"],
 ]);
-
-/** Tests whether the language or Node declares something. */
-export function isOfStandardLibrary(declaration: ts.Node): boolean {
-  return /\/lib\.[\w.]+\.d\.ts$|\/@types\/node\//.test(declaration.getSourceFile().fileName);
-}
 
 export function isHarmlessLibrary(declaration: ts.Declaration | undefined): boolean {
   if (declaration === undefined || ts.isSourceFile(declaration) || !isOfStandardLibrary(declaration)) return false;

@@ -3,7 +3,7 @@ import { ts } from "ts-morph";
 import { isReference } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import { isTopLevel, type CallGraph } from "./callGraph.ts";
-import { isOfStandardLibrary } from "./harmless.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 
 /** Lists the top-level declarations that some code uses. It does not matter how a plain constant was computed. */
 export function reachedFrom(graph: CallGraph, roots: readonly ts.Node[]): readonly ts.Node[] {

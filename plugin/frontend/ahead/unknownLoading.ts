@@ -6,7 +6,8 @@
  * The project's own code is followed, and the harmless parts of the library are permitted. All else is unknown.
  */
 import { ts } from "ts-morph";
-import { contains, hasModifier } from "../desugar/nodes.ts";
+import { hasModifier } from "../desugar/nodes.ts";
+import { contains } from "../syntax/contains.ts";
 import { isAssigned, isReference, unwrapped } from "../syntax/references.ts";
 import { functionOf, isCallee, type CallGraph, type Invocation } from "./callGraph.ts";
 import { isCallable, isHarmlessLibrary } from "./harmless.ts";

@@ -4,7 +4,8 @@ import { ENVIRONMENT, type Arguments, type Label, type Temp } from "../../core/i
 import { returnsCode } from "../types/typeKinds.ts";
 import type { Builder } from "./builder.ts";
 import { arrayOf } from "./literals.ts";
-import { contains, isAccess, thisContainer, type MemberAccess } from "./nodes.ts";
+import { isAccess, thisContainer, type MemberAccess } from "./nodes.ts";
+import { contains } from "../syntax/contains.ts";
 import { accessKey, isSuper, loadProperty, loadSuper, readBinding } from "./accesses.ts";
 import { callOf, unwrapped } from "../syntax/references.ts";
 

@@ -56,11 +56,6 @@ export function isErased(node: ts.Node): boolean {
   return ts.isPropertyDeclaration(node) && hasModifier(node, Kind.AbstractKeyword);
 }
 
-/** Tests whether a node or one of its descendants satisfies `test`. */
-export function contains(node: ts.Node, test: (node: ts.Node) => boolean): boolean {
-  return test(node) || ts.forEachChild(node, (child) => contains(child, test)) === true;
-}
-
 /** Visits the children that are evaluated or that name a variable, which excludes types, labels and property names. */
 export function forEachOperand(node: ts.Node, visit: (child: ts.Node) => void): void {
   if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || ts.isImportEqualsDeclaration(node)) return;

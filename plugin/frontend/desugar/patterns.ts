@@ -3,7 +3,8 @@ import { ts } from "ts-morph";
 import type { Temp } from "../../core/ir/ir.ts";
 import { unwrapped } from "../syntax/references.ts";
 import type { Builder } from "./builder.ts";
-import { contains, isAccess, isVar } from "./nodes.ts";
+import { isAccess, isVar } from "./nodes.ts";
+import { contains } from "../syntax/contains.ts";
 import { assignmentTarget, propertyKey } from "./accesses.ts";
 
 type Target = ts.BindingName | ts.Expression;

@@ -11,7 +11,8 @@ import {
   lexicalSlots,
   varSlots,
 } from "./declarations.ts";
-import { contains, isErased } from "./nodes.ts";
+import { isErased } from "./nodes.ts";
+import { contains } from "../syntax/contains.ts";
 import { assign } from "./patterns.ts";
 import { terminates } from "./termination.ts";
 import { boundNames } from "../syntax/references.ts";

@@ -4,7 +4,8 @@ import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import type { Slot } from "../../core/ir/ir.ts";
 import { unwrapped } from "../syntax/references.ts";
 import type { Bindings } from "./bindings.ts";
-import { contains, isAccess, isAssignment, isUpdate, isVar } from "./nodes.ts";
+import { isAccess, isAssignment, isUpdate, isVar } from "./nodes.ts";
+import { contains } from "../syntax/contains.ts";
 
 const Kind = ts.SyntaxKind;
 

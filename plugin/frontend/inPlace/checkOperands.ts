@@ -4,7 +4,7 @@ import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { nameOf } from "../ahead/callGraph.ts";
-import { isOfStandardLibrary } from "../ahead/harmless.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isPrimitive } from "../ahead/topLevelValues.ts";
 import { callOf } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";

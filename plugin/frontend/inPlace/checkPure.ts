@@ -11,7 +11,7 @@ import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { functionOf, isCallee, nameOf, type CallGraph } from "../ahead/callGraph.ts";
 import { isInside } from "../ahead/copyCode.ts";
-import { isOfStandardLibrary } from "../ahead/harmless.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isDraw, readsClock } from "../ahead/knownInputs.ts";
 import { isVariable } from "../ahead/topLevelValues.ts";
 import { isAccess, isDynamicImport, isStatic, isUnused } from "../desugar/nodes.ts";

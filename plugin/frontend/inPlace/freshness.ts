@@ -19,7 +19,7 @@ import {
   type FunctionWithBody,
   type Invocation,
 } from "../ahead/callGraph.ts";
-import { isOfStandardLibrary } from "../ahead/harmless.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isInside } from "../ahead/copyCode.ts";
 import { isPrimitive } from "../ahead/topLevelValues.ts";
 import { isAccess, isAssignment, isStatic, type MemberAccess } from "../desugar/nodes.ts";

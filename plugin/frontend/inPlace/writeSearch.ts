@@ -10,7 +10,7 @@ import { ts } from "ts-morph";
 import { cached } from "../../model/lookUp.ts";
 import { functionOf, isCallee, isTopLevel, type CallGraph, type Invocation } from "../ahead/callGraph.ts";
 import { isInside } from "../ahead/copyCode.ts";
-import { isOfStandardLibrary } from "../ahead/harmless.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { baseOf, isAccess, isErased, isStatic, isUnused } from "../desugar/nodes.ts";
 import { CHANGING } from "../syntax/isMutated.ts";
 import { isAssigned, unwrapped } from "../syntax/references.ts";

@@ -4,7 +4,7 @@
  */
 import { ts } from "ts-morph";
 import { asDeclared } from "../config/compilerOptions.ts";
-import { contains } from "../desugar/nodes.ts";
+import { contains } from "../syntax/contains.ts";
 import { methodOf } from "./hiddenBodies.ts";
 import type { SeenSources } from "./seenSources.ts";
 

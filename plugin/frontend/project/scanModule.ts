@@ -1,6 +1,6 @@
 /** Questions about one module that its text answers, without a program. */
 import { ts } from "ts-morph";
-import { contains } from "../desugar/nodes.ts";
+import { contains } from "../syntax/contains.ts";
 
 /** A named import. Offsets refer to the text of the importing module. */
 export interface NamedImport {

@@ -7,7 +7,7 @@ import { packageOf } from "../../loader/packageOf.ts";
 import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
 import { isCallee, nameOf, type FunctionWithBody } from "../ahead/callGraph.ts";
-import { isOfStandardLibrary } from "../ahead/harmless.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import type { AheadProject } from "../inPlace/application.ts";
 import { isTestFile } from "../inPlace/checkCallers.ts";
 import { mayBePromise } from "../inPlace/readHandlers.ts";

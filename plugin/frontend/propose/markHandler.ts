@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import type { Edit } from "../../diagnostics/diagnostic.ts";
 import { isTopLevel, type CallGraph, type FunctionWithBody } from "../ahead/callGraph.ts";
-import { isOfStandardLibrary } from "../ahead/harmless.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { hasModifier, isStatic } from "../desugar/nodes.ts";
 import type { AheadProject } from "../inPlace/application.ts";
 import { resultOfHandler } from "../inPlace/readHandlers.ts";

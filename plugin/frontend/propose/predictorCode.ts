@@ -5,7 +5,7 @@ import { withLineFeeds } from "../../loader/lines.ts";
 import { cached } from "../../model/lookUp.ts";
 import { nameOf, type CallGraph, type FunctionWithBody } from "../ahead/callGraph.ts";
 import { isInside } from "../ahead/copyCode.ts";
-import { isOfStandardLibrary } from "../ahead/harmless.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { thisContainer } from "../desugar/nodes.ts";
 import { isReference, referencedSymbol } from "../syntax/references.ts";
 import type { ExtractedPure } from "./extractPure.ts";

@@ -1,6 +1,6 @@
 /** Tells by symbols and types where a compared value comes from: a constant, a look-up or an argument. */
 import { ts } from "ts-morph";
-import { contains } from "../desugar/nodes.ts";
+import { contains } from "../syntax/contains.ts";
 import { isWrapper } from "../syntax/references.ts";
 import { isOfPackage } from "./packageSearch.ts";
 import { isScalar, membersOf } from "./typeKinds.ts";

@@ -8,7 +8,7 @@
  *     cheapest(prices: readonly Price[], limit: Price): Price;        // does not
  */
 import { ts } from "ts-morph";
-import { isOfStandardLibrary } from "../ahead/harmless.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { membersOf } from "./typeKinds.ts";
 
 /** An argument that is an element, or a collection of elements. */

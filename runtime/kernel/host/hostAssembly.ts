@@ -16,7 +16,7 @@
 import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
 import { describeDurableClasses } from "../../../decorators/markers.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/schema.ts";
-import type { ContinuationScheduler, TimerChange } from "../parts/asyncPart.ts";
+import type { ContinuationScheduler } from "../parts/asyncPart.ts";
 import type { Channels, Front, Precomputed } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
 import { missingPart, requirePart } from "../parts/parts.ts";

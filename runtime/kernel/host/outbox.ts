@@ -15,7 +15,7 @@ import type { InternalChannel } from "../routing/routingTable.ts";
 import type { HostScope } from "../scope/hostScope.ts";
 import type { DeployedHandler, Deployment } from "../system/deployment.ts";
 import { framesOf } from "../system/errors.ts";
-import { NodeReference, type ReferencedNode, type Sender } from "../system/references.ts";
+import { NodeReference, type ReferencedNode, type MessageSender } from "../system/references.ts";
 import { replyTo, withRequest, type Outcome, type Request } from "../system/replies.ts";
 import { findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
@@ -44,7 +44,7 @@ interface Yielding {
   readonly end: number;
 }
 
-export class Outbox implements Sender {
+export class Outbox implements MessageSender {
   /** The sender of the current message, which forwards inherit. */
   caller: NodeReference | undefined;
   /** The request that the running code has to answer. */
@@ -254,7 +254,8 @@ export class Outbox implements Sender {
   #isCovered(target: ReferencedNode, handler: DeployedHandler, payload: unknown): boolean {
     const { channels } = this;
     const { above, broadcast, rotates } = handler;
-    if (channels === undefined || above === undefined || broadcast !== undefined || rotates === true) return false;
+    const hasFixedReceiver = broadcast === undefined && rotates !== true;
+    if (channels === undefined || above === undefined || !hasFixedReceiver) return false;
     const destination = this.#router.destinationOf(target, handler, payload, this.#forwardedSender());
     return destination !== undefined && channels.isCovered(destination, handler.name, above(payload as never));
   }

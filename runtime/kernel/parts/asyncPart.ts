@@ -8,7 +8,7 @@ import type { HostScope } from "../scope/hostScope.ts";
 import type { InitialTimers } from "../scope/initialTimers.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 import type { DeployedAsk, Deployment } from "../system/deployment.ts";
-import type { Sender } from "../system/references.ts";
+import type { MessageSender } from "../system/references.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { Message } from "../wire/message.ts";
 
@@ -16,7 +16,7 @@ export interface AsyncPart {
   /** The replacements for all globals that loaders bind, including `Promise` and the timers. */
   readonly globals: object;
   readonly Scheduler: new (options: SchedulerOptions) => ContinuationScheduler;
-  bindPort(deployment: Deployment, outbox: Sender, name: string, deadline: number): object;
+  bindPort(deployment: Deployment, outbox: MessageSender, name: string, deadline: number): object;
   openPorts(options: PortCallsOptions): PortCalls | undefined;
 }
 

@@ -59,7 +59,7 @@ export function findMethods(
 
 /** Adapts a method that takes the properties of its payload as separate arguments, if its decorator lists them. */
 export function takingPayload(method: Method, parameters: readonly string[] | undefined): Method {
-  return parameters === undefined ? method : argumentListOf(parameters).spread(method as () => unknown);
+  return parameters === undefined ? method : argumentListOf(parameters).spread(method);
 }
 
 interface Copying {

@@ -25,7 +25,7 @@ import { howToAddClients } from "./system.ts";
 import { followPath } from "../routing/fieldPaths.ts";
 
 /** Collects the messages of the running activation. */
-export interface Sender {
+export interface MessageSender {
   /** @returns the promise of the reply, if the handler has one. */
   send(target: ReferencedNode, handler: DeployedHandler, payload: unknown): unknown;
 }
@@ -43,9 +43,9 @@ export interface ReferencedNode {
 export class NodeReference {
   readonly id: string;
   readonly #target: ReferencedNode;
-  readonly #outbox: Sender;
+  readonly #outbox: MessageSender;
 
-  constructor(target: ReferencedNode, outbox: Sender) {
+  constructor(target: ReferencedNode, outbox: MessageSender) {
     this.id = target.id;
     this.#target = target;
     this.#outbox = outbox;
@@ -70,12 +70,12 @@ export class NodeReference {
 export class References {
   readonly #deployment: Deployment;
   readonly #self: DeployedNode;
-  readonly #outbox: Sender;
+  readonly #outbox: MessageSender;
   readonly #roles = new Map<string, RoleReferences>();
   /** Caches the results of {@link find}, by node number. */
   readonly #found: (NodeReference | undefined)[] = [];
 
-  constructor(deployment: Deployment, self: DeployedNode, outbox: Sender) {
+  constructor(deployment: Deployment, self: DeployedNode, outbox: MessageSender) {
     this.#deployment = deployment;
     this.#self = self;
     this.#outbox = outbox;
@@ -149,7 +149,7 @@ class RoleReferences {
   readonly #unlisted = new Map<string, NodeReference>();
   readonly #refer: (id: string) => NodeReference;
 
-  constructor(role: DeployedRole, outbox: Sender) {
+  constructor(role: DeployedRole, outbox: MessageSender) {
     const Reference = referenceClass(role);
     this.#refer = (id) => new Reference(targetOf(role, id), outbox);
     this.#role = role;
@@ -227,7 +227,7 @@ function openMembership(role: string, at: (id: string) => NodeReference): Member
   return membership;
 }
 
-type ReferenceClass = new (target: ReferencedNode, outbox: Sender) => NodeReference;
+type ReferenceClass = new (target: ReferencedNode, outbox: MessageSender) => NodeReference;
 
 /**
  * Caches one class per role. A simulation creates thousands of hosts, and a shared class keeps call sites monomorphic.

@@ -1,5 +1,4 @@
 import { MESSAGE_OVERHEAD_BYTES } from "./message.ts";
-import { bytesOf } from "./codec/block.ts";
 
 /** A queue that may grow long. `Array.shift` copies a large array, so draining 150,000 elements would take seconds. */
 export class Queue<T> {

@@ -84,7 +84,9 @@ export function directTransport(deliver: (messages: readonly Message[]) => void)
       counters.messages += messages.length;
       deliver(messages);
     },
-    flush: () => void counters.writes++,
+    flush() {
+      counters.writes++;
+    },
     close: () => Promise.resolve(),
   };
 }

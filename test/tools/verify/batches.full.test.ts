@@ -1,7 +1,12 @@
 /** The verifier catches faults in the turns and in the links that carry their batches. */
 import { type InterceptorFactory, randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 import { deploy } from "../../../runtime/index.ts";
-import { explainCounterexample, shrinkViolation, verifySystem, type VerifyOptions } from "../../../tools/verify/index.ts";
+import {
+  explainCounterexample,
+  shrinkViolation,
+  verifySystem,
+  type VerifyOptions,
+} from "../../../tools/verify/index.ts";
 import { bank, relayed } from "../../fixtures/verify/bank.ts";
 import { counters, countersByName } from "../../fixtures/verify/counters.ts";
 import { notes } from "../../fixtures/verify/notes.ts";

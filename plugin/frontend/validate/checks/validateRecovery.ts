@@ -8,7 +8,7 @@
  *     @Ask() isTop(tier: Tier) { return tier === GOLD; }       // refused: an argument is a copy
  */
 import { ts, type Node } from "ts-morph";
-import type { ComparedCopy } from "../../../core/declarations.ts";
+import type { ComparedCopy } from "../../../core/interpreter/instances.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
 import { classesOf } from "../../read/classesOf.ts";
 import { durableFields, everyFieldDeclaration } from "../../read/readFields.ts";

@@ -7,7 +7,7 @@
  */
 import { compile } from "../wire/codec/compile.ts";
 
-type AnyMethod = (this: object, ...values: unknown[]) => unknown;
+type AnyMethod = (this: object, ...values: never[]) => unknown;
 
 interface ArgumentList {
   /** Ignores surplus arguments, as a direct call does. */

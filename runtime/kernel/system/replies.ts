@@ -59,7 +59,8 @@ export function withRequest(
   { ask, asker, address }: Request,
 ): Uint8Array {
   const carried: CarriedRequest = [ask.message, asker.role, asker.id, address];
-  const answering = Object.assign(codec.read(forward, false) as object, { [REQUEST]: carried });
+  // A forward without variables has no payload.
+  const answering = { ...(codec.read(forward, false) as object | undefined), [REQUEST]: carried };
   return bytesOf(codec.write(answering, UNRESTRICTED));
 }
 

@@ -2,19 +2,19 @@
 import type { Prices } from "../measure/measurements.ts";
 
 export const PRICES: Prices = {
-  message: 0.83,
-  hundredBytes: 0.23,
+  message: 0.35,
+  hundredBytes: 1.3,
   stateOperation: 0.19,
-  timer: 0.19,
-  record: 2.9,
-  transportedMessage: 0.38,
-  transportedHundredBytes: 0.15,
-  writtenRecord: 2.2,
-  flush: 3.4,
-  loanStep: 750,
-  lentValue: 2,
-  callOnMain: 15,
-  callOnWorker: 26,
+  timer: 0.16,
+  record: 2,
+  transportedMessage: 0.078,
+  transportedHundredBytes: 0.071,
+  writtenRecord: 1.9,
+  flush: 4.1,
+  loanStep: 1300,
+  lentValue: 0.18,
+  callOnMain: 6,
+  callOnWorker: 7.3,
 };
 
 /** The number of processes of the largest system to which the prices were fitted. */

@@ -65,6 +65,9 @@ export function withMutedSinks<T>(work: () => T): T {
 /** Counts the calls of {@link omittedFunction}, because the object may catch their exceptions. */
 let refusals = 0;
 
+/** Counts the calls of sinks that have not returned yet. */
+let openCalls = 0;
+
 function wrap(target: unknown, receiver: unknown): unknown {
   const attempt = (use: (object: object) => unknown): unknown => {
     if (Object(target) !== target || Reflect.get(globalThis, MUTED) === true) return undefined;
@@ -72,11 +75,9 @@ function wrap(target: unknown, receiver: unknown): unknown {
     const { scope } = ambient;
     ambient.scope = globalThis;
     try {
-      const before = refusals;
       const result = use(target as object);
-      // No caller can await the result, so its rejection would be unhandled. Only a refusal that comes too late for
-      // the caller must be.
-      if (result instanceof Promise) result.catch(refusals === before ? discardUnlessRefusal : () => undefined);
+      // No caller can await the result, so its rejection would be unhandled.
+      if (result instanceof Promise) result.catch(() => undefined);
       return result;
     } catch {
       return undefined;
@@ -88,6 +89,7 @@ function wrap(target: unknown, receiver: unknown): unknown {
     // The compiler refuses such a call, unless it is in opaque code.
     if (args.some(isCallback)) throw new CallbackRefusal();
     const before = refusals;
+    openCalls++;
     const result = attempt((method) =>
       Reflect.apply(
         method as () => unknown,
@@ -95,6 +97,7 @@ function wrap(target: unknown, receiver: unknown): unknown {
         args.map((arg) => copy(arg)),
       ),
     );
+    openCalls--;
     if (refusals !== before) throw new CallbackRefusal();
     return result;
   };
@@ -132,12 +135,14 @@ class CallbackRefusal extends TypeError {
 
 /** Stands for a nested function. A logger only prints it, so it is no fault until the object calls it. */
 function omittedFunction(): never {
+  const refusal = new CallbackRefusal();
   refusals++;
-  throw new CallbackRefusal();
-}
-
-function discardUnlessRefusal(error: unknown): void {
-  if (error instanceof CallbackRefusal) throw error;
+  // The caller has gone on, so only an uncaught exception can tell that the function's work is lost.
+  if (openCalls === 0)
+    queueMicrotask(() => {
+      throw refusal;
+    });
+  throw refusal;
 }
 
 /** Copies data without running any code of the objects that hold it. An instance keeps only the name of its class. */

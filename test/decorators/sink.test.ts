@@ -75,6 +75,28 @@ describe("sink", () => {
     expect(work).not.toHaveBeenCalled();
   });
 
+  it("reports a nested callback that the object calls after it has returned, even if it catches the exception", async () => {
+    const work = jest.fn(() => Promise.resolve());
+    let traced: Promise<void> | undefined;
+    const run = async (options: { readonly work: () => Promise<void> }): Promise<void> => {
+      await Promise.resolve();
+      await options.work();
+    };
+    const tracer = sink({
+      trace: (options: Parameters<typeof run>[0]) => (traced = run(options).catch(() => undefined)),
+    });
+    const queue = jest.spyOn(globalThis, "queueMicrotask").mockImplementation(() => undefined);
+    try {
+      void tracer.trace({ work });
+      await traced;
+      expect(queue.mock.calls[0]?.[0]).toThrow("A sink never calls a function");
+      expect(queue).toHaveBeenCalledTimes(1);
+      expect(work).not.toHaveBeenCalled();
+    } finally {
+      queue.mockRestore();
+    }
+  });
+
   it("skips calls while sinks are muted", () => {
     const info = jest.fn();
     const log = sink({ info });

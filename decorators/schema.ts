@@ -168,8 +168,9 @@ export interface ProtocolSchema {
    */
   readonly inputClasses?: readonly string[];
   /**
-   * Returns those of {@link inputClasses} that a generated module can import. A sender needs their identity, because the
-   * application may have another class of the same name. Only the tools, which derive a schema, do without.
+   * Returns those of {@link plainClasses} and {@link inputClasses} that a generated module can import. A sender needs
+   * their identity, because the application or a package may have a class of the same name. Only the tools, which
+   * derive a schema, do without.
    */
   readonly importedClasses?: (() => readonly { readonly prototype: object }[]) | undefined;
   /** The original starts with this schema only if these are unchanged. */

@@ -106,7 +106,7 @@ export function emitComponents(
     ...(constants.length === 0 ? [] : ["constants"]),
   ];
   const digests = printSources(open, protocol, folder);
-  const inputs = options.schema?.inputClasses && chooseInputClasses(open, roleClasses);
+  const inputs = options.schema && chooseInputClasses(open, roleClasses, options.schema, sources);
   const hasServices = options.schema !== undefined && services.length > 0;
   const emitForServices = (): EmittedFile => {
     const errors = new Map([...classesOf(open)].filter(([name]) => options.schema?.errors?.includes(name)));

@@ -13,7 +13,7 @@ const TYPE = { specifier: "riven/runtime", name: "ProtocolSchema", local: "Proto
  * Emits `schema.ts`. Every run needs the schema, so this file says from which sources the whole folder was built.
  *
  * @param digests The lines that identify the sources.
- * @param inputs The classes to import, under `experimentalDecorators`.
+ * @param inputs The classes that a sender tells by their identity.
  */
 export function emitSchema(
   protocol: Protocol,

@@ -1,11 +1,12 @@
 /**
- * Chooses the classes that generated modules import under `experimentalDecorators`, so that a sender can tell them from
- * the application's classes of the same names. An import must not run code that the plain program might not run.
+ * Chooses the classes that generated modules import, so that a sender can tell them from other classes of the same
+ * names. An import must not run code that the plain program might not run.
  *
  *     import type { Signup } from "./dto.js";     // `service.ts` imports it, if that module has only declarations
  *     import type { Settings } from "../main.js"; // no module imports it, because main.js starts the application
  */
 import { ts } from "ts-morph";
+import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { evaluationOrder } from "../frontend/desugar/modules.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { inputClassesOf } from "../frontend/read/decoratedClasses.ts";
@@ -20,7 +21,13 @@ export interface InputClasses {
   readonly unloaded: readonly ts.ClassLikeDeclaration[];
 }
 
-export function chooseInputClasses(open: OpenProject, roles: readonly ts.ClassDeclaration[]): InputClasses {
+export function chooseInputClasses(
+  open: OpenProject,
+  roles: readonly ts.ClassDeclaration[],
+  schema: ProtocolSchema,
+  sources: ProgramSources,
+): InputClasses | undefined {
+  if (schema.inputClasses === undefined && schema.plainClasses === undefined) return undefined;
   const loadedWith = (nodes: readonly ts.Node[]): readonly ts.SourceFile[] =>
     evaluationOrder(
       open.program,
@@ -30,10 +37,19 @@ export function chooseInputClasses(open: OpenProject, roles: readonly ts.ClassDe
   const isLoaded = (node: ts.Node): boolean => modules.has(node.getSourceFile());
   const isInert = (file: ts.SourceFile): boolean => modules.has(file) || file.statements.every(isDeclaration);
   const classes = inputClassesOf(open);
+  // Without `experimentalDecorators`, only the sends of servers are tested.
+  if (schema.inputClasses === undefined) {
+    const loaded = classes.filter((node) => isLoaded(node) && exportedName(node, sources) !== undefined);
+    return loaded.length === 0 ? undefined : { loaded, unloaded: [] };
+  }
   return {
     loaded: classes.filter(isLoaded),
     unloaded: classes.filter((node) => !isLoaded(node) && loadedWith([node]).every(isInert)),
   };
+}
+
+function exportedName(node: ts.ClassLikeDeclaration, sources: ProgramSources): string | undefined {
+  return sources.exportName(sources.checker.getTypeAtLocation(node).symbol, node.getSourceFile());
 }
 
 function isDeclaration(statement: ts.Statement): boolean {
@@ -51,7 +67,7 @@ export function printInputClasses(
 ): string {
   const locals = classes.flatMap((node) => {
     const file = node.getSourceFile();
-    const exported = sources.exportName(sources.checker.getTypeAtLocation(node).symbol, file);
+    const exported = exportedName(node, sources);
     return exported === undefined ? [] : [imports.add(sources.pathOf(file), exported, node.name?.text ?? "Input")];
   });
   return `importedClasses: () => [${locals.join(", ")}]`;

@@ -115,7 +115,8 @@ function deployCopy(data: SystemData, modules: readonly object[], built: Rewritt
     configurations,
   }));
   const rewritten = built && withRoutesOf(built, Object.keys(membership.roles));
-  return { ...deployMembership({ system: { ...settings, roles }, rewritten }, membership), isOnThread: true };
+  const schema = { ...settings.schema, importedClasses: built?.schema?.importedClasses };
+  return { ...deployMembership({ system: { ...settings, schema, roles }, rewritten }, membership), isOnThread: true };
 }
 
 function findRole(className: string, modules: readonly object[]): NodeClass {

@@ -22,7 +22,7 @@ export function systemDataOf(deployment: Deployment, membership: Membership): Sy
     configurations: Object.fromEntries(configurations),
   }));
   const { name, checkOwnership = true } = system;
-  // A class cannot be copied. Only the application's thread needs these, because it holds the clients and the ports.
+  // A class cannot be copied. A worker finds these in its own copy of the program.
   const types = { ...schema, importedClasses: undefined };
   return { name, checkOwnership, roles, buffers: buffersIn(roles), schema: types, membership };
 }

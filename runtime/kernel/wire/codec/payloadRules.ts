@@ -47,16 +47,21 @@ export function classTestsOf(schema: ProtocolSchema | undefined): ClassTests {
   const isHiding = (prototype: object): boolean =>
     hiding.has(classNameOf(prototype)) || hasStandardDecorators(prototype);
   const hides = cached((prototype) => chainOf(prototype).some(isHiding));
-  const isRead = cached((prototype) => schema === undefined || chainOf(prototype).every(isListedAsPlain));
+  const importedAs = (name: string): readonly object[] | undefined =>
+    schema?.importedClasses?.().flatMap(({ prototype }) => (classNameOf(prototype) === name ? [prototype] : []));
+  const isNamesake = (own: object): boolean => {
+    const imported = importedAs(classNameOf(own)) ?? [];
+    return imported.length > 0 && !imported.includes(own);
+  };
+  const isKnownPlain = (prototype: object): boolean => isListedAsPlain(prototype) && !isNamesake(prototype);
+  const isRead = cached((prototype) => schema === undefined || chainOf(prototype).every(isKnownPlain));
   const isListedAsInput = (prototype: object): boolean =>
-    schema?.inputClasses?.includes(classNameOf(prototype)) ?? true;
-  const isImported = (own: object): boolean =>
-    schema?.importedClasses?.().some(({ prototype }) => prototype === own) ?? true;
-  const isInput = cached((prototype) => {
-    const chain = chainOf(prototype);
-    // The identity of a class decides that of its bases, which need not be exported.
-    return !hides(prototype) && chain.every(isListedAsInput) && chain.slice(0, 1).every(isImported);
-  });
+    schema?.inputClasses?.includes(classNameOf(prototype)) === true;
+  const isImported = (own: object): boolean => importedAs(classNameOf(own))?.includes(own) ?? true;
+  // The identity of a class decides that of its bases, which need not be exported.
+  const isKnownInput = (chain: readonly object[]): boolean =>
+    schema?.inputClasses === undefined || (chain.every(isListedAsInput) && chain.slice(0, 1).every(isImported));
+  const isInput = cached((prototype) => !hides(prototype) && isKnownInput(chainOf(prototype)));
   return { isPlain: (prototype) => isRead(prototype) && !hides(prototype), hides, isInput };
 }
 

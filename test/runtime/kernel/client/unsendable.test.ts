@@ -20,7 +20,7 @@ const MODELS = `import { Exclude, Expose } from "class-transformer";
   export class Conflict extends Error { constructor(readonly user: unknown, readonly plain: unknown) { super(); } }`;
 
 const PROTOCOL = `import { Ask, Role, peer, type Ref } from "riven";
-  import { Account } from "accounts";
+  import { Account, Plain as Namesake } from "accounts";
   import { Admin, Conflict, Grouped, Locked, Plain, Signup, User } from "./models.ts";
   interface Named { name: string }
   function Hidden(_: unknown, __: unknown): void {}
@@ -31,6 +31,7 @@ const PROTOCOL = `import { Ask, Role, peer, type Ref } from "riven";
     if (kind === "grouped") return new Grouped();
     if (kind === "standard") return new Standard();
     if (kind === "account") return new Account();
+    if (kind === "namesake") return new Namesake();
     return kind === "signup" ? new Signup() : new Plain();
   }
   function tree(depth: number): unknown { const half = depth === 0 ? 0 : tree(depth - 1); return [half, half]; }
@@ -60,7 +61,7 @@ const FILES = {
   "models.ts": MODELS,
   "packages.d.ts": `declare module "class-validator" { export const IsString: any; }
     declare module "class-transformer" { export const Exclude: any, Expose: any; }
-    declare module "accounts" { export class Account { name: string; } }`,
+    declare module "accounts" { export class Account { name: string; } export class Plain { name: string; } }`,
   "riven.plan.ts": `import { plan } from "riven";
     import { Docs } from "./protocol.ts";
     export default plan(Docs, { main: { by: "id", into: 2 } });`,
@@ -70,7 +71,11 @@ class Account {
   name = "a";
   password = "hunter2";
 }
-transformer.Exclude()(Account.prototype, "password");
+class Plain {
+  name = "a";
+  password = "hunter2";
+}
+for (const { prototype } of [Account, Plain]) transformer.Exclude()(prototype, "password");
 
 type Classes = { readonly [name: string]: NodeClass };
 type Ask = (role: string, handler: string, payload?: unknown) => Promise<unknown>;
@@ -84,7 +89,7 @@ beforeAll(() => {
   expect(errors.map(({ message }) => message)).toEqual([]);
   const compilerOptions = { experimentalDecorators: true, target: ts.ScriptTarget.ES2022 };
   const sources = { ...FILES, "models.ts": ts.transpileModule(MODELS, { compilerOptions }).outputText };
-  const packages = { "class-transformer": transformer, "class-validator": validator, accounts: { Account } };
+  const packages = { "class-transformer": transformer, "class-validator": validator, accounts: { Account, Plain } };
   const emitted = files.map(({ path, text }) => [path, text] as const);
   const modules = new ModulesInMemory([...Object.entries(sources), ...emitted], packages);
   models = modules.load("models.ts") as typeof models;
@@ -106,13 +111,15 @@ async function run(use: (ask: Ask) => Promise<void>, isRewritten = true): Promis
 }
 
 describe("an instance behind an interface", () => {
-  it.each(["user", "admin", "grouped", "standard", "account"])("is refused if it may hide a property: %s", (kind) =>
-    run(async (ask) => {
-      await expect(ask("Users", "find", { kind })).rejects.toThrow(
-        /pages\[0\]\.get\("a"\) is an instance of \w+, which has decorators/,
-      );
-      await expect(ask("Users", "tell", { kind })).rejects.toThrow("which has decorators");
-    }),
+  it.each(["user", "admin", "grouped", "standard", "account", "namesake"])(
+    "is refused if it may hide a property: %s",
+    (kind) =>
+      run(async (ask) => {
+        await expect(ask("Users", "find", { kind })).rejects.toThrow(
+          /pages\[0\]\.get\("a"\) is an instance of \w+, which has decorators/,
+        );
+        await expect(ask("Users", "tell", { kind })).rejects.toThrow("which has decorators");
+      }),
   );
 
   it.each(["plain", "signup"])("arrives as a record otherwise: %s", (kind) =>

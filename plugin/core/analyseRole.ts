@@ -57,6 +57,7 @@ import {
   comparedConstants,
   comparedCopies,
   comparedKeptCollections,
+  comparedSeparateCopies,
   fieldsWithEscapedConstants,
   fieldsWithForeignValues,
   distinguishedMethods,
@@ -339,7 +340,10 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     callsWithDurableState: durable.length === 0 ? [] : (instance.started?.calls ?? []),
     initialAliases: harmfulAliases(constructed.aliases),
     // A generated component has only some of its role's callers.
-    ...(role.state === undefined && { comparedCopies: comparedCopies(instance, isOpaque) }),
+    ...(role.state === undefined && {
+      comparedCopies: comparedCopies(instance, isOpaque),
+      comparedSeparateCopies: comparedSeparateCopies(instance),
+    }),
     sentConstants: [...(instance.sentConstants ?? [])].flatMap(({ createdAt }) => createdAt ?? []),
     comparedKeptCollections: comparedKeptCollections(instance),
     fieldsWithForeignValues: fieldsWithForeignValues(instance),

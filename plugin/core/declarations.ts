@@ -155,6 +155,8 @@ export interface AnalysedRole extends Pick<
   readonly comparedConstants: readonly Span[];
   /** Undefined for a generated component. */
   readonly comparedCopies?: readonly ComparedCopy[];
+  /** The comparisons by identity of two received objects that are never one. */
+  readonly comparedSeparateCopies?: readonly Span[];
   /** The code that has created the constants which the role may send, or return to a caller. */
   readonly sentConstants?: readonly Span[];
   /** The comparisons that may take the view of a Map or a Set for another object, if a fired timer is refreshed. */

@@ -203,6 +203,14 @@ export function comparedCopies({ comparisons }: Instance, isOpaque: boolean): re
   }));
 }
 
+/** Finds the comparisons of two received objects that are never one, although a sender may have passed one twice. */
+export function comparedSeparateCopies({
+  betweenCopies = new Map<Span, boolean>(),
+  betweenColumns = new Set(),
+}: Instance): readonly Span[] {
+  return [...betweenCopies].flatMap(([span, mayBeOne]) => (mayBeOne && !betweenColumns.has(span) ? [] : span));
+}
+
 export function fieldsWithForeignValues(instance: Instance): readonly string[] {
   return [...objectsByField(instance)].flatMap(([field, held]) =>
     held.some(({ kind, flags }) => kind === "foreign" || flags.has("pureResult")) ? field : [],

@@ -149,6 +149,10 @@ export interface Instance {
   payloads?: Map<string, Type>;
   /** The comparisons by identity that some call can make true, and the constants that meet a received object. */
   comparisons?: { readonly matching: Set<Span>; readonly withCopy: Map<Span, Set<HeapObject>> };
+  /** The comparisons by identity of two received objects, and whether those may be one object. */
+  betweenCopies?: Map<Span, boolean>;
+  /** The comparisons by identity of two different columns of one message. */
+  betweenColumns?: Set<Span>;
   /** The constants that a message or a reply may contain. */
   sentConstants?: Set<HeapObject>;
   /** The collections that handlers move out of each field; see moves.ts. */

@@ -16,7 +16,8 @@
  *   `DependenceBudget` does the same, and is marked inexact, so no rule trusts its guards or its terms.
  * - The handlers have no regions, so nothing can be sliced from them.
  *
- * If no role is rewritten, a large role does not even get a summary. Each of its handlers is then opaque.
+ * If no role is rewritten, a large role does not even get a summary, unless it compares data by identity. Each of
+ * its handlers is then opaque.
  */
 
 /**

@@ -249,6 +249,10 @@ function equality(run: Activation, operator: "===" | "==", left: Value, right: V
   if (areObjects) {
     noteComparison(run, isOneColumn ? [] : [left, right].map((side) => objectsOf(run, side)));
     noteComparedCopies(run, objectsOf(run, left), objectsOf(run, right));
+    // Columns of one named type share their description, so only their terms tell them apart.
+    const isColumn = (side: Value): boolean =>
+      side.kind === "data" && side.term.kind === "payload" && side.objects.some(isDeclaredCopy);
+    if (!isSameTerm && [left, right].every(isColumn)) (run.instance.betweenColumns ??= new Set()).add(run.span);
   }
   if (operator === "===" && (bitsOf(left) & bitsOf(right)) === 0) return terms.literal(false);
   if (isConstant(subject) && isConstant(other) && subject.term.kind === "literal") {
@@ -287,13 +291,22 @@ export function noteComparison(run: Activation, sides: readonly (readonly HeapOb
   }
 }
 
-/** Notes whether a comparison can be true, and the constants that it may compare with a received copy. */
+/** Notes whether a comparison can be true, and what it may compare with a received copy. */
 export function noteComparedCopies(run: Activation, left: readonly HeapObject[], right: readonly HeapObject[]): void {
   const { matching, withCopy } = (run.instance.comparisons ??= { matching: new Set(), withCopy: new Map() });
   const mayMatch = (a: HeapObject, b: HeapObject): boolean => [a.kind, b.kind].includes("foreign") || mayCoincide(a, b);
   if (left.some((a) => right.some((b) => mayMatch(a, b)))) matching.add(run.span);
   for (const constant of [...constantsWithCopy(left, right), ...constantsWithCopy(right, left)])
     withCopy.set(run.span, (withCopy.get(run.span) ?? new Set<HeapObject>()).add(constant));
+  if (!left.some(isDeclaredCopy) || !right.some(isDeclaredCopy)) return;
+  const between = (run.instance.betweenCopies ??= new Map<Span, boolean>());
+  const mayBeOne = left.some((object) => isDeclaredCopy(object) && right.includes(object));
+  between.set(run.span, mayBeOne || between.get(run.span) === true);
+}
+
+/** Excludes the values of the type `unknown`, which code compares because it expects primitives. */
+function isDeclaredCopy({ origin, flags }: HeapObject): boolean {
+  return origin === "message" && !flags.has("untyped");
 }
 
 function constantsWithCopy(side: readonly HeapObject[], other: readonly HeapObject[]): readonly HeapObject[] {

@@ -35,6 +35,7 @@ import { named } from "../types/describeType.ts";
 import { classifyResult, holdsCode } from "../types/typeKinds.ts";
 import { describePayload } from "../types/payloadType.ts";
 import { describeKeyInput } from "./keyInput.ts";
+import { comparesData } from "./comparesData.ts";
 import { durableObjects } from "./durableObjects.ts";
 import { findForeignFields } from "./foreignState.ts";
 import { requestedChange } from "./requestedChange.ts";
@@ -122,7 +123,8 @@ export function analyseProject(
     // Only the analysis can tell whether durable objects must be frozen.
     if (durableObjects(open, role.node).length > 0) return precision;
     const allowsOnlyFront = servers.length === 1 && findForeignFields(open, role).length > 0;
-    return needsEffects && !allowsOnlyFront ? precision : "optional";
+    if (needsEffects && !allowsOnlyFront) return precision;
+    return comparesData(open, role) ? precision : "optional";
   };
   const subjects = servers.map((declaration): Subject => ({
     ...declaration,

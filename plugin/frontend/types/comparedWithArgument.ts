@@ -1,18 +1,27 @@
-/** Classifies the comparisons by identity of a parameter, which may hold a received copy of a constant. */
+/** Classifies the comparisons by identity of a parameter, which may hold a received copy. */
 import { ts } from "ts-morph";
 import { comparedObjects, comparisonAt, sidesOf } from "./identityComparison.ts";
 import { declarationOf, isArgument, isConstant, isData, isUnspecific, rootOf } from "./operandSources.ts";
 
 /** Tests for `m.tier === GOLD` and `includes(TOP, m.tier)` in a method. */
 export function comparesArgumentWithConstant(node: ts.Node, checker: ts.TypeChecker): boolean {
-  const comparison = comparisonAt(node, checker);
-  if (comparison === undefined) return false;
-  const isObject = (type: ts.Type): boolean => isData(type) && !isUnspecific(type);
-  const sides = sidesOf(comparison).filter((side) => comparedObjects(side, comparison, checker).some(isObject));
+  const sides = sidesWithObjects(node, checker);
   const argument = sides.find((side) => isArgument(side, checker));
   const constant = sides.find((side) => isConstant(side, checker));
   if (argument === undefined || constant === undefined) return false;
   return !hasDefault(argument, checker) || isExported(constant, checker);
+}
+
+/** Tests for `m.from === m.to` and `m.members.includes(m.owner)` in a method. */
+export function comparesArguments(node: ts.Node, checker: ts.TypeChecker): boolean {
+  return sidesWithObjects(node, checker).filter((side) => isArgument(side, checker)).length > 1;
+}
+
+function sidesWithObjects(node: ts.Node, checker: ts.TypeChecker): readonly ts.Expression[] {
+  const comparison = comparisonAt(node, checker);
+  if (comparison === undefined) return [];
+  const isObject = (type: ts.Type): boolean => isData(type) && !isUnspecific(type);
+  return sidesOf(comparison).filter((side) => comparedObjects(side, comparison, checker).some(isObject));
 }
 
 function hasDefault(argument: ts.Expression, checker: ts.TypeChecker): boolean {
@@ -25,16 +34,6 @@ function isExported(constant: ts.Expression, checker: ts.TypeChecker): boolean {
   const name = checker.getSymbolAtLocation(rootOf(constant));
   if (name?.valueDeclaration === undefined) return name !== undefined; // an import
   return (ts.getCombinedModifierFlags(name.valueDeclaration) & ts.ModifierFlags.Export) !== 0;
-}
-
-/**
- * Tests for a comparison with which a general function may only save work, so that its result need not depend on it:
- *
- *     function isEqual(a: Tier, b: Tier) { return a === b || a.name === b.name; }
- */
-export function comparesParameters(node: ts.Node, checker: ts.TypeChecker): boolean {
-  const [first, second] = parametersInCondition(node, checker);
-  return first !== undefined && first.parent === second?.parent;
 }
 
 /**

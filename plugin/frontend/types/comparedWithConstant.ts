@@ -9,17 +9,8 @@
  *     a.currency === b.currency;          // compares an object, if the role stores a `currencyOf(code)`
  */
 import { ts, type Node } from "ts-morph";
-import { isWrapper } from "../syntax/references.ts";
 import { comparedTypes, comparisonAt, searchOfPackage, sidesOf } from "./identityComparison.ts";
-import {
-  fixedValueOf,
-  isAccess,
-  isConstant,
-  isPassedImport,
-  isPassedLookUp,
-  isUnspecific,
-  objectTypesOf,
-} from "./operandSources.ts";
+import { isConstant, isPassedImport, isPassedLookUp, isUnspecific, objectTypesOf } from "./operandSources.ts";
 
 export interface ConstantComparison {
   readonly node: Node;
@@ -33,10 +24,9 @@ type Find = (question: string, test: (node: Node) => boolean) => readonly Node[]
 export function comparisonsWithConstants(find: Find, checker: ts.TypeChecker): readonly ConstantComparison[] {
   const passed = find("passes on an object of a package", (node) => isPassedImport(node.compilerNode, checker));
   const lookUps = find("passes on the result of a look-up", (node) => isPassedLookUp(node.compilerNode, checker));
-  const constantsFor = ({ compilerNode }: Node): readonly ts.Node[] =>
-    (searchesOwnElement(compilerNode, checker) ? passed : [...passed, ...lookUps]).map((node) => node.compilerNode);
+  const constants = [...passed, ...lookUps].map((node) => node.compilerNode);
   return find("compares objects by identity", (node) => comparedTypes(node.compilerNode, checker).length > 0)
-    .map((node) => ({ node, types: typesComparedWithConstant(node.compilerNode, constantsFor(node), checker) }))
+    .map((node) => ({ node, types: typesComparedWithConstant(node.compilerNode, constants, checker) }))
     .filter(({ types }) => types.length > 0);
 }
 
@@ -65,20 +55,4 @@ function typesComparedWithConstant(
     .filter((call) => ts.findAncestor(node, (outer) => outer === checker.getResolvedSignature(call)?.declaration))
     .flatMap((call) => call.arguments.flatMap((argument) => objectTypesOf(argument, checker)));
   return [...reached, ...given];
-}
-
-/** Tests for `jobs.indexOf(job)` after `const job = jobs.find(…)`, which finds the restored object itself. */
-function searchesOwnElement(node: ts.Node, checker: ts.TypeChecker): boolean {
-  const { operands: [wanted] = [], searched } = comparisonAt(node, checker) ?? {};
-  const collection = searched && checker.getSymbolAtLocation(searched);
-  const value = wanted && fixedValueOf(wanted, checker);
-  const owner = value && ownerOf(value);
-  return collection !== undefined && owner !== undefined && checker.getSymbolAtLocation(owner) === collection;
-}
-
-/** Returns the `jobs` of `jobs[0]` and of `jobs.find(…)`. */
-function ownerOf(element: ts.Expression): ts.Expression | undefined {
-  if (isWrapper(element)) return ownerOf(element.expression);
-  const access = ts.isCallExpression(element) ? element.expression : element;
-  return isAccess(access) ? access.expression : undefined;
 }

@@ -26,14 +26,26 @@ function isLookUp({ expression, arguments: given }: ts.CallExpression, checker: 
   return isFunction && !takesObject && isConstant(expression, checker);
 }
 
-/** Tests for a parameter of a method, or for a part of one. */
+/** Tests for a parameter of a method, for a part or an element of one, and for a list that holds one. */
 export function isArgument(node: ts.Expression, checker: ts.TypeChecker): boolean {
   if (isWrapper(node) || isAccess(node)) return isArgument(node.expression, checker);
+  if (ts.isArrayLiteralExpression(node)) return node.elements.some((element) => isArgument(element, checker));
   const named = declarationOf(node, checker);
   const declaration = named && ts.isBindingElement(named) ? ts.walkUpBindingElementsAndPatterns(named) : named;
-  if (declaration !== undefined && ts.isParameter(declaration)) return ts.isMethodDeclaration(declaration.parent);
-  const value = fixedValueOf(node, checker);
-  return value !== undefined && isArgument(value, checker);
+  if (declaration === undefined) return false;
+  if (ts.isParameter(declaration) && ts.isMethodDeclaration(declaration.parent)) return true;
+  const value = iteratedBy(declaration) ?? fixedValueOf(node, checker);
+  // A source that does not precede the use may be circular.
+  return value !== undefined && value.end <= node.pos && isArgument(value, checker);
+}
+
+/** Returns the `list` of `for (const element of list)` and of `list.some((element) => …)`. */
+function iteratedBy(element: ts.Declaration): ts.Expression | undefined {
+  const owner = element.parent.parent as ts.Node | undefined;
+  if (owner === undefined) return undefined;
+  if (ts.isForOfStatement(owner) && owner.initializer === element.parent) return owner.expression;
+  const isCallback = ts.isParameter(element) && ts.isCallExpression(owner);
+  return isCallback && isAccess(owner.expression) ? owner.expression.expression : undefined;
 }
 
 /** Tests for a data object that a package exports, or for a part of one, unless the code only reads or copies it. */
@@ -80,7 +92,7 @@ function isTopLevel({ parent }: ts.Declaration): boolean {
 }
 
 /** Returns the initialiser of the `const` that an identifier names. */
-export function fixedValueOf(node: ts.Expression, checker: ts.TypeChecker): ts.Expression | undefined {
+function fixedValueOf(node: ts.Expression, checker: ts.TypeChecker): ts.Expression | undefined {
   const named = declarationOf(node, checker);
   const declaration = named && ts.isBindingElement(named) ? ts.walkUpBindingElementsAndPatterns(named) : named;
   if (declaration === undefined || !ts.isVariableDeclaration(declaration)) return undefined;
@@ -111,6 +123,10 @@ export function mayBeObject(type: ts.Type, checker: ts.TypeChecker): boolean {
 
 export function isUnspecific({ flags }: ts.Type): boolean {
   return (flags & (ts.TypeFlags.TypeParameter | ts.TypeFlags.Unknown | ts.TypeFlags.NonPrimitive)) !== 0;
+}
+
+export function hasMethods(type: ts.Type, checker: ts.TypeChecker): boolean {
+  return type.getProperties().some((property) => checker.getTypeOfSymbol(property).getCallSignatures().length > 0);
 }
 
 export function isData(type: ts.Type): boolean {

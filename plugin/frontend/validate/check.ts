@@ -32,6 +32,12 @@ export function handlersOf({ analysis }: Check, roles: readonly RoleCode[]): rea
   return roles.flatMap(({ role }) => [...(analysis.role(role.node)?.handlers.values() ?? [])]);
 }
 
+/** Restricts `find` to the code inside some nodes. */
+export function searchIn(units: readonly Node[], { find }: Check): Check["find"] {
+  const isInside = (node: Node): boolean => node.getAncestors().some((ancestor) => units.includes(ancestor));
+  return (question, test) => find(question, test).filter(isInside);
+}
+
 /** Finds an assignment to `this.field` outside the constructors. */
 export function assignmentTo(field: PropertyDeclaration, { classes }: RoleCode, { find }: Check): Node | undefined {
   const isTarget = (node: Node): boolean =>

@@ -21,6 +21,7 @@ import { validateAssumptions } from "./checks/validateAssumptions.ts";
 import { validateBindings, validatePeers, validateReferences } from "./checks/validateReferences.ts";
 import { validatePorts } from "./checks/validatePorts.ts";
 import { validateServices } from "./checks/validateServices.ts";
+import { validateReceivedCopies } from "./checks/validateReceivedCopies.ts";
 import { validateRecovery } from "./checks/validateRecovery.ts";
 import { validateRefresh } from "./checks/validateRefresh.ts";
 import { validateRoles } from "./checks/validateRoles.ts";
@@ -50,6 +51,7 @@ const validators: readonly LanguageCheck[] = [
   validateSinks,
   validateInstances,
   validateRecovery,
+  validateReceivedCopies,
   validateRefresh,
   validateLattices,
   validateReferences,

@@ -1,23 +1,14 @@
 /**
- * Refuses the durable fields that a restart would silently change, and the comparisons of a constant with a
- * received copy (RVN179).
+ * Refuses the durable fields that a restart would silently change (RVN179).
  *
  *     @Durable() private tier = BASIC;
  *     @Ask() isGold() { return this.tier.name === GOLD.name; } // accepted
  *     @Ask() isGold() { return this.tier === GOLD; }           // refused: the log restores a copy
- *     @Ask() isTop(tier: Tier) { return tier === GOLD; }       // refused: an argument is a copy
  */
 import { ts, type Node } from "ts-morph";
-import type { ComparedCopy } from "../../../core/interpreter/instances.ts";
-import { isSameSpan, type Span } from "../../../model/span.ts";
+import type { Span } from "../../../model/span.ts";
 import { classesOf } from "../../read/classesOf.ts";
 import { durableFields, everyFieldDeclaration } from "../../read/readFields.ts";
-import { spanOf } from "../../syntax/source/spanOf.ts";
-import {
-  comparesArgumentWithConstant,
-  comparesParameters,
-  comparesWithDefault,
-} from "../../types/comparedWithArgument.ts";
 import {
   comparisonsWithConstants,
   searchesOfPackages,
@@ -25,8 +16,7 @@ import {
 } from "../../types/comparedWithConstant.ts";
 import { createTypeDescriber } from "../../types/describeType.ts";
 import { memberType } from "../../types/ownClasses.ts";
-import type { Check, LanguageCheck } from "../check.ts";
-import type { RoleCode } from "../roleCode.ts";
+import { searchIn, type Check, type LanguageCheck } from "../check.ts";
 
 interface DurableField {
   readonly name: string;
@@ -37,10 +27,8 @@ interface DurableField {
 
 export const validateRecovery: LanguageCheck = (check) => {
   const { checker, open, analysis } = check;
-  for (const code of check.roles) {
-    const { role, units } = code;
+  for (const { role, units } of check.roles) {
     const analysed = analysis.role(role.node);
-    if (analysed?.comparedCopies !== undefined) checkReceivedCopies(code, analysed.comparedCopies, check);
     const durable = durableFields(role.node);
     const { unrestored = [], fieldsWithForeignValues = [], fieldsWithEscapedConstants = [] } = analysed ?? {};
     for (const node of everyFieldDeclaration(role.node).filter((declared) => durable.has(declared.getName()))) {
@@ -64,53 +52,6 @@ export const validateRecovery: LanguageCheck = (check) => {
     }
   }
 };
-
-/**
- * Accepts a comparison of a received object with a constant only if no sender can have the constant, and the role
- * supplies it as a default.
- */
-function checkReceivedCopies({ units, messages }: RoleCode, copies: readonly ComparedCopy[], check: Check): void {
-  const { checker, open } = check;
-  const find = searchIn(units, check);
-  const spansOf = (question: string, test: (node: ts.Node, checker: ts.TypeChecker) => boolean): readonly Span[] =>
-    find(question, ({ compilerNode }) => test(compilerNode, checker)).map((node) => spanOf(node, open.root));
-  const refused = copies.filter(({ span, constants, mayMatch }) => {
-    if (isAmong(span, spansOf("compares two parameters", comparesParameters))) return false;
-    const passable = passableConstants(check);
-    if (constants.some((constant) => isAmong(constant, passable))) return true;
-    return !mayMatch && !isAmong(span, spansOf("compares with a default", comparesWithDefault));
-  });
-  // The analysis loses an argument that unanalysed code has received, and sees no comparison inside a package.
-  const direct = searchIn(messages, check)("compares an argument with a constant", ({ compilerNode }) =>
-    comparesArgumentWithConstant(compilerNode, checker),
-  ).map((node) => spanOf(node, open.root));
-  const analysed = copies.map(({ span }) => span);
-  for (const { span } of refused) reportReceivedCopy(span, check);
-  for (const span of direct) if (!isAmong(span, analysed)) reportReceivedCopy(span, check);
-}
-
-/** Lists the constants that a sender can have, because a module exports them or a role sends them. */
-function passableConstants({ analysis, roles }: Check): readonly Span[] {
-  const sent = roles.flatMap(({ role }) => analysis.role(role.node)?.sentConstants ?? []);
-  return [...analysis.exportedConstants(), ...sent];
-}
-
-function isAmong(span: Span, spans: readonly Span[]): boolean {
-  return spans.some((other) => isSameSpan(span, other));
-}
-
-function searchIn(units: readonly Node[], { find }: Check): Check["find"] {
-  const isInside = (node: Node): boolean => node.getAncestors().some((ancestor) => units.includes(ancestor));
-  return (question, test) => find(question, test).filter(isInside);
-}
-
-function reportReceivedCopy(comparison: Span, { report }: Check): void {
-  report("RVN179", "this compares a received object with a constant by identity", comparison, {
-    label: "an argument or a reply arrives as a copy, which is not identical to the constant",
-    scenario: ["the comparison would find no match, even if the sender has passed the constant itself."],
-    help: "compare a property that identifies the constant, such as its name, or send that property instead.",
-  });
-}
 
 function reportNamedProperties({ name, at }: DurableField, { report }: Check): void {
   report("RVN179", `\`${name}\` may hold an array with named properties, such as a match`, at, {

@@ -41,6 +41,9 @@ function compileRoles(top: string, roles: readonly string[]): CompileResult {
     export declare function difference<T>(list: readonly T[], ...others: (readonly T[])[]): T[];
     export declare function concat<T>(...values: (T | readonly T[])[]): T[];
     export declare function equals<T>(a: T, b: T): boolean;
+    export declare function eq(a: any, b: any): boolean;
+    export declare function isSameCurrency(a: Currency, b: Currency): boolean;
+    export declare function merge<A, B>(a: A, b: B): A & B;
     export declare function audit(value: unknown): void;`;
   return compileProject(openInMemory({ "protocol.ts": source, "currencies.d.ts": currencies }));
 }
@@ -127,10 +130,11 @@ it("refuses a comparison with a constant of a package or of a look-up, wherever 
     paying("ALL.eur", "return isEqual(last, ALL.eur);"),
     paying("this.base", "return last === this.base;") + " private readonly base = USD;",
     paying('currencyOf("a")', 'const wanted = currencyOf("a"); return last === wanted;'),
+    paying('currencyOf("a")', "return this.paid.indexOf(this.paid[1]!) === 0;"),
   ];
   const accepted = [
     paying("USD", "return hasSameCode(last, USD) && isEqual(last.code, USD.code);"),
-    paying('{ ...USD }, currencyOf("a")', "return this.paid.indexOf(last) === 0;"),
+    paying('{ ...USD }, { ...currencyOf("a") }', "return this.paid.indexOf(last) === 0;"),
   ];
   const codesOf = (members: string, declarations = top): readonly string[] => {
     const { diagnostics } = compileRoles(declarations, [members]);
@@ -141,7 +145,7 @@ it("refuses a comparison with a constant of a package or of a look-up, wherever 
   const lookUp = `interface Currency { readonly code: string } const KNOWN = [{ code: "a" }];
     const known = pure((index: number): Currency => Reflect.get(KNOWN, index));`;
   expect(codesOf(paying("known(0)", "return last === known(0);"), lookUp)).toEqual(["RVN179"]);
-  expect(codesOf(paying("known(0)", "return this.paid.includes(last);"), lookUp)).toEqual([]);
+  expect(codesOf(paying("known(0)", "return this.paid.lastIndexOf(last) === 0;"), lookUp)).toEqual(["RVN179"]);
 });
 
 it("refuses to compare a stored part of a volatile field that the constructor creates again", () => {
@@ -206,9 +210,86 @@ it("refuses to let a package search for a stored or a received constant", () => 
     [storing("without(this.tiers, GOLD).length === 0"), "RVN179"],
     [storing("difference(this.tiers, [GOLD]).length === 0"), "RVN179"],
     [receiving("includes([GOLD], m.tier)"), "RVN179"],
-    [storing("equals(this.tiers[0], GOLD) && concat(this.tiers, GOLD).length > 1"), ""],
+    [storing("equals(this.tiers[0], GOLD)"), "RVN179"],
+    [storing("equals(this.tiers[0], { ...GOLD }) && concat(this.tiers, GOLD).length > 1"), ""],
     [storing("includes(this.tiers.map(({ name }) => name), GOLD.name) && includes([GOLD], BASIC)"), ""],
-    [receiving("includes([GOLD.name], m.tier.name) && equals(m.tier, GOLD)"), ""],
+    [receiving("includes([GOLD.name], m.tier.name) && equals(m.tier, { ...GOLD })"), ""],
+  ]);
+});
+
+it("refuses to let a package compare a constant, although its signature shows no search", () => {
+  const top = `import { eq, includes, isSameCurrency, merge, USD, type Currency } from "./currencies.js"; ${TIERS}
+    const EPOCH = new Date(0);`;
+  const testing = (
+    test: string,
+  ): string => `private tier = BASIC; @Ask() set(m: { tier: Tier }): void { this.tier = m.tier; }
+    @Ask() is(m: { tier: Tier; currency: Currency; at: Date; value: unknown }): boolean { return ${test}; }`;
+  expectErrors(top, [
+    [testing("eq(m.tier, GOLD)"), "RVN179"],
+    [testing("eq(GOLD, m.value)"), "RVN179"],
+    [testing("eq(this.tier, GOLD)"), "RVN179"],
+    [testing("includes([GOLD], this.tier)"), "RVN179"],
+    [testing("isSameCurrency(m.currency, USD)"), "RVN179"],
+    [`has(a: Tier, b: Tier): boolean { return eq(a, b); } ${testing("this.has(m.tier, GOLD)")}`, "RVN179"],
+    [testing("eq(m.tier.name, GOLD.name) && eq(m.tier, { ...GOLD }) && eq(BASIC, GOLD) && eq(m.tier, this.tier)"), ""],
+    [testing('merge(GOLD, m.tier).name === "" && eq(m.currency, GOLD) && eq(m.at, EPOCH)'), ""],
+  ]);
+});
+
+it("refuses to compare two received objects", () => {
+  const top = `import { audit } from "./currencies.js"; ${TIERS}
+    function isEqual(a: Tier, b: Tier): boolean { return a === b || (a.name === b.name && a.perks[0] === b.perks[0]); }
+    function isDeepEqual(a: any, b: any): boolean {
+      if (a === b) return true;
+      return typeof a === "object" && Object.keys(a).every((key) => isDeepEqual(a[key], b[key]));
+    }`;
+  const testing = (body: string): string =>
+    `@Ask() is(m: { a: Tier; b: Tier; all: Tier[]; x: unknown; y: unknown }): boolean { ${body} }`;
+  const helping = (body: string, second: string): string =>
+    `test(a: Tier, b: Tier): boolean { ${body} } ${testing(`return this.test(m.a, ${second});`)}`;
+  const keeping = (test: string): string => `private readonly kept: Tier[] = [];
+    @Ask() add(m: { a: Tier }): void { this.kept.push(m.a); } ${testing(`return ${test};`)}`;
+  expectErrors(top, [
+    [testing("return m.a === m.b;"), "RVN179"],
+    [testing("audit(m); const { a, b } = m; return a !== b;"), "RVN179"],
+    [testing("return m.all.includes(m.a);"), "RVN179"],
+    [testing("return [m.a].includes(m.b);"), "RVN179"],
+    [testing("return m.all.some((tier) => tier === m.a);"), "RVN179"],
+    [testing("for (const tier of m.all) if (tier === m.a) return true; return false;"), "RVN179"],
+    ['@Ask({ parameters: ["a", "b"] }) is(a: Tier, b: Tier): boolean { return a === b; }', "RVN179"],
+    [helping("return a === b;", "m.b"), "RVN179"],
+    [helping("if (a === b) return true; return false;", "GOLD"), "RVN179"],
+    [helping("return a === b || a.name > b.name;", "GOLD"), "RVN179"],
+    [keeping("this.kept.includes(m.a)"), "RVN179"],
+    [keeping("this.kept.indexOf(this.kept.find(({ name }) => name === m.a.name)!) === 0"), ""],
+    [testing("return m.a.name === m.b.name && m.x === m.y && m.a.perks.includes(m.b.name);"), ""],
+    [testing("return isEqual(m.a, m.b) && isDeepEqual(m.a, m.b) && isDeepEqual(m.a, GOLD);"), ""],
+  ]);
+});
+
+it("finds an indirect comparison in a large role", () => {
+  const steps = Array.from(
+    { length: 12 },
+    (_, i) => `const f${String(i + 1)} = (): void => { ${`f${String(i)}(); `.repeat(2)} };`,
+  );
+  const large = (test: string): string => `private n = 0; private tier = BASIC;
+    @Ask() work(_m: {}): void { const f0 = (): void => { ${"this.n++; ".repeat(60)} }; ${steps.join(" ")} f12(); }
+    @Ask() set(m: { tier: Tier }): void { this.tier = m.tier; }
+    @Ask() is(_m: {}): boolean { return ${test}; }`;
+  expectErrors(TIERS, [[large("this.tier === GOLD"), "RVN179"]]);
+  const { protocol } = compileRoles(TIERS, [large("this.tier.name === GOLD.name")]);
+  expect(protocol.roles.some(({ isSkipped }) => isSkipped)).toBe(true);
+});
+
+it("refuses an async callback inside the argument of a sink", () => {
+  const top = `import { sink } from "riven";
+    interface Tracer { trace(options: { steps: { work(): Promise<void> }[] }): Promise<void>; info(data: object): void }`;
+  const calling = (call: string): string => `private n = 0; private readonly tracer: Tracer;
+    constructor(tracer?: Tracer) { this.tracer = sink(tracer); } @Ask() go(_m: {}): void { ${call}; }`;
+  expectErrors(top, [
+    [calling("void this.tracer.trace({ steps: [{ work: async () => { this.n++; } }] })"), "RVN193"],
+    [calling("void this.tracer.trace({ steps: [{ async work() { await null; } }] })"), "RVN193"],
+    [calling("this.tracer.info({ retry: async () => { await null; } })"), ""],
   ]);
 });
 

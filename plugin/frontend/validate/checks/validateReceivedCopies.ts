@@ -1,0 +1,122 @@
+/**
+ * Refuses the comparisons by identity whose result changes because a message carries a copy (RVN179).
+ *
+ *     @Ask() isTop(tier: Tier) { return tier.name === GOLD.name; } // accepted
+ *     @Ask() isTop(tier: Tier) { return tier === GOLD; }           // refused: an argument is a copy
+ *     @Ask() isTop(tier: Tier) { return eq(tier, GOLD); }          // refused: a package may do the same
+ *     @Ask() isSame(a: Tier, b: Tier) { return a === b; }          // refused: one object arrives as two
+ */
+import { ts } from "ts-morph";
+import type { ComparedCopy } from "../../../core/interpreter/instances.ts";
+import { isSameSpan, type Span } from "../../../model/span.ts";
+import { spanOf } from "../../syntax/source/spanOf.ts";
+import {
+  comparesArguments,
+  comparesArgumentWithConstant,
+  comparesWithDefault,
+} from "../../types/comparedWithArgument.ts";
+import { isEqualityShortcut } from "../../types/equalityShortcut.ts";
+import { declarationOf, isConstant } from "../../types/operandSources.ts";
+import { pairsComparedByPackage } from "../../types/packageComparison.ts";
+import { searchIn, type Check, type LanguageCheck } from "../check.ts";
+import type { RoleCode } from "../roleCode.ts";
+
+type Test = (node: ts.Node, checker: ts.TypeChecker) => boolean;
+
+export const validateReceivedCopies: LanguageCheck = (check) => {
+  for (const code of check.roles) {
+    const { comparedCopies, comparedSeparateCopies = [] } = check.analysis.role(code.role.node) ?? {};
+    if (comparedCopies === undefined) continue;
+    checkConstants(code, comparedCopies, check);
+    checkTwoCopies(code, comparedSeparateCopies, check);
+    checkPackages(code, check);
+  }
+};
+
+/**
+ * Accepts a comparison of a received object with a constant only if no sender can have the constant, and the role
+ * supplies it as a default.
+ */
+function checkConstants({ units, messages }: RoleCode, copies: readonly ComparedCopy[], check: Check): void {
+  const refused = copies.filter(({ span, constants, mayMatch }) => {
+    if (isShortcut(span, units, check)) return false;
+    if (constants.some((constant) => isPassable(constant, check))) return true;
+    return !mayMatch && !isAmong(span, spansIn(units, "compares with a default", comparesWithDefault, check));
+  });
+  // The analysis loses an argument that unanalysed code has received, and sees no comparison inside a package.
+  const direct = spansIn(messages, "compares an argument with a constant", comparesArgumentWithConstant, check);
+  const analysed = copies.map(({ span }) => span);
+  for (const span of [...refused.map((copy) => copy.span), ...direct.filter((found) => !isAmong(found, analysed))])
+    check.report("RVN179", "this compares a received object with a constant by identity", span, {
+      label: "an argument or a reply arrives as a copy, which is not identical to the constant",
+      scenario: ["the comparison would find no match, even if the sender has passed the constant itself."],
+      help: "compare a property that identifies the constant, such as its name, or send that property instead.",
+    });
+}
+
+/** Tests whether a sender can have a constant, because a module exports it or a role may send it. */
+function isPassable(constant: Span, { analysis, roles }: Check): boolean {
+  const analysed = roles.flatMap(({ role }) => analysis.role(role.node) ?? []);
+  const isSent = analysed.some(
+    ({ isSkipped, sentConstants = [] }) => isSkipped === true || isAmong(constant, sentConstants),
+  );
+  return isSent || isAmong(constant, analysis.exportedConstants());
+}
+
+function checkTwoCopies({ units, messages }: RoleCode, analysed: readonly Span[], check: Check): void {
+  for (const span of [...analysed, ...spansIn(messages, "compares two arguments", comparesArguments, check)]) {
+    if (isReported(span, check) || isShortcut(span, units, check)) continue;
+    check.report("RVN179", "this compares two received objects by identity", span, {
+      label: "an object that is sent twice arrives as two copies",
+      scenario: ["the comparison would find no match, even if the sender has passed the same object."],
+      help: "compare a property that identifies the objects, such as an id, or send that property instead.",
+    });
+  }
+}
+
+/** The analysis loses what a package receives, so any operand but a constant or a literal counts as a copy. */
+function checkPackages({ units }: RoleCode, check: Check): void {
+  const { checker, open, report } = check;
+  const find = searchIn(units, check);
+  const isGivenConstant = (operand: ts.Expression): boolean => {
+    const parameter = declarationOf(operand, checker);
+    if (parameter === undefined || !ts.isParameter(parameter)) return false;
+    return find("is a call", ({ compilerNode }) => ts.isCallExpression(compilerNode))
+      .map(({ compilerNode }) => compilerNode)
+      .filter(ts.isCallExpression)
+      .filter((call) => checker.getResolvedSignature(call)?.declaration === parameter.parent)
+      .flatMap((call) => call.arguments[parameter.parent.parameters.indexOf(parameter)] ?? [])
+      .some((argument) => isConstant(argument, checker));
+  };
+  const mayBeCopy = (operand: ts.Expression): boolean =>
+    !isConstant(operand, checker) && !ts.isObjectLiteralExpression(operand);
+  const calls = find("lets a package compare", (node) => pairsComparedByPackage(node.compilerNode, checker).length > 0);
+  for (const call of calls) {
+    const isRefused = pairsComparedByPackage(call.compilerNode, checker).some(
+      ([a, b]) => mayBeCopy(b) && (isConstant(a, checker) || isGivenConstant(a)),
+    );
+    if (!isRefused || isReported(spanOf(call, open.root), check)) continue;
+    report("RVN179", "this lets a package compare a constant, which it may do by identity", call, {
+      label: "the other object may be a received or a restored copy",
+      scenario: ["a comparison by identity would not match the constant with its copy."],
+      help: "compare a property. If the function compares content, pass it a copy, as in `{ ...constant }`.",
+    });
+  }
+}
+
+function isShortcut(span: Span, units: RoleCode["units"], check: Check): boolean {
+  return isAmong(span, spansIn(units, "only shortens a test of equality", isEqualityShortcut, check));
+}
+
+function spansIn(units: RoleCode["units"], question: string, test: Test, check: Check): readonly Span[] {
+  const found = searchIn(units, check)(question, ({ compilerNode }) => test(compilerNode, check.checker));
+  return found.map((node) => spanOf(node, check.open.root));
+}
+
+function isReported(comparison: Span, { diagnostics }: Check): boolean {
+  return diagnostics.some(({ code, span }) => code === "RVN179" && isSameSpan(span, comparison));
+}
+
+function isAmong(span: Span, spans: readonly Span[]): boolean {
+  return spans.some((other) => isSameSpan(span, other));
+}

@@ -10,8 +10,8 @@ import { searchAnew } from "../syntax/ask.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { comparedTypes } from "../types/identityComparison.ts";
 import { hasMethods, isData } from "../types/operandSources.ts";
-import { roleCode } from "../validate/roleCode.ts";
-import { SearchedCode } from "../validate/searchedCode.ts";
+import { roleCode } from "./roleCode.ts";
+import { SearchedCode } from "./searchedCode.ts";
 
 export function comparesData({ cache, checker }: OpenProject, role: DecoratedClass): boolean {
   const isInstance = (type: ts.Type): boolean =>

@@ -8,8 +8,8 @@ import { requestedChange } from "../read/requestedChange.ts";
 import { searchAnew } from "../syntax/ask.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { comparisonsWithConstants } from "../types/comparedWithConstant.ts";
-import { roleCode } from "../validate/roleCode.ts";
-import { SearchedCode } from "../validate/searchedCode.ts";
+import { roleCode } from "../read/roleCode.ts";
+import { SearchedCode } from "../read/searchedCode.ts";
 import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
 
 /**

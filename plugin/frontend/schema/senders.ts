@@ -20,8 +20,8 @@ import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { isPeers, isRef, refTargets } from "../syntax/riven/rivenTypes.ts";
 import { roleDeclaration, roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import { decoratorCode, roleCode } from "../validate/roleCode.ts";
-import { SearchedCode } from "../validate/searchedCode.ts";
+import { decoratorCode, roleCode } from "../read/roleCode.ts";
+import { SearchedCode } from "../read/searchedCode.ts";
 import { handlersNamed, messageOf } from "../../model/variants.ts";
 
 /** A place where the code of one role sends a message. */

@@ -14,8 +14,8 @@ import { searchAnew } from "../syntax/ask.ts";
 import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import { moduleDeclaration, roleCode } from "../validate/roleCode.ts";
-import { SearchedCode } from "../validate/searchedCode.ts";
+import { moduleDeclaration, roleCode } from "../read/roleCode.ts";
+import { SearchedCode } from "../read/searchedCode.ts";
 
 export interface ServiceConstants {
   /** The declarations that the runtime must freeze, and compare between the threads. */

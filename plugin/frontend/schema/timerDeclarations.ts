@@ -5,8 +5,8 @@ import type { OpenProject } from "../project/project.ts";
 import { searchAnew } from "../syntax/ask.ts";
 import { externalName } from "../syntax/externalName.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
-import { roleCode } from "../validate/roleCode.ts";
-import { SearchedCode } from "../validate/searchedCode.ts";
+import { roleCode } from "../read/roleCode.ts";
+import { SearchedCode } from "../read/searchedCode.ts";
 
 /**
  * Lists the declarations in which a role's code schedules a callback. A bundler may treat a package as external, or give

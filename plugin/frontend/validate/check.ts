@@ -6,7 +6,7 @@ import type { ProjectAnalysis } from "../read/analyseRoles.ts";
 import type { Report } from "../reporter.ts";
 import type { Ask } from "../syntax/ask.ts";
 import { isAssigned } from "../syntax/references.ts";
-import type { RoleCode } from "./roleCode.ts";
+import type { RoleCode } from "../read/roleCode.ts";
 
 /** The context that all validators share. */
 export interface Check {

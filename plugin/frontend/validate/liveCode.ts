@@ -8,7 +8,7 @@ import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { isNotEvaluated } from "../syntax/walk.ts";
 import type { Check } from "./check.ts";
-import { moduleDeclaration } from "./roleCode.ts";
+import { moduleDeclaration } from "../read/roleCode.ts";
 
 /**
  * Returns a test for live code. A method is live if the analysis has executed it, if it has a decorator, or if live

@@ -6,7 +6,7 @@ import { roleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { isRef } from "../syntax/riven/rivenTypes.ts";
 import { spanBetween } from "../syntax/source/spanOf.ts";
 import type { Check } from "./check.ts";
-import { isMessage, type EntryMethod } from "./roleCode.ts";
+import { isMessage, type EntryMethod } from "../read/roleCode.ts";
 
 export const ONE_PAYLOAD_NOTE = "a message carries exactly one payload, and the runtime adds the sender.";
 

@@ -3,7 +3,7 @@ import type { Literal } from "../../syntax/literalOf.ts";
 import { optionOf, rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
 import { isRef } from "../../syntax/riven/rivenTypes.ts";
 import type { Check, LanguageCheck } from "../check.ts";
-import { isMessage, TRIGGERS, type RoleCode } from "../roleCode.ts";
+import { isMessage, TRIGGERS, type RoleCode } from "../../read/roleCode.ts";
 
 /** Checks the arguments and combinations of Riven's decorators (RVN120). */
 export const validateDecorators: LanguageCheck = (check) => {

@@ -11,7 +11,7 @@ import { membersOf } from "../../types/typeKinds.ts";
 import type { Check, LanguageCheck } from "../check.ts";
 import { isObjectType, parameterNames } from "../../types/parameterNames.ts";
 import { checkNamedParameters, ONE_PAYLOAD_NOTE } from "../namedParameters.ts";
-import { isMessage } from "../roleCode.ts";
+import { isMessage } from "../../read/roleCode.ts";
 
 const ROUTING_NOTE = "messages are routed by the named properties of their payload.";
 

@@ -9,7 +9,7 @@ import { lineageOf } from "../../syntax/lineage.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { Check, LanguageCheck } from "../check.ts";
-import type { RoleCode } from "../roleCode.ts";
+import type { RoleCode } from "../../read/roleCode.ts";
 
 /**
  * Checks the instances and closures that a role's state really holds, whatever its types say (RVN120, RVN180 to

@@ -4,7 +4,7 @@ import { withoutAssertions } from "../../syntax/literalOf.ts";
 import { insertBefore } from "../../syntax/source/modifierEdits.ts";
 import { latticeOf } from "../../syntax/riven/rivenTypes.ts";
 import { assignmentTo, checkEach, type Check, type LanguageCheck } from "../check.ts";
-import type { RoleCode } from "../roleCode.ts";
+import type { RoleCode } from "../../read/roleCode.ts";
 
 /** Checks that each lattice is created by the initializer of its own readonly field (RVN144). */
 export const validateLattices: LanguageCheck = (check) => {

@@ -4,7 +4,7 @@ import { rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { addModifier, hide } from "../../syntax/source/modifierEdits.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import type { Check, LanguageCheck } from "../check.ts";
-import { hasTrigger, type RoleCode } from "../roleCode.ts";
+import { hasTrigger, type RoleCode } from "../../read/roleCode.ts";
 import { isAssigned } from "../../syntax/references.ts";
 import { declaredFields, type FieldNode } from "../../read/readFields.ts";
 

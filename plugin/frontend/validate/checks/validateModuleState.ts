@@ -1,7 +1,7 @@
 import { Node, type VariableDeclaration } from "ts-morph";
 import { isEvaluated, symbolOf } from "../../syntax/declarationOf.ts";
 import type { LanguageCheck } from "../check.ts";
-import { isAtTop } from "../roleCode.ts";
+import { isAtTop } from "../../read/roleCode.ts";
 
 /** Reports mutable module variables that a role uses (RVN108). */
 export const validateModuleState: LanguageCheck = ({ find, analysis, report }) => {

@@ -19,7 +19,7 @@ import { checkEach, type Check, type LanguageCheck } from "../check.ts";
 import { findPureCode } from "../liveCode.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { restrictionOn } from "../outsideWorld.ts";
-import { moduleDeclaration, isAtTop } from "../roleCode.ts";
+import { moduleDeclaration, isAtTop } from "../../read/roleCode.ts";
 
 /** Reports clocks, randomness, I/O, locale dependence and dynamic code (RVN102 to RVN105, RVN128). */
 export const validateOutsideWorld: LanguageCheck = (check) => {

@@ -19,7 +19,7 @@ import { isEqualityShortcut } from "../../types/equalityShortcut.ts";
 import { declarationOf, isConstant } from "../../types/operandSources.ts";
 import { pairsComparedByPackage } from "../../types/packageComparison.ts";
 import { searchIn, type Check, type LanguageCheck } from "../check.ts";
-import type { RoleCode } from "../roleCode.ts";
+import type { RoleCode } from "../../read/roleCode.ts";
 
 type Test = (node: ts.Node, checker: ts.TypeChecker) => boolean;
 

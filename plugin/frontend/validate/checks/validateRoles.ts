@@ -1,7 +1,7 @@
 import { Node, SyntaxKind, type ClassDeclaration } from "ts-morph";
 import { addModifier, insertBefore } from "../../syntax/source/modifierEdits.ts";
 import type { Check, LanguageCheck } from "../check.ts";
-import type { RoleCode } from "../roleCode.ts";
+import type { RoleCode } from "../../read/roleCode.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
 const EXTERNAL_NOTE = "an external role only lists the messages that it receives; the application implements it.";

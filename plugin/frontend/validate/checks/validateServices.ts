@@ -5,7 +5,7 @@ import { findImport } from "../../project/scanModule.ts";
 import { rivenCall } from "../../syntax/riven/rivenName.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { Check, LanguageCheck } from "../check.ts";
-import type { RoleCode } from "../roleCode.ts";
+import type { RoleCode } from "../../read/roleCode.ts";
 
 export const validateServices: LanguageCheck = (check) => {
   const services = check.roles.filter(({ role }) => role.isService);

@@ -3,7 +3,7 @@ import { timerNames } from "../../read/readFields.ts";
 import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
 import { isBinding, rivenCall } from "../../syntax/riven/rivenName.ts";
 import { handlersOf, type Check, type LanguageCheck } from "../check.ts";
-import type { EntryMethod, RoleCode } from "../roleCode.ts";
+import type { EntryMethod, RoleCode } from "../../read/roleCode.ts";
 
 const KEY_NOTE = "a timer passes its handler only the key with which it was set.";
 

@@ -6,7 +6,7 @@ import { refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { typeErrorsIn } from "../../incremental/cachedErrors.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { LanguageCheck } from "../check.ts";
-import { hasTrigger } from "../roleCode.ts";
+import { hasTrigger } from "../../read/roleCode.ts";
 import { describeTypeError } from "../../reporter.ts";
 
 /** Further errors usually follow from the first few. */

@@ -19,7 +19,7 @@ import { checkEach, type Check, type LanguageCheck } from "../check.ts";
 import { findLiveCode } from "../liveCode.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
 import { classesIn, comesFromSink, isBehaviour, notHoldable, notPlain, type NotPlain } from "../../syntax/plainData.ts";
-import { isMessage, type RoleCode } from "../roleCode.ts";
+import { isMessage, type RoleCode } from "../../read/roleCode.ts";
 import { holdsCode } from "../../types/typeKinds.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";

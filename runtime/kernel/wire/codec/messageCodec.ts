@@ -178,13 +178,11 @@ export class MessageCodec {
   }
 }
 
-/** Below this size, decoding a payload is faster than completing its outline. */
-const SMALL_PAYLOAD = 256;
-
 /** A payload that has just been encoded, and is decoded only as far as the sender reads it. */
 class OutlinedPayload {
   readonly #codec: MessageCodec;
   readonly #outline: unknown;
+  #payload: unknown;
   #decoded: unknown;
 
   constructor(
@@ -197,14 +195,8 @@ class OutlinedPayload {
   }
 
   get payload(): unknown {
-    const { block, start, end } = this.encoded;
-    return end - start + block.attachedBytes < SMALL_PAYLOAD
-      ? this.#decode()
-      : completed(this.#outline, () => this.#decode());
-  }
-
-  #decode(): unknown {
-    return (this.#decoded ??= this.#codec.read(this.encoded, false));
+    this.#payload ??= completed(this.#outline, () => (this.#decoded ??= this.#codec.read(this.encoded, false)));
+    return this.#payload;
   }
 }
 

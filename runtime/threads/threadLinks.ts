@@ -7,8 +7,9 @@ import { serverInstances } from "../kernel/system/membership.ts";
 import { UNLISTED, type DeployedInstance } from "../kernel/wire/address.ts";
 import type { Message } from "../kernel/wire/message.ts";
 import { MESSAGE_BYTES, type Backlogs } from "./backlogs.ts";
+import { Poller } from "./poller.ts";
 import type { Arrival } from "../kernel/wire/arrival.ts";
-import { sizeOf } from "../kernel/wire/codec/attachments.ts";
+import { receiveAttachments, releaseAttachments, sizeOf } from "../kernel/wire/codec/attachments.ts";
 import { ByteBlock } from "../kernel/wire/codec/block.ts";
 import { LENGTH_BYTES } from "../kernel/batches/batchFormat.ts";
 import { type Numbering, numberingOf, type CauseSlots } from "../kernel/batches/numbering.ts";
@@ -45,6 +46,8 @@ export class ThreadLinks {
   readonly #workers: number;
   readonly #numbering: Numbering;
   readonly #writers: readonly (BatchWriter | undefined)[];
+  readonly #poller = new Poller();
+  #unflushedMessages = 0;
   #posted = 0;
 
   constructor(options: ThreadLinksOptions) {
@@ -53,6 +56,7 @@ export class ThreadLinks {
     this.#workers = ports.length - 1;
     const numbering = numberingOf(deployment, deployment.instances);
     const numbers = [UNLISTED, ...numbering.local];
+    // `threadOf` needs it.
     this.#numbering = numbering;
     this.#numbering = {
       ...numbering,
@@ -73,6 +77,7 @@ export class ThreadLinks {
   append(message: Message): void {
     (this.#writers[this.threadOf(message.destination.number)] as BatchWriter).append(message);
     this.unflushedBytes += message.size + MESSAGE_BYTES;
+    this.#unflushedMessages++;
   }
 
   /** Returns the number of batches that it has posted since the last call. */
@@ -80,7 +85,9 @@ export class ThreadLinks {
     if (this.unflushedBytes === 0) return 0;
     for (const writer of this.#writers) writer?.seal();
     const posted = this.#posted;
-    this.unflushedBytes = this.#posted = 0;
+    // The messages of a larger batch share the cost of waking a thread.
+    if (this.#unflushedMessages === 1) this.#poller.expectArrival();
+    this.unflushedBytes = this.#unflushedMessages = this.#posted = 0;
     return posted;
   }
 
@@ -98,7 +105,9 @@ export class ThreadLinks {
       },
     };
     port.on("message", (posted: Posted) => {
-      const [frame, attachments] = ArrayBuffer.isView(posted) ? [posted] : posted;
+      this.#poller.noteArrival();
+      const frame = ArrayBuffer.isView(posted) ? posted : posted[0];
+      const attachments = ArrayBuffer.isView(posted) ? undefined : posted[1].map(receiveAttachments);
       const batch = new ReceivedBatch(source, new ByteBlock(frame), LENGTH_BYTES, frame.length, ignore, attachments);
       onBatch(batch, chargeOf(frame, batch.size, attachments));
     });
@@ -110,6 +119,7 @@ export class ThreadLinks {
       // The batch is copied. After the first transfer, V8 would test each access to any typed array of this thread for a
       // detached buffer, which slows the author's code and its packages.
       port.postMessage((attachments === undefined ? frame : [frame, attachments]) satisfies Posted);
+      attachments?.forEach(releaseAttachments);
     });
   }
 }

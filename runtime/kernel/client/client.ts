@@ -447,7 +447,7 @@ export class ApplicationClient<C> implements Client<C> {
       call.onSettled(() => calls.delete(key));
     }
     if (resend === undefined) return;
-    call.repeats = true;
+    call.makeRepeatable();
     const repeater = setInterval(() => this.#transmit(call), Math.min(resend, LONGEST_TIMEOUT));
     call.onSettled(() => clearInterval(repeater));
   }

@@ -11,6 +11,7 @@ import type { Outcome } from "../system/replies.ts";
 import { traceOf } from "../host/fragmentSpans.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
 import type { DeployedNode } from "../wire/address.ts";
+import { encodedOf } from "../wire/codec/block.ts";
 import { ExtendedMessage } from "../wire/message.ts";
 import type { Routed } from "./clientOutbox.ts";
 
@@ -69,6 +70,12 @@ export class PendingCall extends ExtendedMessage {
   reroute(from: DeployedNode, { destination, handler }: Routed): this {
     [this.from, this.destination, this.handler, this.route] = [from, destination, handler.name, handler];
     return this;
+  }
+
+  /** Must precede the first transmission, which would use up the attachments. */
+  makeRepeatable(): void {
+    this.repeats = true;
+    ({ block: this.block, start: this.start, end: this.end } = encodedOf(this.payload));
   }
 
   onSettled(release: () => void): void {

@@ -71,6 +71,25 @@ describe("a service on threads", () => {
     expect([await restarted.balance(from), await restarted.balance(to)]).toEqual([4 - ACCOUNTS.length, 6]);
   });
 
+  it("shows neither a caller nor a method the other's changes to a long byte array", async () => {
+    const tickets = await openTickets();
+    const blank = new Uint8Array(5000);
+    const cards: Uint8Array[] = [];
+    // The later rounds use the shared memory of the earlier ones.
+    for (const [index, name] of ACCOUNTS.entries()) {
+      blank.fill(index);
+      const calls = [tickets.punched(name, blank), tickets.punched(name, blank)];
+      blank.fill(99);
+      cards.push(...(await Promise.all(calls)));
+      expect(new Set(blank)).toEqual(new Set([99]));
+    }
+    expect(cards.map((card) => [card[0], ...new Set(card.subarray(1)), card.buffer.byteLength])).toEqual(
+      ACCOUNTS.flatMap((_, index) => [1, 2].map((punches) => [index + punches, index, blank.length])),
+    );
+    for (const card of cards) card.fill(99);
+    expect([...(await tickets.punched("account-0", blank)).subarray(0, 2)]).toEqual([3, 0]);
+  });
+
   it("rejects with the class, the data and the author's line of an error, and does not log it", async () => {
     const bank = await openBank();
     const error = await failureOf(bank.deposit("ada", -7));

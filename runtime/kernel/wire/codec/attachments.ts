@@ -1,12 +1,13 @@
 /**
- * Between threads, a long string or byte array is sent beside its payload, by structured clone, which copies it faster
- * than the codec could. The payload has a private tag and an index in its place:
+ * Between threads, a long string or byte array is sent beside its payload, by structured clone or as a shared copy,
+ * which is faster than the codec. The payload has a private tag and an index in its place:
  *
  *     store.put({ key: "a", text: longText }); // sends { key: "a", text: tag(0) }, and the list [longText]
  *
  * The tags never reach a socket or a log, and a decoder without the list refuses them.
  */
 import { BYTES, headOf, MAJOR_BITS, ONE_BYTE_HEAD, TAG, TAG_BUFFER, TEXT, UNSIGNED } from "./heads.ts";
+import { isSharedCopy, surrender, takeOver } from "./sharedCopies.ts";
 import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
 
 export type Attachment = string | Uint8Array;
@@ -49,6 +50,21 @@ export class AttachmentList {
   }
 }
 
+/**
+ * Must follow the posting of a list. Its shared copies will be overwritten, so they leave the list, and a message that
+ * has any can be posted only once.
+ */
+export function releaseAttachments(attached: readonly Attachment[]): void {
+  const copies = attached.filter(isSharedCopy);
+  for (const copy of copies) surrender(copy);
+  if (copies.length > 0) (attached as Attachment[]).length = 0;
+}
+
+/** Returns a list that has been posted to this thread, without shared memory. */
+export function receiveAttachments(posted: readonly Attachment[]): readonly Attachment[] {
+  return posted.map((value) => (isSharedCopy(value) ? takeOver(value) : value));
+}
+
 /** Returns the ordinary encoding of a payload with attachments. It leaves the cursors of the codec alone. */
 export function inlined(payload: Uint8Array, attached: readonly Attachment[]): Uint8Array {
   const pieces: Uint8Array[] = [];
@@ -65,7 +81,9 @@ export function inlined(payload: Uint8Array, attached: readonly Attachment[]): U
     const argument = readArgument();
     if (major === BYTES || major === TEXT) position += argument;
     if (major !== TAG || !isAttachmentTag(argument)) continue;
-    pieces.push(payload.subarray(copied, start), ...encodingOf(argument, attached[readArgument()] ?? ""));
+    const value = attached[readArgument()];
+    if (value === undefined) throw new Error("A payload lacks one of its attachments.");
+    pieces.push(payload.subarray(copied, start), ...encodingOf(argument, value));
     copied = position;
   }
   pieces.push(payload.subarray(copied));

@@ -12,6 +12,7 @@ import {
 import { TAG_DATE } from "./dates.ts";
 import { BYTES, FLOAT, NEGATIVE, ONE_BYTE_HEAD, TAG, TAG_BUFFER, TEXT, UNSIGNED } from "./heads.ts";
 import { attach, out, reserve } from "./output.ts";
+import { copyToShare } from "./sharedCopies.ts";
 import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
 
 /** Up to these lengths, a loop is faster than a native call. */
@@ -87,9 +88,8 @@ export function writeDate(position: number, value: Date): number {
 /** Writes a `Uint8Array` or a `Buffer`. */
 export function writeByteArray(position: number, value: Uint8Array): number {
   const isBuffer = Buffer.isBuffer(value);
-  // The sender may change its array afterwards, and structured clone would copy all of the array's buffer.
   if (isAttached(value))
-    return writeAttached(position, isBuffer ? TAG_ATTACHED_BUFFER : TAG_ATTACHED_BYTES, new Uint8Array(value));
+    return writeAttached(position, isBuffer ? TAG_ATTACHED_BUFFER : TAG_ATTACHED_BYTES, copyToShare(value));
   return writeBytes(isBuffer ? writeHead(position, TAG, TAG_BUFFER) : position, value);
 }
 

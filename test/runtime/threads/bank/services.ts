@@ -70,6 +70,7 @@ const sign = pure((secret: Uint8Array, text: string): string =>
 export class Tickets {
   private readonly clerk = port<Clerk>("clerk");
   private readonly counts = new Map<string, number>();
+  private readonly cards = new Map<string, Uint8Array>();
 
   constructor(private readonly settings: { readonly secret: Uint8Array }) {}
 
@@ -77,6 +78,14 @@ export class Tickets {
     const count = (this.counts.get(name) ?? FIRST_TICKET - 1) + 1;
     this.counts.set(name, count);
     return count;
+  }
+
+  /** Keeps the first card of each name, and changes it at every call. */
+  @Ask() punched(name: string, blank: Uint8Array): Uint8Array {
+    const card = this.cards.get(name) ?? blank;
+    this.cards.set(name, card);
+    card[0] = (card[0] ?? 0) + 1;
+    return card;
   }
 
   @Ask() signed(name: string): string {

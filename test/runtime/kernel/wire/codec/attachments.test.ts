@@ -1,3 +1,4 @@
+import { receiveAttachments, releaseAttachments } from "../../../../../runtime/kernel/wire/codec/attachments.ts";
 import { ByteBlock, bytesOf, type Encoded } from "../../../../../runtime/kernel/wire/codec/block.ts";
 import { MessageCodec } from "../../../../../runtime/kernel/wire/codec/messageCodec.ts";
 import { encodePayload } from "../../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
@@ -88,4 +89,54 @@ it("shows a decoding neither the changes of the sender, nor those of an earlier 
   expect(isEqual(codec.read(encoded) as Uint8Array, new Uint8Array(LONG))).toBe(true);
   const once = transferred(encoded, true);
   expect(codec.read(once)).toBe(once.block.attached?.[0]);
+});
+
+describe("the shared copy of a byte array", () => {
+  const codec = new MessageCodec();
+  const write = (byte: number, length = 3 * LONG): Encoded => ({
+    ...codec.write(new Uint8Array(length).fill(byte), ATTACHING),
+  });
+  const memoryOf = ({ block }: Encoded): ArrayBufferLike | undefined =>
+    (block.attached?.[0] as Uint8Array | undefined)?.buffer;
+  const describeBytes = (value: unknown): readonly unknown[] => {
+    const bytes = value as Uint8Array;
+    return [...new Set(bytes), bytes.buffer.byteLength, bytes.buffer instanceof SharedArrayBuffer];
+  };
+
+  /** Returns the function with which the receiver takes the array. */
+  function post({ block: { attached = [] } }: Encoded): () => unknown {
+    const posted = [...attached];
+    releaseAttachments(attached);
+    return () => receiveAttachments(posted)[0];
+  }
+
+  it("is overwritten only after it has been posted and received", () => {
+    const [waiting, first] = [write(1), write(2)];
+    const memory = memoryOf(first);
+    const receiveFirst = post(first);
+    const receiveSecond = post(write(3));
+    const received = receiveFirst();
+    const third = write(4, 3 * LONG - 1);
+    expect(memoryOf(third)).toBe(memory);
+    expect([codec.read(waiting), received, receiveSecond(), post(third)()].map(describeBytes)).toEqual([
+      [1, 3 * LONG, false],
+      [2, 3 * LONG, false],
+      [3, 3 * LONG, false],
+      [4, 3 * LONG - 1, false],
+    ]);
+  });
+
+  it("cannot be read by its sender once it has been posted", () => {
+    const encoded = write(1);
+    post(encoded)();
+    expect(() => codec.read(encoded)).toThrow("an attachment is missing");
+    expect(() => bytesOf(encoded)).toThrow("lacks one of its attachments");
+  });
+
+  it("gives way to an ordinary copy when too much memory is shared", () => {
+    const length = 2 ** 22;
+    const written = Array.from({ length: 9 }, (_, index) => write(index, length));
+    expect(written.filter((encoded) => memoryOf(encoded) instanceof SharedArrayBuffer).length).toBeLessThan(9);
+    expect(written.map((encoded) => (post(encoded)() as Uint8Array).at(-1))).toEqual([...written.keys()]);
+  });
 });

@@ -7,7 +7,7 @@
 import type { KeyValue, RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "a36a7a4b91719a59",
+  messages: "541c3ae2c63167cd",
   roles: {
     Bank: {
       components: {
@@ -41,10 +41,11 @@ export const routing: RoutingTable = {
     },
     Tickets: {
       components: {
-        main: { partitions: 2, partitioned: true, continues: true, state: { counts: { at: [0] } } },
+        main: { partitions: 2, partitioned: true, continues: true, state: { counts: { at: [0] }, cards: { at: [0] } } },
       },
       handlers: {
         next: { component: "main", key: (m: { name: string }) => m.name, by: "m.name" },
+        punched: { component: "main", key: (m: { name: string }) => m.name, by: "m.name" },
         signed: { component: "main", key: (m: { name: string }) => m.name, by: "m.name" },
         approved: { component: "main", key: (m: { name: string }) => m.name, by: "m.name" },
         approvedAtOnce: { component: "main", key: (m: { name: string }) => m.name, by: "m.name" },
@@ -53,4 +54,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum de59bb0c
+// riven checksum 9328a667

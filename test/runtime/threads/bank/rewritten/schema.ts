@@ -11,7 +11,7 @@ export const schema: ProtocolSchema = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "test/runtime/threads/bank/services.ts": "309d97824821326c",
+      "test/runtime/threads/bank/services.ts": "234336b948abbf6b",
     },
   },
   "roles": {
@@ -106,6 +106,18 @@ export const schema: ProtocolSchema = {
           "reply": {"kind": "number"},
           "senders": ["Client"]
         },
+        "punched": {
+          "payload": {
+            "kind": "object",
+            "properties": [
+              {"name": "name", "schema": {"kind": "string"}},
+              {"name": "blank", "schema": {"kind": "typedArray", "name": "Uint8Array"}}
+            ]
+          },
+          "parameters": ["name", "blank"],
+          "reply": {"kind": "typedArray", "name": "Uint8Array"},
+          "senders": ["Client"]
+        },
         "signed": {
           "payload": {"kind": "object", "properties": [{"name": "name", "schema": {"kind": "string"}}]},
           "parameters": ["name"],
@@ -150,13 +162,19 @@ export const schema: ProtocolSchema = {
     "Bank.depositSoon": ["frozen"],
     "Bank.refuse": ["frozen"],
     "Tickets.next": ["frozen"],
+    "Tickets.punched": ["frozen"],
     "Tickets.signed": ["frozen"],
     "Tickets.approved": ["frozen"],
     "Tickets.approvedAtOnce": ["frozen"]
   },
   "errors": ["Overdrawn"],
   "plan": {
-    "payloads": {"Bank.depositSoon": ["closed"], "Tickets.approved": ["closed"], "Tickets.approvedAtOnce": ["closed"]}
+    "payloads": {
+      "Bank.depositSoon": ["closed"],
+      "Tickets.punched": ["closed"],
+      "Tickets.approved": ["closed"],
+      "Tickets.approvedAtOnce": ["closed"]
+    }
   }
 };
-// riven checksum 90cdb106
+// riven checksum d09715a0

@@ -4,9 +4,9 @@
  *
  * Component `main` of role `Tickets`.
  *
- * Co-hashing: Each message to `main` accesses only state that belongs to its routing key: `next`, `signed`,
- * `approved` and `approvedAtOnce` are routed by `name`.
- * - Every access to `counts` uses the routing key as its first key.
+ * Co-hashing: Each message to `main` accesses only state that belongs to its routing key: `punched`, `next`,
+ * `signed`, `approved` and `approvedAtOnce` are routed by `name`.
+ * - Every access to `cards` and `counts` uses the routing key as its first key.
  */
 import { createHmac } from "node:crypto";
 import { Ask, port, pure } from "riven";
@@ -25,6 +25,7 @@ const sign = pure((secret: Uint8Array, text: string): string =>
 export class TicketsMain {
   private readonly clerk = port<Clerk>("clerk");
   private readonly counts = new Map<string, number>();
+  private readonly cards = new Map<string, Uint8Array>();
 
   constructor(private readonly settings: { readonly secret: Uint8Array }) {}
 
@@ -32,6 +33,14 @@ export class TicketsMain {
     const count = (this.counts.get(name) ?? FIRST_TICKET - 1) + 1;
     this.counts.set(name, count);
     return count;
+  }
+
+  /** Keeps the first card of each name, and changes it at every call. */
+  @Ask() punched(name: string, blank: Uint8Array): Uint8Array {
+    const card = this.cards.get(name) ?? blank;
+    this.cards.set(name, card);
+    card[0] = (card[0] ?? 0) + 1;
+    return card;
   }
 
   @Ask() signed(name: string): string {
@@ -48,5 +57,5 @@ export class TicketsMain {
     return `${await this.clerk.approve(name)} ${String(count)}`;
   }
 }
-// riven checksum 074db347
+// riven checksum 064592e3
 //# sourceMappingURL=tickets.main.ts.map

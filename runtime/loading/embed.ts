@@ -3,6 +3,7 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import type { DataDirectory } from "../durable/durability/dataDirectory.ts";
 import { ApplicationClient, type Client } from "../kernel/client/client.ts";
 import { leaveBuiltInsUnlocked } from "../kernel/host/builtIns.ts";
+import { UNLIMITED_TURN } from "../kernel/host/turnLimit.ts";
 import { NodeRuntime } from "../kernel/host/nodeRuntime.ts";
 import type { Parts } from "../kernel/parts/parts.ts";
 import { roleOf } from "../kernel/routing/roleHandlers.ts";
@@ -185,7 +186,7 @@ class Embedded {
         log: () => undefined,
         onRefused: hooks.onRefused,
         // A client only hands its messages to the application, which costs less than reading a clock of CPU time.
-        turnLimit: () => () => false,
+        turnLimit: () => UNLIMITED_TURN,
         transport: (receive) => {
           toInbox = receive;
           return servers.createTransport(hooks.onAdmitted);

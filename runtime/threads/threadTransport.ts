@@ -56,11 +56,12 @@ export class ThreadTransport implements Transport {
   readonly turnLimit: TurnLimit = () => {
     const begun = performance.now();
     let handled = 0;
-    return (depth) => {
+    const isOver = (depth: number): boolean => {
       const hasItsPart = ++handled >= depth * PART_OF_QUEUE;
       const limit = hasItsPart ? SHORTEST_TURN_MILLISECONDS : LONGEST_TURN_MILLISECONDS;
       return performance.now() - begun >= limit || this.#links.unflushedBytes > LIMIT_BYTES;
     };
+    return { interval: 1, isOver };
   };
 
   send(messages: readonly Message[]): void {

@@ -31,6 +31,7 @@ export const HAS_ASK = 1;
 export const HAS_DEADLINE = 2;
 /** The index of the channel u16, and the forwarding instance u16. */
 export const HAS_STREAM = 4;
+export const STREAM_BYTES = 4;
 /** The round, f64. */
 export const HAS_ROUND = 8;
 /** The epoch, the round and the ordinal, each f64, and the partition, their number and the handler, each u16. */

@@ -251,11 +251,18 @@ function copyPayload({ block, start, end }: Encoded, target: ByteBlock, position
   const from = block.view;
   const to = target.view;
   if (size > SHORT_COPY) target.bytes.set(block.bytes.subarray(start, end), position);
-  else if (size < 4) for (let i = 0; i < size; i++) to.setUint8(position + i, from.getUint8(start + i));
+  else if (size < 8) for (let i = 0; i < size; i++) to.setUint8(position + i, from.getUint8(start + i));
   else {
-    // The last word overlaps the one before it.
-    for (let i = 0; i < size - 4; i += 4) to.setInt32(position + i, from.getInt32(start + i, true), true);
-    to.setInt32(position + size - 4, from.getInt32(end - 4, true), true);
+    // The last eight bytes overlap those before them.
+    for (let i = 0; i < size - 8; i += 8) copyEight(from, start + i, to, position + i);
+    copyEight(from, end - 8, to, position + size - 8);
   }
   return position + size;
+}
+
+/** Every double but NaN keeps its bits. */
+function copyEight(from: DataView, start: number, to: DataView, position: number): void {
+  const value = from.getFloat64(start, true);
+  if (Number.isNaN(value)) to.setBigInt64(position, from.getBigInt64(start));
+  else to.setFloat64(position, value, true);
 }

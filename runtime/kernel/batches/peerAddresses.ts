@@ -69,7 +69,12 @@ export class PeerAddresses {
   }
 
   sender(number: number): DeployedNode {
-    return this.#senders[number] ?? refuse("a message with a forged sender");
+    return this.findSender(number) ?? refuse("a message with a forged sender");
+  }
+
+  /** Like {@link sender}, but returns undefined instead of throwing. */
+  findSender(number: number): DeployedNode | undefined {
+    return this.#senders[number];
   }
 
   /** Returns the handler of a message, if its sender may use that. */

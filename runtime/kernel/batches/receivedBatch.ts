@@ -24,6 +24,7 @@ import {
   LONGEST_WAIT,
   NAME_ENTRY,
   NAMES_PER_MESSAGE,
+  STREAM_BYTES,
   TRACE_CONTEXT,
   TRACE_LENGTH,
 } from "./batchFormat.ts";
@@ -53,6 +54,10 @@ export class ReceivedBatch implements Arrival {
   readonly #attachments: BatchAttachments | undefined;
   #attached = 0;
   #position: number;
+  /** The position of the latest message's entry, or -1 if it has extensions that the next one cannot share. */
+  #first = -1;
+  /** The end of the message that {@link peek} has shown. */
+  #peeked = 0;
 
   /**
    * @param start The position of the frame's body.
@@ -88,6 +93,34 @@ export class ReceivedBatch implements Arrival {
     this.size = 0;
     this.#position = this.#end;
     return undefined;
+  }
+
+  peek(message: Message): boolean {
+    const { view } = this.#block;
+    const first = this.#first;
+    const entry = this.#position;
+    const start = entry + ENTRY_HEADER_BYTES + (message.stream === undefined ? 0 : STREAM_BYTES);
+    if (first < 0 || this.size === 0 || start > this.#end) return false;
+    const end = entry + view.getInt32(entry, true);
+    if (end < start || end > this.#end || end - entry > MAX_PAYLOAD_BYTES) return false;
+    if (view.getInt32(entry + 4, true) !== view.getInt32(first + 4, true)) return false;
+    if (view.getUint16(entry + 8, true) !== view.getUint16(first + 8, true)) return false;
+    if (message.stream !== undefined && view.getInt32(entry + 12, true) !== view.getInt32(first + 12, true))
+      return false;
+    const from = this.caller.addresses.findSender(view.getUint16(entry + 10, true));
+    if (from !== message.from) {
+      // The role decides whether a sender may use the handler, and whether it is trusted.
+      if (from?.role !== message.from.role) return false;
+      message.from = from;
+    }
+    message.start = start;
+    message.end = this.#peeked = end;
+    return true;
+  }
+
+  skip(): void {
+    this.#position = this.#peeked;
+    this.size--;
   }
 
   finish(): void {
@@ -132,6 +165,7 @@ export class ReceivedBatch implements Arrival {
     const from = addresses.sender(numbers >>> 16);
     const handler = addresses.handler(handlerAndFlags & 0xffff, from, to);
     const flags = handlerAndFlags >>> 16;
+    this.#first = flags === 0 || flags === HAS_STREAM ? entry : -1;
     const message =
       flags === 0
         ? new Message(to, handler, from, block, start, end)

@@ -52,6 +52,12 @@ export interface ActivationParts {
   readonly durability: ActivationLog | undefined;
 }
 
+/** Supplies further events for the same handler, each without a request or a cause. */
+export interface EventSource {
+  /** Overwrites an event whose activation has committed with the next one. Returns false if there is none. */
+  advance(event: InstanceEvent): boolean;
+}
+
 /** Ends an activation whose message must run again with a loan, or a wider one. */
 const ABANDONED = new Error("The activation was abandoned.");
 
@@ -83,32 +89,48 @@ export class Activations {
     return this.#hasCrashed || this.#parts.ownership?.violation !== undefined;
   }
 
-  /** Runs an event and the reactions that follow it as one activation. */
-  step(event: InstanceEvent): StepOutcome {
+  /**
+   * Runs an event and the reactions that follow it as one activation.
+   *
+   * @param source Its events follow, for as long as each activation ends with nothing to report or to resume.
+   * @returns the outcome of the last activation.
+   */
+  step(event: InstanceEvent, source?: EventSource): StepOutcome {
     const { guard, isServer, scope, continuations } = this.#parts;
     this.result = undefined;
     if (this.hasStopped) return "stopped";
     const { entry } = event;
+    if (isServer) protectBuiltIns();
     this.#begin(event);
-    let result: unknown;
-    let write: LogWrite | undefined;
-    let hasEnded = false;
     scope.enter(entry, event.cause);
-    try {
-      entry.loan?.prepare();
-      result = guard === undefined ? this.#start(event) : this.#startGuarded(event, guard);
-      if (continuations?.isUsed === true && !this.#isAbandoned(entry)) this.#drain(continuations);
-      hasEnded = true;
-      if (isServer && restoreBuiltIns()) this.#refuseReplacedBuiltIn(entry);
-      write = this.#prepareCommit(entry);
-    } catch (fault) {
-      scope.leave();
-      if (this.#isAbandoned(entry)) return this.#abandon();
-      const hasResumed = hasEnded && continuations?.hasResumed === true;
-      return this.#abort(event, fault, hasResumed || !this.#canUndo());
+    for (;;) {
+      let result: unknown;
+      let write: LogWrite | undefined;
+      let hasEnded = false;
+      try {
+        entry.loan?.prepare();
+        result = guard === undefined ? this.#start(event) : this.#startGuarded(event, guard);
+        if (continuations?.isUsed === true && !this.#isAbandoned(entry)) this.#drain(continuations);
+        hasEnded = true;
+        if (isServer && restoreBuiltIns()) this.#refuseReplacedBuiltIn(entry);
+        write = this.#prepareCommit(entry);
+      } catch (fault) {
+        scope.leave();
+        if (this.#isAbandoned(entry)) return this.#abandon();
+        const hasResumed = hasEnded && continuations?.hasResumed === true;
+        return this.#abort(event, fault, hasResumed || !this.#canUndo());
+      }
+      if (source === undefined || result !== undefined || continuations?.isUsed === true || this.#hasProblems()) {
+        scope.leave();
+        return this.#conclude(entry, result, write);
+      }
+      this.#commit(write);
+      if (!source.advance(event)) break;
+      this.#begin(event);
+      scope.repeat();
     }
     scope.leave();
-    return this.#commit(entry, result, write);
+    return "committed";
   }
 
   /**
@@ -146,8 +168,7 @@ export class Activations {
   }
 
   #begin(event: InstanceEvent): void {
-    const { isServer, counters, membrane, outbox, oneShots, durability } = this.#parts;
-    if (isServer) protectBuiltIns();
+    const { counters, membrane, outbox, oneShots, durability } = this.#parts;
     outbox.open(event);
     counters.activations++;
     membrane.begin();
@@ -172,8 +193,9 @@ export class Activations {
     return durability?.prepare();
   }
 
-  #commit({ name }: EntryPoint, returned: unknown, write: LogWrite | undefined): StepOutcome {
-    const { counters, membrane, outbox, continuations, oneShots, durability } = this.#parts;
+  /** Commits an activation, and reports its result and its problems. */
+  #conclude({ name }: EntryPoint, returned: unknown, write: LogWrite | undefined): StepOutcome {
+    const { continuations } = this.#parts;
     let result = returned;
     let unhandled: readonly unknown[] = NONE;
     if (continuations?.isUsed === true) {
@@ -181,14 +203,22 @@ export class Activations {
       unhandled = continuations.commit();
       result ??= this.#completed.shift();
     }
+    this.#commit(write);
+    this.result = result;
+    return this.#hasProblems() || unhandled.length > 0 ? this.#reportProblems(name, unhandled) : "committed";
+  }
+
+  #commit(write: LogWrite | undefined): void {
+    const { counters, membrane, outbox, oneShots, durability } = this.#parts;
     const timers = oneShots?.takeChanges();
     if (timers !== undefined) this.setTimers(timers);
     membrane.commit();
     if (write !== undefined) durability?.store(write);
     counters.sent += outbox.sent;
-    this.result = result;
-    const hasProblems = outbox.unsent.report !== undefined || this.#failures.length > 0 || unhandled.length > 0;
-    return hasProblems ? this.#reportProblems(name, unhandled) : "committed";
+  }
+
+  #hasProblems(): boolean {
+    return this.#parts.outbox.unsent.report !== undefined || this.#failures.length > 0;
   }
 
   /** @param unhandled The errors of promises that no code has handled. */

@@ -26,6 +26,8 @@ import type { OwnershipError } from "./ownershipError.ts";
 import { NodeReference } from "../system/references.ts";
 import { requestIn } from "../system/replies.ts";
 import { HostAssembly, type HostedHandler, entryNamed } from "./hostAssembly.ts";
+import type { Arrival } from "../wire/arrival.ts";
+import { MessageRun } from "./messageRun.ts";
 import type { Turns } from "./turns.ts";
 import { ClientInput } from "./clientInput.ts";
 
@@ -96,12 +98,14 @@ export class ComponentHost {
   /**
    * Runs one activation, from decoding the payload to adding its messages to the batch.
    *
-   * @returns the handler's result, which for a driver is the id of a completed operation; undefined if it failed.
+   * @param run Supplies the messages that follow; see {@link openRun}.
+   * @returns the last handler's result, which for a driver is the id of a completed operation; undefined if it failed.
    */
-  deliver(message: Message): unknown {
+  deliver(message: Message, run?: MessageRun): unknown {
     if (!this.turns.isOpen) return this.#deliverAsTurn(message);
     const { precomputed } = this.#assembly;
-    return precomputed === undefined ? this.#deliver(message) : this.#deliverBehindFront(message, precomputed);
+    if (precomputed !== undefined) return this.#deliverBehindFront(message, precomputed);
+    return this.#deliver(message, run);
   }
 
   #deliverAsTurn(message: Message): unknown {
@@ -122,7 +126,7 @@ export class ComponentHost {
     }
   }
 
-  #deliver(message: Message): unknown {
+  #deliver(message: Message, run?: MessageRun): unknown {
     const assembly = this.#assembly;
     const { coordination } = this;
     const from = assembly.references.find(message.from);
@@ -133,13 +137,19 @@ export class ComponentHost {
 
     const event = this.#eventOf(message, handler, from);
     coordination?.begin(message, event);
-    const outcome = assembly.run(event);
+    const outcome = assembly.run(event, run);
     const { result } = assembly.activations;
     if (outcome === "stopped") return undefined; // The sender must not learn that its forward was applied.
     coordination?.end?.(message, outcome);
     this.channels?.noteHandled(message);
     if (coordination !== undefined) this.#advanceRounds();
     return result;
+  }
+
+  /** Returns undefined if the message's handler needs a stage that a run would skip. See {@link MessageRun}. */
+  openRun(first: Message, arrival: Arrival, limit: number, isUntrusted: boolean): MessageRun | undefined {
+    if (limit === 0 || arrival.size === 0 || this.#handlerNamed(first.handler)?.isDirect !== true) return undefined;
+    return new MessageRun(this.#assembly, first, arrival, limit, isUntrusted ? this.#clientInput : undefined);
   }
 
   #handlerNamed(name: string): HostedHandler | undefined {
@@ -174,14 +184,11 @@ export class ComponentHost {
 
   #eventOf(message: Message, handler: HostedHandler, from: NodeReference): InstanceEvent {
     const { options, routes } = this.#assembly;
-    const { decoded } = message;
     const event = new InstanceEvent(handler, handler.method);
     event.from = from;
     event.cause = message.cause;
-    if (decoded === undefined || handler.isRelayed) event.payload = message;
-    else event.argument = decoded;
-    // The handler may change its payload, and the message may run again.
-    message.decoded = undefined;
+    if (handler.isRelayed) message.decoded = undefined;
+    event.setPayload(message);
     // The payload of a forward that yields a result names the request which that result answers.
     if (handler.yields) event.request = requestIn(handler.decode(message), options.deployment, routes.role);
     else if (handler.ask !== undefined)

@@ -23,7 +23,7 @@ import { missingPart, requirePart } from "../parts/parts.ts";
 import { HostScope } from "../scope/hostScope.ts";
 import { KERNEL_GLOBALS } from "../scope/hostedGlobals.ts";
 import { requireSameInitialState } from "../system/initialState.ts";
-import { Activations } from "./activations.ts";
+import { Activations, type EventSource } from "./activations.ts";
 import { Problems } from "./problems.ts";
 import { Turns } from "./turns.ts";
 import { Outbox } from "./outbox.ts";
@@ -36,7 +36,7 @@ import {
   type HandlerPermissions,
 } from "../parts/step.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
-import type { DeployedAsk, DeployedComponent } from "../system/deployment.ts";
+import type { DeployedAsk, DeployedComponent, DeployedHandler } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { CoordinatorOfPartitions, sealedReplies } from "../system/coordinationLayout.ts";
 import { initialTrimmer } from "../system/ownership.ts";
@@ -114,6 +114,8 @@ export interface HostedHandler extends EntryPoint {
   readonly yields: boolean;
   /** True if a coordinator passes the payload on as bytes. */
   readonly isRelayed: boolean;
+  /** True if no stage stands between a message and its activation, so that it can begin a run; see messageRun.ts. */
+  readonly isDirect: boolean;
   readonly method: Method;
 }
 
@@ -219,10 +221,10 @@ export class HostAssembly {
   }
 
   /** Runs an event. Every activation of the instance passes through here. */
-  run(event: InstanceEvent): StepOutcome {
+  run(event: InstanceEvent, source?: EventSource): StepOutcome {
     if (!this.turns.isOpen) return this.#runAsTurn(event);
     if (this.durability !== undefined && this.ownership?.violation === undefined) this.activations.undoStrayWrites();
-    return this.activations.step(event);
+    return this.activations.step(event, source);
   }
 
   #runAsTurn(event: InstanceEvent): StepOutcome {
@@ -502,10 +504,15 @@ export class HostAssembly {
         ask: route?.ask,
         yields: route?.yields === true,
         isRelayed,
+        isDirect: route !== undefined && this.#isDirect(route),
         method: takingPayload(method, route?.parameters),
       };
     });
     return new Map(hosted.map((handler) => [handler.name, handler]));
+  }
+
+  #isDirect({ ask, yields, parks, wakes }: DeployedHandler): boolean {
+    return (this.coordination ?? this.front ?? this.precomputed ?? ask ?? yields ?? parks ?? wakes) === undefined;
   }
 
   /** Every participant has channels, so `#openChannels` reports a missing part. */

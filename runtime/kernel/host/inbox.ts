@@ -2,15 +2,19 @@ import type { Lookahead } from "../parts/lookahead.ts";
 import { MessageList, takeMessages, type Arrival } from "../wire/arrival.ts";
 import { inEmptyContext } from "../wire/asyncContext.ts";
 import type { Message } from "../wire/message.ts";
-import { turnsByCpuTime, type TurnLimit } from "./turnLimit.ts";
+import { turnsByCpuTime, UNLIMITED_TURN, type TurnCheck, type TurnLimit } from "./turnLimit.ts";
 
 /** Runs a function in the next turn of the event loop, even after a test has installed fake timers. */
 export const nextTurn: (run: () => void) => void = setImmediate;
 
 /** The process whose messages an inbox queues. */
 export interface Recipient {
-  /** Returns true if output has left, after which there may be no room for that of further messages. */
-  handle(message: Message): boolean;
+  /**
+   * Handles a message, and perhaps up to `limit` of those that follow it in its batch.
+   *
+   * @returns true if output has left, after which there may be no room for that of further messages.
+   */
+  handle(message: Message, arrival: Arrival, limit: number): boolean;
   /** Takes the rest of a batch away if there is no room for its output now. */
   postpones(arrival: Arrival): boolean;
   endTurn(): void;
@@ -38,6 +42,8 @@ export class Inbox {
   #currentSize = 0;
   #waiting: Arrival[] = [];
   #waitingSize = 0;
+  /** The number of messages before the next check of the turn. */
+  #untilCheck = 0;
   #isScheduled = false;
   #isRunning = false;
   #isOpen = false;
@@ -112,13 +118,14 @@ export class Inbox {
   /** Handles messages until none is left, the turn is over, or the next must wait. */
   #work(): void {
     const left = this.depth - this.#waitingSize;
-    const isOver = left > 1 ? this.#limit(this.#currentSize, left) : undefined;
+    const check = left > 1 ? this.#limit(this.#currentSize, left) : UNLIMITED_TURN;
+    this.#untilCheck = check.interval;
     for (let arrival = this.#current[this.#next]; arrival !== undefined; arrival = this.#current[this.#next]) {
       if (this.#recipient.postpones(arrival)) {
         this.#skip(arrival);
         continue;
       }
-      const continues = this.#handleSome(arrival, isOver);
+      const continues = this.#handleSome(arrival, check);
       if (arrival.size === 0) {
         this.#next++;
         arrival.finish();
@@ -140,20 +147,29 @@ export class Inbox {
   }
 
   /** Stops when output has left. Returns false if the turn must end. */
-  #handleSome(arrival: Arrival, isOver: ((depth: number) => boolean) | undefined): boolean {
+  #handleSome(arrival: Arrival, check: TurnCheck): boolean {
     const { lookahead } = this;
-    const recipient = this.#recipient;
-    for (let { size } = arrival; size > 0; size--) {
+    while (arrival.size > 0) {
       if (lookahead?.prepareHead() === false) return false;
+      const { size } = arrival;
       const message = arrival.next();
-      this.depth -= message === undefined ? size : 1;
+      const hasSent = message !== undefined && this.#recipient.handle(message, arrival, this.#untilCheck - 1);
+      const taken = size - arrival.size;
+      // A handler may have closed the inbox, which then counts nothing.
+      this.depth = Math.max(0, this.depth - taken);
       if (message === undefined) return true;
-      const hasSent = recipient.handle(message);
       lookahead?.shift();
-      if (!this.#isOpen || isOver?.(this.depth) === true) return false;
+      if (!this.#isOpen || this.#isOver(check, taken)) return false;
       if (hasSent) return true;
     }
     return true;
+  }
+
+  #isOver(check: TurnCheck, handled: number): boolean {
+    this.#untilCheck -= handled;
+    if (this.#untilCheck > 0) return false;
+    this.#untilCheck = check.interval;
+    return check.isOver(this.depth);
   }
 }
 

@@ -35,7 +35,8 @@ import { DRAIN_MILLISECONDS, isAbandoned, OpenRequests } from "./openRequests.ts
 import { type Message, detach } from "../wire/message.ts";
 import { ProcessClock, setLongInterval } from "./processClock.ts";
 import { isRefusal, describeFailure, describeDeadLetter } from "./thrownErrors.ts";
-import { MessageList } from "../wire/arrival.ts";
+import { MessageList, type Arrival } from "../wire/arrival.ts";
+import type { MessageRun } from "./messageRun.ts";
 
 export interface NodeRuntimeOptions {
   readonly deployment: Deployment;
@@ -133,7 +134,7 @@ export class NodeRuntime implements Backlog {
     this.#localClients = clients.length > 0 ? new Set(clients.map(({ node }) => node)) : undefined;
     this.#serverNodes = options.deployment.nodes.filter(({ role }) => !this.#externalRoles.has(role)).length;
     const recipient: Recipient = {
-      handle: (message) => this.#handle(message),
+      handle: (message, arrival, limit) => this.#handle(message, arrival, limit),
       postpones: (arrival) => this.transport.postpones?.(arrival, this) === true,
       endTurn: () => this.#endTurn(),
     };
@@ -439,26 +440,28 @@ export class NodeRuntime implements Backlog {
   }
 
   /** Returns true if the message has filled a batch, which has then left. */
-  #handle(message: Message): boolean {
+  #handle(message: Message, arrival?: Arrival, limit = 0): boolean {
     const host = this.#byNumber[message.destination.number];
     if (host === undefined) throw new Error(`${printInstance(message.destination)} is not hosted by this process.`);
     const { turns } = host;
     if (!turns.isOpen) this.#beginTurnOf(host);
-    this.#dispatch(host, message);
+    this.#dispatch(host, message, arrival, limit);
     if (!turns.isFull) return false;
     this.#endHostTurns();
     return true;
   }
 
-  #dispatch(host: ComponentHost, message: Message): void {
+  #dispatch(host: ComponentHost, message: Message, arrival: Arrival | undefined, limit: number): void {
     if (this.fences?.receive(message) === true) return;
     if (this.onAsk !== undefined && message.ask !== undefined) {
       const whole = host.channels === undefined ? message : host.channels.accept(message);
       return whole && this.onAsk(whole);
     }
-    if (this.#isUntrusted(message) && this.#rejects(host, message)) return;
-    if (host.channels === undefined) this.#deliverTo(host, message);
-    else if (!this.#defers(host, message)) this.#accept(host, message);
+    const isUntrusted = this.#isUntrusted(message);
+    if (isUntrusted && this.#rejects(host, message)) return;
+    const run = arrival && host.openRun(message, arrival, limit, isUntrusted);
+    if (host.channels === undefined) this.#deliverTo(host, message, run);
+    else if (!this.#defers(host, message)) this.#accept(host, message, run);
   }
 
   #isUntrusted({ from, stream }: Message): boolean {
@@ -466,9 +469,9 @@ export class NodeRuntime implements Backlog {
     return !isFromServer && stream === undefined && this.#localClients?.has(from) !== true;
   }
 
-  #accept(host: ComponentHost, arrived: Message): void {
+  #accept(host: ComponentHost, arrived: Message, run?: MessageRun): void {
     const message = host.channels?.accept(arrived);
-    if (message !== undefined) this.#deliver(host, message);
+    if (message !== undefined) this.#deliver(host, message, run);
   }
 
   /** Rejects the requests whose replies stay incomplete, and lets the channels notice stalls. */
@@ -516,14 +519,17 @@ export class NodeRuntime implements Backlog {
     return true;
   }
 
-  #deliverTo(host: ComponentHost, message: Message): void {
+  #deliverTo(host: ComponentHost, message: Message, run: MessageRun | undefined): void {
     if (this.fences !== undefined && message.handler === FENCE)
       return this.fences.answer(host.instance, host.coordination, message);
     if (isAbandoned(message) && this.#options.replayed === undefined) return this.#skip(host, message);
     if (this.#maySuspend) this.open.current = message;
     if (message.handler !== this.#latestHandler) this.#count(message.handler);
-    this.#latestCounts.activations++;
-    const result = message.trace === undefined ? host.deliver(message) : deliverInSpan(host, message, message.trace);
+    const counts = this.#latestCounts;
+    const { trace } = message;
+    counts.activations++;
+    const result = trace === undefined ? host.deliver(message, run) : deliverInSpan(host, message, trace);
+    counts.activations += run?.taken ?? 0;
     message.cause?.release();
     if (result !== undefined) this.#options.onResult?.(host, result);
   }
@@ -540,11 +546,11 @@ export class NodeRuntime implements Backlog {
   }
 
   /** Delivers `message`, then the messages it unblocks, depth first, before the next one of the inbox. */
-  #deliver(host: ComponentHost, message: Message): void {
+  #deliver(host: ComponentHost, message: Message, run: MessageRun | undefined): void {
     let waiting: Message[] | undefined;
     for (let next: Message | undefined = message; next !== undefined; next = waiting?.pop()) {
       this.#noteFreeze(host);
-      this.#deliverTo(host, next);
+      this.#deliverTo(host, next, next === message ? run : undefined);
       this.#noteFreeze(host);
       if (host.coordination?.isStopped === false) this.#resume(host);
       const woken = host.channels?.takeWoken();

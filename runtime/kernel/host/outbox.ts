@@ -28,7 +28,7 @@ import {
   createMessage,
   ExtendedMessage,
   Message,
-  weigh,
+  MESSAGE_OVERHEAD_BYTES,
   type ForwardStream,
   type MessageParts,
   type ReplyAddress,
@@ -36,6 +36,10 @@ import {
 import type { InstanceRoutes } from "./instanceRoutes.ts";
 import { printableError } from "./thrownErrors.ts";
 import { UnsentMessages } from "./unsentMessages.ts";
+
+/** A batch of this size ends its turn, so that the budget sees the output, and its receivers can begin. */
+const FULL_MESSAGES = 2048;
+const FULL_PAYLOAD_BYTES = 512 * 1024;
 
 /** The place in the batch of the forwards that yield one result. */
 interface Yielding {
@@ -53,8 +57,6 @@ export class Outbox implements MessageSender {
   trace: string | undefined;
   /** Set by the host, if the instance has stateful channels. */
   channels: Pick<Channels, "isCovered"> | undefined;
-  /** The bytes that the batch would take from the budget. */
-  weight = 0;
   readonly unsent: UnsentMessages;
   readonly #deployment: Deployment;
   readonly #routes: InstanceRoutes;
@@ -65,7 +67,8 @@ export class Outbox implements MessageSender {
   readonly #requireScheduler: () => ContinuationScheduler;
   readonly #scope: HostScope;
   readonly #router: Router;
-  #batch: Message[] = [];
+  #batch = emptyBatch();
+  #payloadBytes = 0;
   /** The index at which the messages of the running activation begin, or those of the latest one. */
   #mark = 0;
   /** True while a handler runs, and may send. */
@@ -121,13 +124,22 @@ export class Outbox implements MessageSender {
 
   /** Takes back the messages of the running activation. */
   discard(): void {
-    for (const message of this.#batch.splice(this.#mark)) this.weight -= weigh(message);
+    for (const message of this.#batch.splice(this.#mark)) this.#payloadBytes -= message.size;
   }
 
   /** Adds a message to the batch, whether or not an activation is running. */
   add(message: Message): void {
     this.#batch.push(this.trace === undefined ? message : message.with({ trace: this.trace }));
-    this.weight += weigh(message);
+    this.#payloadBytes += message.size;
+  }
+
+  /** The bytes that the batch would take from the budget. */
+  get weight(): number {
+    return this.#payloadBytes + this.#batch.length * MESSAGE_OVERHEAD_BYTES;
+  }
+
+  get isFull(): boolean {
+    return this.#batch.length >= FULL_MESSAGES || this.#payloadBytes >= FULL_PAYLOAD_BYTES;
   }
 
   /** The messages of the open turn. */
@@ -139,8 +151,8 @@ export class Outbox implements MessageSender {
   takeBatch(): readonly Message[] {
     const batch = this.#batch;
     if (batch.length === 0) return NONE;
-    this.#batch = [];
-    this.#mark = this.weight = 0;
+    this.#batch = emptyBatch();
+    this.#mark = this.#payloadBytes = 0;
     return batch;
   }
 
@@ -315,7 +327,7 @@ export class Outbox implements MessageSender {
     for (const [offset, forward] of this.#batch.slice(yielding.start, yielding.end).entries()) {
       const answering = forward.with({ payload: withRequest(forward, yielding.handler, request) });
       this.#batch[yielding.start + offset] = answering;
-      this.weight += answering.size - forward.size;
+      this.#payloadBytes += answering.size - forward.size;
     }
     return true;
   }
@@ -328,6 +340,11 @@ export class Outbox implements MessageSender {
 }
 
 const NONE: readonly Message[] = [];
+
+/** `[]` would begin as an array of integers. V8 then sees two kinds of array, and no longer inlines `push`. */
+function emptyBatch(): Message[] {
+  return [undefined].slice(1) as never[];
+}
 
 function refuseOutsideHandler(role: string, handler: string): never {
   throw new Error(`${role}.${handler} was sent outside a handler. Only handlers can send messages.`);

@@ -5,11 +5,17 @@
  */
 import { cpuBudget, type CpuBudget } from "./cpuBudget.ts";
 
-/**
- * Begins a turn of an inbox, which has `left` messages of a batch of `batchSize` to handle. The result is asked after
- * each message, with the inbox's depth, whether the turn should end.
- */
-export type TurnLimit = (batchSize: number, left: number) => (depth: number) => boolean;
+/** Begins a turn of an inbox, which has `left` messages of a batch of `batchSize` to handle. */
+export type TurnLimit = (batchSize: number, left: number) => TurnCheck;
+
+export interface TurnCheck {
+  /** The number of messages after which the inbox asks, each time, whether the turn should end. */
+  readonly interval: number;
+  isOver(depth: number): boolean;
+}
+
+/** Lets a turn handle all of its messages. */
+export const UNLIMITED_TURN: TurnCheck = { interval: 2 ** 30 - 1, isOver: () => false };
 
 /** The CPU time after which a turn may end. It is long enough to amortize the turn's socket writes. */
 const TURN_MILLISECONDS = 5;
@@ -22,13 +28,9 @@ const MIN_MESSAGES_PER_CHECK = 8;
 /** The limit for a process whose peers are reached through sockets. */
 export function turnsByCpuTime(budget: CpuBudget = cpuBudget): TurnLimit {
   return (batchSize, left) => {
-    const slice = Math.max(MIN_MESSAGES_PER_CHECK, Math.ceil(batchSize / MAX_TURNS_PER_BATCH));
-    const isSpent = slice < left ? budget(TURN_MILLISECONDS) : undefined;
-    let unchecked = 0;
-    return (depth) => {
-      if (++unchecked < slice) return false;
-      unchecked = 0;
-      return depth <= OVERLOAD_DEPTH && isSpent?.() === true;
-    };
+    const interval = Math.max(MIN_MESSAGES_PER_CHECK, Math.ceil(batchSize / MAX_TURNS_PER_BATCH));
+    if (interval >= left) return UNLIMITED_TURN;
+    const isSpent = budget(TURN_MILLISECONDS);
+    return { interval, isOver: (depth) => depth <= OVERLOAD_DEPTH && isSpent() };
   };
 }

@@ -9,12 +9,8 @@
 import type { TimerClock } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
-import { MESSAGE_OVERHEAD_BYTES, type Emit, type Message } from "../wire/message.ts";
+import type { Emit, Message } from "../wire/message.ts";
 import type { Outbox } from "./outbox.ts";
-
-/** A batch of this size ends its turn, so that the budget sees the output, and its receivers can begin. */
-const FULL_MESSAGES = 2048;
-const FULL_PAYLOAD_BYTES = 512 * 1024;
 
 export interface TurnParts {
   readonly outbox: Outbox;
@@ -37,8 +33,7 @@ export class Turns {
   }
 
   get isFull(): boolean {
-    const { weight, batch } = this.#outbox;
-    return batch.length >= FULL_MESSAGES || weight - batch.length * MESSAGE_OVERHEAD_BYTES >= FULL_PAYLOAD_BYTES;
+    return this.#outbox.isFull;
   }
 
   /** The messages that the open turn has collected. The simulator attributes them to their activations. */

@@ -26,6 +26,7 @@ import type { Request } from "../system/replies.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { Cause } from "../wire/cause.ts";
 import type { Fragment } from "../wire/fragment.ts";
+import type { Message } from "../wire/message.ts";
 import type { Encoded } from "../wire/codec/block.ts";
 
 /** The entry point of an activation: a handler, a coordination method, or an event that resumes a continuation. */
@@ -89,6 +90,14 @@ export class InstanceEvent {
     readonly entry: EntryPoint,
     public method: Method,
   ) {}
+
+  /** Takes the payload of a message. A decoded one moves here, because the handler may change it, and run again. */
+  setPayload(message: Message): void {
+    const { decoded } = message;
+    this.payload = decoded === undefined ? message : undefined;
+    this.argument = decoded;
+    message.decoded = undefined;
+  }
 }
 
 /** Divides the messages of an activation among the partitions that all run it. */

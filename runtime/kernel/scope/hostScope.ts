@@ -48,7 +48,7 @@ export function resetAmbient(): void {
 
 export class HostScope {
   readonly inputs: Inputs;
-  /** Counts the calls of {@link enter}. */
+  /** Counts the activations. */
   activation = 0;
   start: Start = { message: "" };
   /** The test for the random ids of the running code. A continuation has that of its creator. */
@@ -77,12 +77,17 @@ export class HostScope {
     current = this;
     ambient.scope = this.#globals;
     ambient.callPure = this.callPure;
-    this.activation++;
     this.start = start;
     this.drawTest = start.drawTest;
     this.cause = cause;
+    this.repeat();
+  }
+
+  /** Begins another activation of the same handler. The previous one must have resumed no continuation. */
+  repeat(): void {
+    this.activation++;
     this.inputs.begin();
-    noteMethod?.(start.message);
+    noteMethod?.(this.start.message);
   }
 
   /** Gives a continuation what the activation that created it had. */

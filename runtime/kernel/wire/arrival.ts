@@ -11,6 +11,13 @@ export interface Arrival {
   readonly caller: Caller | undefined;
   /** Returns undefined if no message is left. A malformed one is dropped with all that follow it. */
   next(): Message | undefined;
+  /**
+   * Lets `message`, which {@link next} has returned, describe the next one, if that differs only in its payload and in
+   * the id of its sender. It may also return false, whatever follows.
+   */
+  peek(message: Message): boolean;
+  /** Takes the message that {@link peek} has just shown. */
+  skip(): void;
   /** Must be called once, when no message is left and all have been handled. */
   finish(): void;
 }
@@ -40,6 +47,15 @@ export class MessageList implements Arrival {
 
   next(): Message | undefined {
     return this.size > 0 ? this.#messages[this.#position++] : undefined;
+  }
+
+  /** Others may refer to these messages, so none is overwritten. */
+  peek(): boolean {
+    return false;
+  }
+
+  skip(): void {
+    this.next();
   }
 }
 

@@ -39,6 +39,15 @@ class PartOfBatch implements Arrival {
     return this.whole.next();
   }
 
+  peek(message: Message): boolean {
+    return this.size > 0 && this.whole.peek(message);
+  }
+
+  skip(): void {
+    this.size--;
+    this.whole.skip();
+  }
+
   finish(): void {
     if (this.isLast) this.whole.finish();
   }

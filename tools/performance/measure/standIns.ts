@@ -79,8 +79,11 @@ export class StandIns {
   }
 
   #count(arrival: Arrival): void {
-    for (let message = arrival.next(); message !== undefined; message = arrival.next())
-      if (!isChannelControl(message.handler)) this.#received++;
+    for (let message = arrival.next(); message !== undefined; message = arrival.next()) {
+      const { size } = arrival;
+      while (arrival.peek(message)) arrival.skip();
+      if (!isChannelControl(message.handler)) this.#received += 1 + size - arrival.size;
+    }
     arrival.finish();
   }
 
@@ -111,11 +114,15 @@ export class StandIns {
   /** Returns false if a client lacks credit. Its link would let the clients take turns, and so change their order. */
   #sendUnsent(): boolean {
     const transport = this.#transportOf[this.#firstClient];
-    for (let next = this.#unsent.at(-1); next !== undefined; next = this.#unsent.at(-1)) {
-      if (transport?.wouldHold(next) === true) return false;
-      transport?.send([next]);
+    const [link] = transport?.links ?? [];
+    if (transport === undefined || link === undefined) return true;
+    for (let next = this.#unsent.at(-1); next !== undefined && !link.mustWait(next); next = this.#unsent.at(-1)) {
+      // The transport would charge its budget for each message, and the measured process would wait for its stand-ins.
+      if (next.ask === undefined) link.send(next);
+      else transport.send([next]);
       this.#unsent.pop();
     }
-    return true;
+    transport.flow.noteWork(link);
+    return this.#unsent.length === 0;
   }
 }

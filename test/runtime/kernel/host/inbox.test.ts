@@ -242,6 +242,8 @@ describe("a batch", () => {
       hasRequests: false,
       caller: undefined,
       next: () => void (malformed.size = 0),
+      peek: () => false,
+      skip: () => undefined,
       finish: () => log.push("finish"),
     };
     inbox.push(malformed);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { nextTurn } from "../../../../runtime/kernel/host/inbox.ts";
+import { UNLIMITED_TURN } from "../../../../runtime/kernel/host/turnLimit.ts";
 import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
 import { ProcessClock } from "../../../../runtime/kernel/host/processClock.ts";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
@@ -122,7 +123,7 @@ it("ends a host's turn when its batch is full, and keeps the order", async () =>
     deployment,
     instances: [bank],
     log: () => undefined,
-    turnLimit: () => () => false,
+    turnLimit: () => UNLIMITED_TURN,
     transport: (receive) => {
       receive(new MessageList(ids.map((id) => messageTo(bank, "deposit", from, { id, amount: 1 }))));
       return directTransport((batch) => batches.push(batch));

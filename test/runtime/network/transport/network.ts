@@ -163,6 +163,8 @@ function recorded(arrival: Arrival, received: Message[]): Arrival {
       if (message !== undefined) received.push(message);
       return message;
     },
+    peek: () => false,
+    skip: () => arrival.skip(),
     finish: () => arrival.finish(),
   };
 }

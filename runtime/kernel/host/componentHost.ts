@@ -27,7 +27,7 @@ import { NodeReference } from "../system/references.ts";
 import { requestIn } from "../system/replies.ts";
 import { HostAssembly, type HostedHandler, entryNamed } from "./hostAssembly.ts";
 import type { Arrival } from "../wire/arrival.ts";
-import { MessageRun } from "./messageRun.ts";
+import { Burst } from "./burst.ts";
 import type { Turns } from "./turns.ts";
 import { ClientInput } from "./clientInput.ts";
 
@@ -98,14 +98,14 @@ export class ComponentHost {
   /**
    * Runs one activation, from decoding the payload to adding its messages to the batch.
    *
-   * @param run Supplies the messages that follow; see {@link openRun}.
+   * @param burst Supplies the messages that follow; see {@link openBurst}.
    * @returns the last handler's result, which for a driver is the id of a completed operation; undefined if it failed.
    */
-  deliver(message: Message, run?: MessageRun): unknown {
+  deliver(message: Message, burst?: Burst): unknown {
     if (!this.turns.isOpen) return this.#deliverAsTurn(message);
     const { precomputed } = this.#assembly;
     if (precomputed !== undefined) return this.#deliverBehindFront(message, precomputed);
-    return this.#deliver(message, run);
+    return this.#deliver(message, burst);
   }
 
   #deliverAsTurn(message: Message): unknown {
@@ -126,7 +126,7 @@ export class ComponentHost {
     }
   }
 
-  #deliver(message: Message, run?: MessageRun): unknown {
+  #deliver(message: Message, burst?: Burst): unknown {
     const assembly = this.#assembly;
     const { coordination } = this;
     const from = assembly.references.find(message.from);
@@ -137,7 +137,7 @@ export class ComponentHost {
 
     const event = this.#eventOf(message, handler, from);
     coordination?.begin(message, event);
-    const outcome = assembly.run(event, run);
+    const outcome = assembly.run(event, burst);
     const { result } = assembly.activations;
     if (outcome === "stopped") return undefined; // The sender must not learn that its forward was applied.
     coordination?.end?.(message, outcome);
@@ -146,10 +146,10 @@ export class ComponentHost {
     return result;
   }
 
-  /** Returns undefined if the message's handler needs a stage that a run would skip. See {@link MessageRun}. */
-  openRun(first: Message, arrival: Arrival, limit: number, isUntrusted: boolean): MessageRun | undefined {
+  /** Returns undefined if the message's handler needs a stage that a burst would skip. See {@link Burst}. */
+  openBurst(first: Message, arrival: Arrival, limit: number, isUntrusted: boolean): Burst | undefined {
     if (limit === 0 || arrival.size === 0 || this.#handlerNamed(first.handler)?.isDirect !== true) return undefined;
-    return new MessageRun(this.#assembly, first, arrival, limit, isUntrusted ? this.#clientInput : undefined);
+    return new Burst(this.#assembly, first, arrival, limit, isUntrusted ? this.#clientInput : undefined);
   }
 
   #handlerNamed(name: string): HostedHandler | undefined {

@@ -114,7 +114,7 @@ export interface HostedHandler extends EntryPoint {
   readonly yields: boolean;
   /** True if a coordinator passes the payload on as bytes. */
   readonly isRelayed: boolean;
-  /** True if no stage stands between a message and its activation, so that it can begin a run; see messageRun.ts. */
+  /** True if no stage stands between a message and its activation, so that it can begin a burst; see burst.ts. */
   readonly isDirect: boolean;
   readonly method: Method;
 }

@@ -36,7 +36,7 @@ import { type Message, detach } from "../wire/message.ts";
 import { ProcessClock, setLongInterval } from "./processClock.ts";
 import { isRefusal, describeFailure, describeDeadLetter } from "./thrownErrors.ts";
 import { MessageList, type Arrival } from "../wire/arrival.ts";
-import type { MessageRun } from "./messageRun.ts";
+import type { Burst } from "./burst.ts";
 
 export interface NodeRuntimeOptions {
   readonly deployment: Deployment;
@@ -459,9 +459,9 @@ export class NodeRuntime implements Backlog {
     }
     const isUntrusted = this.#isUntrusted(message);
     if (isUntrusted && this.#rejects(host, message)) return;
-    const run = arrival && host.openRun(message, arrival, limit, isUntrusted);
-    if (host.channels === undefined) this.#deliverTo(host, message, run);
-    else if (!this.#defers(host, message)) this.#accept(host, message, run);
+    const burst = arrival && host.openBurst(message, arrival, limit, isUntrusted);
+    if (host.channels === undefined) this.#deliverTo(host, message, burst);
+    else if (!this.#defers(host, message)) this.#accept(host, message, burst);
   }
 
   #isUntrusted({ from, stream }: Message): boolean {
@@ -469,9 +469,9 @@ export class NodeRuntime implements Backlog {
     return !isFromServer && stream === undefined && this.#localClients?.has(from) !== true;
   }
 
-  #accept(host: ComponentHost, arrived: Message, run?: MessageRun): void {
+  #accept(host: ComponentHost, arrived: Message, burst?: Burst): void {
     const message = host.channels?.accept(arrived);
-    if (message !== undefined) this.#deliver(host, message, run);
+    if (message !== undefined) this.#deliver(host, message, burst);
   }
 
   /** Rejects the requests whose replies stay incomplete, and lets the channels notice stalls. */
@@ -519,7 +519,7 @@ export class NodeRuntime implements Backlog {
     return true;
   }
 
-  #deliverTo(host: ComponentHost, message: Message, run: MessageRun | undefined): void {
+  #deliverTo(host: ComponentHost, message: Message, burst: Burst | undefined): void {
     if (this.fences !== undefined && message.handler === FENCE)
       return this.fences.answer(host.instance, host.coordination, message);
     if (isAbandoned(message) && this.#options.replayed === undefined) return this.#skip(host, message);
@@ -528,8 +528,8 @@ export class NodeRuntime implements Backlog {
     const counts = this.#latestCounts;
     const { trace } = message;
     counts.activations++;
-    const result = trace === undefined ? host.deliver(message, run) : deliverInSpan(host, message, trace);
-    counts.activations += run?.taken ?? 0;
+    const result = trace === undefined ? host.deliver(message, burst) : deliverInSpan(host, message, trace);
+    counts.activations += burst?.taken ?? 0;
     message.cause?.release();
     if (result !== undefined) this.#options.onResult?.(host, result);
   }
@@ -546,11 +546,11 @@ export class NodeRuntime implements Backlog {
   }
 
   /** Delivers `message`, then the messages it unblocks, depth first, before the next one of the inbox. */
-  #deliver(host: ComponentHost, message: Message, run: MessageRun | undefined): void {
+  #deliver(host: ComponentHost, message: Message, burst: Burst | undefined): void {
     let waiting: Message[] | undefined;
     for (let next: Message | undefined = message; next !== undefined; next = waiting?.pop()) {
       this.#noteFreeze(host);
-      this.#deliverTo(host, next, next === message ? run : undefined);
+      this.#deliverTo(host, next, next === message ? burst : undefined);
       this.#noteFreeze(host);
       if (host.coordination?.isStopped === false) this.#resume(host);
       const woken = host.channels?.takeWoken();

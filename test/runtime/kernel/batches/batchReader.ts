@@ -5,7 +5,6 @@ import { PeerAddresses, type Peer } from "../../../../runtime/kernel/batches/pee
 import { ReceivedBatch, type BatchSource } from "../../../../runtime/kernel/batches/receivedBatch.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { unlistedInstance, type DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
-import { takeMessages } from "../../../../runtime/kernel/wire/arrival.ts";
 import { ByteBlock } from "../../../../runtime/kernel/wire/codec/block.ts";
 import { createMessage, type Message, type MessageParts } from "../../../../runtime/kernel/wire/message.ts";
 import { banking, rewrittenBanking } from "../host/banking.ts";
@@ -28,7 +27,10 @@ export class BatchReader {
   readonly messages: Message[] = [];
   readonly #source: BatchSource;
 
-  constructor(causes?: Numbering["causes"]) {
+  readonly #takesBursts: boolean;
+
+  constructor(causes?: Numbering["causes"], takesBursts = false) {
+    this.#takesBursts = takesBursts;
     const peer: Peer = { name: "main", instances: [main], kind: "sibling" };
     const onMalformed = (error: Error): never => {
       throw error;
@@ -40,7 +42,10 @@ export class BatchReader {
   read(frame: Uint8Array): number {
     const batch = new ReceivedBatch(this.#source, new ByteBlock(frame), LENGTH_BYTES, frame.length, () => undefined);
     const { size } = batch;
-    this.messages.push(...takeMessages(batch));
+    for (let message = batch.next(); message !== undefined; message = batch.next()) {
+      this.messages.push(message.extend());
+      for (; this.#takesBursts && batch.peek(message); batch.skip()) this.messages.push(message.extend());
+    }
     batch.finish();
     return size;
   }

@@ -85,6 +85,35 @@ it("carries every extension, and payloads from none to more than a block", () =>
   );
 });
 
+it("shows the same messages and faults in bursts as one by one, also in a damaged batch", () => {
+  const outcomeOf = (frame: Uint8Array, takesBursts: boolean): unknown => {
+    const reader = new BatchReader(undefined, takesBursts);
+    try {
+      return [reader.read(frame), reader.messages.map(contentOf)];
+    } catch (error) {
+      return [String(error), reader.messages.map(contentOf)];
+    }
+  };
+  const repeated = fc.tuple(message, fc.array(route.from, { maxLength: 3 })).map(([first, senders]) => {
+    const short = first.with({ payload: first.payload.subarray(0, 9) });
+    return [short, ...senders.flatMap((from) => [short, short.with({ from })])];
+  });
+  const damage = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.nat({ max: 5 }), fc.nat({ max: 255 }))), { maxLength: 2 });
+  fc.assert(
+    fc.property(fc.array(repeated, { maxLength: 4 }), damage, (bursts, changes) => {
+      for (const frame of write([bursts.flat()])) {
+        for (const [position, byte] of changes) frame[position % frame.length] = byte;
+        expect(outcomeOf(frame, true)).toEqual(outcomeOf(frame, false));
+      }
+    }),
+  );
+});
+
+it("copies the bytes of a payload that would be NaN as a double", () => {
+  const payload = Buffer.from("010000000000f07f".repeat(3) + "ff".repeat(11), "hex");
+  expect(read(write([[messageWith({ payload })]])).map((copy) => Buffer.from(copy.payload))).toEqual([payload]);
+});
+
 it("gives each frame its length and the number of its messages, also for more than 65,535 in a turn", () => {
   const reader = new BatchReader();
   const writer = new BatchWriter(numbering, (frame, messages) => {

@@ -1,5 +1,5 @@
 /**
- * Feeds the activations of an instance from a *run*: consecutive messages of a batch that differ only in their payloads,
+ * Feeds the activations of an instance from a *burst*: consecutive messages of a batch that differ only in their payloads,
  * and in the ids of their senders. The votes that an acceptor sends in one turn form one.
  *
  * The first message passes every stage of its process and its host. If its handler needs none of them, the same holds for
@@ -15,16 +15,16 @@ import type { EventSource } from "./activations.ts";
 import type { ClientInput } from "./clientInput.ts";
 import type { Outbox } from "./outbox.ts";
 
-export interface RunParts {
+export interface BurstParts {
   readonly references: References;
   readonly outbox: Outbox;
   readonly channels: Channels | undefined;
 }
 
-export class MessageRun implements EventSource {
-  /** The number of messages after the first that the run has taken. */
+export class Burst implements EventSource {
+  /** The number of messages after the first that the burst has taken. */
   taken = 0;
-  readonly #parts: RunParts;
+  readonly #parts: BurstParts;
   readonly #arrival: Arrival;
   readonly #input: ClientInput | undefined;
   readonly #message: Message;
@@ -32,11 +32,11 @@ export class MessageRun implements EventSource {
   #sender: DeployedNode;
 
   /**
-   * @param first The message that `arrival` has just returned. The run overwrites it with each of the others.
+   * @param first The message that `arrival` has just returned. The burst overwrites it with each of the others.
    * @param limit The most messages that may follow it.
    * @param input Present if the first message had to be validated.
    */
-  constructor(parts: RunParts, first: Message, arrival: Arrival, limit: number, input: ClientInput | undefined) {
+  constructor(parts: BurstParts, first: Message, arrival: Arrival, limit: number, input: ClientInput | undefined) {
     this.#parts = parts;
     this.#arrival = arrival;
     this.#input = input;

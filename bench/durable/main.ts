@@ -15,7 +15,7 @@ import type { Folders, Load, Window } from "./application/contender.ts";
 
 const IN_FLIGHT = [1, 64, 1024];
 const ROUNDS = 9;
-const [WARM_UP_MILLISECONDS, TURN_MILLISECONDS] = [1500, 200];
+const [WARM_UP_MILLISECONDS, TURN_MILLISECONDS] = [4000, 200];
 
 const application = new Application("bench/durable/application");
 

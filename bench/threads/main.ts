@@ -90,6 +90,7 @@ async function measure(): Promise<ThreadsResult> {
     sizes.push(summarise(target, await repeat(rounds, (round) => takeTurns(contenders, load, round))));
   }
   const alone = { bytes: 0, inFlight: 1, milliseconds: 100 };
+  await takeTurns(contenders, { ...alone, milliseconds: WARM_UP_MILLISECONDS / 2 }, 0);
   const lone = await repeat(rounds, (round) => takeTurns(contenders, alone, round));
   for (const kind of KINDS) await contenders[kind].stop();
 

@@ -42,7 +42,7 @@ export interface StartRow {
 
 export const RIVEN_START = "Riven";
 
-const GOALS = { gain: 1.7, share: 0.95, aheadBelow: 100, milliseconds: 1000, megabytes: 40 };
+const GOALS = { gain: 1.7, share: 0.95, aheadBelow: 100, caller: 0.15, lone: 0.9, milliseconds: 1000, megabytes: 40 };
 
 type Table = readonly (readonly string[])[];
 
@@ -73,7 +73,7 @@ export function tablesOf({ sizes, starts, loneCall, loadedMegabytesPerWorker: lo
 }
 
 /** Lists the goals that the result has a figure for. */
-export function goalsOf({ sizes, starts }: ThreadsResult): Table {
+export function goalsOf({ sizes, starts, loneCall }: ThreadsResult): Table {
   const rows = [["goal", "measured", ""]];
   const add = (goal: string, measured: string, isMet: boolean): void => {
     rows.push([goal, measured, isMet ? "met" : "missed"]);
@@ -88,6 +88,12 @@ export function goalsOf({ sizes, starts }: ThreadsResult): Table {
     const lead = Math.min(...small);
     add(`Ahead of Piscina below ${printTime(GOALS.aheadBelow)}`, `at least ${printShare(lead)}`, lead > 1);
   }
+  const addShare = (figure: string, share: number, goal: number): void =>
+    add(`${figure} at most ${printShare(goal)} of Piscina's`, printShare(share), share <= goal);
+  const [smallest] = sizes;
+  if (smallest !== undefined)
+    addShare("The caller's CPU time for the smallest call", smallest.riven.main / smallest.piscina.main, GOALS.caller);
+  addShare("The time of a lone call", loneCall.riven / loneCall.piscina, GOALS.lone);
   const start = starts.find(({ name }) => name === RIVEN_START);
   if (start !== undefined) {
     const { milliseconds, megabytesPerWorker: megabytes } = start;

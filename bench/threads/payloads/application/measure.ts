@@ -15,7 +15,10 @@ type Call = (...task: Task) => Promise<unknown>;
 
 const SIZES = [10_000, 100_000, 1_000_000];
 const ROUNDS = 5;
-const [WARM_UP_MILLISECONDS, WINDOW_MILLISECONDS] = [600, 80];
+/** The CPU time includes that of V8's compiler, which works for seconds on the first calls of a method. */
+const [FIRST_WARM_UP_MILLISECONDS, WARM_UP_MILLISECONDS] = [2000, 300];
+/** A window spans several collections. */
+const WINDOW_MILLISECONDS = 120;
 const WORKERS = 2;
 
 /** V8 would otherwise flatten the string during the first call. */
@@ -79,7 +82,7 @@ for (const [kind, method, create] of KINDS) {
       clone: await measure(clone, method, values, milliseconds),
       riven: await measure(riven, method, values, milliseconds),
     });
-    await takeTurns(WARM_UP_MILLISECONDS);
+    await takeTurns(bytes === SIZES[0] ? FIRST_WARM_UP_MILLISECONDS : WARM_UP_MILLISECONDS);
     const rounds = [];
     for (let round = 0; round < ROUNDS; round++) rounds.push(await takeTurns(WINDOW_MILLISECONDS));
     costs.push({ kind, bytes, rounds });

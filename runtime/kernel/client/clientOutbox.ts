@@ -6,7 +6,8 @@
  *     await client.ask(Counters, "counters", "increment", JSON.parse("{}")); // not sent, because `name` is missing
  */
 import type { Encoded } from "../wire/codec/block.ts";
-import { printRejection } from "../schema/inputRules.ts";
+import { followPath } from "../routing/fieldPaths.ts";
+import { printRejection, type WrittenPayload } from "../schema/inputRules.ts";
 import { argumentListOf } from "../system/argumentLists.ts";
 import { type DeployedHandler, type DeployedRole, type Deployment, receives } from "../system/deployment.ts";
 import { routeFinderOf, targetOf, type ReferencedNode } from "../system/references.ts";
@@ -37,6 +38,8 @@ export class ClientOutbox {
   readonly #router: Router;
   /** By node and message. */
   readonly #endpoints = new Map<ReferencedNode["instances"], Map<string, ClientEndpoint>>();
+  /** The properties that lead to the key of each handler. It is empty if the key is computed. */
+  readonly #keyPaths = new Map<DeployedHandler, readonly string[]>();
 
   /** @param attaches Sends long values as attachments, which only threads exchange. */
   constructor(deployment: Deployment, self: DeployedInstance, attaches: boolean) {
@@ -80,17 +83,31 @@ export class ClientOutbox {
   #route(target: ReferencedNode, handler: DeployedHandler, payload: unknown): Routed | string {
     const { input, codec, key, variant, component } = handler;
     const rules = this.#rules;
-    const written = input?.write(this.#self.role, payload, rules) ?? { encoded: codec.write(payload, rules), payload };
+    const checked = input?.write(this.#self.role, payload, rules);
+    const written: typeof checked = checked ?? { encoded: codec.write(payload, rules), payload };
     if (written.problem !== undefined) return this.#reject(target, handler, written.problem);
     const { block, start, end } = written.encoded;
     const isKeyed = key !== undefined && target.instances[component]?.length !== 1;
     // A getter may give another result each time, and the route must fit the result that was encoded.
-    const sent = isKeyed || variant !== undefined ? written.payload : undefined;
+    const sent = isKeyed || variant !== undefined ? this.#sentValues(target, handler, written) : undefined;
     const problem = findVariantProblem(handler, sent);
     if (problem !== undefined) return this.#reject(target, handler, problem);
     const destination = this.#router.destinationOf(target, handler, sent, this.#self.node);
     if (destination === undefined) return `there is no ${printLogical(target)}`;
     return { destination, handler, block, start, end };
+  }
+
+  /** Most keys are one property, which the outline has. Completing that would take a fifth of the call's time. */
+  #sentValues({ role }: ReferencedNode, handler: DeployedHandler, written: WrittenPayload): unknown {
+    const { outline } = written;
+    if (outline === undefined || handler.variant !== undefined) return written.payload;
+    let path = this.#keyPaths.get(handler);
+    if (path === undefined) {
+      const { by = "" } = this.#deployment.table.roles[role]?.handlers[handler.name] ?? {};
+      this.#keyPaths.set(handler, (path = /^m(\.\w+)+$/.test(by) ? by.split(".").slice(1) : []));
+    }
+    const key = followPath(outline, path);
+    return typeof key === "string" || typeof key === "number" ? outline : written.payload;
   }
 
   #reject({ role }: ReferencedNode, { message }: DeployedHandler, problem: string): string {

@@ -18,7 +18,7 @@ import {
   type RoleSchema,
   type Schema,
 } from "../../../decorators/schema.ts";
-import type { Encoded } from "../wire/codec/block.ts";
+import { forInspection, type Encoded } from "../wire/codec/block.ts";
 import type { PayloadRules } from "../wire/codec/payloadRules.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
@@ -72,7 +72,15 @@ export interface InputRules {
     role: string,
     value: unknown,
     rules: PayloadRules,
-  ): { readonly encoded: Encoded; readonly payload: unknown; readonly problem?: never } | { readonly problem: string };
+  ): WrittenPayload | { readonly problem: string };
+}
+
+export interface WrittenPayload {
+  readonly encoded: Encoded;
+  readonly payload: unknown;
+  /** See outline.ts. If it is present, it is cheaper to read than `payload`. */
+  readonly outline?: unknown;
+  readonly problem?: never;
 }
 
 /** Returns the schema of a role; undefined when there is no schema, or the role is declared outside the protocol. */
@@ -136,7 +144,7 @@ export function createInputRules(
       const written = codec.writeChecked(value, rules);
       if (codec.isProven && findSenderProblem(sender) === undefined) return written;
       const { encoded } = written;
-      const read = input.read(sender, encoded, false);
+      const read = input.read(sender, forInspection(encoded), false);
       return read.problem === undefined ? { encoded, payload: read.payload } : read;
     },
   };

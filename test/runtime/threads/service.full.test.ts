@@ -90,6 +90,14 @@ describe("a service on threads", () => {
     expect([...(await tickets.punched("account-0", blank)).subarray(0, 2)]).toEqual([3, 0]);
   });
 
+  it("routes a call with an array by its key, also once the codec has generated its code", async () => {
+    const tickets = await openTickets();
+    const punchAll = (): Promise<Uint8Array[]> =>
+      Promise.all(ACCOUNTS.map((name) => tickets.punched(name, new Uint8Array(100))));
+    for (let round = 1; round < 50; round++) await punchAll();
+    expect((await punchAll()).map(([punches]) => punches)).toEqual(ACCOUNTS.map(() => 50));
+  });
+
   it("rejects with the class, the data and the author's line of an error, and does not log it", async () => {
     const bank = await openBank();
     const error = await failureOf(bank.deposit("ada", -7));

@@ -15,7 +15,7 @@ export class ByteBlock {
     readonly view: DataView = new DataView(bytes.buffer, bytes.byteOffset, bytes.length),
     /** The values to which the tags of attachments.ts refer. */
     readonly attached?: readonly Attachment[],
-    /** True if the payload is decoded only once, so that even a writable one need not copy its attachments. */
+    /** True if decoding need not copy the attachments, because it happens only once, or only to inspect the payload. */
     readonly isReadOnce = false,
   ) {
     this.attachedBytes = attached === undefined ? 0 : sizeOf(attached);
@@ -41,6 +41,12 @@ export interface Encoded {
 
 export function encodedOf(bytes: Uint8Array): Encoded {
   return { block: new ByteBlock(bytes), start: 0, end: bytes.length };
+}
+
+/** Returns the same payload for a reader that neither changes nor keeps it, and so needs no copies of its attachments. */
+export function forInspection(encoded: Encoded): Encoded {
+  const { block, start, end } = encoded;
+  return block.attached === undefined ? encoded : { block: block.withAttached(block.attached, true), start, end };
 }
 
 /** Returns the ordinary encoding of a payload. That is a view, unless the payload has attachments. */

@@ -5,7 +5,7 @@
  *     @On() put(m: { tags: string[] }) { m.tags.sort(); }               // the handler needs a writable copy
  */
 import type { PayloadFact, ValuePath } from "../../../../decorators/schema.ts";
-import type { Encoded } from "./block.ts";
+import { forInspection, type Encoded } from "./block.ts";
 import { findNaN } from "./findNaN.ts";
 import { generateReader, readUnexpected, type PayloadReader } from "./generateReader.ts";
 import { generateWriter, writeUnexpected, type PayloadWriter } from "./generateWriter.ts";
@@ -18,6 +18,7 @@ import { PayloadError } from "./payloadError.ts";
 import type { PayloadRules } from "./payloadRules.ts";
 import { HEADROOM } from "./plainData.ts";
 import { from, seek } from "./readLeaves.ts";
+import { isSharedCopy } from "./sharedCopies.ts";
 import { NO_CHECKS, type TypeChecks } from "./typeChecks.ts";
 
 /** The functions for the current layout. Each is generated when it is first needed. */
@@ -154,7 +155,7 @@ export class MessageCodec {
     seek(block.bytes, encoded.start, encoded.end);
     if (block.attached !== undefined) {
       from.attached = block.attached;
-      from.copiesAttached = this.isWritable && !block.isReadOnce;
+      from.copiesAttached = !block.isReadOnce && (this.isWritable || block.attached.some(isSharedCopy));
     }
     const payload = whole(reader(block.view));
     if (from.isUnusual && isMessage) this.#refuseUnusual(payload);
@@ -178,25 +179,31 @@ export class MessageCodec {
   }
 }
 
+/** Below this size, decoding a payload is faster than completing its outline. */
+const SMALL_PAYLOAD = 256;
+
 /** A payload that has just been encoded, and is decoded only as far as the sender reads it. */
 class OutlinedPayload {
   readonly #codec: MessageCodec;
-  readonly #outline: unknown;
-  #payload: unknown;
   #decoded: unknown;
 
   constructor(
     codec: MessageCodec,
     readonly encoded: Encoded,
-    outline: unknown,
+    readonly outline: unknown,
   ) {
     this.#codec = codec;
-    this.#outline = outline;
   }
 
   get payload(): unknown {
-    this.#payload ??= completed(this.#outline, () => (this.#decoded ??= this.#codec.read(this.encoded, false)));
-    return this.#payload;
+    const { block, start, end } = this.encoded;
+    return end - start + block.attachedBytes < SMALL_PAYLOAD
+      ? this.#decode()
+      : completed(this.outline, () => this.#decode());
+  }
+
+  #decode(): unknown {
+    return (this.#decoded ??= this.#codec.read(forInspection(this.encoded), false));
   }
 }
 

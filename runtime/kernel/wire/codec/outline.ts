@@ -13,21 +13,15 @@ export const OMITTED = Symbol("omitted");
 
 type Properties = Record<string, unknown>;
 
-/**
- * Turns an outline into a value that equals its payload. Reading an omitted part calls `decode`. A proxy does that,
- * because defining a getter takes longer than all the rest of a call.
- */
+/** Turns an outline into a value that equals its payload. Each omitted part becomes a getter, which calls `decode`. */
 export function completed(outline: unknown, decode: () => unknown): unknown {
   if (outline === OMITTED) return decode();
   if (!isObject(outline)) return outline;
-  const record = outline as Properties;
-  const decodePart = (name: string): unknown => (decode() as Properties)[name];
-  let isWhole = true;
-  for (const name of Object.keys(record)) {
-    const part = record[name];
-    if (part === OMITTED) isWhole = false;
-    else if (isObject(part)) record[name] = completed(part, () => decodePart(name));
+  const record: Properties = {};
+  for (const [name, part] of Object.entries(outline)) {
+    const get = (): unknown => (decode() as Properties)[name];
+    if (part === OMITTED) Object.defineProperty(record, name, { get, enumerable: true });
+    else record[name] = completed(part, get);
   }
-  if (isWhole) return record;
-  return new Proxy(record, { get: (_, name: string) => (record[name] === OMITTED ? decodePart(name) : record[name]) });
+  return record;
 }

@@ -7,7 +7,6 @@ import { ASCII_READERS } from "./asciiText.ts";
 import { TAG_ATTACHED_BUFFER, TAG_ATTACHED_TEXT, type Attachment } from "./attachments.ts";
 import { MAJOR_BITS, ONE_BYTE_HEAD, UNSIGNED } from "./heads.ts";
 import { PayloadError } from "./payloadError.ts";
-import { isSharedCopy } from "./sharedCopies.ts";
 import { decodeWtf8 } from "./wtf8.ts";
 
 /** Up to this length, a loop is faster than a native call. V8 keeps no longer arrays on its heap. */
@@ -23,7 +22,7 @@ class Input {
   /** The source as a `Buffer`, once a long text has needed that. */
   buffer: Buffer | undefined;
   attached: readonly Attachment[] | undefined;
-  /** True if a byte array among those may be changed, and needed again. */
+  /** True if a byte array among those may be changed, or is shared memory. */
   copiesAttached = true;
   position = 0;
   end = 0;
@@ -169,7 +168,7 @@ export function readAttached(tag: number): Attachment {
   const isText = tag === TAG_ATTACHED_TEXT;
   if (value === undefined || (typeof value === "string") !== isText) throw malformed("an attachment is missing");
   if (typeof value === "string") return value;
-  const bytes = from.copiesAttached || isSharedCopy(value) ? new Uint8Array(value) : value;
+  const bytes = from.copiesAttached ? new Uint8Array(value) : value;
   return tag === TAG_ATTACHED_BUFFER ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length) : bytes;
 }
 

@@ -1,5 +1,5 @@
 import { receiveAttachments, releaseAttachments } from "../../../../../runtime/kernel/wire/codec/attachments.ts";
-import { ByteBlock, bytesOf, type Encoded } from "../../../../../runtime/kernel/wire/codec/block.ts";
+import { ByteBlock, bytesOf, forInspection, type Encoded } from "../../../../../runtime/kernel/wire/codec/block.ts";
 import { MessageCodec } from "../../../../../runtime/kernel/wire/codec/messageCodec.ts";
 import { encodePayload } from "../../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { PayloadTooLarge } from "../../../../../runtime/kernel/wire/codec/payloadError.ts";
@@ -124,6 +124,12 @@ describe("the shared copy of a byte array", () => {
       [3, 3 * LONG, false],
       [4, 3 * LONG - 1, false],
     ]);
+  });
+
+  it("is decoded in place only for inspection", () => {
+    const encoded = write(1);
+    expect(codec.read(forInspection(encoded))).toBe(encoded.block.attached?.[0]);
+    expect(describeBytes(codec.read(encoded))).toEqual([1, 3 * LONG, false]);
   });
 
   it("cannot be read by its sender once it has been posted", () => {

@@ -68,11 +68,7 @@ export interface InputRules {
    *
    * @throws PayloadError or PayloadTooLarge if the value cannot be encoded.
    */
-  write(
-    role: string,
-    value: unknown,
-    rules: PayloadRules,
-  ): WrittenPayload | { readonly problem: string };
+  write(role: string, value: unknown, rules: PayloadRules): WrittenPayload | { readonly problem: string };
 }
 
 export interface WrittenPayload {

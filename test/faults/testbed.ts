@@ -58,6 +58,7 @@ export class Testbed {
         ip link set v${String(index)} master br0 up
         ip -n ${name} address add ${hostOf(index)}/24 dev eth0
         ip -n ${name} link set eth0 up
+        ip -n ${name} link set lo up
         mkdir -p ${this.dataOf(name)}
         mount -t tmpfs -o size=48m tmpfs ${this.dataOf(name)}`);
     }

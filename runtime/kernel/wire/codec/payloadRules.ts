@@ -8,6 +8,7 @@
  *
  * A legacy decorator leaves no trace on its class, so the schema lists the classes that the compiler has read.
  */
+import { ambient } from "../../../../decorators/ambient.ts";
 import type { ProtocolSchema } from "../../../../decorators/schema.ts";
 import { classNameOf, classOf } from "./plainData.ts";
 
@@ -49,11 +50,11 @@ export function classTestsOf(schema: ProtocolSchema | undefined): ClassTests {
   const hides = cached((prototype) => chainOf(prototype).some(isHiding));
   const importedAs = (name: string): readonly object[] | undefined =>
     schema?.importedClasses?.().flatMap(({ prototype }) => (classNameOf(prototype) === name ? [prototype] : []));
-  const isNamesake = (own: object): boolean => {
+  const isDeclared = (own: object): boolean => {
     const imported = importedAs(classNameOf(own)) ?? [];
-    return imported.length > 0 && !imported.includes(own);
+    return imported.length > 0 ? imported.includes(own) : isOfProject(own);
   };
-  const isKnownPlain = (prototype: object): boolean => isListedAsPlain(prototype) && !isNamesake(prototype);
+  const isKnownPlain = (prototype: object): boolean => isListedAsPlain(prototype) && isDeclared(prototype);
   const isRead = cached((prototype) => schema === undefined || chainOf(prototype).every(isKnownPlain));
   const isListedAsInput = (prototype: object): boolean =>
     schema?.inputClasses?.includes(classNameOf(prototype)) === true;
@@ -63,6 +64,11 @@ export function classTestsOf(schema: ProtocolSchema | undefined): ClassTests {
     schema?.inputClasses === undefined || (chain.every(isListedAsInput) && chain.slice(0, 1).every(isImported));
   const isInput = cached((prototype) => !hides(prototype) && isKnownInput(chainOf(prototype)));
   return { isPlain: (prototype) => isRead(prototype) && !hides(prototype), hides, isInput };
+}
+
+/** Tells a class that no module can import from its namesake in a package, which the loader leaves alone. */
+function isOfProject({ constructor }: object): boolean {
+  return ambient.boundClasses?.has(constructor) === true;
 }
 
 /** Covers the classes that only the application knows. decorators/metadata.ts defines the symbol. */

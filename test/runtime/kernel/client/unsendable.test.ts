@@ -20,9 +20,11 @@ const MODELS = `import { Exclude, Expose } from "class-transformer";
   export class Conflict extends Error { constructor(readonly user: unknown, readonly plain: unknown) { super(); } }`;
 
 const PROTOCOL = `import { Ask, Role, peer, type Ref } from "riven";
-  import { Account, Plain as Namesake } from "accounts";
+  import { Account, Plain as Namesake, Local as OtherLocal, Row as OtherRow } from "accounts";
   import { Admin, Conflict, Grouped, Locked, Plain, Signup, User } from "./models.ts";
-  interface Named { name: string }
+  import type { Row } from "./rows.ts";
+  interface Named { name: Row["name"] }
+  class Local { name = "a"; }
   function Hidden(_: unknown, __: unknown): void {}
   class Standard { name = "a"; @Hidden password = "hunter2"; }
   function create(kind: string): Named {
@@ -32,6 +34,9 @@ const PROTOCOL = `import { Ask, Role, peer, type Ref } from "riven";
     if (kind === "standard") return new Standard();
     if (kind === "account") return new Account();
     if (kind === "namesake") return new Namesake();
+    if (kind === "unexported") return new Local();
+    if (kind === "namesake of unexported") return new OtherLocal();
+    if (kind === "namesake of type") return new OtherRow();
     return kind === "signup" ? new Signup() : new Plain();
   }
   function tree(depth: number): unknown { const half = depth === 0 ? 0 : tree(depth - 1); return [half, half]; }
@@ -59,9 +64,11 @@ const PROTOCOL = `import { Ask, Role, peer, type Ref } from "riven";
 const FILES = {
   "protocol.ts": PROTOCOL,
   "models.ts": MODELS,
+  "rows.ts": `export class Row { name = "a"; }`,
   "packages.d.ts": `declare module "class-validator" { export const IsString: any; }
     declare module "class-transformer" { export const Exclude: any, Expose: any; }
-    declare module "accounts" { export class Account { name: string; } export class Plain { name: string; } }`,
+    declare module "accounts" { export class Account { name: string; } export class Plain { name: string; }
+      export class Local { name: string; } export class Row { name: string; } }`,
   "riven.plan.ts": `import { plan } from "riven";
     import { Docs } from "./protocol.ts";
     export default plan(Docs, { main: { by: "id", into: 2 } });`,
@@ -75,7 +82,16 @@ class Plain {
   name = "a";
   password = "hunter2";
 }
-for (const { prototype } of [Account, Plain]) transformer.Exclude()(prototype, "password");
+class Local {
+  name = "a";
+  password = "hunter2";
+}
+class Row {
+  name = "a";
+  password = "hunter2";
+}
+const accounts = { Account, Plain, Local, Row };
+for (const { prototype } of Object.values(accounts)) transformer.Exclude()(prototype, "password");
 
 type Classes = { readonly [name: string]: NodeClass };
 type Ask = (role: string, handler: string, payload?: unknown) => Promise<unknown>;
@@ -89,7 +105,7 @@ beforeAll(() => {
   expect(errors.map(({ message }) => message)).toEqual([]);
   const compilerOptions = { experimentalDecorators: true, target: ts.ScriptTarget.ES2022 };
   const sources = { ...FILES, "models.ts": ts.transpileModule(MODELS, { compilerOptions }).outputText };
-  const packages = { "class-transformer": transformer, "class-validator": validator, accounts: { Account, Plain } };
+  const packages = { "class-transformer": transformer, "class-validator": validator, accounts };
   const emitted = files.map(({ path, text }) => [path, text] as const);
   const modules = new ModulesInMemory([...Object.entries(sources), ...emitted], packages);
   models = modules.load("models.ts") as typeof models;
@@ -111,18 +127,25 @@ async function run(use: (ask: Ask) => Promise<void>, isRewritten = true): Promis
 }
 
 describe("an instance behind an interface", () => {
-  it.each(["user", "admin", "grouped", "standard", "account", "namesake"])(
-    "is refused if it may hide a property: %s",
-    (kind) =>
-      run(async (ask) => {
-        await expect(ask("Users", "find", { kind })).rejects.toThrow(
-          /pages\[0\]\.get\("a"\) is an instance of \w+, which has decorators/,
-        );
-        await expect(ask("Users", "tell", { kind })).rejects.toThrow("which has decorators");
-      }),
+  it.each([
+    "user",
+    "admin",
+    "grouped",
+    "standard",
+    "account",
+    "namesake",
+    "namesake of unexported",
+    "namesake of type",
+  ])("is refused if it may hide a property: %s", (kind) =>
+    run(async (ask) => {
+      await expect(ask("Users", "find", { kind })).rejects.toThrow(
+        /pages\[0\]\.get\("a"\) is an instance of \w+, which has decorators/,
+      );
+      await expect(ask("Users", "tell", { kind })).rejects.toThrow("which has decorators");
+    }),
   );
 
-  it.each(["plain", "signup"])("arrives as a record otherwise: %s", (kind) =>
+  it.each(["plain", "signup", "unexported"])("arrives as a record otherwise: %s", (kind) =>
     run(async (ask) => {
       const { pages } = (await ask("Users", "find", { kind })) as { pages: Map<string, unknown>[] };
       expect(pages[0]?.get("a")).toEqual({ name: "a" });

@@ -57,7 +57,7 @@ import {
   comparedConstants,
   comparedCopies,
   comparedKeptCollections,
-  comparedSeparateCopies,
+  identityTests,
   fieldsWithEscapedConstants,
   fieldsWithForeignValues,
   distinguishedMethods,
@@ -342,7 +342,8 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     // A generated component has only some of its role's callers.
     ...(role.state === undefined && {
       comparedCopies: comparedCopies(instance, isOpaque),
-      comparedSeparateCopies: comparedSeparateCopies(instance),
+      identityTests: identityTests(instance),
+      losesCopies: isOpaque || instance.hasPassedCopy === true,
     }),
     sentConstants: [...(instance.sentConstants ?? [])].flatMap(({ createdAt }) => createdAt ?? []),
     comparedKeptCollections: comparedKeptCollections(instance),

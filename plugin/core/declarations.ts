@@ -21,7 +21,7 @@ import type { Analysed } from "./interpreter/results.ts";
 import type { IrFunction, Slot } from "./ir/ir.ts";
 import type { Isolation, ProgramContext } from "./memory/activation.ts";
 import type { Precision } from "./memory/precision.ts";
-import type { ComparedCopy, HeldClass } from "./interpreter/instances.ts";
+import type { ComparedCopy, IdentityTest, HeldClass } from "./interpreter/instances.ts";
 
 export type { Analysed, FrozenConstant, Loading, Precision, TopLevel };
 
@@ -153,10 +153,11 @@ export interface AnalysedRole extends Pick<
   readonly callsWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
-  /** Undefined for a generated component. */
+  /** Undefined for a generated component, as are {@link identityTests} and {@link losesCopies}. */
   readonly comparedCopies?: readonly ComparedCopy[];
-  /** The comparisons by identity of two received objects that are never one. */
-  readonly comparedSeparateCopies?: readonly Span[];
+  readonly identityTests?: readonly IdentityTest[];
+  /** Code that the analysis has not executed may get a received object. */
+  readonly losesCopies?: boolean;
   /** The code that has created the constants which the role may send, or return to a caller. */
   readonly sentConstants?: readonly Span[];
   /** The comparisons that may take the view of a Map or a Set for another object, if a fired timer is refreshed. */

@@ -74,6 +74,9 @@ export type Flag =
   // It is a clone, which has no cycle unless its original has. Unmarked, safe sends would seem to throw.
   //   const value = structuredClone(m);
   | "cloned"
+  // It is a clone of a received object. Unmarked, a service could compare two parts that the caller passed as one.
+  //   const [a, b] = structuredClone(m.items);
+  | "clonedCopy"
   // It is a clone or a summary of a value that may contain a cycle.
   //   node.next = node;
   //   const value = structuredClone(node);

@@ -203,12 +203,24 @@ export function comparedCopies({ comparisons }: Instance, isOpaque: boolean): re
   }));
 }
 
-/** Finds the comparisons of two received objects that are never one, although a sender may have passed one twice. */
-export function comparedSeparateCopies({
-  betweenCopies = new Map<Span, boolean>(),
-  betweenColumns = new Set(),
-}: Instance): readonly Span[] {
-  return [...betweenCopies].flatMap(([span, mayBeOne]) => (mayBeOne && !betweenColumns.has(span) ? [] : span));
+/** A test of the identity of objects that the analysis has executed. */
+export interface IdentityTest {
+  readonly span: Span;
+  /** An operand may be a received object. */
+  readonly hasCopy: boolean;
+  /** An operand comes from unanalysed code, so only its type tells whether it may be a copy. */
+  readonly hasUnknown: boolean;
+  /** The operands are two received objects, and are never one. */
+  readonly neverMatches: boolean;
+}
+
+export function identityTests({ comparisons }: Instance): readonly IdentityTest[] {
+  return [...(comparisons?.copies ?? [])].map(([span, operands]) => ({
+    span,
+    hasCopy: operands.has("copy"),
+    hasUnknown: operands.has("unknown"),
+    neverMatches: operands.has("twoCopies") && comparisons?.matching.has(span) !== true,
+  }));
 }
 
 export function fieldsWithForeignValues(instance: Instance): readonly string[] {

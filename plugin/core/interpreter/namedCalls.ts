@@ -42,6 +42,7 @@ import { share, summarise } from "../memory/publish.ts";
 import { isState, primitiveOf } from "../memory/state.ts";
 import { allArguments, type Given, ANY_USE, type ResultUse } from "../operations/arguments.ts";
 import { noteView } from "../operations/bytes.ts";
+import { isCopy } from "../operations/comparedCopies.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { mayHaveStack } from "../operations/properties.ts";
 import { enter, isSelfContained, type Inline } from "./enter.ts";
@@ -420,6 +421,7 @@ function notePassed(run: Activation, objects: readonly (LocalObject | HeapObject
   for (const object of objects) {
     const { witnesses } = "site" in object ? object.site : object;
     witnesses.passedAt ??= run.span;
+    if (!("site" in object) && isCopy(object)) run.instance.hasPassedCopy = true;
   }
 }
 

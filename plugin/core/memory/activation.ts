@@ -139,6 +139,12 @@ export interface FieldTransfer {
   readonly span: Span;
 }
 
+/**
+ * What a test of identity may compare: any objects, a received object with one that its sender may have, two received
+ * objects of declared types, or a value from unanalysed code, which may be a received object.
+ */
+export type CopyOperands = "any" | "copy" | "twoCopies" | "unknown";
+
 /** What the executions of one role share. */
 export interface Instance {
   /** An activation of a handler has exceeded the limits of the analysis. */
@@ -147,12 +153,17 @@ export interface Instance {
   precision?: Precision;
   /** The payload of each handler that has one. */
   payloads?: Map<string, Type>;
-  /** The comparisons by identity that some call can make true, and the constants that meet a received object. */
-  comparisons?: { readonly matching: Set<Span>; readonly withCopy: Map<Span, Set<HeapObject>> };
-  /** The comparisons by identity of two received objects, and whether those may be one object. */
-  betweenCopies?: Map<Span, boolean>;
-  /** The comparisons by identity of two different columns of one message. */
-  betweenColumns?: Set<Span>;
+  /** The comparisons by identity; see operations/comparedCopies.ts. */
+  comparisons?: {
+    /** Those that some call can make true. */
+    readonly matching: Set<Span>;
+    /** The constants that meet a received object. */
+    readonly withCopy: Map<Span, Set<HeapObject>>;
+    /** The kinds of operands of each one that the analysis has executed. */
+    readonly copies: Map<Span, Set<CopyOperands>>;
+  };
+  /** A `pure` function that is not analysed may get a received object. */
+  hasPassedCopy?: true;
   /** The constants that a message or a reply may contain. */
   sentConstants?: Set<HeapObject>;
   /** The collections that handlers move out of each field; see moves.ts. */

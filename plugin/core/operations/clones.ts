@@ -25,6 +25,7 @@ import { isPrimitive, type Value } from "../domain/values.ts";
 import { PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import { summarise } from "../memory/publish.ts";
+import { isCopy } from "./comparedCopies.ts";
 import { define } from "./assignments.ts";
 import { spread } from "./copies.ts";
 import { allocate } from "./objects.ts";
@@ -117,6 +118,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
     const copy = copyOf(object);
     assumeClosed(object);
     if (mayBeCyclic) heap.flag(copy, "cyclic");
+    if (isCopy(object)) heap.flag(copy, "clonedCopy");
     if (mayGrow(object)) heap.flag(copy, "unboundedDepth");
     if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);
     // The clones of two views share their memory too.

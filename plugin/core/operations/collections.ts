@@ -36,17 +36,10 @@ import { observe, peek } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
 import { currentRead, query, throwIfFrozen, update } from "../memory/state.ts";
 import { allArguments, type Given, type ResultUse } from "./arguments.ts";
+import { noteComparedCopies, noteObjectKey } from "./comparedCopies.ts";
 import { forEach, sample, withSource, type IterationSource } from "./iteration.ts";
 import { allocate } from "./objects.ts";
-import {
-  boolean,
-  checkKnown,
-  noteComparedCopies,
-  noteComparison,
-  objectsOf,
-  operand,
-  unanalysed,
-} from "./operators.ts";
+import { boolean, checkKnown, noteComparison, objectsOf, operand, unanalysed } from "./operators.ts";
 import { checkWritable, elementBits, kindOf, lengthOf, moveElements, sizeTerm, writable } from "./properties.ts";
 import { writesOlder } from "../memory/events.ts";
 
@@ -55,6 +48,7 @@ export function entryKey(run: Activation, value: Value): Data {
   if (value.kind !== "local" && isPrimitive(value)) return canonicalKey(run, flatten(run.terms, value));
   checkKnown(run, value);
   noteComparison(run, [objectsOf(run, value), objectsOf(run, value)]);
+  noteObjectKey(run, objectsOf(run, value));
   return run.data(run.terms.opaque("an object as a key", [peek(run, value)]), publish(run, value, undefined));
 }
 

@@ -37,6 +37,7 @@ import { escape } from "../memory/publish.ts";
 import { inspect } from "../memory/state.ts";
 import { ancestryOf } from "../domain/classes.ts";
 import { isOfModule, mayCoincide, type HeapObject } from "../domain/heap.ts";
+import { columnsIn, noteComparedCopies } from "./comparedCopies.ts";
 import { runConversions, TO_PRIMITIVE, withDateText } from "./conversions.ts";
 
 /** Makes a handler opaque if a value may come from unanalysed code. */
@@ -248,11 +249,7 @@ function equality(run: Activation, operator: "===" | "==", left: Value, right: V
   const isOneColumn = isSameTerm && left.term.kind === "payload";
   if (areObjects) {
     noteComparison(run, isOneColumn ? [] : [left, right].map((side) => objectsOf(run, side)));
-    noteComparedCopies(run, objectsOf(run, left), objectsOf(run, right));
-    // Columns of one named type share their description, so only their terms tell them apart.
-    const isColumn = (side: Value): boolean =>
-      side.kind === "data" && side.term.kind === "payload" && side.objects.some(isDeclaredCopy);
-    if (!isSameTerm && [left, right].every(isColumn)) (run.instance.betweenColumns ??= new Set()).add(run.span);
+    noteComparedCopies(run, objectsOf(run, left), objectsOf(run, right), columnsIn(run, left, right));
   }
   if (operator === "===" && (bitsOf(left) & bitsOf(right)) === 0) return terms.literal(false);
   if (isConstant(subject) && isConstant(other) && subject.term.kind === "literal") {
@@ -289,29 +286,6 @@ export function noteComparison(run: Activation, sides: readonly (readonly HeapOb
     object.witnesses.comparedAt = run.span;
     run.heap.version += 1;
   }
-}
-
-/** Notes whether a comparison can be true, and what it may compare with a received copy. */
-export function noteComparedCopies(run: Activation, left: readonly HeapObject[], right: readonly HeapObject[]): void {
-  const { matching, withCopy } = (run.instance.comparisons ??= { matching: new Set(), withCopy: new Map() });
-  const mayMatch = (a: HeapObject, b: HeapObject): boolean => [a.kind, b.kind].includes("foreign") || mayCoincide(a, b);
-  if (left.some((a) => right.some((b) => mayMatch(a, b)))) matching.add(run.span);
-  for (const constant of [...constantsWithCopy(left, right), ...constantsWithCopy(right, left)])
-    withCopy.set(run.span, (withCopy.get(run.span) ?? new Set<HeapObject>()).add(constant));
-  if (!left.some(isDeclaredCopy) || !right.some(isDeclaredCopy)) return;
-  const between = (run.instance.betweenCopies ??= new Map<Span, boolean>());
-  const mayBeOne = left.some((object) => isDeclaredCopy(object) && right.includes(object));
-  between.set(run.span, mayBeOne || between.get(run.span) === true);
-}
-
-/** Excludes the values of the type `unknown`, which code compares because it expects primitives. */
-function isDeclaredCopy({ origin, flags }: HeapObject): boolean {
-  return origin === "message" && !flags.has("untyped");
-}
-
-function constantsWithCopy(side: readonly HeapObject[], other: readonly HeapObject[]): readonly HeapObject[] {
-  const received = other.filter(({ origin }) => origin === "message");
-  return side.filter(({ origin, kind }) => origin === "module" && received.some((copy) => copy.kind === kind));
 }
 
 /** Notes that code can tell the instances of a prototype from records. */

@@ -54,7 +54,8 @@ import { clone } from "./clones.ts";
 import { CONVERSIONS, runConversions, withDateText, type Conversion } from "./conversions.ts";
 import { iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
-import { noteComparedCopies, noteComparison, objectsOf, unanalysed } from "./operators.ts";
+import { noteComparedCopies } from "./comparedCopies.ts";
+import { noteComparison, objectsOf, unanalysed } from "./operators.ts";
 import { moveElements, escapeInto } from "./properties.ts";
 import { changeInstance } from "./assignments.ts";
 

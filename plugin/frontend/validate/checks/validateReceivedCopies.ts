@@ -5,9 +5,13 @@
  *     @Ask() isTop(tier: Tier) { return tier === GOLD; }           // refused: an argument is a copy
  *     @Ask() isTop(tier: Tier) { return eq(tier, GOLD); }          // refused: a package may do the same
  *     @Ask() isSame(a: Tier, b: Tier) { return a === b; }          // refused: one object arrives as two
+ *
+ * A service must behave as its plain class, which gets the caller's own objects. So it may not test a received object
+ * for identity at all, unless the test is known to be harmless. The original of a protocol gets copies too, so there
+ * only the tests that cannot do what they say are refused.
  */
 import { ts } from "ts-morph";
-import type { ComparedCopy } from "../../../core/interpreter/instances.ts";
+import type { ComparedCopy, IdentityTest } from "../../../core/interpreter/instances.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import {
@@ -16,7 +20,8 @@ import {
   comparesWithDefault,
 } from "../../types/comparedWithArgument.ts";
 import { isEqualityShortcut } from "../../types/equalityShortcut.ts";
-import { declarationOf, isConstant } from "../../types/operandSources.ts";
+import { mayBeCarried, testedTypes } from "../../types/identityTest.ts";
+import { declarationOf, isConstant, isData, objectTypesOf } from "../../types/operandSources.ts";
 import { pairsComparedByPackage } from "../../types/packageComparison.ts";
 import { searchIn, type Check, type LanguageCheck } from "../check.ts";
 import type { RoleCode } from "../../read/roleCode.ts";
@@ -25,10 +30,10 @@ type Test = (node: ts.Node, checker: ts.TypeChecker) => boolean;
 
 export const validateReceivedCopies: LanguageCheck = (check) => {
   for (const code of check.roles) {
-    const { comparedCopies, comparedSeparateCopies = [] } = check.analysis.role(code.role.node) ?? {};
+    const { comparedCopies, identityTests = [] } = check.analysis.role(code.role.node) ?? {};
     if (comparedCopies === undefined) continue;
     checkConstants(code, comparedCopies, check);
-    checkTwoCopies(code, comparedSeparateCopies, check);
+    checkCopies(code, identityTests, check);
     checkPackages(code, check);
   }
 };
@@ -63,19 +68,33 @@ function isPassable(constant: Span, { analysis, roles }: Check): boolean {
   return isSent || isAmong(constant, analysis.exportedConstants());
 }
 
-function checkTwoCopies({ units, messages }: RoleCode, analysed: readonly Span[], check: Check): void {
-  for (const span of [...analysed, ...spansIn(messages, "compares two arguments", comparesArguments, check)]) {
+function checkCopies(code: RoleCode, tests: readonly IdentityTest[], check: Check): void {
+  const { role, units, messages } = code;
+  const refused = role.isService
+    ? [...tests.flatMap(({ span, hasCopy }) => (hasCopy ? span : [])), ...undecidedTests(code, tests, check)]
+    : tests.flatMap(({ span, neverMatches }) => (neverMatches ? span : []));
+  for (const span of [...refused, ...spansIn(messages, "compares two arguments", comparesArguments, check)]) {
     if (isReported(span, check) || isShortcut(span, units, check)) continue;
-    check.report("RVN179", "this compares two received objects by identity", span, {
-      label: "an object that is sent twice arrives as two copies",
+    check.report("RVN179", "this may compare a received object by identity", span, {
+      label: "an object arrives as a new copy each time that it is sent",
       scenario: ["the comparison would find no match, even if the sender has passed the same object."],
-      help: "compare a property that identifies the objects, such as an id, or send that property instead.",
+      help: "compare an id, or the content with `isDeepStrictEqual`. If the values are primitives, declare them so.",
     });
   }
 }
 
+/** Lists the tests of data whose operands the analysis has lost, and those that only unanalysed code may run. */
+function undecidedTests({ role, units }: RoleCode, tests: readonly IdentityTest[], check: Check): readonly Span[] {
+  if (check.analysis.role(role.node)?.losesCopies !== true) return [];
+  const testsData: Test = (node, checker) =>
+    testedTypes(node, checker).some(isData) && ts.findAncestor(node, ts.isFunctionLike) !== undefined;
+  return spansIn(units, "tests data for identity in a function", testsData, check).filter(
+    (span) => tests.find((test) => isSameSpan(test.span, span))?.hasUnknown !== false,
+  );
+}
+
 /** The analysis loses what a package receives, so any operand but a constant or a literal counts as a copy. */
-function checkPackages({ units }: RoleCode, check: Check): void {
+function checkPackages({ role, units }: RoleCode, check: Check): void {
   const { checker, open, report } = check;
   const find = searchIn(units, check);
   const isGivenConstant = (operand: ts.Expression): boolean => {
@@ -90,16 +109,19 @@ function checkPackages({ units }: RoleCode, check: Check): void {
   };
   const mayBeCopy = (operand: ts.Expression): boolean =>
     !isConstant(operand, checker) && !ts.isObjectLiteralExpression(operand);
+  const mayBeReceived = (operand: ts.Expression): boolean =>
+    mayBeCopy(operand) && objectTypesOf(operand, checker).some((type) => mayBeCarried(type, checker));
   const calls = find("lets a package compare", (node) => pairsComparedByPackage(node.compilerNode, checker).length > 0);
   for (const call of calls) {
-    const isRefused = pairsComparedByPackage(call.compilerNode, checker).some(
-      ([a, b]) => mayBeCopy(b) && (isConstant(a, checker) || isGivenConstant(a)),
-    );
+    const isRefused = pairsComparedByPackage(call.compilerNode, checker).some(([a, b]) => {
+      if (role.isService && mayBeReceived(a) && mayBeReceived(b)) return true;
+      return mayBeCopy(b) && (isConstant(a, checker) || isGivenConstant(a));
+    });
     if (!isRefused || isReported(spanOf(call, open.root), check)) continue;
-    report("RVN179", "this lets a package compare a constant, which it may do by identity", call, {
-      label: "the other object may be a received or a restored copy",
-      scenario: ["a comparison by identity would not match the constant with its copy."],
-      help: "compare a property. If the function compares content, pass it a copy, as in `{ ...constant }`.",
+    report("RVN179", "this lets a package compare objects, which it may do by identity", call, {
+      label: "one of them may be a received or a restored copy",
+      scenario: ["a comparison by identity would not match an object with its copy."],
+      help: "compare a property. If the function compares content, pass it a copy, as in `{ ...object }`.",
     });
   }
 }

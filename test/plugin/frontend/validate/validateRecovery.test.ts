@@ -28,8 +28,10 @@ const COMPARISONS = [
 ];
 
 /** Compiles one role for each list of members, each in a line of its own. */
-function compileRoles(top: string, roles: readonly string[]): CompileResult {
-  const classes = roles.map((members, i) => `@Role() export class R${String(i)} { ${members.replaceAll("\n", " ")} }`);
+function compileRoles(top: string, roles: readonly string[], decorator = "Role"): CompileResult {
+  const classes = roles.map(
+    (members, i) => `@${decorator}() export class R${String(i)} { ${members.replaceAll("\n", " ")} }`,
+  );
   const source = [`${IMPORTS} ${top.replaceAll("\n", " ")}`, ...classes].join("\n");
   const currencies = `export interface Currency { readonly code: string }
     export declare const USD: Currency; export declare const ALL: { readonly eur: Currency };
@@ -49,8 +51,8 @@ function compileRoles(top: string, roles: readonly string[]): CompileResult {
 }
 
 /** Returns the codes of the errors in the line of each role. */
-function errorsOf(top: string, roles: readonly string[]): readonly string[] {
-  const { diagnostics } = compileRoles(top, roles);
+function errorsOf(top: string, roles: readonly string[], decorator?: string): readonly string[] {
+  const { diagnostics } = compileRoles(top, roles, decorator);
   const errors = diagnostics.filter(({ severity }) => severity === "error");
   expect(errors.filter(({ span }) => span.line === 1)).toEqual([]);
   return roles.map((_, i) =>
@@ -265,6 +267,81 @@ it("refuses to compare two received objects", () => {
     [testing("return m.a.name === m.b.name && m.x === m.y && m.a.perks.includes(m.b.name);"), ""],
     [testing("return isEqual(m.a, m.b) && isDeepEqual(m.a, m.b) && isDeepEqual(m.a, GOLD);"), ""],
   ]);
+});
+
+describe("a test of the identity of a received object", () => {
+  const top = `import { Service } from "riven"; import { audit, eq, includes } from "./currencies.js"; ${TIERS}
+    class Link { next(): void {} }
+    const depth = pure((name: string): number => [{ name }].filter((part, _, all) => part === Reflect.get(all, 0)).length);
+    function isDeepEqual(a: any, b: any): boolean {
+      if (a === b) return true;
+      return typeof a === "object" && Object.keys(a).every((key) => isDeepEqual(a[key], b[key]));
+    }`;
+  const testing = (body: string): string => `private readonly values = new Map<string, unknown>();
+    private readonly own: Tier[] = []; private readonly links = [new Link()];
+    @Ask() async put(m: { x: unknown }): Promise<void> { this.values.set("k", m.x); }
+    @Ask() async open(_m: {}): Promise<Tier> { const tier = { name: "", perks: [] }; this.own.push(tier); return tier; }
+    @Ask() async is(m: { a: Tier; b?: Tier; all: Tier[]; x: unknown; y: any; flags: { on: boolean } }): Promise<boolean> { ${body} }`;
+  const onlyInService = [
+    'return this.values.get("k") === m.x;',
+    "return m.x === m.y;",
+    'audit(m); const held = this.values.get("k"); return held !== m.x;',
+    "switch (m.x) { case m.y: return true; default: return false; }",
+    "return m.all.at(0) === m.all.at(1);",
+    'return m.all.indexOf(m.all.find(({ name }) => name === "")!) === 0;',
+    "return new Set(m.all).size === 1;",
+    "return new Map(m.all.map((tier) => [tier, 1])).size === 1;",
+    "const seen = new WeakSet<Tier>(); return m.all.some((tier) => seen.has(tier) || !seen.add(tier));",
+    "const [a, b] = structuredClone(m.all); return a === b;",
+    "return this.own.includes(m.a);",
+    "let isSame = false; audit((tier: Tier) => (isSame = tier === m.x)); return isSame;",
+    "audit(m); return new Set(m.all).size === 1;",
+    "return eq(m.a, m.b);",
+    "return includes(this.own, m.a);",
+  ];
+  const harmless = [
+    'const { x } = m; return typeof x === "string" && this.values.get("k") === x;',
+    'return isDeepEqual(this.values.get("k"), m.x) && m.x !== null && m.y === 1;',
+    "return new Set(m.all.map(({ name }) => name)).size === new Set(m.all.map((tier) => ({ ...tier }))).size;",
+    'const { b } = m; const tier = b ?? { name: "", perks: [] }; return tier === b;',
+    "return this.own.indexOf(this.own.at(-1)!) === 0 && new Set(this.links).has(this.links[0]!);",
+    'audit(m); switch (m.x) { case 1: return new Set([m.a.name]).has(""); default: return false; }',
+    "return depth(m.a.name) === 1;",
+    "return new Set(Object.values(m.flags)).size === 1;",
+    "audit(m); return m.a.name === m.b?.name && eq(m.a.name, m.x) && eq(m.a, { ...m.b });",
+  ];
+
+  it("is refused in a service, unless it is harmless", () => {
+    const cases = [...onlyInService.map((body) => [body, "RVN179"]), ...harmless.map((body) => [body, ""])];
+    const found = errorsOf(
+      top,
+      cases.map(([body = ""]) => testing(body)),
+      "Service",
+    );
+    // These services have no key, which is no error of the language.
+    const ofLanguage = found.map((codes) => codes.replaceAll(/,?RVN3\d\d/g, ""));
+    expect(cases.map(([body], i) => [body, ofLanguage[i]])).toEqual(cases);
+  });
+
+  it("is refused in a `pure` function that gets an argument of a service", () => {
+    const distinct = `const distinct = pure((all: Tier[]): number => Reflect.get(new Set(all), "size"));`;
+    const source = `import { Ask, pure, Service } from "riven"; ${TIERS} ${distinct}
+      @Service() export class Tiers { @Ask() async count(_id: string, all: Tier[]): Promise<number> { return distinct(all); } }`;
+    const { diagnostics } = compileProject(openInMemory({ "protocol.ts": source }));
+    expect(diagnostics.map(({ code }) => code)).toContain("RVN179");
+  });
+
+  it("is accepted in a protocol, whose original gets copies too", () => {
+    const bodies = [
+      'return this.values.get("k") === m.x;',
+      "return new Set(m.all).size === 1;",
+      "return eq(m.a, m.b);",
+    ];
+    expectErrors(
+      top,
+      bodies.map((body) => [testing(body), ""]),
+    );
+  });
 });
 
 it("finds an indirect comparison in a large role", () => {

@@ -13,6 +13,7 @@
 import { ts } from "ts-morph";
 import type { ComparedCopy, IdentityTest } from "../../../core/interpreter/instances.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
+import { rivenCall } from "../../syntax/riven/rivenName.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import {
   comparesArguments,
@@ -84,13 +85,21 @@ function checkCopies(code: RoleCode, tests: readonly IdentityTest[], check: Chec
 }
 
 /** Lists the tests of data whose operands the analysis has lost, and those that only unanalysed code may run. */
-function undecidedTests({ role, units }: RoleCode, tests: readonly IdentityTest[], check: Check): readonly Span[] {
-  if (check.analysis.role(role.node)?.losesCopies !== true) return [];
+function undecidedTests(service: RoleCode, tests: readonly IdentityTest[], check: Check): readonly Span[] {
+  const { role, units } = service;
+  if (check.analysis.role(role.node)?.losesCopies !== true || !receivesObjects(service, check)) return [];
   const testsData: Test = (node, checker) =>
     testedTypes(node, checker).some(isData) && ts.findAncestor(node, ts.isFunctionLike) !== undefined;
   return spansIn(units, "tests data for identity in a function", testsData, check).filter(
     (span) => tests.find((test) => isSameSpan(test.span, span))?.hasUnknown !== false,
   );
+}
+
+/** A service has no peers, so only its arguments and its ports supply copies. */
+function receivesObjects({ units, messages }: RoleCode, check: Check): boolean {
+  const parameters = messages.flatMap(({ compilerNode }) => compilerNode.parameters);
+  const ports = searchIn(units, check)("declares a port", (node) => rivenCall(node) === "port");
+  return ports.length > 0 || parameters.some((parameter) => objectTypesOf(parameter, check.checker).length > 0);
 }
 
 /** The analysis loses what a package receives, so any operand but a constant or a literal counts as a copy. */

@@ -272,7 +272,6 @@ it("refuses to compare two received objects", () => {
 describe("a test of the identity of a received object", () => {
   const top = `import { Service } from "riven"; import { audit, eq, includes } from "./currencies.js"; ${TIERS}
     class Link { next(): void {} }
-    const depth = pure((name: string): number => [{ name }].filter((part, _, all) => part === Reflect.get(all, 0)).length);
     function isDeepEqual(a: any, b: any): boolean {
       if (a === b) return true;
       return typeof a === "object" && Object.keys(a).every((key) => isDeepEqual(a[key], b[key]));
@@ -306,7 +305,6 @@ describe("a test of the identity of a received object", () => {
     'const { b } = m; const tier = b ?? { name: "", perks: [] }; return tier === b;',
     "return this.own.indexOf(this.own.at(-1)!) === 0 && new Set(this.links).has(this.links[0]!);",
     'audit(m); switch (m.x) { case 1: return new Set([m.a.name]).has(""); default: return false; }',
-    "return depth(m.a.name) === 1;",
     "return new Set(Object.values(m.flags)).size === 1;",
     "audit(m); return m.a.name === m.b?.name && eq(m.a.name, m.x) && eq(m.a, { ...m.b });",
   ];
@@ -323,12 +321,16 @@ describe("a test of the identity of a received object", () => {
     expect(cases.map(([body], i) => [body, ofLanguage[i]])).toEqual(cases);
   });
 
-  it("is refused in a `pure` function that gets an argument of a service", () => {
-    const distinct = `const distinct = pure((all: Tier[]): number => Reflect.get(new Set(all), "size"));`;
-    const source = `import { Ask, pure, Service } from "riven"; ${TIERS} ${distinct}
-      @Service() export class Tiers { @Ask() async count(_id: string, all: Tier[]): Promise<number> { return distinct(all); } }`;
-    const { diagnostics } = compileProject(openInMemory({ "protocol.ts": source }));
-    expect(diagnostics.map(({ code }) => code)).toContain("RVN179");
+  it("is refused in unanalysed code only if the service receives objects", () => {
+    const isRefused = (parameter: string, list: string): boolean => {
+      const source = `import { Ask, pure, Service } from "riven"; ${TIERS}
+        const distinct = pure((all: Tier[]): number => Reflect.get(new Set(Reflect.get({ all }, "all")), "size"));
+        @Service() export class Tiers { @Ask() async count(${parameter}): Promise<number> { return distinct(${list}); } }`;
+      const { diagnostics } = compileProject(openInMemory({ "protocol.ts": source }));
+      return diagnostics.some(({ code }) => code === "RVN179");
+    };
+    expect(isRefused("_id: string, all: Tier[]", "all")).toBe(true);
+    expect(isRefused("name: string", "[{ name, perks: [] }]")).toBe(false);
   });
 
   it("is accepted in a protocol, whose original gets copies too", () => {

@@ -1,7 +1,7 @@
 /**
  * The copies of attached byte arrays, which their owners may change as soon as they have sent them.
  *
- * V8 collects all of a small heap's garbage for about every 32 MB of new array buffers, which costs more than filling them.
+ * Every few dozen megabytes of new array buffers make V8 collect the whole heap, which costs more than filling them.
  * A copy therefore lies in shared memory, which is posted by reference, and used again once the receiver has made its own
  * array. Only memory that has been posted is used again, so a message that waits or is dropped needs no care.
  */

@@ -2,19 +2,19 @@
 import type { Prices } from "../measure/measurements.ts";
 
 export const PRICES: Prices = {
-  message: 0.35,
-  hundredBytes: 1.3,
-  stateOperation: 0.19,
-  timer: 0.16,
-  record: 2,
-  transportedMessage: 0.078,
-  transportedHundredBytes: 0.071,
-  writtenRecord: 1.9,
-  flush: 4.1,
-  loanStep: 1300,
-  lentValue: 0.18,
-  callOnMain: 6,
-  callOnWorker: 7.3,
+  message: 0.3,
+  hundredBytes: 2.5,
+  stateOperation: 0.28,
+  timer: 0.14,
+  record: 0.95,
+  transportedMessage: 0.048,
+  transportedHundredBytes: 0.049,
+  writtenRecord: 5.8,
+  flush: 11,
+  loanStep: 530,
+  lentValue: 0.031,
+  callOnMain: 9.1,
+  callOnWorker: 15,
 };
 
 /** The number of processes of the largest system to which the prices were fitted. */

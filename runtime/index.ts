@@ -180,7 +180,7 @@ export {
 export type { HandlerOf, PayloadOf, ReplyOf } from "./kernel/client/client.ts";
 export { nextTurn } from "./kernel/host/inbox.ts";
 export { decodePayload } from "./kernel/wire/codec/payloadDecoder.ts";
-export { resetEncoder } from "./kernel/wire/codec/payloadEncoder.ts";
+export { resetEncoder } from "./kernel/wire/codec/output.ts";
 export { ByteBlock } from "./kernel/wire/codec/block.ts";
 export { findNaN } from "./kernel/wire/codec/findNaN.ts";
 export { classOf, kindOf } from "./kernel/wire/codec/plainData.ts";

@@ -44,6 +44,7 @@ export class ThreadLinks {
   unflushedBytes = 0;
   readonly #options: ThreadLinksOptions;
   readonly #workers: number;
+  readonly #serverInstances: number;
   readonly #numbering: Numbering;
   readonly #writers: readonly (BatchWriter | undefined)[];
   readonly #poller = new Poller();
@@ -56,8 +57,7 @@ export class ThreadLinks {
     this.#workers = ports.length - 1;
     const numbering = numberingOf(deployment, deployment.instances);
     const numbers = [UNLISTED, ...numbering.local];
-    // `threadOf` needs it.
-    this.#numbering = numbering;
+    this.#serverInstances = numbering.instances;
     this.#numbering = {
       ...numbering,
       causes,
@@ -69,7 +69,7 @@ export class ThreadLinks {
 
   /** @param instance The number of an instance. */
   threadOf(instance: number): number {
-    const isServer = instance !== UNLISTED && instance < this.#numbering.instances;
+    const isServer = instance !== UNLISTED && instance < this.#serverInstances;
     return isServer ? instance % this.#workers : this.#workers;
   }
 

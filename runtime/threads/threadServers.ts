@@ -4,10 +4,11 @@ import { DRAIN_MILLISECONDS } from "../kernel/host/openRequests.ts";
 import type { PortCalls } from "../kernel/parts/asyncPart.ts";
 import { serverInstances } from "../kernel/system/membership.ts";
 import type { Message } from "../kernel/wire/message.ts";
+import { requireStack } from "../kernel/wire/requireStack.ts";
 import { isResumption } from "../kernel/wire/reservedHandlers.ts";
 import type { Transport } from "../kernel/wire/transport.ts";
 import type { Servers, ServersOptions } from "../loading/embed.ts";
-import { LIMIT_BYTES, RECHECK_MILLISECONDS, type Backlogs } from "./backlogs.ts";
+import { LIMIT_BYTES, MESSAGE_BYTES, RECHECK_MILLISECONDS, type Backlogs } from "./backlogs.ts";
 import type { CauseTable } from "./causeTable.ts";
 import { ThreadLinks } from "./threadLinks.ts";
 import type { Workers } from "./workers.ts";
@@ -161,6 +162,8 @@ export class ThreadServers implements Servers {
   #send(message: Message, onAdmitted: OnAdmitted): void {
     const mustWait = this.#recheck !== undefined && !isResumption(message.handler);
     if (mustWait) return void this.#withheld.set(message, onAdmitted);
+    // This runs on the stack of the application.
+    if (this.#links.unflushedBytes + message.size + MESSAGE_BYTES > BATCH_BYTES) requireStack();
     this.#links.append(message);
     onAdmitted(message);
     if (this.#links.unflushedBytes > BATCH_BYTES) this.#flush();

@@ -133,24 +133,25 @@ export class RecordWriter implements ChangeListener {
    *
    * @throws TypeError when a value cannot be stored. The caller must then call {@link forget}.
    */
-  changes({ changes, overlaid, bytes }: StateActivity, own: readonly RuntimeState[]): Encoded {
-    this.#isActivation = true;
-    this.#mayRepeat = changes.length > 1;
-    items.begin();
+  changes(activity: StateActivity, own: readonly RuntimeState[]): Encoded {
     try {
-      for (const change of changes) change.report(this);
-      if (this.#reordered !== undefined) this.#writeReordered();
-      for (const collection of overlaid) this.#overlay(collection);
-      if (bytes.size > 0) for (const [raw, before] of bytes) this.#bytes(raw, before);
-      for (const runtimeState of own) runtimeState.report(this);
-      if (this.#arrays !== undefined) for (const [array, indexes] of this.#arrays) this.#writeElements(array, indexes);
-      // The iterators of a draft must not see collections whose changes are still in their overlays.
-      if (this.#draft === undefined && this.#unfilled !== undefined) this.#fillAll();
+      return items.write(() => this.#writeChanges(activity, own));
     } catch (error) {
-      items.discard();
       throw asFault(error);
     }
-    return items.end();
+  }
+
+  #writeChanges({ changes, overlaid, bytes }: StateActivity, own: readonly RuntimeState[]): void {
+    this.#isActivation = true;
+    this.#mayRepeat = changes.length > 1;
+    for (const change of changes) change.report(this);
+    if (this.#reordered !== undefined) this.#writeReordered();
+    for (const collection of overlaid) this.#overlay(collection);
+    if (bytes.size > 0) for (const [raw, before] of bytes) this.#bytes(raw, before);
+    for (const runtimeState of own) runtimeState.report(this);
+    if (this.#arrays !== undefined) for (const [array, indexes] of this.#arrays) this.#writeElements(array, indexes);
+    // The iterators of a draft must not see collections whose changes are still in their overlays.
+    if (this.#draft === undefined && this.#unfilled !== undefined) this.#fillAll();
   }
 
   /** The containers to which {@link changes} has assigned numbers. */

@@ -1,9 +1,13 @@
-/** Writes the messages for one link into batches; see batchFormat.ts. */
+/**
+ * Writes the messages for one link into batches; see batchFormat.ts. A client appends on the stack of the application,
+ * which may overflow in any call. An entry therefore joins its batch only when it is complete.
+ */
 import type { DeployedNode } from "../wire/address.ts";
 import type { Attachment } from "../wire/codec/attachments.ts";
 import { ByteBlock, bytesOf, encodedOf, type Encoded } from "../wire/codec/block.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Fragment } from "../wire/fragment.ts";
+import { requireStack } from "../wire/requireStack.ts";
 import { ExtendedMessage, type Message, type ReplyAddress } from "../wire/message.ts";
 import {
   BATCH_FRAME,
@@ -22,6 +26,7 @@ import {
   LONGEST_WAIT,
   MAX_HEADER_BYTES,
   NAME_ENTRY,
+  NAMES_PER_MESSAGE,
 } from "./batchFormat.ts";
 import { NAMED_CLIENTS, type Numbering } from "./numbering.ts";
 
@@ -48,11 +53,16 @@ export class BatchWriter {
   /** The open batch lies between these positions. */
   #start = 0;
   #position = 0;
+  /** The end of the entry that is being written. */
+  #cursor = 0;
   #messages = 0;
   #hasRequests = false;
   #attachments: (readonly Attachment[])[] | undefined;
-  /** The slots of the clients that this link has named. */
-  readonly #slots = new Map<DeployedNode, number>();
+  /** The slots of the clients that this link has named, by role and id. An unlisted client has many objects. */
+  readonly #slots = new Map<string, Map<string, number>>();
+  #slotCount = 0;
+  /** The slots of the latest role. */
+  #role: { readonly name: string; readonly slots: Map<string, number> } | undefined;
   /** The handler of the latest message, which most messages of a link repeat. */
   #handlerName = "";
   #handlerNumber = 0;
@@ -73,25 +83,24 @@ export class BatchWriter {
     const { nodes, instances } = this.#numbering;
     const isToServer = destination.number >= 0 && destination.number < instances;
     const isFromServer = from.number >= 0 && from.number < nodes;
-    if (!(isToServer && isFromServer) && this.#slots.size > NAMED_CLIENTS - 2) this.#slots.clear();
+    if (!(isToServer && isFromServer) && this.#slotCount > NAMED_CLIENTS - NAMES_PER_MESSAGE) this.#freeSlots();
     const to = isToServer ? destination.number : instances + this.#slotOf(destination.node);
     const sender = isFromServer ? from.number : nodes + this.#slotOf(from);
     if (handler !== this.#handlerName) {
-      this.#handlerName = handler;
       this.#handlerNumber = this.#numberOf(handler);
+      this.#handlerName = handler;
     }
 
     const { attached } = message.block;
     const inlines = attached !== undefined && this.#numbering.carriesAttachments !== true;
     const payload = inlines ? encodedOf(bytesOf(message)) : message;
     const start = this.#beginEntry(payload.end - payload.start);
-    this.#position = start + ENTRY_HEADER_BYTES;
-    let flags = message instanceof ExtendedMessage ? this.#writeExtensions(message) : 0;
-    if (attached !== undefined && !inlines) {
-      flags |= HAS_ATTACHMENTS;
-      (this.#attachments ??= []).push(attached);
-    }
-    this.#endEntry(start, this.#handlerNumber | (flags << 16), to | (sender << 16), payload);
+    const attaches = attached !== undefined && !inlines;
+    const extensions = message instanceof ExtendedMessage ? this.#writeExtensions(message) : 0;
+    const flags = attaches ? extensions | HAS_ATTACHMENTS : extensions;
+    const end = this.#endEntry(start, this.#handlerNumber | (flags << 16), to | (sender << 16), payload);
+    if (attaches) (this.#attachments ??= []).push(attached);
+    this.#position = end;
     this.#messages++;
   }
 
@@ -125,29 +134,40 @@ export class BatchWriter {
     return this.#numbering.handlers.get(handler) ?? 0;
   }
 
-  /** An unlisted client may have several objects. Each then takes a slot. */
-  #slotOf(client: DeployedNode): number {
-    return this.#slots.get(client) ?? this.#name(client);
+  #freeSlots(): void {
+    for (const slots of this.#slots.values()) slots.clear();
+    this.#slotCount = 0;
   }
 
-  #name(client: DeployedNode): number {
-    const slot = this.#slots.size;
-    this.#slots.set(client, slot);
-    const name = encodedOf(encodePayload([client.role, client.id]));
-    const start = this.#beginEntry(name.end);
-    this.#position = start + ENTRY_HEADER_BYTES;
-    this.#endEntry(start, NAME_ENTRY, slot, name);
+  #slotOf({ role, id }: DeployedNode): number {
+    if (this.#role?.name !== role) {
+      const slots = this.#slots.get(role) ?? new Map<string, number>();
+      this.#slots.set(role, slots);
+      this.#role = { name: role, slots };
+    }
+    return this.#role.slots.get(id) ?? this.#name(role, id, this.#role.slots);
+  }
+
+  #name(role: string, id: string, slots: Map<string, number>): number {
+    const slot = this.#slotCount++;
+    const name = encodedOf(encodePayload([role, id]));
+    const end = this.#endEntry(this.#beginEntry(name.end), NAME_ENTRY, slot, name);
+    slots.set(id, slot);
+    this.#position = end;
     return slot;
   }
 
-  /** Makes room for an entry, and returns its position. */
+  /** Makes room for an entry, moves the cursor past its header, and returns its position. */
   #beginEntry(payloadBytes: number): number {
     const needed = FRAME_HEADER_BYTES + MAX_HEADER_BYTES + payloadBytes;
     if (this.#position + needed > this.#capacity) this.#beginBlock(needed);
-    return this.#position === this.#start ? this.#position + FRAME_HEADER_BYTES : this.#position;
+    const start = this.#position === this.#start ? this.#position + FRAME_HEADER_BYTES : this.#position;
+    this.#cursor = start + ENTRY_HEADER_BYTES;
+    return start;
   }
 
   #beginBlock(needed: number): void {
+    requireStack();
     const doubled = Math.min(Math.max(2 * this.#capacity, FIRST_BLOCK_BYTES), BLOCK_BYTES);
     this.seal();
     this.#use(new ByteBlock(Buffer.allocUnsafeSlow(Math.max(doubled, needed))));
@@ -159,13 +179,14 @@ export class BatchWriter {
     this.#start = this.#position = 0;
   }
 
-  #endEntry(start: number, handlerAndFlags: number, addresses: number, payload: Encoded): void {
+  /** Returns the end of the entry. */
+  #endEntry(start: number, handlerAndFlags: number, addresses: number, payload: Encoded): number {
     const block = this.#block;
-    const end = copyPayload(payload, block, this.#position);
+    const end = copyBytes(payload, block, this.#cursor);
     block.view.setInt32(start, end - start, true);
     block.view.setInt32(start + 4, handlerAndFlags, true);
     block.view.setInt32(start + 8, addresses, true);
-    this.#position = end;
+    return end;
   }
 
   /** Returns their flags. */
@@ -208,7 +229,7 @@ export class BatchWriter {
   #writeAsk({ component, partition, id }: ReplyAddress): void {
     this.#writeUint16(component);
     this.#writeUint16(partition);
-    this.#block.view.setUint8(this.#position++, id.length);
+    this.#block.view.setUint8(this.#cursor++, id.length);
     this.#writeAscii(id);
   }
 
@@ -219,24 +240,24 @@ export class BatchWriter {
 
   #writeAscii(text: string): void {
     const { view } = this.#block;
-    const position = this.#position;
+    const position = this.#cursor;
     for (let i = 0; i < text.length; i++) view.setUint8(position + i, text.charCodeAt(i));
-    this.#position = position + text.length;
+    this.#cursor = position + text.length;
   }
 
   #writeUint16(value: number): void {
-    this.#block.view.setUint16(this.#position, value, true);
-    this.#position += 2;
+    this.#block.view.setUint16(this.#cursor, value, true);
+    this.#cursor += 2;
   }
 
   #writeUint32(value: number): void {
-    this.#block.view.setUint32(this.#position, value, true);
-    this.#position += 4;
+    this.#block.view.setUint32(this.#cursor, value, true);
+    this.#cursor += 4;
   }
 
   #writeFloat64(value: number): void {
-    this.#block.view.setFloat64(this.#position, value, true);
-    this.#position += 8;
+    this.#block.view.setFloat64(this.#cursor, value, true);
+    this.#cursor += 8;
   }
 }
 
@@ -246,7 +267,7 @@ function waitUntil(expires: number): number {
 }
 
 /** Returns the position after the copy. */
-function copyPayload({ block, start, end }: Encoded, target: ByteBlock, position: number): number {
+function copyBytes({ block, start, end }: Encoded, target: ByteBlock, position: number): number {
   const size = end - start;
   const from = block.view;
   const to = target.view;

@@ -120,7 +120,8 @@ export class Activations {
         const hasResumed = hasEnded && continuations?.hasResumed === true;
         return this.#abort(event, fault, hasResumed || !this.#canUndo());
       }
-      if (source === undefined || result !== undefined || continuations?.isUsed === true || this.#hasProblems()) {
+      const needsAttention = result !== undefined || continuations?.isUsed === true || this.#hasProblems();
+      if (source === undefined || needsAttention) {
         scope.leave();
         return this.#conclude(entry, result, write);
       }

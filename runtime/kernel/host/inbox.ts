@@ -84,9 +84,10 @@ export class Inbox {
   /** Schedules a turn, to handle messages or to flush output. */
   wake(): void {
     if (this.#isScheduled || this.#isRunning || !this.#isOpen) return;
-    this.#isScheduled = true;
     // A turn serves all callers, so sinks and listeners must not see the context of the first.
     inEmptyContext(this.#schedule);
+    // The stack of the application may have overflowed in that call.
+    this.#isScheduled = true;
   }
 
   readonly #schedule = (): void => nextTurn(this.#turn);

@@ -74,8 +74,8 @@ export interface MessageParts extends Extensions {
 }
 
 /**
- * A message without extensions. Only this class and its subclass describe messages, because every further hidden class
- * would slow down all code that handles them. The fields are declared without initialisers for the same reason.
+ * A message without extensions. A server has only this class and its subclass, because every further hidden class
+ * would slow down all code that handles messages. The fields are declared without initialisers for the same reason.
  */
 export class Message implements Encoded, Extensions {
   declare destination: DeployedInstance;

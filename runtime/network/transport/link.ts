@@ -109,8 +109,8 @@ export class Link {
   readonly charged = { input: 0, output: 0 };
   /** True while the transport lists this link for the end of the turn. */
   hasWork = false;
-  /** True from a message until the transport has charged the budget for it. */
-  isUncharged = false;
+  /** The number of the transport's latest batch with a message for this link, which charges the budget once. */
+  latestSend = 0;
   /** See `Hello.token`. */
   token: string = randomUUID();
   peerToken: string | undefined;

@@ -108,6 +108,8 @@ export class TcpTransport implements Transport {
   readonly #reported = new WeakSet<VersionConflict>();
   readonly #ticker = setInterval(() => this.#tick(), TICK_MILLISECONDS);
   #isClosed = false;
+  /** Counts the calls of {@link send}. */
+  #sends = 0;
 
   constructor(options: TcpTransportOptions) {
     const { deployment, instances, siblings, wake } = options;
@@ -220,14 +222,15 @@ export class TcpTransport implements Transport {
   }
 
   send(messages: readonly Message[]): void {
+    const send = ++this.#sends;
     const used: Link[] = [];
     const local: Message[] = [];
     for (const given of messages) {
       const message = given.ask === undefined ? given : withDeadline(this.#options.deployment, given);
       const link = this.#linkTo(message.destination);
       if (link !== undefined) {
-        if (!link.isUncharged) used.push(link);
-        link.isUncharged = true;
+        if (link.latestSend !== send) used.push(link);
+        link.latestSend = send;
         this.#sendOn(link, message);
       } else if (this.#owner.numbering.local.has(message.destination.number)) local.push(message);
       else {
@@ -235,10 +238,7 @@ export class TcpTransport implements Transport {
         reportAbsentClient(message, this.#log);
       }
     }
-    for (const link of used) {
-      link.isUncharged = false;
-      this.flow.noteWork(link);
-    }
+    for (const link of used) this.flow.noteWork(link);
     if (local.length > 0) this.#deliver(new MessageList(local));
   }
 

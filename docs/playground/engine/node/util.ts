@@ -77,3 +77,8 @@ export function inspect(value: unknown): string {
 }
 
 inspect.custom = Symbol.for("nodejs.util.inspect.custom");
+
+/** A page has no `NODE_DEBUG`. */
+export function debuglog(): () => void {
+  return () => undefined;
+}

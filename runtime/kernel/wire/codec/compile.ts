@@ -3,15 +3,11 @@
  *
  *     at write (riven://generated/writer/17:12:9)
  *
- * `generatedSource("riven://generated/writer/17")` returns the text to which the line and the column refer.
+ * A debugger lists the text under that URL, and `NODE_DEBUG=riven-code` prints it.
  */
+import { debuglog } from "node:util";
 
-/** Limits the retained text, because a simulation generates code for each of its many deployments. */
-const MAX_RETAINED_CHARACTERS = 1 << 20;
-
-/** The sources by their URL, oldest first. */
-const sources = new Map<string, string>();
-let retainedCharacters = 0;
+const debug = debuglog("riven-code");
 let compiledCount = 0;
 
 /**
@@ -27,13 +23,8 @@ export function compile(name: string, scope: { readonly [name: string]: unknown 
   const url = `riven://generated/${name.replace(/[^\w.-]/g, "_")}/${String(++compiledCount)}`;
   const body = `"use strict"; return (${text});\n//# sourceURL=${url}`;
   const evaluate = createFunction(Object.keys(scope), body);
-  retain(url, String(evaluate));
+  debug("%s\n%s", url, evaluate);
   return evaluate(...Object.values(scope));
-}
-
-/** Returns the source of recently generated code. */
-export function generatedSource(url: string): string | undefined {
-  return sources.get(url);
 }
 
 function createFunction(parameters: readonly string[], body: string): (...values: unknown[]) => unknown {
@@ -46,15 +37,5 @@ function createFunction(parameters: readonly string[], body: string): (...values
         ? "Riven generates the code that sends and receives messages, but this process forbids `new Function`. Start Node without --disallow-code-generation-from-strings, or allow 'unsafe-eval' in the page's Content Security Policy."
         : `Riven generated code that does not compile (${String(error)}). Please report this bug with the code:\n${body}`;
     throw new Error(message, { cause: error });
-  }
-}
-
-function retain(url: string, source: string): void {
-  sources.set(url, source);
-  retainedCharacters += source.length;
-  for (const [oldest, { length }] of sources) {
-    if (retainedCharacters <= MAX_RETAINED_CHARACTERS || oldest === url) return;
-    sources.delete(oldest);
-    retainedCharacters -= length;
   }
 }

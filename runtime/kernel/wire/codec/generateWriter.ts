@@ -335,7 +335,8 @@ function unlessRepeated(program: GeneratedProgram, { write, leaves }: Code): str
     ...remembered.map(({ leaf, last }) => `${last} = ${leaf};`),
     "if (previous.block !== out.block) previous.block = out.block;",
     "previous.start = out.start;",
-    "previous.end = p;",
+    // No later payload may overwrite these bytes, even if this one is never finished.
+    "previous.end = out.position = p;",
     "size = p - out.start;",
     "}",
   );

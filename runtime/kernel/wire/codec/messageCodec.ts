@@ -11,9 +11,9 @@ import { generateReader, readUnexpected, type PayloadReader } from "./generateRe
 import { generateWriter, writeUnexpected, type PayloadWriter } from "./generateWriter.ts";
 import { Learner } from "./learner.ts";
 import { completed } from "./outline.ts";
-import { anticipate, begin, discard, finish, out } from "./output.ts";
+import { anticipate, begin, finish, out } from "./output.ts";
 import { configure, decodeWritable, whole } from "./payloadDecoder.ts";
-import { abandon, encodePayload } from "./payloadEncoder.ts";
+import { encodePayload, explained } from "./payloadEncoder.ts";
 import { PayloadError } from "./payloadError.ts";
 import type { PayloadRules } from "./payloadRules.ts";
 import { HEADROOM } from "./plainData.ts";
@@ -137,13 +137,12 @@ export class MessageCodec {
     let encoded: Encoded;
     try {
       const end = writer(anticipate(start, this.#lastSize), value);
-      if (typeof end !== "number") {
-        discard();
-        return end;
-      }
+      if (typeof end !== "number") return end;
       encoded = finish(end);
     } catch (error) {
-      throw abandon(error, value);
+      throw explained(error, value);
+    } finally {
+      out.isBusy = false;
     }
     this.#lastSize = encoded.end - encoded.start;
     this.#count(encoded, out.unexpectedBytes);

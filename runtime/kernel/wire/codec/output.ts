@@ -51,11 +51,15 @@ function allocate(size: number): ByteBlock {
   return new ByteBlock(new Uint8Array(Buffer.allocUnsafeSlow(size).buffer));
 }
 
-/** Begins a payload, and returns its position. {@link finish} or {@link discard} must follow. */
+/**
+ * Begins a payload, and returns its position. The caller must clear `out.isBusy` in a `finally`, and not through a call,
+ * for which a stack overflow would leave no room.
+ */
 export function begin(rules: Output["rules"]): number {
   if (out.isBusy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
   out.isBusy = true;
   if (out.rules !== rules) out.rules = rules;
+  if (out.attachments !== undefined) out.attachments = undefined;
   out.depth = 0;
   out.isUnusual = false;
   out.isUnproven = false;
@@ -67,7 +71,6 @@ export function begin(rules: Output["rules"]): number {
 export function finish(end: number, written = latest): Encoded {
   requireWithinLimit(end);
   out.position = end;
-  out.isBusy = false;
   const block = out.attachments === undefined ? out.block : out.block.withAttached(out.attachments.values);
   out.attachments = undefined;
   if (written.block !== block) written.block = block;
@@ -76,15 +79,13 @@ export function finish(end: number, written = latest): Encoded {
   return written;
 }
 
-/** Takes back the current or the latest payload. */
+/** Lets the next payload overwrite the latest one, to which nothing may refer. */
 export function discard(): void {
   out.position = out.start;
-  out.isBusy = false;
-  out.attachments = undefined;
 }
 
 /** Makes the encoder usable again after a termination, which may have interrupted any update of its state. */
-export function resetOutput(): void {
+export function resetEncoder(): void {
   Object.assign(out, new Output());
 }
 
@@ -129,6 +130,6 @@ function move(position: number, size: number): number {
   out.bytes = block.bytes;
   out.view = block.view;
   out.limit = block.bytes.length - SLACK;
-  out.start = 0;
+  out.start = out.position = 0;
   return begun.length;
 }

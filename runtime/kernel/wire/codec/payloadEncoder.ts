@@ -12,7 +12,7 @@ import { bytesOf, type Encoded } from "./block.ts";
 import { LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
 import { isDate } from "./dates.ts";
 import { ARRAY, FALSE, NULL, ONE_BYTE_HEAD, RECORD, TAG, TAG_MAP, TAG_SET, TRUE, UNDEFINED } from "./heads.ts";
-import { begin, discard, finish, out, reserve, reserveItem, resetOutput } from "./output.ts";
+import { begin, discard, finish, out, reserve, reserveItem } from "./output.ts";
 import { explainRefusal } from "./payloadError.ts";
 import { STORED, UNRESTRICTED } from "./payloadRules.ts";
 import { admitsRecord, declaredProperty, DEEP_NESTING, kindOf, MAX_NESTING, VIEWED } from "./plainData.ts";
@@ -42,7 +42,7 @@ interface ItemCodec {
 export const REFUSED = new Error("This is not plain data.");
 
 /** Returns the error for the caller of a writer. */
-function explained(error: unknown, payload: unknown): unknown {
+export function explained(error: unknown, payload: unknown): unknown {
   return error === REFUSED ? explainRefusal(payload, out.rules) : error;
 }
 
@@ -60,16 +60,9 @@ export function encodePayload(payload: unknown, rules = UNRESTRICTED): Uint8Arra
     // The result of a codec's latest write stays valid.
     return bytesOf(finish(end, { block: out.block, start: 0, end: 0 }));
   } catch (error) {
-    throw abandon(error, payload);
-  }
-}
-
-/** Takes back a payload whose writer has thrown, and returns the error for the caller. */
-export function abandon(error: unknown, payload: unknown): unknown {
-  try {
-    return explained(error, payload);
+    throw explained(error, payload);
   } finally {
-    discard();
+    out.isBusy = false;
   }
 }
 
@@ -84,14 +77,18 @@ export function hasEncodedUnusual(): boolean {
  * number, with `writeDoubleLE` for example.
  */
 export const items = {
-  begin(): void {
+  /** Returns the items that `produce` writes. They are valid until the next payload begins. */
+  write(produce: () => void): Encoded {
     begin(STORED);
+    try {
+      produce();
+      return finish(out.position);
+    } finally {
+      out.isBusy = false;
+    }
   },
 
-  /** Ends the payload. The result is valid until the next one begins. */
-  end: (): Encoded => finish(out.position),
-
-  /** Takes back the payload, in place of {@link end} or right after it. */
+  /** Frees the bytes of the latest result, once they have been copied. */
   discard,
 
   /** Begins an array. Its elements are the next items. */
@@ -138,19 +135,7 @@ export const items = {
 
 /** Encodes the one item that `produce` writes through {@link items}. */
 export function encodeItems(produce: () => void): Uint8Array {
-  items.begin();
-  try {
-    produce();
-  } catch (error) {
-    discard();
-    throw error;
-  }
-  return bytesOf(items.end());
-}
-
-/** Makes the encoder usable again after a termination, which may have interrupted any update of its state. */
-export function resetEncoder(): void {
-  resetOutput();
+  return bytesOf(items.write(produce));
 }
 
 /** Avoids `switch (typeof value)`, for which V8 materializes the type name and compares strings. */

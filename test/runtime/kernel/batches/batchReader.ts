@@ -44,7 +44,10 @@ export class BatchReader {
     const { size } = batch;
     for (let message = batch.next(); message !== undefined; message = batch.next()) {
       this.messages.push(message.extend());
-      for (; this.#takesBursts && batch.peek(message); batch.skip()) this.messages.push(message.extend());
+      while (this.#takesBursts && batch.peek(message)) {
+        this.messages.push(message.extend());
+        batch.skip();
+      }
     }
     batch.finish();
     return size;

@@ -172,3 +172,28 @@ it("keeps names that end a block, or fill a batch, for the message in the next",
   }
   expect([...sizes].sort((a, b) => a - b)).toEqual([0, 1]);
 });
+
+it("names a client once, although each of its messages has another object for it", () => {
+  const toFresh = (): Message => messageWith({ destination: customer("a") });
+  const regular = toFresh();
+  const [frame] = write([[toFresh(), toFresh(), toFresh()]]);
+  expect(frame).toEqual(write([[regular, regular, regular]])[0]);
+});
+
+it("leaves no trace of a message whose writing has thrown", () => {
+  const causes = {
+    toSlot: (): never => {
+      throw new RangeError("Maximum call stack size exceeded");
+    },
+    fromSlot: () => undefined,
+  };
+  const frames: Uint8Array[] = [];
+  const writer = new BatchWriter({ ...numbering, causes }, (frame) => void frames.push(frame));
+  const whole = messageWith({ payload: PATTERN.subarray(0, 20) });
+  for (const message of [whole, whole]) {
+    expect(() => writer.append(whole.with({ trace: "x", cause: {} as Cause }))).toThrow(RangeError);
+    writer.append(message);
+  }
+  writer.seal();
+  expect(read(frames).map(contentOf)).toEqual([whole, whole].map(contentOf));
+});

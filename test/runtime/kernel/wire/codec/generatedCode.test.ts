@@ -7,7 +7,7 @@ import { generateReader } from "../../../../../runtime/kernel/wire/codec/generat
 import { generateWriter, type WriterTask } from "../../../../../runtime/kernel/wire/codec/generateWriter.ts";
 import { emptyLayout, observe, type PayloadLayout } from "../../../../../runtime/kernel/wire/codec/layout.ts";
 import { completed } from "../../../../../runtime/kernel/wire/codec/outline.ts";
-import { begin, discard, finish, out } from "../../../../../runtime/kernel/wire/codec/output.ts";
+import { begin, finish, out } from "../../../../../runtime/kernel/wire/codec/output.ts";
 import {
   configure,
   decodePayload,
@@ -92,10 +92,12 @@ function layoutOf(samples: readonly unknown[]): PayloadLayout {
 function writerOf(layout: PayloadLayout, checks: TypeChecks, task?: WriterTask): (payload: unknown) => Uint8Array {
   const write = generateWriter(layout, checks, task);
   return (payload) => {
-    const end = write(begin(UNRESTRICTED), payload);
-    if (typeof end === "number") return bytesOf(finish(end));
-    discard();
-    return bytesOf(end);
+    try {
+      const end = write(begin(UNRESTRICTED), payload);
+      return bytesOf(typeof end === "number" ? finish(end) : end);
+    } finally {
+      out.isBusy = false;
+    }
   };
 }
 

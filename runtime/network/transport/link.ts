@@ -440,9 +440,10 @@ export class Link {
 
   #append(message: Message): void {
     const { streams } = this;
+    // This may overflow the stack of an application, and must then spend no credit.
+    streams.queue.append(message);
     streams.sentMessages++;
     this.#owner.counters.messages++;
-    streams.queue.append(message);
   }
 
   /**

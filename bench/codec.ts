@@ -1,7 +1,7 @@
 /** Compares the time to encode and decode a payload with that of `structuredClone`. The two take short turns. */
 import { writeFileSync } from "node:fs";
-import { MessageCodec } from "../runtime/kernel/wire/codec/messageCodec.ts";
-import { UNRESTRICTED } from "../runtime/kernel/wire/codec/payloadRules.ts";
+import { MessageCodec } from "../runtime/wire/codec/messageCodec.ts";
+import { UNRESTRICTED } from "../runtime/wire/codec/payloadRules.ts";
 import { describeMachine } from "../tools/performance/bench/machine.ts";
 import { median } from "../tools/performance/measure/statistics.ts";
 

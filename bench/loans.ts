@@ -1,10 +1,10 @@
 /** Prices loans: the CPU time and the syncs of a request, and the time to copy a collection. */
 import { writeFileSync } from "node:fs";
 import { Ask, Durable, Role } from "../decorators/index.ts";
-import { FileLog } from "../runtime/durable/storage/fileLog.ts";
+import { FileLog } from "../runtime/parts/durable/storage/fileLog.ts";
 import { instances, system, type RewrittenSystem } from "../runtime/index.ts";
-import { temporaryDirectory } from "../runtime/durable/storage/temporaryDirectory.ts";
-import { start } from "../runtime/loading/start.ts";
+import { temporaryDirectory } from "../runtime/parts/durable/storage/temporaryDirectory.ts";
+import { start } from "../runtime/embedded/start.ts";
 import { describeMachine } from "../tools/performance/bench/machine.ts";
 
 const REQUESTS = 800;

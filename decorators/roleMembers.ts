@@ -1,6 +1,6 @@
 /**
  * Records the members that a role's classes have when the role has been defined. A rewritten system compares them before
- * it starts; see runtime/kernel/constants/freezeRoles.ts. This needs no loader.
+ * it starts; see runtime/state/constants/freezeRoles.ts. This needs no loader.
  */
 import { ambient, HIDDEN } from "./ambient.ts";
 import type { RoleClass } from "./binding.ts";

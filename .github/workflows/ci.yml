@@ -46,14 +46,14 @@ jobs:
       # These files need no POSIX signals or permissions.
       - run: >-
           node scripts/test.mjs full
-          test/runtime/durable/storage/closedLog.test.ts
-          test/runtime/durable/storage/directoryLock.test.ts
-          test/runtime/durable/storage/fileLog.test.ts
-          test/runtime/durable/storage/fileOperations.test.ts
-          test/runtime/durable/storage/journalHistory.test.ts
-          test/runtime/durable/storage/logMark.test.ts
-          test/runtime/durable/storage/storedLog.test.ts
-          test/runtime/durable/durability/dataDirectory.test.ts
+          test/runtime/parts/durable/storage/closedLog.test.ts
+          test/runtime/parts/durable/storage/directoryLock.test.ts
+          test/runtime/parts/durable/storage/fileLog.test.ts
+          test/runtime/parts/durable/storage/fileOperations.test.ts
+          test/runtime/parts/durable/storage/journalHistory.test.ts
+          test/runtime/parts/durable/storage/logMark.test.ts
+          test/runtime/parts/durable/storage/storedLog.test.ts
+          test/runtime/parts/durable/durability/dataDirectory.test.ts
           test/runtime/threads/restart.full.test.ts
           test/runtime/threads/service.full.test.ts
           test/tools/cli/migratePartitions.full.test.ts

@@ -10,7 +10,7 @@ import type { Protocol } from "../model/protocol.ts";
 
 /**
  * Prints the property `sources` of `schema.ts`: the digests of the plan, the roles' modules and their imports, which
- * runtime/kernel/system/requireCurrent.ts compares with the disk. A project in memory has no files to compare.
+ * runtime/system/requireCurrent.ts compares with the disk. A project in memory has no files to compare.
  *
  * @param folder The output folder, whose files cannot contain their own digests.
  */

@@ -3,7 +3,7 @@
  * `Promise`, the timers, the clock and the random sources at each use: in the host during an activation, and otherwise
  * in Node. It also makes the module record its constants, which a rewritten system freezes, and speeds up spreads.
  * Application code passes through it too, so all other text stays as it is, on its line. The result imports nothing from
- * Riven. See decorators/ambient.ts and runtime/kernel/scope/hostedGlobals.ts.
+ * Riven. See decorators/ambient.ts and runtime/host/scope/hostedGlobals.ts.
  */
 import { readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";

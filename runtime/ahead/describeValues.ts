@@ -2,10 +2,10 @@
 import { TYPED_ARRAYS } from "../../decorators/constants.ts";
 import type { KeyObject } from "node:crypto";
 import { isKeyObject, isProxy } from "node:util/types";
-import { copyPayload } from "../kernel/wire/codec/messageCodec.ts";
-import { digestOf } from "../kernel/constants/digests.ts";
-import { isFrozenDate } from "../kernel/wire/codec/dates.ts";
-import { anyOverlap, bytesOf } from "../kernel/wire/codec/typedArrays.ts";
+import { copyPayload } from "../wire/codec/messageCodec.ts";
+import { digestOf } from "../state/constants/digests.ts";
+import { isFrozenDate } from "../wire/codec/dates.ts";
+import { anyOverlap, bytesOf } from "../wire/codec/typedArrays.ts";
 
 const MAX_DEPTH = 32;
 

@@ -2,7 +2,7 @@
 import { debuglog } from "node:util";
 import { ambient, type CallPure, type PureFunction } from "../../decorators/ambient.ts";
 import type { PureComponent } from "../../decorators/ahead.ts";
-import { availableCores } from "../kernel/host/availableCores.ts";
+import { availableCores } from "../host/availableCores.ts";
 import { openRecorder } from "../recording/recorder.ts";
 import { CallQueue, type DelayedHandler } from "./callQueue.ts";
 import { Pool, type PoolComponent } from "./pool.ts";

@@ -1,6 +1,6 @@
 /** Finds out whether some objects have changed, without running their code. It cannot see `#` fields and closures. */
 import { isKeyObject, isProxy } from "node:util/types";
-import { partsOf } from "../kernel/constants/digests.ts";
+import { partsOf } from "../state/constants/digests.ts";
 
 /** The nearest objects are kept, so that the cost of a call does not grow with the state. */
 const MOST_PARTS = 20_000;

@@ -3,7 +3,7 @@ import type { KeyObject } from "node:crypto";
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "node:worker_threads";
 import { gunzipSync } from "node:zlib";
 import { startWithoutPreloads } from "../../decorators/nodeOptions.ts";
-import { exportConditions } from "../kernel/host/exportConditions.ts";
+import { exportConditions } from "../host/exportConditions.ts";
 import { clearInterval, now, queueMicrotask, setInterval } from "./realTime.ts";
 import type {
   EncodedOperands,

@@ -1,6 +1,6 @@
 /** The entries that decoupling in place adds to a recording. */
 import { createHash, createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from "node:crypto";
-import { exportKey } from "../kernel/constants/digests.ts";
+import { exportKey } from "../state/constants/digests.ts";
 import type { EncodedOperands, PlacedComponent } from "./workerProtocol.ts";
 
 type RecordedKey = readonly [index: number, type: KeyObject["type"], base64: string];

@@ -1,5 +1,5 @@
 /** Repeats the pure calls of a recording on workers, which have loaded only their component. */
-import { availableCores } from "../kernel/host/availableCores.ts";
+import { availableCores } from "../host/availableCores.ts";
 import { describeValues } from "./describeValues.ts";
 import { Pool, type PoolComponent } from "./pool.ts";
 import { digestOfText, restoreOperands, type AheadEntry } from "./recordedCalls.ts";

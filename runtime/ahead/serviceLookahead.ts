@@ -2,13 +2,13 @@
  * Runs the predictors of a service for the calls in its inbox. The inbox keeps their order, and hands over a call
  * once its results have arrived. The argument of callQueue.ts therefore holds here too.
  */
-import { availableCores } from "../kernel/host/availableCores.ts";
-import type { Lookahead, LookaheadHost } from "../kernel/parts/lookahead.ts";
+import { availableCores } from "../host/availableCores.ts";
+import type { Lookahead, LookaheadHost } from "../host/interfaces/lookahead.ts";
 import type { AnyFunction } from "./callQueue.ts";
 import { HandlerHistory } from "./handlerHistory.ts";
 import { countMisses } from "./inPlace.ts";
 import { CallPrediction } from "./prediction.ts";
-import type { Message } from "../kernel/wire/message.ts";
+import type { Message } from "../wire/message.ts";
 
 type Predictors = { readonly [method: string]: AnyFunction };
 

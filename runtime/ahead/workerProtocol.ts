@@ -2,9 +2,9 @@
 import { isKeyObject } from "node:util/types";
 import type { KeyObject } from "node:crypto";
 import type { MessagePort } from "node:worker_threads";
-import { encodedOf } from "../kernel/wire/codec/block.ts";
-import { MessageCodec } from "../kernel/wire/codec/messageCodec.ts";
-import { encodePayload } from "../kernel/wire/codec/payloadEncoder.ts";
+import { encodedOf } from "../wire/codec/block.ts";
+import { MessageCodec } from "../wire/codec/messageCodec.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 
 export interface PoolSetup {
   readonly port: MessagePort;

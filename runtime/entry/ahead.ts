@@ -14,7 +14,7 @@ import { addFunction, addHandler, pool, queue, readStatistics } from "../ahead/i
 import { currentPrediction, type CallPrediction } from "../ahead/prediction.ts";
 import { ServiceLookahead, type WrittenPredictors } from "../ahead/serviceLookahead.ts";
 import type { AheadStatistics } from "../ahead/statistics.ts";
-import { OPEN_LOOKAHEAD, type LookaheadSource } from "../kernel/parts/lookahead.ts";
+import { OPEN_LOOKAHEAD, type LookaheadSource } from "../host/interfaces/lookahead.ts";
 
 export type { AheadStatistics };
 

@@ -1,23 +1,23 @@
 /** The functions of `riven/runtime` whose code is imported by their first call. */
 import { callerFile } from "../../decorators/callerFile.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
-import type { Client } from "../kernel/client/client.ts";
-import type { NodeClass } from "../kernel/system/system.ts";
-import type { EmbeddedSystem, StartOptions } from "../loading/embed.ts";
-import { start as startOnThisThread } from "../loading/start.ts";
+import type { Client } from "../client/client.ts";
+import type { NodeClass } from "../system/system.ts";
+import type { EmbeddedSystem, StartOptions } from "../embedded/embed.ts";
+import { start as startOnThisThread } from "../embedded/start.ts";
 import type { ClusterOptions, ThreadOptions } from "../threads/service.ts";
-import type { RunningService } from "../kernel/client/serviceHandle.ts";
-import { PART_MODULES } from "../loading/loadParts.ts";
-import { OnDemand } from "../loading/onDemand.ts";
-import type { ConnectOptions } from "../network/process/connect.ts";
-import type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
-import type { InstanceAddress } from "../kernel/wire/address.ts";
+import type { RunningService } from "../client/serviceHandle.ts";
+import { PART_MODULES } from "../embedded/loadParts.ts";
+import { OnDemand } from "../embedded/onDemand.ts";
+import type { ConnectOptions } from "../tcp/process/connect.ts";
+import type { RunningNode, StartNodeOptions } from "../tcp/process/startNode.ts";
+import type { InstanceAddress } from "../wire/address.ts";
 import { requireBuild } from "./requireBuild.ts";
 import { requireDataPath } from "./requireDataPath.ts";
 
 export const DEFERRED = {
-  client: new OnDemand(() => import("../network/process/connect.ts")),
-  server: new OnDemand(() => import("../network/process/startNode.ts")),
+  client: new OnDemand(() => import("../tcp/process/connect.ts")),
+  server: new OnDemand(() => import("../tcp/process/startNode.ts")),
   threads: new OnDemand(() => import("../threads/startThreads.ts")),
   service: new OnDemand(() => import("../threads/service.ts")),
 };

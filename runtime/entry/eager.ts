@@ -1,10 +1,10 @@
 /**
  * `riven/runtime` for `require` and for bundlers, with everything imported at once. There, `import()` fails in Jest,
- * gives tsx a second copy of the kernel, and makes Rollup split the bundle.
+ * gives tsx a second copy of the runtime, and makes Rollup split the bundle.
  */
-import "../loading/allParts.ts";
-import * as client from "../network/process/connect.ts";
-import * as server from "../network/process/startNode.ts";
+import "../embedded/allParts.ts";
+import * as client from "../tcp/process/connect.ts";
+import * as server from "../tcp/process/startNode.ts";
 import * as service from "../threads/service.ts";
 import * as threads from "../threads/startThreads.ts";
 import { DEFERRED } from "./deferred.ts";

@@ -11,21 +11,21 @@ export {
   type Client,
   type Remote,
   type SendOptions,
-} from "../kernel/client/client.ts";
-export type { ClusterFile } from "../network/cluster/clusterFile.ts";
-export type { EmbeddedSystem, StartOptions } from "../loading/embed.ts";
-export { attachBuild, type BuiltServices } from "../loading/attachBuild.ts";
+} from "../client/client.ts";
+export type { ClusterFile } from "../tcp/cluster/clusterFile.ts";
+export type { EmbeddedSystem, StartOptions } from "../embedded/embed.ts";
+export { attachBuild, type BuiltServices } from "../embedded/attachBuild.ts";
 export type { ClusterOptions, ThreadOptions } from "../threads/service.ts";
-export { stop, stopped, type RunningService } from "../kernel/client/serviceHandle.ts";
-export type { ConnectOptions } from "../network/process/connect.ts";
-export type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
-export { unexported } from "../kernel/constants/moduleConstant.ts";
-export { partitionOf } from "../kernel/routing/partitionOf.ts";
-export type { Bound, KeyValue, RoutingTable } from "../kernel/routing/routingTable.ts";
-export { InputError } from "../kernel/schema/inputRules.ts";
-export { invariantsOf, type NodeSnapshot, type Snapshot } from "../kernel/system/invariants.ts";
-export type { Program } from "../kernel/system/membership.ts";
-export { OutcomeUnknown } from "../kernel/system/replies.ts";
+export { stop, stopped, type RunningService } from "../client/serviceHandle.ts";
+export type { ConnectOptions } from "../tcp/process/connect.ts";
+export type { RunningNode, StartNodeOptions } from "../tcp/process/startNode.ts";
+export { unexported } from "../state/constants/moduleConstant.ts";
+export { partitionOf } from "../wire/routing/partitionOf.ts";
+export type { Bound, KeyValue, RoutingTable } from "../wire/routing/routingTable.ts";
+export { InputError } from "../wire/schema/inputRules.ts";
+export { invariantsOf, type NodeSnapshot, type Snapshot } from "../system/invariants.ts";
+export type { Program } from "../system/membership.ts";
+export { OutcomeUnknown } from "../system/replies.ts";
 export {
   system,
   instances,
@@ -39,7 +39,7 @@ export {
   type RoleInstances,
   type SystemDefinition,
   type SnapshotInvariant,
-} from "../kernel/system/system.ts";
-export type { AccessOptions } from "../network/transport/clusterAccess.ts";
-export type { InstanceAddress } from "../kernel/wire/address.ts";
+} from "../system/system.ts";
+export type { AccessOptions } from "../tcp/transport/clusterAccess.ts";
+export type { InstanceAddress } from "../wire/address.ts";
 export { readJournal, connect, service, start, startNode } from "./deferred.ts";

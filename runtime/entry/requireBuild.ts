@@ -1,7 +1,7 @@
-import { roleOf } from "../kernel/routing/roleHandlers.ts";
-import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
-import type { Program } from "../kernel/system/membership.ts";
-import { requireCurrent } from "../kernel/system/requireCurrent.ts";
+import { roleOf } from "../wire/routing/roleHandlers.ts";
+import { roleSchemaOf } from "../wire/schema/inputRules.ts";
+import type { Program } from "../system/membership.ts";
+import { requireCurrent } from "../system/requireCurrent.ts";
 
 /**
  * Refuses a program that the compiler has not seen. It would accept input of any type, misread stored data after a

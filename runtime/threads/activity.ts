@@ -3,7 +3,7 @@
  * notes each method in shared memory, and the main thread looks at that once a second.
  */
 import { ALL_INITIAL_TIMERS } from "../../decorators/schema.ts";
-import { describeHandler } from "../kernel/wire/reservedHandlers.ts";
+import { describeHandler } from "../wire/reservedHandlers.ts";
 
 /** The cells of the memory: a count of the methods that have begun, and the number of the running one, or 0. */
 const [BEGUN, METHOD] = [0, 1];

@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
-import { attachedBuilds, type BuiltServices } from "../loading/attachBuild.ts";
+import { attachedBuilds, type BuiltServices } from "../embedded/attachBuild.ts";
 import { pathOfRole } from "./workerProgram.ts";
 
 /** Finds a generated module of the protocol in a folder: its source if `beside` is one, and otherwise its compiled form. */

@@ -4,9 +4,9 @@
  * messages between two threads, and a slot without any is used again.
  */
 import { setTimeout } from "node:timers";
-import { inEmptyContext } from "../kernel/wire/asyncContext.ts";
-import type { Cause } from "../kernel/wire/cause.ts";
-import type { CauseSlots } from "../kernel/batches/numbering.ts";
+import { inEmptyContext } from "../wire/asyncContext.ts";
+import type { Cause } from "../wire/cause.ts";
+import type { CauseSlots } from "../batches/numbering.ts";
 
 const FIRST_SLOTS = 1024;
 /** This many reserve only addresses. Their contexts would fill the heap long before the slots run out. */

@@ -1,6 +1,6 @@
 /** The entry file for the process that compiles the workers' program. It starts sooner without the rest of the runtime. */
-export { temporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
-export { findChangedSource, findSourceRoot, withAncestors } from "../kernel/system/requireCurrent.ts";
+export { temporaryDirectory } from "../parts/durable/storage/temporaryDirectory.ts";
+export { findChangedSource, findSourceRoot, withAncestors } from "../system/requireCurrent.ts";
 export { describeMissingBuild, findGenerated } from "./builtServices.ts";
 export {
   applicationFile,

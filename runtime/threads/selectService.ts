@@ -1,4 +1,4 @@
-import type { RewrittenSystem } from "../kernel/system/system.ts";
+import type { RewrittenSystem } from "../system/system.ts";
 
 /** Drops the routes to other roles. The services of a folder are built together, and each starts by itself. */
 export function withRoutesOf(rewritten: RewrittenSystem, roles: readonly string[]): RewrittenSystem {

@@ -4,26 +4,26 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import { describeDurable, describeHandlers, describeRole } from "../../decorators/markers.ts";
 import { ancestorsOf } from "../../decorators/metadata.ts";
 import { SERVICE_CLIENT } from "../../decorators/schema.ts";
-import { NotSent, type Client } from "../kernel/client/client.ts";
-import { DRAIN_MILLISECONDS } from "../kernel/host/openRequests.ts";
-import type { Program } from "../kernel/system/membership.ts";
-import { requireCurrent } from "../kernel/system/requireCurrent.ts";
+import { NotSent, type Client } from "../client/client.ts";
+import { DRAIN_MILLISECONDS } from "../host/openRequests.ts";
+import type { Program } from "../system/membership.ts";
+import { requireCurrent } from "../system/requireCurrent.ts";
 import {
   defaultIds,
   passiveDriver,
   type NodeClass,
   type Ports,
   type RewrittenSystem,
-} from "../kernel/system/system.ts";
-import type { Log } from "../kernel/wire/transport.ts";
-import { PART_MODULES } from "../loading/loadParts.ts";
-import { standardLog } from "../loading/logStream.ts";
-import type { ConnectOptions } from "../network/process/connect.ts";
-import type { AccessOptions } from "../network/transport/clusterAccess.ts";
-import type { BuiltServices } from "../loading/attachBuild.ts";
+} from "../system/system.ts";
+import type { Log } from "../wire/transport.ts";
+import { PART_MODULES } from "../embedded/loadParts.ts";
+import { standardLog } from "../embedded/logStream.ts";
+import type { ConnectOptions } from "../tcp/process/connect.ts";
+import type { AccessOptions } from "../tcp/transport/clusterAccess.ts";
+import type { BuiltServices } from "../embedded/attachBuild.ts";
 import { loadBuiltServices } from "./builtServices.ts";
 import { withRoutesOf } from "./selectService.ts";
-import { createHandle, type RunningService } from "../kernel/client/serviceHandle.ts";
+import { createHandle, type RunningService } from "../client/serviceHandle.ts";
 import { countThreads, embedOnThreads } from "./startThreads.ts";
 import { prepareProgram } from "./workerProgram.ts";
 

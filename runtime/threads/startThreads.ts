@@ -2,24 +2,24 @@
 import { workerData } from "node:worker_threads";
 import { ambient } from "../../decorators/ambient.ts";
 import { MAX_PARTITIONS } from "../../decorators/plan.ts";
-import { findDifference, type StartingValue } from "../kernel/constants/digests.ts";
-import { freezeConstants, freezeExported } from "../kernel/constants/freezeConstants.ts";
-import { freezeRoles } from "../kernel/constants/freezeRoles.ts";
-import { findConstant, hasIdentity, type ModuleConstant } from "../kernel/constants/moduleConstant.ts";
-import { callsApplication } from "../kernel/system/callsApplication.ts";
-import type { Deployment } from "../kernel/system/deployment.ts";
-import { serverInstances } from "../kernel/system/membership.ts";
-import { inEmptyContext } from "../kernel/wire/asyncContext.ts";
+import { findDifference, type StartingValue } from "../state/constants/digests.ts";
+import { freezeConstants, freezeExported } from "../state/constants/freezeConstants.ts";
+import { freezeRoles } from "../state/constants/freezeRoles.ts";
+import { findConstant, hasIdentity, type ModuleConstant } from "../state/constants/moduleConstant.ts";
+import { callsApplication } from "../system/callsApplication.ts";
+import type { Deployment } from "../system/deployment.ts";
+import { serverInstances } from "../system/membership.ts";
+import { inEmptyContext } from "../wire/asyncContext.ts";
 import {
   embedSystem,
   type EmbeddedSystem,
   type Servers,
   type ServersOptions,
   type StartOptions,
-} from "../loading/embed.ts";
-import { standardLog } from "../loading/logStream.ts";
-import { digestsOfConstant } from "../network/cluster/startingValues.ts";
-import { availableCores } from "../kernel/host/availableCores.ts";
+} from "../embedded/embed.ts";
+import { standardLog } from "../embedded/logStream.ts";
+import { digestsOfConstant } from "../tcp/cluster/startingValues.ts";
+import { availableCores } from "../host/availableCores.ts";
 import { Backlogs } from "./backlogs.ts";
 import { CauseTable } from "./causeTable.ts";
 import type { ProgramInMemory } from "./programInMemory.ts";

@@ -1,9 +1,9 @@
 /** Describes a system in a form that can be copied to another thread. */
-import { isFullyDigested, partsOf } from "../kernel/constants/digests.ts";
-import { hasIdentity } from "../kernel/constants/moduleConstant.ts";
-import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
-import type { DeployedRole, Deployment } from "../kernel/system/deployment.ts";
-import type { Membership } from "../kernel/system/membership.ts";
+import { isFullyDigested, partsOf } from "../state/constants/digests.ts";
+import { hasIdentity } from "../state/constants/moduleConstant.ts";
+import { roleSchemaOf } from "../wire/schema/inputRules.ts";
+import type { DeployedRole, Deployment } from "../system/deployment.ts";
+import type { Membership } from "../system/membership.ts";
 import type { SystemData } from "./workerProtocol.ts";
 
 /** @throws Error when the system has no schema, or an argument of a constructor is not plain data. */

@@ -2,20 +2,20 @@
  * The links from one thread to all others. They carry the batches of the TCP transport. Threads fail together, so nothing is retained, acknowledged or resumed.
  */
 import type { MessagePort } from "node:worker_threads";
-import type { Deployment } from "../kernel/system/deployment.ts";
-import { serverInstances } from "../kernel/system/membership.ts";
-import { UNLISTED, type DeployedInstance } from "../kernel/wire/address.ts";
-import type { Message } from "../kernel/wire/message.ts";
+import type { Deployment } from "../system/deployment.ts";
+import { serverInstances } from "../system/membership.ts";
+import { UNLISTED, type DeployedInstance } from "../wire/address.ts";
+import type { Message } from "../wire/message.ts";
 import { MESSAGE_BYTES, type Backlogs } from "./backlogs.ts";
 import { Poller } from "./poller.ts";
-import type { Arrival } from "../kernel/wire/arrival.ts";
-import { receiveAttachments, releaseAttachments, sizeOf } from "../kernel/wire/codec/attachments.ts";
-import { ByteBlock } from "../kernel/wire/codec/block.ts";
-import { LENGTH_BYTES } from "../kernel/batches/batchFormat.ts";
-import { type Numbering, numberingOf, type CauseSlots } from "../kernel/batches/numbering.ts";
-import { type Peer, PeerAddresses } from "../kernel/batches/peerAddresses.ts";
-import { ReceivedBatch, type BatchSource } from "../kernel/batches/receivedBatch.ts";
-import { BatchWriter, type BatchAttachments } from "../kernel/batches/batchWriter.ts";
+import type { Arrival } from "../wire/arrival.ts";
+import { receiveAttachments, releaseAttachments, sizeOf } from "../wire/codec/attachments.ts";
+import { ByteBlock } from "../wire/codec/block.ts";
+import { LENGTH_BYTES } from "../batches/batchFormat.ts";
+import { type Numbering, numberingOf, type CauseSlots } from "../batches/numbering.ts";
+import { type Peer, PeerAddresses } from "../batches/peerAddresses.ts";
+import { ReceivedBatch, type BatchSource } from "../batches/receivedBatch.ts";
+import { BatchWriter, type BatchAttachments } from "../batches/batchWriter.ts";
 
 export interface ThreadLinksOptions {
   readonly deployment: Deployment;

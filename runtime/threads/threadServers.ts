@@ -1,19 +1,19 @@
 /** The main thread's end of a system on threads. It carries the messages of all clients, and answers the ports. */
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
-import { DRAIN_MILLISECONDS } from "../kernel/host/openRequests.ts";
-import type { PortCalls } from "../kernel/parts/asyncPart.ts";
-import { serverInstances } from "../kernel/system/membership.ts";
-import type { Message } from "../kernel/wire/message.ts";
-import { requireStack } from "../kernel/wire/requireStack.ts";
-import { isResumption } from "../kernel/wire/reservedHandlers.ts";
-import type { Transport } from "../kernel/wire/transport.ts";
-import type { Servers, ServersOptions } from "../loading/embed.ts";
+import { DRAIN_MILLISECONDS } from "../host/openRequests.ts";
+import type { PortCalls } from "../host/interfaces/asyncPart.ts";
+import { serverInstances } from "../system/membership.ts";
+import type { Message } from "../wire/message.ts";
+import { requireStack } from "../wire/requireStack.ts";
+import { isResumption } from "../wire/reservedHandlers.ts";
+import type { Transport } from "../wire/transport.ts";
+import type { Servers, ServersOptions } from "../embedded/embed.ts";
 import { LIMIT_BYTES, MESSAGE_BYTES, RECHECK_MILLISECONDS, type Backlogs } from "./backlogs.ts";
 import type { CauseTable } from "./causeTable.ts";
 import { ThreadLinks } from "./threadLinks.ts";
 import type { Workers } from "./workers.ts";
-import { takeMessages } from "../kernel/wire/arrival.ts";
-import { nextTurn } from "../kernel/host/inbox.ts";
+import { takeMessages } from "../wire/arrival.ts";
+import { nextTurn } from "../host/inbox.ts";
 
 type OnAdmitted = (message: Message) => void;
 

@@ -1,12 +1,12 @@
 /** The transport of a worker thread. */
-import { withDeadline } from "../kernel/host/openRequests.ts";
-import type { TurnLimit } from "../kernel/host/turnLimit.ts";
-import type { LogicalAddress } from "../kernel/wire/address.ts";
-import type { Message } from "../kernel/wire/message.ts";
-import type { Backlog, Transport, TransportCounters, Receive } from "../kernel/wire/transport.ts";
+import { withDeadline } from "../host/openRequests.ts";
+import type { TurnLimit } from "../host/turnLimit.ts";
+import type { LogicalAddress } from "../wire/address.ts";
+import type { Message } from "../wire/message.ts";
+import type { Backlog, Transport, TransportCounters, Receive } from "../wire/transport.ts";
 import { LIMIT_BYTES, RECHECK_MILLISECONDS } from "./backlogs.ts";
 import { ThreadLinks, type ThreadLinksOptions } from "./threadLinks.ts";
-import { type Arrival, MessageList } from "../kernel/wire/arrival.ts";
+import { type Arrival, MessageList } from "../wire/arrival.ts";
 
 export interface ThreadTransportOptions extends Pick<
   ThreadLinksOptions,

@@ -30,11 +30,11 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import { callerFile } from "../../decorators/callerFile.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
 import { preloadsOf, withoutPreloads } from "../../decorators/nodeOptions.ts";
-import { temporaryDirectory, type TemporaryDirectory } from "../durable/storage/temporaryDirectory.ts";
-import { withAncestors } from "../kernel/system/requireCurrent.ts";
-import type { Log } from "../kernel/wire/transport.ts";
-import { exportConditions } from "../kernel/host/exportConditions.ts";
-import { attachedBuilds } from "../loading/attachBuild.ts";
+import { temporaryDirectory, type TemporaryDirectory } from "../parts/durable/storage/temporaryDirectory.ts";
+import { withAncestors } from "../system/requireCurrent.ts";
+import type { Log } from "../wire/transport.ts";
+import { exportConditions } from "../host/exportConditions.ts";
+import { attachedBuilds } from "../embedded/attachBuild.ts";
 import type { ProgramInMemory } from "./programInMemory.ts";
 
 /** The request to the child process that compiles the workers' program. */

@@ -1,10 +1,10 @@
 /** The setup, commands and reports between the main thread and its workers. */
 import type { MessagePort } from "node:worker_threads";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
-import type { LogReports } from "../durable/durability/inspectData.ts";
-import type { StartingValue } from "../kernel/constants/digests.ts";
-import type { Membership } from "../kernel/system/membership.ts";
-import type { SystemDefinition } from "../kernel/system/system.ts";
+import type { LogReports } from "../parts/durable/durability/inspectData.ts";
+import type { StartingValue } from "../state/constants/digests.ts";
+import type { Membership } from "../system/membership.ts";
+import type { SystemDefinition } from "../system/system.ts";
 
 /** A system as data. Classes cannot cross threads, so each worker finds them in its own copy of the program. */
 export interface SystemData extends Pick<SystemDefinition, "name" | "checkOwnership"> {

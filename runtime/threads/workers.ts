@@ -1,9 +1,9 @@
 /** The worker threads of one system, as the main thread sees them. They live and fail together. */
 import { clearInterval, setInterval } from "node:timers";
 import { MessageChannel, Worker, type MessagePort } from "node:worker_threads";
-import { describeError } from "../kernel/system/errors.ts";
-import type { Log } from "../kernel/wire/transport.ts";
-import { exportConditions } from "../kernel/host/exportConditions.ts";
+import { describeError } from "../system/errors.ts";
+import type { Log } from "../wire/transport.ts";
+import { exportConditions } from "../host/exportConditions.ts";
 import { Activity, LOOK_MILLISECONDS } from "./activity.ts";
 import { loaderOfProgram, type ProgramInMemory } from "./programInMemory.ts";
 import type { Answers, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";

@@ -1,7 +1,7 @@
 /** Draws the faults of a campaign in advance, so that the original and the rewritten system suffer the same ones. */
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
-import { nodeOfProcess, type ClusterFile, type ClusterProcess } from "../../runtime/network/cluster/clusterFile.ts";
+import { nodeOfProcess, type ClusterFile, type ClusterProcess } from "../../runtime/tcp/cluster/clusterFile.ts";
 
 /** These faults end a process. */
 export const CRASHES = ["kill", "terminate", "full disk", "lost disk", "upgrade"] as const;

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { appendFileSync, cpSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { nodeOfProcess, requireProcess, type ClusterFile } from "../../runtime/network/cluster/clusterFile.ts";
+import { nodeOfProcess, requireProcess, type ClusterFile } from "../../runtime/tcp/cluster/clusterFile.ts";
 import { Machine } from "./machine.ts";
 
 const execute = promisify(execFile);

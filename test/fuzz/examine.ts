@@ -23,7 +23,7 @@ import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import { inferRewrites, type RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
 import { verifySystem, type Coverage, type Verification } from "../../tools/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import { compareReplies, type ReplyComparison } from "../verdicts/partitionCounts.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 import { printPlan, type FuzzedPlan } from "./plans.ts";

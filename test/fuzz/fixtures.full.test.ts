@@ -2,7 +2,7 @@
 import { openInMemory } from "../support/openInMemory.ts";
 import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import { FIXTURES, readFuzzFixtures } from "./fixtures.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 

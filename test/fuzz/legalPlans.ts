@@ -7,7 +7,7 @@ import { PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
 import type { CompileResult } from "../../plugin/compileResult.ts";
 import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import { Random } from "./generate/random.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 import { optionsOf, printPlan, samplePlans } from "./plans.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs, promisify } from "node:util";
-import { type ClusterFile, readClusterFile } from "../../runtime/network/cluster/clusterFile.ts";
+import { type ClusterFile, readClusterFile } from "../../runtime/tcp/cluster/clusterFile.ts";
 import { main } from "../../tools/cli/main.ts";
 import { bundleModules } from "../../tools/cluster/bundleModules.ts";
 

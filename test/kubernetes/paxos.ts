@@ -5,9 +5,9 @@ import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { ExternalEvent } from "riven/runtime";
-import { readClusterFile } from "../../runtime/network/cluster/clusterFile.ts";
-import type { ProcessStatus } from "../../runtime/network/process/operator.ts";
-import { historyInvariants } from "../../runtime/kernel/system/invariants.ts";
+import { readClusterFile } from "../../runtime/tcp/cluster/clusterFile.ts";
+import type { ProcessStatus } from "../../runtime/tcp/process/operator.ts";
+import { historyInvariants } from "../../runtime/system/invariants.ts";
 import type { Upgrade } from "../../tools/cluster/deploy/diff.ts";
 import { WORKLOADS } from "../faults/workloads.ts";
 import {

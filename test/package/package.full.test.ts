@@ -18,7 +18,7 @@ import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
-import { ALWAYS_LOADED, loadedFolders } from "../runtime/loading/loadedFolders.ts";
+import { ALWAYS_LOADED, loadedFolders } from "../runtime/embedded/loadedFolders.ts";
 import { describeNightly, isNightly, itNightly, nightlyOnly } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { installPackage, linkPackage, packageJson, root } from "./installPackage.ts";
@@ -110,7 +110,7 @@ test.each(["nodenext", ...nightlyOnly("node16")])(
 test("loads only the kernel for a simple protocol, and everything at once for require", () => {
   const outfile = join(project, "listLoaded.js");
   buildSync({
-    entryPoints: [join(root, "test/runtime/loading/listLoaded.ts")],
+    entryPoints: [join(root, "test/runtime/embedded/listLoaded.ts")],
     outfile,
     bundle: true,
     packages: "external",
@@ -122,7 +122,7 @@ test("loads only the kernel for a simple protocol, and everything at once for re
   const dist = join(project, "node_modules/riven/dist");
   expect(loadedFolders(node(outfile), dist)).toEqual(ALWAYS_LOADED);
   expect(loadedFolders(node("-e", `require("riven/runtime"); import("./listLoaded.js")`), dist)).toContain(
-    "runtime/network",
+    "runtime/tcp",
   );
 });
 

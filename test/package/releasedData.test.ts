@@ -1,8 +1,8 @@
 /** Opens what the release has stored, with today's compiler and runtime, and without `riven migrate`. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { readClusterFile } from "../../runtime/network/cluster/clusterFile.ts";
-import { withFreePorts } from "../runtime/network/process/localCluster.ts";
+import { readClusterFile } from "../../runtime/tcp/cluster/clusterFile.ts";
+import { withFreePorts } from "../runtime/tcp/process/localCluster.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { copyReleasedProject, RIVEN, runNode } from "./releasedProject.ts";
 

@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import { readClusterFile } from "../../runtime/network/cluster/clusterFile.ts";
+import { readClusterFile } from "../../runtime/tcp/cluster/clusterFile.ts";
 import { blocksOf } from "../docs/markdown.ts";
 import { outputPattern, parseTutorial, TUTORIAL } from "../docs/tutorial.ts";
-import { withFreePorts } from "../runtime/network/process/localCluster.ts";
-import { until } from "../runtime/network/transport/network.ts";
+import { withFreePorts } from "../runtime/tcp/process/localCluster.ts";
+import { until } from "../runtime/tcp/transport/network.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { installPackage, OFFLINE, offlineInstall } from "./installPackage.ts";
 import { nodeOf } from "./nodeOf.ts";
@@ -132,7 +132,7 @@ describe("shipped without the compiler", () => {
   it.each(["bundle", "connect", "threads"])("%s.mjs contains no compiler", (name) => {
     // esbuild names each bundled module in a comment.
     const modules = readFileSync(join(machine, `deploy/${name}.mjs`), "utf8").match(/^\/\/ \S+\.[cm]?js$/gm) ?? [];
-    expect(modules).toContainEqual(expect.stringContaining("runtime/kernel/"));
+    expect(modules).toContainEqual(expect.stringContaining("runtime/wire/"));
     expect(modules.filter((path) => /ts-morph|typescript|esbuild|babel|dist\/plugin\//.test(path))).toEqual([]);
   });
 

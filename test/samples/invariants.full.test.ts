@@ -2,8 +2,8 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { verifySystem } from "../../tools/verify/index.ts";
-import { snapshotInvariants } from "../../runtime/kernel/system/invariants.ts";
-import type { SystemDefinition } from "../../runtime/kernel/system/system.ts";
+import { snapshotInvariants } from "../../runtime/system/invariants.ts";
+import type { SystemDefinition } from "../../runtime/system/system.ts";
 import { loadSample, SAMPLES } from "./sampleNames.ts";
 
 interface Bug {

@@ -1,6 +1,6 @@
 /** The samples, by the names of their folders. */
 import { join } from "node:path";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 
 export const SAMPLES = [
   "voting",

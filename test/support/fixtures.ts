@@ -11,7 +11,7 @@ import type { Protocol } from "../../plugin/model/protocol.ts";
 import type { CompileResult } from "../../plugin/compileResult.ts";
 import { compileInAnyOrder } from "./compileInAnyOrder.ts";
 import { verifySystem, type Verification } from "../../tools/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import type { ExpectedDiagnostic } from "./expectedDiagnostics.ts";
 import { fixtureFolder, fixtureNames } from "./fixtureFolders.ts";
 import { writeFiles } from "./writeFiles.ts";

@@ -4,7 +4,7 @@ import { deriveWorkload } from "../../plugin/frontend/schema/deriveWorkload.ts";
 import type { VerificationReport } from "../../tools/verify/worker/job.ts";
 import { verifyWithinBudget } from "../../tools/verify/worker/verifyWithinBudget.ts";
 import { workloadsOf, type Workload } from "../../tools/verify/index.ts";
-import type { RewrittenSystem } from "../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem } from "../../runtime/system/system.ts";
 import { writeToScratchFolder, type Fixture, type CheckedFixture } from "./fixtures.ts";
 import { byTier } from "./tier.ts";
 

@@ -1,7 +1,7 @@
 /** Creates the messages that tests pass to hosts. */
-import { UNLISTED, type DeployedInstance, type LogicalAddress } from "../../runtime/kernel/wire/address.ts";
-import { encodePayload } from "../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import { createMessage, type Extensions, type Message } from "../../runtime/kernel/wire/message.ts";
+import { UNLISTED, type DeployedInstance, type LogicalAddress } from "../../runtime/wire/address.ts";
+import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
+import { createMessage, type Extensions, type Message } from "../../runtime/wire/message.ts";
 
 /** Encodes a message. A host looks up a sender that has no number by its role and id. */
 export function messageTo(

@@ -149,9 +149,9 @@ function createProject(): Project {
 
 /** The runtime declarations that generated components need to type-check. */
 const NAMED_BY_GENERATED_CODE = [
-  "runtime/kernel/system/system.ts",
-  "runtime/kernel/routing/routingTable.ts",
-  "runtime/kernel/routing/roleHandlers.ts",
-  "runtime/loading/attachBuild.ts",
+  "runtime/system/system.ts",
+  "runtime/wire/routing/routingTable.ts",
+  "runtime/wire/routing/roleHandlers.ts",
+  "runtime/embedded/attachBuild.ts",
 ];
-const RUNTIME = `export type * from "./kernel/system/system.ts";\nexport type * from "./kernel/routing/routingTable.ts";\nexport type * from "./loading/attachBuild.ts";\nexport type * from "../decorators/schema.ts";\n`;
+const RUNTIME = `export type * from "./system/system.ts";\nexport type * from "./wire/routing/routingTable.ts";\nexport type * from "./embedded/attachBuild.ts";\nexport type * from "../decorators/schema.ts";\n`;

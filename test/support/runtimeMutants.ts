@@ -13,12 +13,12 @@ import {
   type Segment,
   SEGMENT_HEAD,
 } from "../../runtime/index.ts";
-import { LoanRound } from "../../runtime/coordination/loans/loanRound.ts";
-import { PartitionParticipant } from "../../runtime/coordination/barriers/partitionParticipant.ts";
-import { Durability } from "../../runtime/durable/durability/durability.ts";
-import { Outbox } from "../../runtime/kernel/host/outbox.ts";
-import { encodePayload } from "../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import { ACKNOWLEDGEMENT } from "../../runtime/kernel/wire/reservedHandlers.ts";
+import { LoanRound } from "../../runtime/parts/coordination/loans/loanRound.ts";
+import { PartitionParticipant } from "../../runtime/parts/coordination/barriers/partitionParticipant.ts";
+import { Durability } from "../../runtime/parts/durable/durability/durability.ts";
+import { Outbox } from "../../runtime/host/outbox.ts";
+import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
+import { ACKNOWLEDGEMENT } from "../../runtime/wire/reservedHandlers.ts";
 import { isReliable } from "../../tools/simulator/forwards.ts";
 import type { SimulatedClock } from "../../tools/simulator/host/simulatedClock.ts";
 import type { SimulatedStorage } from "../../tools/simulator/host/simulatedStorage.ts";

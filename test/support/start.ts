@@ -1,6 +1,6 @@
-import { temporaryDirectory } from "../../runtime/durable/storage/temporaryDirectory.ts";
-import type { EmbeddedSystem, StartOptions } from "../../runtime/loading/embed.ts";
-import { start as startOnThisThread } from "../../runtime/loading/start.ts";
+import { temporaryDirectory } from "../../runtime/parts/durable/storage/temporaryDirectory.ts";
+import type { EmbeddedSystem, StartOptions } from "../../runtime/embedded/embed.ts";
+import { start as startOnThisThread } from "../../runtime/embedded/start.ts";
 
 /** Starts a system that need not have a build. Without `data`, it stores in a directory that `stop` removes. */
 export async function start(options: Omit<StartOptions, "threads">): Promise<EmbeddedSystem> {

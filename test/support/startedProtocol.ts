@@ -1,8 +1,8 @@
 /** Loads an accepted fixture as a process does, to see what becomes of a change to its constants. */
-import { freezeConstants } from "../../runtime/kernel/constants/freezeConstants.ts";
-import { freezeRoles } from "../../runtime/kernel/constants/freezeRoles.ts";
-import { rolesToFreeze } from "../../runtime/kernel/system/deployment.ts";
-import type { RewrittenSystem } from "../../runtime/kernel/system/system.ts";
+import { freezeConstants } from "../../runtime/state/constants/freezeConstants.ts";
+import { freezeRoles } from "../../runtime/state/constants/freezeRoles.ts";
+import { rolesToFreeze } from "../../runtime/system/deployment.ts";
+import type { RewrittenSystem } from "../../runtime/system/system.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { checkFixture, type CheckedFixture, type Fixture } from "./fixtures.ts";
 

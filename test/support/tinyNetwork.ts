@@ -3,8 +3,8 @@
  * author's classes. Every routing key gets its own instance, so misrouted state shows immediately.
  */
 import { withBinding, type NodeBinding, type RoleClass } from "../../decorators/binding.ts";
-import type { RoutingTable } from "../../runtime/kernel/routing/routingTable.ts";
-import type { NodeClass, RewrittenSystem } from "../../runtime/kernel/system/system.ts";
+import type { RoutingTable } from "../../runtime/wire/routing/routingTable.ts";
+import type { NodeClass, RewrittenSystem } from "../../runtime/system/system.ts";
 
 interface Address {
   readonly role: string;

@@ -3,16 +3,16 @@ import * as testing from "riven/testing";
 import { withMutedSinks } from "../../decorators/sink.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
-import { REFUSING_TRAPS, TrackedRecord } from "../../runtime/membrane/trackedRecord.ts";
-import type { RawRecord } from "../../runtime/kernel/state/properties.ts";
-import { deploy, type Deployment } from "../../runtime/kernel/system/deployment.ts";
+import { REFUSING_TRAPS, TrackedRecord } from "../../runtime/parts/membrane/trackedRecord.ts";
+import type { RawRecord } from "../../runtime/state/properties.ts";
+import { deploy, type Deployment } from "../../runtime/system/deployment.ts";
 import {
   instances,
   passiveDriver,
   type NodeClass,
   type RewrittenSystem,
   type SystemDefinition,
-} from "../../runtime/kernel/system/system.ts";
+} from "../../runtime/system/system.ts";
 import { messageTo } from "../support/messages.ts";
 import { payloadOf } from "../fuzz/grammar/instance.ts";
 import { CLIENTS, type FuzzedProgram } from "../fuzz/grammar/printProgram.ts";

@@ -1,10 +1,10 @@
-import { replayFields } from "../../runtime/durable/durability/durableReplay.ts";
-import { ComponentHost } from "../../runtime/kernel/host/componentHost.ts";
-import { partitionOf } from "../../runtime/kernel/routing/partitionOf.ts";
-import { ALL_PARTS } from "../../runtime/loading/allParts.ts";
-import type { Deployment } from "../../runtime/kernel/system/deployment.ts";
-import type { DeployedInstance } from "../../runtime/kernel/wire/address.ts";
-import { decodePayload } from "../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import { replayFields } from "../../runtime/parts/durable/durability/durableReplay.ts";
+import { ComponentHost } from "../../runtime/host/componentHost.ts";
+import { partitionOf } from "../../runtime/wire/routing/partitionOf.ts";
+import { ALL_PARTS } from "../../runtime/embedded/allParts.ts";
+import type { Deployment } from "../../runtime/system/deployment.ts";
+import type { DeployedInstance } from "../../runtime/wire/address.ts";
+import { decodePayload } from "../../runtime/wire/codec/payloadDecoder.ts";
 import { messageTo } from "../support/messages.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { protocolSubject } from "./differential.ts";

@@ -1,12 +1,12 @@
 /** Runs the hosts of a deployment under a seeded schedule, and records everything that they do. */
-import { replayFields } from "../../runtime/durable/durability/durableReplay.ts";
-import { ComponentHost } from "../../runtime/kernel/host/componentHost.ts";
-import { ALL_PARTS } from "../../runtime/loading/allParts.ts";
-import { originals, rawOf } from "../../runtime/kernel/state/membraneViews.ts";
-import type { Deployment } from "../../runtime/kernel/system/deployment.ts";
-import { describeError } from "../../runtime/kernel/system/errors.ts";
-import { printInstance, type DeployedInstance } from "../../runtime/kernel/wire/address.ts";
-import type { Message } from "../../runtime/kernel/wire/message.ts";
+import { replayFields } from "../../runtime/parts/durable/durability/durableReplay.ts";
+import { ComponentHost } from "../../runtime/host/componentHost.ts";
+import { ALL_PARTS } from "../../runtime/embedded/allParts.ts";
+import { originals, rawOf } from "../../runtime/state/membraneViews.ts";
+import type { Deployment } from "../../runtime/system/deployment.ts";
+import { describeError } from "../../runtime/system/errors.ts";
+import { printInstance, type DeployedInstance } from "../../runtime/wire/address.ts";
+import type { Message } from "../../runtime/wire/message.ts";
 import { isBound } from "../../decorators/binding.ts";
 import { seededInputs } from "../../tools/performance/measure/seededInputs.ts";
 import { Random } from "../fuzz/generate/random.ts";

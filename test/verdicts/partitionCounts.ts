@@ -3,7 +3,7 @@
  * one at a time, so for most protocols the workload alone determines the replies.
  */
 import { printInOrder } from "../../runtime/index.ts";
-import { deploy, type Deployment } from "../../runtime/kernel/system/deployment.ts";
+import { deploy, type Deployment } from "../../runtime/system/deployment.ts";
 import {
   randomScheduler,
   simulate,
@@ -11,7 +11,7 @@ import {
   type Alternative,
   type Scheduler,
 } from "../../tools/simulator/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 
 export type ReplyComparison =
   /** The original itself replies differently in different runs. */

@@ -22,7 +22,7 @@
  * | `m.ballot >= this.promised`, to assign  | `m.ballot === 0 ? Infinity : m.ballot` | `promised` |
  *
  * Claim. A message does not escalate if its level is -Infinity, or is finite and no greater than a value that the field
- * has had on its partition. runtime/coordination/barriers/levels.ts has the senders' half of the argument.
+ * has had on its partition. runtime/parts/coordination/barriers/levels.ts has the senders' half of the argument.
  *
  * Precondition. The handler's guards are exact, and each of its non-local accesses is a write. Each such write has a
  * test of the payload as its innermost condition, or needs one numeric column to exceed one field. Every write to that

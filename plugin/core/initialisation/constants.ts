@@ -1,6 +1,6 @@
 /**
  * Decides which constants and classes the analysis relies on. The compiler does not prove that they stay as their
- * modules have left them: runtime/kernel/constants freezes them. So the two must agree on which parts of a constant
+ * modules have left them: runtime/state/constants freezes them. So the two must agree on which parts of a constant
  * are frozen.
  *
  * `LIMITS` is listed, because a handler reads it. `BANNER` is not, and the application may change it:

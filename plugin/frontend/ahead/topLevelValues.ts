@@ -63,7 +63,7 @@ export function isPrimitive(type: ts.Type): boolean {
   return type.isIntersection() ? type.types.some(isPrimitive) : (type.flags & PRIMITIVE) !== 0;
 }
 
-/** The classes of the library whose content a digest covers; see runtime/kernel/constants/digests.ts. */
+/** The classes of the library whose content a digest covers; see runtime/state/constants/digests.ts. */
 const COLLECTIONS = /^(?:Readonly)?(?:Array|Map|Set)$/;
 const VALUES = /^(?:Date|RegExp|KeyObject|Buffer|(?:Big)?(?:Int|Uint|Float)\d+(?:Clamped)?Array)$/;
 

@@ -6,7 +6,7 @@ import type { Edits } from "./edits.ts";
 import { listCaptures } from "./listCaptures.ts";
 import { closest, endOf, isVariable, isWritten, keyName, resolverOf, startOf, type Path } from "./syntax.ts";
 
-/** runtime/kernel/scope/hostedGlobals.ts or hostedTimers.ts has a replacement for each of these. */
+/** runtime/host/scope/hostedGlobals.ts or hostedTimers.ts has a replacement for each of these. */
 const HOSTED: ReadonlySet<string> = new Set([
   ...SCHEDULERS,
   ...["Date", "Math.random", "performance.now", "crypto.randomUUID"],

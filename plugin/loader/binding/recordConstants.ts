@@ -1,7 +1,7 @@
 /**
  * Makes a module record its top-level variables, so that a rewritten system can later freeze those on which it relies.
  * The loader freezes nothing itself: it does not know the plan, and a test of the plain class may stub what it likes.
- * It copies the content of each constant instead, by which runtime/kernel/constants finds a change that came before the
+ * It copies the content of each constant instead, by which runtime/state/constants finds a change that came before the
  * start.
  */
 import type { Node } from "@babel/types";

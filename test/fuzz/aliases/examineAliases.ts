@@ -4,11 +4,11 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { ambient } from "../../../decorators/ambient.ts";
-import { capturesOf } from "../../../runtime/async/captures.ts";
-import { running } from "../../../runtime/async/continuations.ts";
-import { isAlive, merge, type SuspendedActivation } from "../../../runtime/async/holders.ts";
+import { capturesOf } from "../../../runtime/parts/async/captures.ts";
+import { running } from "../../../runtime/parts/async/continuations.ts";
+import { isAlive, merge, type SuspendedActivation } from "../../../runtime/parts/async/holders.ts";
 import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
-import { Stage, type Actor } from "../../runtime/async/stage.ts";
+import { Stage, type Actor } from "../../runtime/parts/async/stage.ts";
 import { fault, FAULT } from "../../support/fault.ts";
 import { Random } from "../generate/random.ts";
 import { createGate, OPERATIONS, printGraph, runSteps, type Step, type World } from "./operations.ts";

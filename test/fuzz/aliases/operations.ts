@@ -1,7 +1,7 @@
 /** Defines the operations of a generated handler on its locals and the state. The same code runs in a host and on plain objects. */
 import { boundGlobals } from "../../../decorators/ambient.ts";
-import { FEW_HELD } from "../../../runtime/membrane/heldState.ts";
-import { Gauge } from "../../runtime/async/stage.ts";
+import { FEW_HELD } from "../../../runtime/parts/membrane/heldState.ts";
+import { Gauge } from "../../runtime/parts/async/stage.ts";
 
 export interface Step {
   readonly name: keyof typeof OPERATIONS | "sleep" | "wait" | "timer";

@@ -2,8 +2,8 @@
 import { inspect } from "node:util";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
-import { partitionOfMessage } from "../../../runtime/kernel/routing/partitionOf.ts";
-import type { RoutingTable } from "../../../runtime/kernel/routing/routingTable.ts";
+import { partitionOfMessage } from "../../../runtime/wire/routing/partitionOf.ts";
+import type { RoutingTable } from "../../../runtime/wire/routing/routingTable.ts";
 import { Random } from "../generate/random.ts";
 import { ModulesInMemory } from "../inMemory.ts";
 import { generateKeys, STEP, type KeyedProgram } from "./generateKeys.ts";

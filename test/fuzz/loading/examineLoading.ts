@@ -1,6 +1,6 @@
 /** Compares what the compiler concludes about initialisation with processes that V8 runs. */
-import { freezeConstants } from "../../../runtime/kernel/constants/freezeConstants.ts";
-import type { ModuleConstant } from "../../../runtime/kernel/constants/moduleConstant.ts";
+import { freezeConstants } from "../../../runtime/state/constants/freezeConstants.ts";
+import type { ModuleConstant } from "../../../runtime/state/constants/moduleConstant.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
 import { Random } from "../generate/random.ts";

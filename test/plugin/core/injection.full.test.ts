@@ -1,7 +1,7 @@
 /** The arguments of a role's constructor: functions, helpers and stores. */
 import { join } from "node:path";
 import { omitting, type Schema } from "../../../decorators/schema.ts";
-import { deploy } from "../../../runtime/kernel/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
 import { checkFixture, removeScratchFolder, writeToScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";
 import { expectVerified, serverFixture } from "../../support/serverFixture.ts";

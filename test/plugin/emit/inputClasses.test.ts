@@ -1,7 +1,7 @@
 /** Under `experimentalDecorators`, a class that only the application knows may hide a property without a trace. */
 import { Exclude } from "class-transformer";
 import { instances, system, type NodeClass, type RewrittenSystem } from "../../../runtime/index.ts";
-import { classTestsOf } from "../../../runtime/kernel/wire/codec/payloadRules.ts";
+import { classTestsOf } from "../../../runtime/wire/codec/payloadRules.ts";
 import { ModulesInMemory } from "../../fuzz/inMemory.ts";
 import { checkFixture } from "../../support/fixtures.ts";
 import { setCompilerOptions } from "../../support/openInMemory.ts";

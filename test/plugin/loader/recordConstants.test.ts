@@ -1,7 +1,7 @@
 import { transformSync } from "esbuild";
 import { ts } from "ts-morph";
-import { freezeConstants } from "../../../runtime/kernel/constants/freezeConstants.ts";
-import type { ModuleConstant } from "../../../runtime/kernel/constants/moduleConstant.ts";
+import { freezeConstants } from "../../../runtime/state/constants/freezeConstants.ts";
+import type { ModuleConstant } from "../../../runtime/state/constants/moduleConstant.ts";
 import { bindModule } from "../../../plugin/loader/bindModule.ts";
 
 const SOURCE = "const SIZES = [1]; export const LIMITS = { max: 1 }; export const sizes = () => SIZES;";

@@ -1,5 +1,5 @@
-import { CallerContext } from "../../../runtime/kernel/wire/asyncContext.ts";
-import type { Cause } from "../../../runtime/kernel/wire/cause.ts";
+import { CallerContext } from "../../../runtime/wire/asyncContext.ts";
+import type { Cause } from "../../../runtime/wire/cause.ts";
 import { CauseTable, RemoteCauses } from "../../../runtime/threads/causeTable.ts";
 
 it("uses a slot again only after its last holder has released it", () => {

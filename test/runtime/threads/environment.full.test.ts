@@ -4,7 +4,7 @@ import os from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { service, stop } from "riven/runtime";
-import { attachedBuilds } from "../../../runtime/loading/attachBuild.ts";
+import { attachedBuilds } from "../../../runtime/embedded/attachBuild.ts";
 import { prepareProgram } from "../../../runtime/threads/workerProgram.ts";
 import services from "./bank/rewritten/service.ts";
 import { Tickets } from "./bank/services.ts";

@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { service, stop } from "riven/runtime";
-import { exchangeLogs } from "../../../runtime/durable/storage/exchange.ts";
-import { diskFiles } from "../../../runtime/durable/storage/fileOperations.ts";
-import { addressOfLog } from "../../../runtime/durable/storage/instanceDirectory.ts";
-import { readLayout, writeLayout, type Layout } from "../../../runtime/durable/storage/layout.ts";
-import { StoredLog } from "../../../runtime/durable/storage/storedLog.ts";
-import { temporaryDirectory } from "../../../runtime/durable/storage/temporaryDirectory.ts";
-import { contentsOf } from "../durable/storage/dataFiles.ts";
+import { exchangeLogs } from "../../../runtime/parts/durable/storage/exchange.ts";
+import { diskFiles } from "../../../runtime/parts/durable/storage/fileOperations.ts";
+import { addressOfLog } from "../../../runtime/parts/durable/storage/instanceDirectory.ts";
+import { readLayout, writeLayout, type Layout } from "../../../runtime/parts/durable/storage/layout.ts";
+import { StoredLog } from "../../../runtime/parts/durable/storage/storedLog.ts";
+import { temporaryDirectory } from "../../../runtime/parts/durable/storage/temporaryDirectory.ts";
+import { contentsOf } from "../parts/durable/storage/dataFiles.ts";
 import { Bank } from "./bank/services.ts";
 
 const ACCOUNTS = Array.from({ length: 12 }, (_, n) => `account-${String(n)}`);

@@ -1,6 +1,6 @@
-import { decodePayload } from "../../../runtime/kernel/wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import type { ExternalEvent } from "../../../runtime/kernel/system/system.ts";
+import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import type { ExternalEvent } from "../../../runtime/system/system.ts";
 
 /** The time for which clients may receive nothing before the system is considered stuck. */
 const PATIENCE_MILLISECONDS = 60_000;

@@ -2,12 +2,12 @@
 import { join } from "node:path";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
-import { historyInvariants } from "../../../runtime/kernel/system/invariants.ts";
+import { historyInvariants } from "../../../runtime/system/invariants.ts";
 import { gather } from "../../../tools/cluster/data/transfer.ts";
 import { restart, startUnderLoad } from "../../support/cluster/underLoad.ts";
 import { folderOfSample } from "../sampleNames.ts";
 import type { ClusterUnderLoad } from "../../../tools/cluster/local/clusterUnderLoad.ts";
-import type { ExternalEvent, RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
+import type { ExternalEvent, RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { ClientsView } from "./clientsView.ts";
 import { withRecordingClients } from "./recordingClients.ts";
 

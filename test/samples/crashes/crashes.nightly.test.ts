@@ -6,7 +6,7 @@ import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readJournal } from "../../../runtime/durable/durability/readJournal.ts";
+import { readJournal } from "../../../runtime/parts/durable/durability/readJournal.ts";
 import { surviveCrashes } from "./crashRun.ts";
 import { loadSample } from "../sampleNames.ts";
 

@@ -1,12 +1,12 @@
 /** Wraps the clients of any system so that they report their messages. */
-import { NodeReference } from "../../../runtime/kernel/system/references.ts";
-import { roleOf, triggersOf } from "../../../runtime/kernel/routing/roleHandlers.ts";
+import { NodeReference } from "../../../runtime/system/references.ts";
+import { roleOf, triggersOf } from "../../../runtime/wire/routing/roleHandlers.ts";
 import {
   externalClientsOf,
   type ClientDriver,
   type ExternalEvent,
   type SystemDefinition,
-} from "../../../runtime/kernel/system/system.ts";
+} from "../../../runtime/system/system.ts";
 
 type Driver = new () => ClientDriver;
 type Tell = (event: ExternalEvent) => void;

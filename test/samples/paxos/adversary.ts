@@ -4,9 +4,9 @@
  * crashes nodes that have just promised or proposed, and changes leaders constantly. Runs are short, so many can be
  * tried.
  */
-import type { Deployment } from "../../../runtime/kernel/system/deployment.ts";
-import type { Message } from "../../../runtime/kernel/wire/message.ts";
-import type { DeployedInstance, DeployedNode } from "../../../runtime/kernel/wire/address.ts";
+import type { Deployment } from "../../../runtime/system/deployment.ts";
+import type { Message } from "../../../runtime/wire/message.ts";
+import type { DeployedInstance, DeployedNode } from "../../../runtime/wire/address.ts";
 import { randomScheduler, SimulatedCluster, withoutHostCalls, type Command } from "../../../tools/simulator/index.ts";
 import { findDisagreementsAmong, type Sent } from "./logInvariants.ts";
 import { messageTo } from "../../support/messages.ts";

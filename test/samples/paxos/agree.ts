@@ -1,8 +1,8 @@
 /** Simulates Multi-Paxos and checks the invariants over its clients and nodes. */
-import { deploy } from "../../../runtime/kernel/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
 import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
-import { historyInvariants } from "../../../runtime/kernel/system/invariants.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
+import { historyInvariants } from "../../../runtime/system/invariants.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { countRarities, findDisagreements } from "./logInvariants.ts";
 
 export interface Exploration {

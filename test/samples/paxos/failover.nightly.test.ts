@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ExternalEvent } from "../../../runtime/kernel/system/system.ts";
+import type { ExternalEvent } from "../../../runtime/system/system.ts";
 import { surviveCrashes } from "../crashes/crashRun.ts";
 import { loadSample } from "../sampleNames.ts";
 

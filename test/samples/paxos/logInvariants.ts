@@ -1,5 +1,5 @@
 /** Invariants over all nodes of Multi-Paxos, including violations that clients cannot observe. */
-import { decodePayload } from "../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import type { LogicalMessage, SimulatedRun } from "../../../tools/simulator/index.ts";
 import type { Command, Proposal, Value } from "../../../samples/paxos/protocol.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { withoutChecksum } from "../../../plugin/emit/output/ownFiles.ts";
 import { compile, isUneditedPlan } from "../../../plugin/internal.ts";
 import { decodePayload, deploy, type DeployedInstance, type Message } from "../../../runtime/index.ts";
-import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { digestOf, voteText, type Proposal } from "../../../samples/pbft/messages.ts";
 import rewritten from "../../../samples/pbft/rewritten/index.ts";
 import { pbft, SECRET } from "../../../samples/pbft/run.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
 import { Client } from "pg";
-import { start } from "../../../runtime/loading/start.ts";
+import { start } from "../../../runtime/embedded/start.ts";
 import { ACCOUNTS, OPENING_CENTS, PostgresLedger } from "../../../samples/twopc-postgres/ports.ts";
 import { Coordinator, Customer } from "../../../samples/twopc-postgres/protocol.ts";
 import rewritten from "../../../samples/twopc-postgres/rewritten/index.ts";

@@ -6,7 +6,7 @@
 const LONGEST_FIRST = [
   ...["plugin", "core", "tools", "runtime", "rules", "verifier", "analysis"].map((name) => `/${name}.suite.`),
   ...["cli", "package", "documentation", "samples"].map((name) => `/${name}.suite.`),
-  ...["/verdicts/full/", "/kernel.suite.", "/commands.isolated.", "/verdicts/", ".suite.", ".full.", ""],
+  ...["/verdicts/full/", "/host.suite.", "/commands.isolated.", "/verdicts/", ".suite.", ".full.", ""],
 ];
 
 const rankOf = ({ path }) => LONGEST_FIRST.findIndex((part) => path.replaceAll("\\", "/").includes(part));

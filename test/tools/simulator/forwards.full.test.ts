@@ -1,11 +1,11 @@
-import { deploy } from "../../../runtime/kernel/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
 import {
   randomScheduler,
   simulate,
   type SimulatedRun,
   type SimulationOptions,
 } from "../../../tools/simulator/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { assembly, partsWait } from "../../fixtures/verify/assembly.ts";
 import { ballots, heldBackAbove } from "../../fixtures/verify/ballots.ts";
 import { bank, relayed } from "../../fixtures/verify/bank.ts";

@@ -5,8 +5,8 @@ import { cpSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { readClusterFile } from "../../../runtime/index.ts";
-import { withFreePorts } from "../../runtime/network/process/localCluster.ts";
-import { until } from "../../runtime/network/transport/network.ts";
+import { withFreePorts } from "../../runtime/tcp/process/localCluster.ts";
+import { until } from "../../runtime/tcp/transport/network.ts";
 import { riven } from "../cli/riven.ts";
 import { writeFiles } from "../../support/writeFiles.ts";
 
@@ -68,7 +68,7 @@ it("stops in the author's file, survives a watch expression, and names the handl
 });
 
 it("tells a pause from a running program, so that an attached debugger hides no violation", () => {
-  const probe = `import { isPausedInDebugger } from "../../../runtime/kernel/host/debugger.ts";
+  const probe = `import { isPausedInDebugger } from "../../../runtime/host/debugger.ts";
     console.log(isPausedInDebugger());`;
   writeFiles(cwd, { "probe.ts": probe });
   expect(debug("none", "--import", "tsx", join(cwd, "probe.ts")).stdout).toBe("false\n");

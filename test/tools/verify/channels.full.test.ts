@@ -1,7 +1,7 @@
 import { verifySystem, type Coverage, type Verification, type ViolationKind } from "../../../tools/verify/index.ts";
 import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
 import * as mutants from "../../support/runtimeMutants.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import * as assemblies from "../../fixtures/verify/assembly.ts";
 import * as quorums from "../../fixtures/verify/ballots.ts";
 import * as banks from "../../fixtures/verify/bank.ts";

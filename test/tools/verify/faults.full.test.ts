@@ -1,7 +1,7 @@
 import { verifySystem, type Verification, type Violation, type ViolationKind } from "../../../tools/verify/index.ts";
 import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
 import * as mutants from "../../support/runtimeMutants.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { batcher } from "../../fixtures/verify/batcher.ts";
 import { broker, publishDecoupled, topicsByTopic } from "../../fixtures/verify/broker.ts";
 import { counters, countersByName } from "../../fixtures/verify/counters.ts";

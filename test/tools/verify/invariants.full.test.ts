@@ -2,8 +2,8 @@
 import { inspect } from "node:util";
 import type { Snapshot } from "../../../decorators/index.ts";
 import { verifySystem, type Verification } from "../../../tools/verify/index.ts";
-import { invariantsOf } from "../../../runtime/kernel/system/invariants.ts";
-import type { RewrittenSystem, SystemDefinition, SnapshotInvariant } from "../../../runtime/kernel/system/system.ts";
+import { invariantsOf } from "../../../runtime/system/invariants.ts";
+import type { RewrittenSystem, SystemDefinition, SnapshotInvariant } from "../../../runtime/system/system.ts";
 import { lockServer, releaseDecoupled } from "../../fixtures/verify/lockServer.ts";
 import { countedInSets, petition } from "../../fixtures/verify/petition.ts";
 import { asked, Audit, Bookkeeping, Rota, rota, shiftsByShift } from "../../fixtures/verify/rota.ts";

@@ -1,7 +1,7 @@
 import { verifySystem, type Verification, type ViolationKind } from "../../../tools/verify/index.ts";
 import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
 import * as mutants from "../../support/runtimeMutants.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import * as gather from "../../fixtures/verify/gather.ts";
 import * as keepers from "../../fixtures/verify/keeper.ts";
 import { checkFixture, loadBoth, readFixture } from "../../support/fixtures.ts";

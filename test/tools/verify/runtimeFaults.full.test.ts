@@ -2,7 +2,7 @@
 import { verifySystem, type Verification } from "../../../tools/verify/index.ts";
 import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
 import * as mutants from "../../support/runtimeMutants.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { bank, relayed } from "../../fixtures/verify/bank.ts";
 import { counters, countersByName } from "../../fixtures/verify/counters.ts";
 import { durableKeeper, slotsOnDisk } from "../../fixtures/verify/keeper.ts";

@@ -1,9 +1,9 @@
 /** The verification of a build, with generated clients alone, catches a value that only one of the two systems handles. */
-import { Lender } from "../../../runtime/coordination/loans/lender.ts";
-import { joinPieces } from "../../../runtime/coordination/loans/pieces.ts";
-import { StateTracker } from "../../../runtime/membrane/membraneTracker.ts";
-import { encodedOf } from "../../../runtime/kernel/wire/codec/block.ts";
-import { MessageCodec } from "../../../runtime/kernel/wire/codec/messageCodec.ts";
+import { Lender } from "../../../runtime/parts/coordination/loans/lender.ts";
+import { joinPieces } from "../../../runtime/parts/coordination/loans/pieces.ts";
+import { StateTracker } from "../../../runtime/parts/membrane/membraneTracker.ts";
+import { encodedOf } from "../../../runtime/wire/codec/block.ts";
+import { MessageCodec } from "../../../runtime/wire/codec/messageCodec.ts";
 import type { RewrittenSystem } from "../../../runtime/index.ts";
 import { buildBudget } from "../../../tools/build/verificationJob.ts";
 import { verifyWithinBudget } from "../../../tools/verify/worker/verifyWithinBudget.ts";

@@ -1,5 +1,5 @@
 /** States what a passed verification did not exercise. */
-import { describeHandler, resumptionOf } from "../../../runtime/kernel/wire/reservedHandlers.ts";
+import { describeHandler, resumptionOf } from "../../../runtime/wire/reservedHandlers.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import type { Totals } from "../../verify/campaign/campaign.ts";
 import type { Caveat, Reach, Rejected } from "../../verify/index.ts";

@@ -36,7 +36,7 @@ export interface Bundle {
 
 const MAIN = pathOf("../process/bundleMain");
 const GENERATOR = pathOf("../../simulator/workload/generateSystem");
-const REGISTRIES = pathOf("../../../runtime/network/process/defaultRegistries");
+const REGISTRIES = pathOf("../../../runtime/tcp/process/defaultRegistries");
 const PLACEHOLDER = "riven-build-digest";
 
 /** @throws Error with the source location when a module cannot be compiled. */

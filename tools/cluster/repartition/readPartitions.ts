@@ -35,7 +35,7 @@ export function takePartitions(
   return gatherLent(lending, endCoordination(partitions, decided));
 }
 
-/** The name under which runtime/coordination logs the round. */
+/** The name under which runtime/parts/coordination logs the round. */
 export const ROUND = "#round";
 /** The prefix of the runtime's own entries in a log. */
 const OWN = "#";

@@ -13,7 +13,7 @@ import { Instance, printOutcome, type Engine, type Observed, type Sent, type Ste
 import { INTERVAL, printMessage, type FuzzedProgram } from "../printProgram.ts";
 import { isRead, Recorder, type Path, type Recorded } from "../recorder.ts";
 import type { Count, Fault } from "../report.ts";
-import { memberOf, partOf } from "../../../../runtime/kernel/routing/fieldPaths.ts";
+import { memberOf, partOf } from "../../../../runtime/wire/routing/fieldPaths.ts";
 
 export function checkFootprints(
   role: Role,

@@ -2,9 +2,9 @@
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import type { Role } from "../../../../plugin/model/protocol.ts";
-import { guardAliases } from "../../../../runtime/durable/durability/aliases.ts";
-import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
-import { FieldSlot } from "../../../../runtime/kernel/state/changes.ts";
+import { guardAliases } from "../../../../runtime/parts/durable/durability/aliases.ts";
+import { DurableState } from "../../../../runtime/parts/durable/durability/durableState.ts";
+import { FieldSlot } from "../../../../runtime/state/changes.ts";
 import { continues } from "../continuations.ts";
 import { Instance, type Engine, type Loaded, type Observed, type Step } from "../instance.ts";
 import { fileOf, printMessage, type FuzzedProgram } from "../printProgram.ts";

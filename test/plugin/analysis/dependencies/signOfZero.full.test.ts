@@ -1,7 +1,7 @@
 import { ignoresSignOfZero } from "../../../../plugin/analysis/dependencies/signOfZero.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
-import { hashKey } from "../../../../runtime/kernel/routing/partitionOf.ts";
-import type { KeyValue } from "../../../../runtime/kernel/routing/routingTable.ts";
+import { hashKey } from "../../../../runtime/wire/routing/partitionOf.ts";
+import type { KeyValue } from "../../../../runtime/wire/routing/routingTable.ts";
 import { column } from "../../../support/model.ts";
 import { evaluate, MESSAGES, readExpressions } from "./expressions.ts";
 import { operatorNamed } from "../../../support/operators.ts";

@@ -1,4 +1,4 @@
-import { protectBuiltIns } from "../../../../runtime/kernel/host/builtIns.ts";
+import { protectBuiltIns } from "../../../../runtime/host/builtIns.ts";
 import { analysed } from "../analysed.ts";
 
 it("gives the same result in a process in which a host has protected the built-ins", () => {

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { schemaOfFolder } from "../../../../plugin/frontend/schema/deriveSchema.ts";
-import { classTestsOf } from "../../../../runtime/kernel/wire/codec/payloadRules.ts";
+import { classTestsOf } from "../../../../runtime/wire/codec/payloadRules.ts";
 import { writeTemporaryProject } from "../../../support/temporaryProject.ts";
 
 const FILES = {

@@ -2,8 +2,8 @@
 import type { ProtocolSchema } from "../../../../decorators/schema.ts";
 import type { CompileResult } from "../../../../plugin/compileResult.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
-import { isWidening } from "../../../../runtime/durable/durability/isWidening.ts";
-import { temporaryDirectory } from "../../../../runtime/durable/storage/temporaryDirectory.ts";
+import { isWidening } from "../../../../runtime/parts/durable/durability/isWidening.ts";
+import { temporaryDirectory } from "../../../../runtime/parts/durable/storage/temporaryDirectory.ts";
 import { compileBothForms } from "../../../support/bothForms.ts";
 import { removeScratchFolder } from "../../../support/fixtures.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";

@@ -1,7 +1,7 @@
 /** Requests that concern all keys of a partitioned service. Each row adds handlers to one service. */
 import { join } from "node:path";
 import { instances, system, type RewrittenSystem } from "riven/runtime";
-import { LocalCluster } from "../../../runtime/network/process/localCluster.ts";
+import { LocalCluster } from "../../../runtime/tcp/process/localCluster.ts";
 import {
   checkFixture,
   findMismatches,

@@ -6,9 +6,9 @@ import type { NamedSchema, Schema } from "../../../../decorators/schema.ts";
 import { convertFields, type Migration, type RoleMigration } from "../../../../tools/cluster/data/convertFields.ts";
 import { MaintenanceRefusal } from "../../../../tools/cluster/repartition/refusal.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
-import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
+import { partitionOf } from "../../../../runtime/wire/routing/partitionOf.ts";
 import { quickFiles } from "../repartition/library.ts";
-import { contentsOf, killedAt, start } from "../../../runtime/durable/storage/dataFiles.ts";
+import { contentsOf, killedAt, start } from "../../../runtime/parts/durable/storage/dataFiles.ts";
 import {
   COUNTS,
   deployVersion,

@@ -1,17 +1,17 @@
 /** A partitioned store of counts whose durable field, type and key function vary between versions. */
 import { Durable, On, Role } from "../../../../decorators/index.ts";
 import type { Schema } from "../../../../decorators/schema.ts";
-import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
+import { deploy, type Deployment } from "../../../../runtime/system/deployment.ts";
 import { readPartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
-import type { KeyValue } from "../../../../runtime/kernel/routing/routingTable.ts";
+import type { KeyValue } from "../../../../runtime/wire/routing/routingTable.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
-import { instanceDirectory } from "../../../../runtime/durable/storage/instanceDirectory.ts";
+import { instanceDirectory } from "../../../../runtime/parts/durable/storage/instanceDirectory.ts";
 import {
   instances,
   system,
   type RewrittenSystem,
   type SystemDefinition,
-} from "../../../../runtime/kernel/system/system.ts";
+} from "../../../../runtime/system/system.ts";
 
 @Role({ external: true })
 abstract class Client {

@@ -13,8 +13,8 @@ import {
   readProcessRecord,
   requireProcess,
 } from "../../../../runtime/index.ts";
-import { Connection } from "../../../../runtime/network/transport/connection.ts";
-import { openAccess } from "../../../../runtime/network/transport/clusterAccess.ts";
+import { Connection } from "../../../../runtime/tcp/transport/connection.ts";
+import { openAccess } from "../../../../runtime/tcp/transport/clusterAccess.ts";
 import { Client, Counters } from "../../../fixtures/counter/protocol.ts";
 import rewritten from "../../../fixtures/counter/rewritten/index.ts";
 import system from "../../../fixtures/counter/run.ts";
@@ -25,9 +25,9 @@ import { serve } from "../../../../tools/cluster/process/serve.ts";
 import { holdProcess } from "../../../../tools/cluster/data/remoteVolume.ts";
 import { openVolume } from "../../../../tools/cluster/data/volume.ts";
 import { readPartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
-import { Editor, Register, register, rewrittenRegister } from "../../../runtime/coordination/barriers/register.ts";
-import { LocalCluster, withFreePorts } from "../../../runtime/network/process/localCluster.ts";
-import { until } from "../../../runtime/network/transport/network.ts";
+import { Editor, Register, register, rewrittenRegister } from "../../../runtime/parts/coordination/barriers/register.ts";
+import { LocalCluster, withFreePorts } from "../../../runtime/tcp/process/localCluster.ts";
+import { until } from "../../../runtime/tcp/transport/network.ts";
 import { byTier } from "../../../support/tier.ts";
 
 const KEYS = Array.from("abcdefgh");

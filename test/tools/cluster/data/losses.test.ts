@@ -6,7 +6,7 @@ import rewritten from "../../../fixtures/counter/rewritten/index.ts";
 import system from "../../../fixtures/counter/run.ts";
 import { migrateCluster } from "../../../../tools/cluster/data/dataCommands.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
-import { LocalCluster } from "../../../runtime/network/process/localCluster.ts";
+import { LocalCluster } from "../../../runtime/tcp/process/localCluster.ts";
 
 const program = { system, rewritten };
 let cluster: LocalCluster;

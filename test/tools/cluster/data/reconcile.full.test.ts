@@ -1,12 +1,12 @@
 /** Recovers nodes whose logs must agree, after some of them were lost or replaced by old copies. */
 import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deployment.ts";
 import { backup, migrateCluster } from "../../../../tools/cluster/data/dataCommands.ts";
 import { status } from "../../../../tools/cluster/process/processCommands.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
-import { Editor, Register, register, rewrittenRegister } from "../../../runtime/coordination/barriers/register.ts";
-import { LocalCluster } from "../../../runtime/network/process/localCluster.ts";
+import { Editor, Register, register, rewrittenRegister } from "../../../runtime/parts/coordination/barriers/register.ts";
+import { LocalCluster } from "../../../runtime/tcp/process/localCluster.ts";
 import { overwrite } from "../repartition/library.ts";
 
 describe("a cluster with a replicated field", () => {

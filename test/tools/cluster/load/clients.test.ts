@@ -1,7 +1,7 @@
 import { LoadMeter } from "../../../../tools/cluster/load/loadMeter.ts";
 import { printRunResult } from "../../../../tools/cluster/load/printRunResult.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
-import { banking, rewrittenBanking } from "../../../runtime/kernel/host/banking.ts";
+import { banking, rewrittenBanking } from "../../../runtime/host/banking.ts";
 import { measureProgress } from "../../../support/cluster/measureProgress.ts";
 
 const quick = { clients: 3, inflight: 5, warmUpSeconds: 0.05, seconds: 0.2 };

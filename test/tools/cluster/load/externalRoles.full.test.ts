@@ -1,16 +1,16 @@
 import { verifySystem } from "../../../../tools/verify/index.ts";
 import { RunReplayer } from "../../../../tools/verify/counterexample/recordedRun.ts";
-import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deployment.ts";
 import { instances, system } from "riven/runtime";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
-import { printLogical } from "../../../../runtime/kernel/wire/address.ts";
+import { printLogical } from "../../../../runtime/wire/address.ts";
 import { randomScheduler } from "../../../../tools/simulator/schedulers/randomScheduler.ts";
 import { simulate } from "../../../../tools/simulator/index.ts";
 import { Market } from "../../../fixtures/input/market/protocol.ts";
 import market, { Auditing, Buying } from "../../../fixtures/input/market/run.ts";
 import { rewritten } from "../../../fixtures/input/market/byItem.ts";
-import { ForeignClient } from "../../../runtime/network/relay/foreignClient.ts";
-import { startRelayed } from "../../../runtime/network/relay/relayedCluster.ts";
+import { ForeignClient } from "../../../runtime/tcp/relay/foreignClient.ts";
+import { startRelayed } from "../../../runtime/tcp/relay/relayedCluster.ts";
 
 describe("a system with several external roles", () => {
   it("has the requested number of nodes of each role whose entry has no nodes", () => {

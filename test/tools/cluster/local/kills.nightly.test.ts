@@ -1,6 +1,6 @@
 /** Kills a durable process again and again. Its driver throws when an acknowledged write has been lost. */
 import { join } from "node:path";
-import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
+import { readJournal } from "../../../../runtime/parts/durable/durability/readJournal.ts";
 import { progressOf } from "../../../support/cluster/measureProgress.ts";
 import { restart, startUnderLoad } from "../../../support/cluster/underLoad.ts";
 import saving from "./saving.run.ts";

@@ -1,3 +1,3 @@
-import { saving } from "../../../runtime/durable/durability/vault.ts";
+import { saving } from "../../../runtime/parts/durable/durability/vault.ts";
 
 export default saving;

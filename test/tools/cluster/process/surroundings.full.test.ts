@@ -10,8 +10,8 @@ import { type ClusterFile, parseAddress, requireProcess } from "../../../../runt
 import { createBundle } from "../../../../tools/cluster/deploy/bundle.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { init, status } from "../../../../tools/cluster/process/processCommands.ts";
-import { withFreePorts } from "../../../runtime/network/process/localCluster.ts";
-import { until } from "../../../runtime/network/transport/network.ts";
+import { withFreePorts } from "../../../runtime/tcp/process/localCluster.ts";
+import { until } from "../../../runtime/tcp/transport/network.ts";
 import { Client, Front, Store } from "./store/protocol.ts";
 import { compile } from "../../../../plugin/internal.ts";
 import troubled from "./troubled.run.ts";

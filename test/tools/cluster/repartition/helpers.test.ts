@@ -1,7 +1,7 @@
-import { replayFields } from "../../../../runtime/durable/durability/durableReplay.ts";
-import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
-import type { ComponentRoute } from "../../../../runtime/kernel/routing/routingTable.ts";
-import { compareComponents, type ComponentLayout } from "../../../../runtime/durable/storage/layout.ts";
+import { replayFields } from "../../../../runtime/parts/durable/durability/durableReplay.ts";
+import { partitionOf } from "../../../../runtime/wire/routing/partitionOf.ts";
+import type { ComponentRoute } from "../../../../runtime/wire/routing/routingTable.ts";
+import { compareComponents, type ComponentLayout } from "../../../../runtime/parts/durable/storage/layout.ts";
 import type { LogExchange } from "../../../../runtime/index.ts";
 import {
   mergeComponent,

@@ -1,6 +1,6 @@
-import { deployMembership, declaredMembership } from "../../../../runtime/kernel/system/membership.ts";
+import { deployMembership, declaredMembership } from "../../../../runtime/system/membership.ts";
 import { temporaryDirectory } from "../../../../runtime/index.ts";
-import { start } from "../../../../runtime/loading/start.ts";
+import { start } from "../../../../runtime/embedded/start.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { bank, Customer, DurableBank } from "../../../fixtures/verify/lendingBank.bound.ts";
 

@@ -2,19 +2,19 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { On, peer, Role } from "../../../../decorators/index.ts";
-import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
+import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
+import { deploy, type Deployment } from "../../../../runtime/system/deployment.ts";
 import {
   encodePartitionState,
   readPartitionState,
   type PartitionState,
 } from "../../../../tools/cluster/repartition/partitionState.ts";
-import type { FileOperations } from "../../../../runtime/durable/storage/fileOperations.ts";
-import { instanceDirectory } from "../../../../runtime/durable/storage/instanceDirectory.ts";
-import { layoutOf, readLayout, writeLayout } from "../../../../runtime/durable/storage/layout.ts";
-import { markOf } from "../../../../runtime/durable/storage/logMark.ts";
-import { writeWholeLog } from "../../../../runtime/durable/storage/wholeLog.ts";
-import { instances, system, type RewrittenSystem } from "../../../../runtime/kernel/system/system.ts";
+import type { FileOperations } from "../../../../runtime/parts/durable/storage/fileOperations.ts";
+import { instanceDirectory } from "../../../../runtime/parts/durable/storage/instanceDirectory.ts";
+import { layoutOf, readLayout, writeLayout } from "../../../../runtime/parts/durable/storage/layout.ts";
+import { markOf } from "../../../../runtime/parts/durable/storage/logMark.ts";
+import { writeWholeLog } from "../../../../runtime/parts/durable/storage/wholeLog.ts";
+import { instances, system, type RewrittenSystem } from "../../../../runtime/system/system.ts";
 
 @Role({ external: true })
 abstract class Reader {

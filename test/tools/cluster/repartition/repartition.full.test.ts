@@ -1,18 +1,18 @@
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
-import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
+import { deploy, type Deployment } from "../../../../runtime/system/deployment.ts";
+import { readJournal } from "../../../../runtime/parts/durable/durability/readJournal.ts";
 import { MaintenanceRefusal } from "../../../../tools/cluster/repartition/refusal.ts";
 import { migrateDirectory } from "../../../../tools/cluster/data/migrateDirectory.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { readPartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
-import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
-import { takeDataDirectory } from "../../../../runtime/durable/durability/dataDirectory.ts";
-import { instanceDirectory } from "../../../../runtime/durable/storage/instanceDirectory.ts";
-import { readLayout } from "../../../../runtime/durable/storage/layout.ts";
-import { segmentName } from "../../../../runtime/durable/storage/logManifest.ts";
-import { contentsOf, killedAt, start } from "../../../runtime/durable/storage/dataFiles.ts";
+import { partitionOf } from "../../../../runtime/wire/routing/partitionOf.ts";
+import { takeDataDirectory } from "../../../../runtime/parts/durable/durability/dataDirectory.ts";
+import { instanceDirectory } from "../../../../runtime/parts/durable/storage/instanceDirectory.ts";
+import { readLayout } from "../../../../runtime/parts/durable/storage/layout.ts";
+import { segmentName } from "../../../../runtime/parts/durable/storage/logManifest.ts";
+import { contentsOf, killedAt, start } from "../../../runtime/parts/durable/storage/dataFiles.ts";
 import {
   coordinatedLibrary,
   deployLibrary,

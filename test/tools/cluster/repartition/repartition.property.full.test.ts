@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
+import { readJournal } from "../../../../runtime/parts/durable/durability/readJournal.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { deployLibrary, quickFiles, read, store, type Content } from "./library.ts";
 

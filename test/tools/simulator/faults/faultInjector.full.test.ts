@@ -1,4 +1,4 @@
-import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deployment.ts";
 import {
   nameOfTimer,
   randomScheduler,

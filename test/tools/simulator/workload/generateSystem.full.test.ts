@@ -1,8 +1,8 @@
 import { verifySystem, type Workload } from "../../../../tools/verify/index.ts";
-import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
-import { findMismatch } from "../../../../runtime/kernel/schema/findMismatch.ts";
+import { deploy } from "../../../../runtime/system/deployment.ts";
+import { findMismatch } from "../../../../runtime/wire/schema/findMismatch.ts";
 import { randomScheduler, simulate } from "../../../../tools/simulator/index.ts";
-import type { ExternalEvent, RewrittenSystem } from "../../../../runtime/kernel/system/system.ts";
+import type { ExternalEvent, RewrittenSystem } from "../../../../runtime/system/system.ts";
 import { loadGenerated } from "../../../support/generatedClients.ts";
 import { removeScratchFolder, checkFixture } from "../../../support/fixtures.ts";
 

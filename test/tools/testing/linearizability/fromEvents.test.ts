@@ -6,7 +6,7 @@ import {
   type CounterOutput,
   type EventMeaning,
 } from "../../../../tools/testing/linearizability/index.ts";
-import type { ExternalEvent } from "../../../../runtime/kernel/system/system.ts";
+import type { ExternalEvent } from "../../../../runtime/system/system.ts";
 
 function event(client: string, kind: "sent" | "received", message: string, payload: unknown): ExternalEvent {
   return { kind, node: { role: "Client", id: client }, other: { role: "Server", id: "server" }, message, payload };

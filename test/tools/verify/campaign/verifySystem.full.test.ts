@@ -1,5 +1,5 @@
 import { verifySystem, type Verification, type Violation, type ViolationKind } from "../../../../tools/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
 import { batcher, flushedInOnePartition, neverFlushed } from "../../../fixtures/verify/batcher.ts";
 import { broker, publishDecoupled, topicsByTopic } from "../../../fixtures/verify/broker.ts";
 import { gate, windowByRequest } from "../../../fixtures/verify/gate.ts";

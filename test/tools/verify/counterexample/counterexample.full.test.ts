@@ -7,7 +7,7 @@ import {
 import { renderDiagramAsSvg } from "../../../../tools/verify/counterexample/render/renderSvg.ts";
 import { renderDiagramAsText } from "../../../../tools/verify/counterexample/render/renderText.ts";
 import { replay, explainCounterexample, shrinkViolation, verifySystem } from "../../../../tools/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/kernel/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
 import { removeScratchFolder, checkFixture, loadBoth, readFixture } from "../../../support/fixtures.ts";
 import { golden } from "./golden.ts";
 

@@ -1,0 +1,599 @@
+/**
+ * The typed client through which an application sends messages as one node of an external role. It matches each reply
+ * with its call, and decides what a failed call tells the application.
+ *
+ *     @Ask() increment(m: { name: string }): number { … }                 // in the protocol
+ *     await client.ask(Counters, "counters", "increment", { name: "a" }); // in the application
+ *
+ * If the deadline passes before the message has left, the call rejects with `NotSent`, and is safe to repeat.
+ * Afterwards it rejects with `OutcomeUnknown`, because the counter may have been incremented.
+ */
+import { setMaxListeners } from "node:events";
+import type { RoleClass } from "../../decorators/binding.ts";
+import type { Arguments } from "../../decorators/references.ts";
+import type { NodeRuntime } from "../host/nodeRuntime.ts";
+import { LONGEST_TIMEOUT } from "../host/processClock.ts";
+import { roleOf } from "../wire/routing/roleHandlers.ts";
+import { callsApplication } from "../system/callsApplication.ts";
+import type { DeployedAsk, Deployment } from "../system/deployment.ts";
+import { rejectionTo } from "../system/rejectionTo.ts";
+import { printInstance, printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
+import { CallerContext, inContextOf, inEmptyContext } from "../wire/asyncContext.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import type { Message } from "../wire/message.ts";
+import { describeReset, type Reset } from "../wire/transport.ts";
+import { CallTable } from "./callTable.ts";
+import { ClientOutbox, takesSeveral, type ClientEndpoint } from "./clientOutbox.ts";
+import { Deadlines } from "./deadlines.ts";
+import { PendingCall, type Completion } from "./pendingCall.ts";
+import { deployProxies } from "./proxyDriver.ts";
+import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../system/replies.ts";
+import { targetOf } from "../system/references.ts";
+import { isResumption } from "../wire/reservedHandlers.ts";
+
+/**
+ * The message did not leave the client, so it had no effect and is safe to send again. It was invalid, or its
+ * destination was unreachable or overloaded until the deadline.
+ *
+ * @example
+ * client.call(Server, "server-1", "increment", payload, options).catch((error) => {
+ *   if (error instanceof NotSent) response.writeHead(503).end();
+ * });
+ */
+export class NotSent extends Error {
+  override readonly name = "NotSent";
+}
+
+/** The names of a role's methods. */
+export type HandlerOf<R> = { [K in keyof R & string]: R[K] extends (...args: never[]) => unknown ? K : never }[keyof R &
+  string];
+
+/**
+ * The class of a role. Without a property, TypeScript would check the handler's name before it infers a generic class.
+ */
+type Receiver<R> = RoleClass<R> & { readonly name: string };
+
+/** The payload type of a handler, or the list of its arguments if it takes several. */
+export type PayloadOf<R, H extends keyof R> = R[H] extends (...parameters: infer P) => unknown
+  ? OneOrAll<Arguments<P>>
+  : never;
+
+type OneOrAll<P extends readonly unknown[]> = P extends readonly [unknown?] ? P[0] : P;
+
+/**
+ * A node of role `R` as an application sees it. Each handler takes the arguments of its method, and returns a promise.
+ */
+export type Remote<R> = {
+  readonly [H in HandlerOf<R>]: R[H] extends (...parameters: infer P) => infer Result
+    ? (...values: Arguments<P>) => Promise<Awaited<Result>>
+    : never;
+};
+
+/** The value with which a handler replies. */
+export type ReplyOf<R, H extends keyof R> = R[H] extends (...args: never[]) => infer Result ? Awaited<Result> : never;
+
+/** A message to a client of role `C`. `kind` is the name of its handler, and narrows the payload. */
+export type Answer<C, A extends keyof C> = {
+  [K in A]: { readonly kind: K; readonly payload: PayloadOf<C, K>; readonly from: LogicalAddress };
+}[A];
+
+/** Limits how long a client waits. */
+export interface SendOptions {
+  /** In milliseconds. @defaultValue The deadline of an `@Ask` handler, and otherwise 10000. */
+  readonly deadline?: number | undefined;
+  /** Ends the wait early. The error's `cause` is then the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Describes the answer that a call waits for. */
+export interface CallOptions<A extends string, Key extends PropertyKey> extends SendOptions {
+  /** The messages that can answer the call. The first match resolves it. */
+  readonly answers: readonly A[];
+  /** The property, or properties, that an answer has in common with the payload. Pending calls must differ in it. */
+  readonly by: Key | readonly Key[];
+  /**
+   * Sends the message again at this interval, in milliseconds. Set it only if the protocol recognises a repeated
+   * message, because each copy is a separate input.
+   */
+  readonly resend?: number | undefined;
+}
+
+/**
+ * One node of the external role `C`. The classes of the protocol supply all types.
+ *
+ * @example
+ * const options = { answers: ["counted"], by: "id", deadline: 2000 } as const;
+ * const { payload } = await client.call(Server, "server-1", "increment", { id: "r1", name: "visits" }, options);
+ */
+export interface Client<C> {
+  /** The id that handlers see as `from.id`. */
+  readonly id: string;
+  /** Lists the ids of a role's nodes. */
+  nodes(role: RoleClass): readonly string[];
+  /**
+   * Returns an object with the handlers of a node as methods. One with `@Ask` acts like {@link ask}, and one with `@On`
+   * like {@link send}.
+   *
+   * @param options Applies to every call.
+   * @example
+   * const locks = client.at(Locks, "locks");
+   * if (await locks.lock("printer", 30)) await locks.unlock("printer");
+   */
+  at<R extends object>(role: Receiver<R>, id: string, options?: SendOptions): Remote<R>;
+  /**
+   * Calls an `@Ask` handler, and waits for its reply.
+   *
+   * @throws NotSent or OutcomeUnknown; or, if the handler threw, a copy of its error.
+   * @example
+   * const { count } = await client.ask(Counters, "counters", "increment", { name: "visits" });
+   */
+  ask<R extends object, H extends HandlerOf<R>>(
+    role: Receiver<R>,
+    id: string,
+    handler: H,
+    payload: PayloadOf<R, H>,
+    options?: SendOptions,
+  ): Promise<ReplyOf<R, H>>;
+  /**
+   * Answers the requests to one of the `asks` of this client's role. `reply` is ordinary application code, and may
+   * await anything. Without it, requests are rejected. Returns a function that removes it.
+   *
+   * @example
+   * bank.answer("charge", async ({ account, cents }) => ({ ok: await gateway.charge(account, cents) }));
+   */
+  answer<A extends HandlerOf<C>>(
+    kind: A,
+    reply: (payload: PayloadOf<C, A>, from: LogicalAddress) => ReplyOf<C, A> | Promise<ReplyOf<C, A>>,
+  ): () => void;
+  /**
+   * Sends a message and waits for another message that answers it.
+   *
+   * @throws NotSent or OutcomeUnknown
+   */
+  call<R extends object, H extends HandlerOf<R>, A extends HandlerOf<C>>(
+    role: Receiver<R>,
+    id: string,
+    handler: H,
+    payload: PayloadOf<R, H>,
+    options: CallOptions<A, keyof PayloadOf<R, H> & keyof PayloadOf<C, NoInference<A>>>,
+  ): Promise<Answer<C, A>>;
+  /**
+   * Sends a message, and resolves when it has received credit. Awaiting the result keeps a producer from outrunning the
+   * system; it does not show that the message was handled.
+   *
+   * @throws NotSent
+   */
+  send<R extends object, H extends HandlerOf<R>>(
+    role: Receiver<R>,
+    id: string,
+    handler: H,
+    payload: PayloadOf<R, H>,
+    options?: SendOptions,
+  ): Promise<void>;
+  /** Calls `listener` for every message of one kind, including answers to calls. Returns a function that removes it. */
+  on<A extends HandlerOf<C>>(kind: A, listener: (payload: PayloadOf<C, A>, from: LogicalAddress) => void): () => void;
+  /**
+   * Calls `listener` when messages to or from a node may be lost. One of its processes has `restarted` without its
+   * volatile state, had `disconnected` this client for being slow or absent, or one end has `dropped` messages
+   * that it could not handle. Returns a function that removes the listener.
+   *
+   * @example
+   * client.onReset(({ id }) => void client.send(Feed, id, "subscribe", { topic }).catch(console.error));
+   */
+  onReset(listener: (node: LogicalAddress, reason: "restarted" | "disconnected" | "dropped") => void): () => void;
+  /** Rejects the pending calls, and disconnects. */
+  close(): Promise<void>;
+}
+
+/** `NoInfer`, for TypeScript before 5.4. */
+type NoInference<T> = [T][T extends unknown ? 0 : never];
+
+/** A client's runtime, on a transport that may hold messages back. */
+export interface Carrier {
+  readonly runtime: NodeRuntime;
+  /** True if the servers are threads. */
+  readonly carriesAttachments?: boolean | undefined;
+  /** Removes a message that has not received credit. Returns false if it has. */
+  withdraw(message: Message): boolean;
+  /** Returns the reason why there is no connection to an instance. */
+  explain?(instance: DeployedInstance): string | undefined;
+  /** Is told when the client begins to have pending calls, and when it has none left. */
+  onBusy?(isBusy: boolean): void;
+  close(): Promise<void>;
+}
+
+export type CreateCarrier = (hooks: CarrierHooks) => Carrier;
+
+/** The means by which a carrier's transport cooperates with its client. */
+export interface CarrierHooks {
+  /** The deployment with which the runtime must be created. */
+  readonly deployment: Deployment;
+  /** Must be called when a message will never be sent. */
+  readonly onRefused: (message: Message, reason: string) => void;
+  /** Must be called when a message can no longer be withdrawn. */
+  readonly onAdmitted: (message: Message) => void;
+  readonly onReset: (reset: Reset) => void;
+  /** Must be called when messages to or from a node have arrived, and were not handled. */
+  readonly onDropped: (node: LogicalAddress) => void;
+}
+
+interface Received {
+  readonly kind: string;
+  readonly payload: unknown;
+  readonly from: LogicalAddress;
+}
+
+type Listener = (payload: never, from: LogicalAddress) => unknown;
+type ResetListener = Parameters<Client<object>["onReset"]>[0];
+type AnyOptions = SendOptions & Partial<CallOptions<string, PropertyKey>>;
+/** The calls that wait for one kind of answer, by the values of the properties `by`. */
+type AnswerTable = { readonly by: readonly PropertyKey[]; readonly calls: Map<string, PendingCall> };
+type AnswerSlot = readonly [calls: AnswerTable["calls"], key: string];
+
+/** The handler that a call names. A method of `at` keeps one, so it finds its endpoint once for each deployment. */
+interface Callee {
+  readonly role: RoleClass | string;
+  readonly id: string;
+  readonly handler: string;
+  outbox: ClientOutbox | undefined;
+  endpoint: ClientEndpoint | undefined;
+}
+
+const DEADLINE_MILLISECONDS = 10_000;
+/**
+ * A client records the stack of this many calls, which covers a test. Doing so for every call would slow a service
+ * down, so a later rejection names only the functions that await it.
+ */
+const TRACED_CALLS = 1000;
+
+export class ApplicationClient<C> implements Client<C> {
+  readonly id: string;
+  #self!: DeployedInstance;
+  #deployment!: Deployment;
+  #carrier!: Carrier;
+  #outbox!: ClientOutbox;
+  #recordsContexts = false;
+  readonly #listeners = new Map<string, Set<Listener>>();
+  readonly #resetListeners = new Set<ResetListener>();
+  readonly #repliers = new Map<string, Listener>();
+  #called = 0;
+  readonly #pending = new CallTable<PendingCall>();
+  /** By the kind of answer, then by the names of the `by` properties. */
+  readonly #tables = new Map<string, Map<string, AnswerTable>>();
+  readonly #deadlines = new Deadlines(this.#pending, (call) =>
+    this.#fail(call, `the deadline of ${String(call.deadline)} ms passed`),
+  );
+  #closing: Promise<void> | undefined;
+  /** The error that has ended the system, if that is why the client is closed. */
+  #failure: Error | undefined;
+
+  /** @param self The only instance of the client's node. */
+  constructor(deployment: Deployment, self: DeployedInstance, createCarrier: CreateCarrier) {
+    this.id = self.id;
+    this.move(deployment, self, createCarrier);
+  }
+
+  /** Continues on a new carrier. The messages that have not left follow the new deployment's routes, in their order. */
+  move(deployment: Deployment, self: DeployedInstance, createCarrier: CreateCarrier): void {
+    this.#self = self;
+    this.#deployment = deployment;
+    this.#recordsContexts = callsApplication(deployment);
+    this.#carrier = createCarrier({
+      deployment: deployProxies({
+        deployment,
+        // Listeners must run outside the activation, because they may send. Fake timers would hold `queueMicrotask`.
+        onMessage: (_, kind, payload, from) =>
+          void Promise.resolve().then(() => this.#receive({ kind, payload, from })),
+      }),
+      onRefused: (message, reason) => {
+        if (message instanceof PendingCall) this.#refuse(message, reason);
+      },
+      onAdmitted: (message) => {
+        if (message instanceof PendingCall) this.#admit(message);
+      },
+      onReset: (reset) => this.#reset(reset),
+      onDropped: (node) => this.#announceLoss(node, "dropped"),
+    });
+    this.#outbox = new ClientOutbox(deployment, self, this.#carrier.carriesAttachments === true);
+    this.#carrier.runtime.onAsk = (message) => {
+      if (isResumption(message.handler)) this.#receiveReply(message);
+      else this.#receiveRequest(message);
+    };
+    for (const call of this.#pendingCalls()) {
+      const payload = call.route.codec.read(call, false);
+      const routed = this.#outbox.endpointOf(call.destination, call.route.message).route(payload);
+      if (typeof routed === "string") this.#refuse(call, routed);
+      else if (call.reroute(self.node, routed).awaitsCredit) this.#send(call);
+    }
+  }
+
+  nodes(role: RoleClass): readonly string[] {
+    return this.#deployment.roles.get(roleOf(role).name)?.nodes.map(({ id }) => id) ?? [];
+  }
+
+  at<R extends object>(role: RoleClass, id: string, options: SendOptions = {}): Remote<R> {
+    const to = { role: roleOf(role).name, id };
+    const handlers = [...(this.#deployment.roles.get(to.role)?.handlers.values() ?? [])];
+    const methods = handlers
+      .filter(({ internal }) => !internal)
+      .map(({ message, ask, parameters }) => {
+        const completion = ask === undefined ? "credit" : "reply";
+        const isList = takesSeveral(parameters);
+        const callee = calleeOf(to.role, id, message);
+        const call = (...values: readonly unknown[]): Promise<unknown> =>
+          this.#request(callee, isList ? values : values[0], completion, options);
+        return [message, call] as const;
+      });
+    return Object.fromEntries(methods) as Remote<R>;
+  }
+
+  ask<T>(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<T> {
+    return this.#request(calleeOf(role, id, handler), payload, "reply", options) as Promise<T>;
+  }
+
+  answer(kind: string, reply: Listener): () => void {
+    if (this.#askOf(this.#self.role, kind) === undefined)
+      throw new Error(
+        `${kind} is not among the asks of ${this.#self.role}: @Role({ external: true, asks: ["${kind}"] }).`,
+      );
+    this.#repliers.set(kind, reply);
+    return () => {
+      if (this.#repliers.get(kind) === reply) this.#repliers.delete(kind);
+    };
+  }
+
+  call<A extends HandlerOf<C>>(
+    role: RoleClass,
+    id: string,
+    handler: string,
+    payload: unknown,
+    options: CallOptions<A, PropertyKey>,
+  ): Promise<Answer<C, A>> {
+    return this.#request(calleeOf(role, id, handler), payload, "answer", options) as Promise<Answer<C, A>>;
+  }
+
+  send(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<void> {
+    return this.#request(calleeOf(role, id, handler), payload, "credit", options) as Promise<void>;
+  }
+
+  on(kind: string, listener: Listener): () => void {
+    const listeners = this.#listeners.get(kind) ?? new Set();
+    this.#listeners.set(kind, listeners.add(listener));
+    return () => void listeners.delete(listener);
+  }
+
+  onReset(listener: ResetListener): () => void {
+    this.#resetListeners.add(listener);
+    return () => void this.#resetListeners.delete(listener);
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= Promise.resolve().then(() => this.#carrier.close());
+    for (const call of this.#pendingCalls()) this.#fail(call, "the client was closed");
+    return this.#closing;
+  }
+
+  /** Closes the client of a system that has failed. Its pending and later calls name the cause. */
+  abort(failure: Error): Promise<void> {
+    this.#failure = failure;
+    for (const call of this.#pendingCalls()) {
+      const { route, destination } = call;
+      const subject = `${route.message} to ${printLogical(destination)}`;
+      const error = call.hasLeft
+        ? new OutcomeUnknown(`${subject} was sent, but no answer will arrive. ${failure.message}`, { cause: failure })
+        : notSent(route.message, destination, failure.message, failure);
+      this.#settle(call, { error });
+    }
+    return this.close();
+  }
+
+  #request(callee: Callee, given: unknown, completion: Completion, options: AnyOptions): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const { signal } = options;
+      if (signal?.aborted === true) throw refusalOf(callee, "it was aborted", signal.reason);
+      if (this.#failure !== undefined) throw refusalOf(callee, this.#failure.message, this.#failure);
+      const endpoint = this.#endpointOf(callee);
+      const payload = endpoint.payloadOf(given);
+      const routed = this.#findProblem(options) ?? endpoint.route(payload);
+      if (typeof routed === "string") throw refusalOf(callee, routed);
+      const ask = completion === "reply" ? routed.handler.ask : undefined;
+      if (completion === "reply" && ask === undefined) throw refusalOf(callee, "the handler is not marked @Ask()");
+      const slots = completion === "answer" ? this.#answerSlotsOf(options, payload) : undefined;
+      if (typeof slots === "string") throw refusalOf(callee, slots);
+
+      const { deadline = ask?.deadline ?? DEADLINE_MILLISECONDS } = options;
+      const id = this.#pending.nextId();
+      const call = new PendingCall(id, this.#called++, this.#self.node, routed, completion, deadline, resolve, reject);
+      this.#pending.add(call);
+      // oxlint-disable-next-line typescript/unbound-method -- only marks the frames to omit
+      if (this.#called <= TRACED_CALLS) Error.captureStackTrace((call.site = {}), this.#request);
+      if (this.#recordsContexts) call.cause = new CallerContext();
+      if (this.#pending.size === 1) this.#carrier.onBusy?.(true);
+      this.#deadlines.add(call);
+      call.startSpan();
+      if (signal !== undefined) this.#abortOn(signal, call);
+      if (slots !== undefined) this.#awaitAnswer(call, slots, options.resend);
+      this.#transmit(call);
+    });
+  }
+
+  #endpointOf(callee: Callee): ClientEndpoint {
+    if (callee.endpoint !== undefined && callee.outbox === this.#outbox) return callee.endpoint;
+    callee.outbox = this.#outbox;
+    return (callee.endpoint = this.#outbox.endpointOf(addressOf(callee), callee.handler));
+  }
+
+  /** Lists the pending calls in the order in which they were made. */
+  #pendingCalls(): readonly PendingCall[] {
+    return this.#pending.list().sort((a, b) => a.ordinal - b.ordinal);
+  }
+
+  #findProblem({ deadline, resend }: AnyOptions): string | undefined {
+    if (this.#closing !== undefined) return "the client is closed";
+    return findDurationProblem("deadline", deadline) ?? findDurationProblem("resend", resend);
+  }
+
+  #abortOn(signal: AbortSignal, call: PendingCall): void {
+    const abort = (): void => this.#fail(call, "it was aborted", signal.reason);
+    // Many calls may share one signal, and Node would report a leak from the eleventh on.
+    if (signal instanceof EventTarget) setMaxListeners(0, signal);
+    signal.addEventListener("abort", abort);
+    call.onSettled(() => signal.removeEventListener("abort", abort));
+  }
+
+  #awaitAnswer(call: PendingCall, slots: readonly AnswerSlot[], resend: number | undefined): void {
+    for (const [calls, key] of slots) {
+      calls.set(key, call);
+      call.onSettled(() => calls.delete(key));
+    }
+    if (resend === undefined) return;
+    call.makeRepeatable();
+    const repeater = setInterval(() => this.#transmit(call), Math.min(resend, LONGEST_TIMEOUT));
+    call.onSettled(() => clearInterval(repeater));
+  }
+
+  #transmit(call: PendingCall): void {
+    if (call.awaitsCredit) return;
+    call.awaitsCredit = true;
+    this.#send(call);
+  }
+
+  #send(message: Message): void {
+    this.#carrier.runtime.send(this.#self, [message]);
+  }
+
+  #admit(call: PendingCall): void {
+    call.awaitsCredit = false;
+    call.hasLeft = true;
+    if (call.completion === "credit") this.#settle(call, { value: undefined });
+  }
+
+  #reset(reset: Reset): void {
+    const lost = new Set(reset.instances.map(printInstance));
+    for (const call of this.#pendingCalls())
+      if (call.hasLeft && !call.repeats && lost.has(printInstance(call.destination)))
+        this.#fail(call, describeReset(reset));
+    const { role, id } = reset.instances[0] as DeployedInstance;
+    this.#announceLoss({ role, id }, reset.reason);
+  }
+
+  #announceLoss(...loss: Parameters<ResetListener>): void {
+    // The transport may be in the middle of a handshake.
+    for (const listener of this.#resetListeners)
+      void inEmptyContext(() => Promise.resolve().then(() => listener(...loss)));
+  }
+
+  /** Ignores a late reply, and one from a node that was not asked. */
+  #receiveReply(reply: Message): void {
+    const { ask: address, from } = reply;
+    const call = this.#pending.get(address?.id ?? "");
+    if (call?.completion !== "reply" || call.route.ask === undefined) return;
+    if (from.role !== call.destination.role || from.id !== call.destination.id) return;
+    // No analysis relies on the types in an application, so it receives what a direct call would return, such as a
+    // missing entry.
+    this.#settle(call, readReply(call.route.ask, from, reply));
+  }
+
+  #settle(call: PendingCall, outcome: Outcome): void {
+    if (!this.#pending.delete(call)) return;
+    if (this.#pending.size === 0) this.#carrier.onBusy?.(false);
+    this.#deadlines.delete(call);
+    if (call.awaitsCredit && !this.#carrier.withdraw(call)) this.#carrier.runtime.fences?.withdraw(call);
+    call.settle(outcome);
+  }
+
+  #refuse(call: PendingCall, reason: string): void {
+    if (call.hasLeft) this.#fail(call, `the node changed (${reason})`);
+    else this.#settle(call, { error: notSent(call.route.message, call.destination, reason) });
+  }
+
+  #fail(call: PendingCall, reason: string, cause?: unknown): void {
+    const { hasLeft, route, destination } = call;
+    const subject = `${route.message} to ${printLogical(destination)}`;
+    const state = this.#carrier.explain?.(destination) ?? "the node was unreachable or busy";
+    const error = hasLeft
+      ? new OutcomeUnknown(`${subject} was sent, but ${reason} before an answer arrived.`, { cause })
+      : notSent(route.message, destination, `${reason} while ${state}`, cause);
+    this.#settle(call, { error });
+  }
+
+  #askOf(role: string, handler: string): DeployedAsk | undefined {
+    return this.#deployment.roles.get(role)?.handlers.get(handler)?.ask;
+  }
+
+  #receiveRequest(request: Message): void {
+    void inContextOf(request.cause, () => this.#reply(request));
+  }
+
+  async #reply(message: Message): Promise<void> {
+    const { handler, from, ask: address } = message;
+    const route = this.#deployment.roles.get(this.#self.role)?.handlers.get(handler);
+    const role = this.#deployment.roles.get(from.role);
+    const self = this.#self.node;
+    if (route?.ask === undefined || address === undefined || role === undefined) return;
+    const request = { ask: route.ask, asker: targetOf(role, from.id), address };
+    let reply: Message | undefined;
+    try {
+      const replier = this.#repliers.get(handler);
+      if (replier === undefined) throw new Error(`${printLogical(self)} does not answer ${handler}.`);
+      const value = await replier(route.codec.read(message, false) as never, { role: from.role, id: from.id });
+      reply = replyTo(request, self, { value });
+    } catch (error) {
+      reply = rejectionTo(request, self, error);
+    }
+    // After a move, the asker has stopped, and its number may be that of another instance.
+    if (reply !== undefined && this.#closing === undefined && self === this.#self.node) this.#send(reply);
+  }
+
+  /** Finds the entries under which a call waits for its answers, or returns the reason why it cannot wait. */
+  #answerSlotsOf({ answers = [], by: properties = [] }: AnyOptions, payload: unknown): readonly AnswerSlot[] | string {
+    const by = [properties].flat();
+    const [names, key] = [by.map(String).join(), keyOf(by, payload)];
+    if (answers.length === 0) return "the call lists no answers";
+    const slots: AnswerSlot[] = [];
+    for (const kind of answers) {
+      if (this.#deployment.roles.get(this.#self.role)?.handlers.has(kind) !== true)
+        return `${this.#self.role} has no message ${kind}`;
+      const tables = this.#tables.get(kind) ?? new Map<string, AnswerTable>();
+      const table = tables.get(names) ?? { by, calls: new Map<string, PendingCall>() };
+      this.#tables.set(kind, tables.set(names, table));
+      if (table.calls.has(key)) return `another call with the same ${names} is waiting for ${kind}`;
+      slots.push([table.calls, key]);
+    }
+    return slots;
+  }
+
+  #receive(received: Received): void {
+    const { kind, payload, from } = received;
+    for (const { by, calls } of this.#tables.get(kind)?.values() ?? []) {
+      const call = calls.get(keyOf(by, payload));
+      if (call !== undefined) this.#settle(call, { value: received });
+    }
+    for (const listener of this.#listeners.get(kind) ?? []) listener(payload as never, from);
+  }
+}
+
+function calleeOf(role: RoleClass | string, id: string, handler: string): Callee {
+  return { role, id, handler, outbox: undefined, endpoint: undefined };
+}
+
+function addressOf({ role, id }: Callee): LogicalAddress {
+  return { role: typeof role === "string" ? role : roleOf(role).name, id };
+}
+
+function refusalOf(callee: Callee, reason: string, cause?: unknown): NotSent {
+  return notSent(callee.handler, addressOf(callee), reason, cause);
+}
+
+function notSent(handler: string, to: LogicalAddress, reason: string, cause?: unknown): NotSent {
+  return new NotSent(`${handler} to ${printLogical(to)} was not sent: ${reason.replace(/\.$/, "")}.`, { cause });
+}
+
+function findDurationProblem(option: string, value: number | undefined): string | undefined {
+  return value === undefined || value >= 0 ? undefined : `its ${option} is ${String(value)}, but must be at least 0`;
+}
+
+function keyOf(by: readonly PropertyKey[], payload: unknown): string {
+  const values = by.map((name): unknown => Reflect.get(Object(payload) as object, name));
+  return Buffer.from(encodePayload(values)).toString("latin1");
+}

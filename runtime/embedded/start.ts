@@ -1,0 +1,56 @@
+/** Runs a whole system on the calling thread. */
+import { serverInstances } from "../system/membership.ts";
+import type { OpenLog } from "../host/interfaces/durablePart.ts";
+import { NodeRuntime } from "../host/nodeRuntime.ts";
+import { type Receive, directTransport } from "../wire/transport.ts";
+import { embedSystem, type EmbeddedSystem, type Servers, type ServersOptions, type StartOptions } from "./embed.ts";
+import type { Message } from "../wire/message.ts";
+import { MessageList } from "../wire/arrival.ts";
+
+/** Implements `start` of `riven/runtime` without the option `threads`. */
+export function start(options: Omit<StartOptions, "threads">): Promise<EmbeddedSystem> {
+  return embedSystem(options, { open: openServers, opensLogs: true });
+}
+
+async function openServers({ deployment, parts, data, log, toClients }: ServersOptions): Promise<Servers> {
+  const isForClient = ({ destination }: Message): boolean => deployment.roles.get(destination.role)?.external === true;
+  const logs: OpenLog[] = [];
+  let receive: Receive;
+  let runtime: NodeRuntime;
+  try {
+    runtime = new NodeRuntime({
+      parts,
+      deployment,
+      instances: serverInstances(deployment),
+      data: data?.path,
+      onLogOpened: (opened) => logs.push(opened),
+      log,
+      transport: (toServers) => {
+        receive = toServers;
+        return directTransport((messages) => {
+          toClients(messages.filter(isForClient));
+          receive(new MessageList(messages.filter((message) => !isForClient(message))));
+        });
+      },
+    });
+    data?.recordLogs();
+  } catch (error) {
+    // An instance may refuse the state that it has restored. No log may write once the directory is unlocked.
+    await Promise.allSettled(logs.map((opened) => opened.close()));
+    throw error;
+  }
+  runtime.start();
+  return {
+    createTransport: (onAdmitted) =>
+      directTransport((messages) => {
+        for (const message of messages) onAdmitted(message);
+        receive(new MessageList(messages));
+      }),
+    withdraw: () => false,
+    finish: () => runtime.finish(),
+    async stop() {
+      await runtime.settle();
+      await runtime.stop();
+    },
+  };
+}

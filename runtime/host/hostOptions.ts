@@ -1,0 +1,132 @@
+/**
+ * The options, callbacks and counters of a component host.
+ *
+ * This file decides nothing. It is what a real process, a worker thread and the simulator each give to a host. For
+ * `@On() ping(m, from) { from.pong(m); }`, the first passes an `emit` that writes to a socket, and the last one that
+ * may lose the message.
+ */
+import type { OpenHandlers, TimerClock } from "./interfaces/asyncPart.ts";
+import type { AheadCounters, ChannelCounters, ChannelsOptions } from "./interfaces/coordinationPart.ts";
+import type { Parts } from "./interfaces/parts.ts";
+import type { ActivationFailure, DeadLetter } from "./interfaces/step.ts";
+import type { Deployment } from "../system/deployment.ts";
+import type { DeployedInstance } from "../wire/address.ts";
+import type { Storage } from "./interfaces/durablePart.ts";
+import type { Emit } from "../wire/message.ts";
+import type { OwnershipError } from "./ownershipError.ts";
+import type { StateObserver } from "../state/stateObserver.ts";
+import type { InputSource } from "./scope/inputs.ts";
+import type { CallPure } from "../../decorators/ambient.ts";
+
+export interface ComponentHostOptions {
+  readonly deployment: Deployment;
+  readonly parts: Parts;
+  /** One of `deployment.instances`. */
+  readonly instance: DeployedInstance;
+  /**
+   * Receives the messages of a turn in send order, once all records up to its end are on stable storage. It never gets an
+   * empty list.
+   */
+  readonly emit: Emit;
+  readonly onFailure: (failure: ActivationFailure) => void;
+  readonly onDeadLetter: (letter: DeadLetter) => void;
+  /** Receives a warning for a handler that keeps comparing much held state. */
+  readonly onSlow?: ((line: string) => void) | undefined;
+  readonly open?: OpenHandlers | undefined;
+  /**
+   * Is called once, when the instance stops because a handler touched state that it does not own.
+   *
+   * @defaultValue throws the error
+   */
+  readonly onViolation?: ((error: OwnershipError) => void) | undefined;
+  /**
+   * Is called once, when the instance stops because an activation that ran continuations cannot be committed,
+   * because its log does not belong with that of a sibling, or because it needs a part that is not loaded.
+   *
+   * @defaultValue throws the error
+   */
+  readonly onCrash?: ((error: Error) => void) | undefined;
+  /** Supplies the clock and the random draws. @defaultValue those of the machine */
+  readonly inputs?: InputSource | undefined;
+  /**
+   * Requires each accessed key to equal the routing key of its message. This also finds the violations that happen to
+   * stay within one partition.
+   *
+   * @defaultValue false
+   */
+  readonly comparesRoutingKeys?: boolean | undefined;
+  /** Receives an explanation for each message that fails input validation. */
+  readonly onRejected?: ((rejection: string) => void) | undefined;
+  /** Observes the reads and writes of handlers. External roles are not observed. */
+  readonly observer?: StateObserver | undefined;
+  /**
+   * Tracks the state even if nothing else requires that. The ownership check then also finds writes inside constant
+   * fields.
+   *
+   * @defaultValue false
+   */
+  readonly tracksAll?: boolean | undefined;
+  /**
+   * Leaves it to the caller to `advance` a coordinator's due rounds, so that it can tell their activations apart.
+   *
+   * @defaultValue false
+   */
+  readonly callerAdvances?: boolean | undefined;
+  /** Opens the instance's storage. It is called once, during construction, if the instance has durable state. */
+  readonly storage?: (() => Storage) | undefined;
+  /** Fires one-shot timers. Required if a handler sets one. */
+  readonly clock?: TimerClock | undefined;
+  readonly channels?: Partial<Pick<ChannelsOptions, "onDrop" | "keep">> | undefined;
+  /**
+   * The node incarnation, which increases whenever the node loses its volatile state. Only activations read it.
+   *
+   * @defaultValue 0
+   */
+  readonly incarnation?: number | undefined;
+  /** Wraps the pure calls of a role that has no front. */
+  readonly callPure?: CallPure | undefined;
+  /** Wraps the constructor and every handler of the component. */
+  readonly guard?: Watchdog | undefined;
+}
+
+/** Runs protocol code, and throws if that code has to be aborted. */
+export type Watchdog = <T>(run: () => T) => T;
+
+export interface HostTimer {
+  readonly handler: string;
+  readonly milliseconds: number;
+}
+
+export interface HostCounters extends ChannelCounters, AheadCounters {
+  activations: number;
+  failures: number;
+  sent: number;
+  deadLetters: number;
+  /** Messages whose payload or sender the handler does not accept. */
+  rejected: number;
+  /** Barrier rounds that this coordinator decided. */
+  rounds: number;
+  /** Activations that ended without effect, because they escalated or needed a wider loan. */
+  abandoned: number;
+}
+
+export function createCounters(): HostCounters {
+  return {
+    activations: 0,
+    failures: 0,
+    sent: 0,
+    deadLetters: 0,
+    rejected: 0,
+    rounds: 0,
+    abandoned: 0,
+    predicted: 0,
+    unpredicted: 0,
+    held: 0,
+    parked: 0,
+    parkedInVain: 0,
+    shed: 0,
+    stopped: 0,
+    fragments: 0,
+    fragmentsDropped: 0,
+  };
+}

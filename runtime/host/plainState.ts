@@ -1,0 +1,67 @@
+/**
+ * Hosts *untracked* state: handlers and their continuations use its objects directly, and no write can be undone. The
+ * ownership check sees only the restricted fields, and the keys of their containers.
+ *
+ * A class with `hits = new Map()` and `@On() hit(m) { this.hits.set(m.user, 1); }` has no log, so nothing needs to know
+ * its writes, and `this.hits` is as fast as in the plain class. A `@Durable() hits` needs the membrane instead.
+ */
+import { BOUND, isBound } from "../../decorators/binding.ts";
+import { containerOf } from "../../decorators/lattice.ts";
+import type { MembraneOptions } from "./interfaces/membranePart.ts";
+import { followPath } from "../wire/routing/fieldPaths.ts";
+import { FieldSlot, NO_ACTIVITY } from "../state/changes.ts";
+import { checkFields } from "../state/checkedFields.ts";
+import type { StateMembrane } from "../state/membrane.ts";
+import { sinkLoggers } from "../state/sinkLoggers.ts";
+import { declaredProperty, isObject } from "../wire/codec/plainData.ts";
+import { inspectState } from "./inspectState.ts";
+
+/** Lists the state fields of an instance, which are its own properties other than functions and topology bindings. */
+export function stateOf(instance: object): readonly FieldSlot[] {
+  return Object.getOwnPropertyNames(instance).flatMap((name) => {
+    const property = declaredProperty(instance, name) ?? {};
+    const value: unknown = property.value;
+    const isConfiguration = typeof value === "function" || (isObject(value) && isBound(value));
+    return "value" in property && !isConfiguration ? [new FieldSlot(name, value)] : [];
+  });
+}
+
+/** @param tracked The fields that the membrane has taken, which are the durable ones. */
+export function plainState(
+  instance: object,
+  { guard, isolated = [], foreign }: Pick<MembraneOptions, "guard" | "isolated" | "foreign">,
+  tracked: ReadonlyMap<string, FieldSlot> = new Map(),
+): StateMembrane {
+  const setIdle = (isIdle: boolean): void => {
+    if (guard !== undefined) guard.isIdle = isIdle;
+  };
+  setIdle(true);
+  sinkLoggers([instance]);
+  if (guard !== undefined) checkFields(instance, (name) => (tracked.has(name) ? undefined : guard.field(name)));
+  // A helper object may refer back to its role, which is no part of that helper's data.
+  Reflect.defineProperty(instance, BOUND, { value: true });
+  const fields = (): readonly FieldSlot[] => [...tracked.values(), ...stateOf(instance)];
+  return {
+    view: instance,
+    begin: () => setIdle(false),
+    conclude: () => {
+      guard?.conclude(NO_ACTIVITY);
+      setIdle(true);
+    },
+    commit: () => undefined,
+    rollback: () => setIdle(true),
+    peek: (field) => {
+      const slot = tracked.get(field);
+      return containerOf(slot === undefined ? followPath(instance, field.split(".")) : slot.value);
+    },
+    inspect: (id) => {
+      // An object of a package cannot be copied, so an invariant gets such fields as they are.
+      const copied = foreign === true ? [...tracked.values()] : fields();
+      return inspectState(instance, new Map(copied.map((slot) => [slot.name, slot])), id, isolated);
+    },
+    canUndo: false,
+    hasUsedEntry: () => false,
+    closeRecords: () => undefined,
+    fields,
+  };
+}

@@ -1,8 +1,0 @@
-import type { MembranePart } from "../kernel/parts/membranePart.ts";
-import { createMembrane } from "./createMembrane.ts";
-import { StateTracker } from "./membraneTracker.ts";
-
-export const membranePart: MembranePart = {
-  createMembrane,
-  createLoanViews: () => Object.assign(new StateTracker(undefined), { isTracked: false }),
-};

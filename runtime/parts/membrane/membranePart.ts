@@ -1,0 +1,8 @@
+import type { MembranePart } from "../../host/interfaces/membranePart.ts";
+import { createMembrane } from "./createMembrane.ts";
+import { StateTracker } from "./membraneTracker.ts";
+
+export const membranePart: MembranePart = {
+  createMembrane,
+  createLoanViews: () => Object.assign(new StateTracker(undefined), { isTracked: false }),
+};

@@ -1,0 +1,36 @@
+import { On, Role } from "../../../decorators/index.ts";
+import { ComponentHost } from "../../../runtime/host/componentHost.ts";
+import { deploy } from "../../../runtime/system/deployment.ts";
+import { instances, system } from "../../../runtime/system/system.ts";
+import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
+import { messageTo } from "../../support/messages.ts";
+
+@Role()
+class Inspector {
+  isFrozen: boolean | undefined;
+
+  @On() look(m: { id: string }): void {
+    this.isFrozen = Object.isFrozen(m);
+  }
+}
+
+it.each([false, true])("freezes a payload that no code changes only for tracked state (%p)", (tracksAll) => {
+  const deployment = deploy(system({ name: "inspector", roles: [instances(Inspector, 1)] }), {
+    clients: 0,
+    schema: { roles: {}, definitions: {}, payloads: { "Inspector.look": ["frozen"] } },
+  });
+  const [instance] = deployment.instances;
+  if (instance === undefined) throw new Error("The system needs an inspector.");
+  const ignore = (): void => undefined;
+  const host = new ComponentHost({
+    parts: ALL_PARTS,
+    deployment,
+    instance,
+    tracksAll,
+    emit: ignore,
+    onFailure: ignore,
+    onDeadLetter: ignore,
+  });
+  host.deliver(messageTo(instance, "look", instance.node, { id: "a" }));
+  expect(host.inspect()).toHaveProperty("isFrozen", tracksAll);
+});

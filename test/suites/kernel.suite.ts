@@ -1,3 +1,0 @@
-import { importSuite } from "./importSuite.ts";
-
-importSuite("kernel");

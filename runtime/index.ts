@@ -185,13 +185,7 @@ export { ByteBlock } from "./wire/codec/block.ts";
 export { findNaN } from "./wire/codec/findNaN.ts";
 export { classOf, kindOf } from "./wire/codec/plainData.ts";
 export { printInOrder, printPayload } from "./wire/codec/printPayload.ts";
-export {
-  createMessage,
-  type Extensions,
-  Message,
-  type MessageParts,
-  type ReplyAddress,
-} from "./wire/message.ts";
+export { createMessage, type Extensions, Message, type MessageParts, type ReplyAddress } from "./wire/message.ts";
 export {
   coordinationKind,
   isChannelControl,

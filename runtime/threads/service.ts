@@ -8,13 +8,7 @@ import { NotSent, type Client } from "../client/client.ts";
 import { DRAIN_MILLISECONDS } from "../host/openRequests.ts";
 import type { Program } from "../system/membership.ts";
 import { requireCurrent } from "../system/requireCurrent.ts";
-import {
-  defaultIds,
-  passiveDriver,
-  type NodeClass,
-  type Ports,
-  type RewrittenSystem,
-} from "../system/system.ts";
+import { defaultIds, passiveDriver, type NodeClass, type Ports, type RewrittenSystem } from "../system/system.ts";
 import type { Log } from "../wire/transport.ts";
 import { PART_MODULES } from "../embedded/loadParts.ts";
 import { standardLog } from "../embedded/logStream.ts";

@@ -1,12 +1,7 @@
 import { On, Role } from "../../../decorators/index.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { printInstance, printLogical } from "../../../runtime/wire/address.ts";
-import {
-  instances,
-  system,
-  type ClientDriver,
-  type SystemDefinition,
-} from "../../../runtime/system/system.ts";
+import { instances, system, type ClientDriver, type SystemDefinition } from "../../../runtime/system/system.ts";
 import { Auditor, Bank, banking, Customer, Depositor, rewrittenBanking } from "../host/banking.ts";
 
 describe("a deployment", () => {

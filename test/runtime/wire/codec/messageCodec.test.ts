@@ -3,12 +3,7 @@ import { bytesOf, encodedOf } from "../../../../runtime/wire/codec/block.ts";
 import { Learner } from "../../../../runtime/wire/codec/learner.ts";
 import { MessageCodec } from "../../../../runtime/wire/codec/messageCodec.ts";
 import { decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
-import {
-  encodeItems,
-  encodePayload,
-  hasEncodedUnusual,
-  items,
-} from "../../../../runtime/wire/codec/payloadEncoder.ts";
+import { encodeItems, encodePayload, hasEncodedUnusual, items } from "../../../../runtime/wire/codec/payloadEncoder.ts";
 import { PayloadError, PayloadTooLarge } from "../../../../runtime/wire/codec/payloadError.ts";
 import { limitedTo, UNRESTRICTED } from "../../../../runtime/wire/codec/payloadRules.ts";
 import { HEADROOM, MAX_NESTING } from "../../../../runtime/wire/codec/plainData.ts";

@@ -6,12 +6,7 @@ import { readPartitionState } from "../../../../tools/cluster/repartition/partit
 import type { KeyValue } from "../../../../runtime/wire/routing/routingTable.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { instanceDirectory } from "../../../../runtime/parts/durable/storage/instanceDirectory.ts";
-import {
-  instances,
-  system,
-  type RewrittenSystem,
-  type SystemDefinition,
-} from "../../../../runtime/system/system.ts";
+import { instances, system, type RewrittenSystem, type SystemDefinition } from "../../../../runtime/system/system.ts";
 
 @Role({ external: true })
 abstract class Client {

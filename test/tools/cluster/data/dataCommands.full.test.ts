@@ -25,7 +25,12 @@ import { serve } from "../../../../tools/cluster/process/serve.ts";
 import { holdProcess } from "../../../../tools/cluster/data/remoteVolume.ts";
 import { openVolume } from "../../../../tools/cluster/data/volume.ts";
 import { readPartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
-import { Editor, Register, register, rewrittenRegister } from "../../../runtime/parts/coordination/barriers/register.ts";
+import {
+  Editor,
+  Register,
+  register,
+  rewrittenRegister,
+} from "../../../runtime/parts/coordination/barriers/register.ts";
 import { LocalCluster, withFreePorts } from "../../../runtime/tcp/process/localCluster.ts";
 import { until } from "../../../runtime/tcp/transport/network.ts";
 import { byTier } from "../../../support/tier.ts";

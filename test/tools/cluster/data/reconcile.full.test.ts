@@ -5,7 +5,12 @@ import { deploy } from "../../../../runtime/system/deployment.ts";
 import { backup, migrateCluster } from "../../../../tools/cluster/data/dataCommands.ts";
 import { status } from "../../../../tools/cluster/process/processCommands.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
-import { Editor, Register, register, rewrittenRegister } from "../../../runtime/parts/coordination/barriers/register.ts";
+import {
+  Editor,
+  Register,
+  register,
+  rewrittenRegister,
+} from "../../../runtime/parts/coordination/barriers/register.ts";
 import { LocalCluster } from "../../../runtime/tcp/process/localCluster.ts";
 import { overwrite } from "../repartition/library.ts";
 

@@ -12,7 +12,12 @@ import type { RoleRoutes } from "../../../../runtime/wire/routing/routingTable.t
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { instanceDirectory } from "../../../../runtime/parts/durable/storage/instanceDirectory.ts";
 import { instances, system } from "../../../../runtime/system/system.ts";
-import { Editor, Register, register, rewrittenRegister } from "../../../runtime/parts/coordination/barriers/register.ts";
+import {
+  Editor,
+  Register,
+  register,
+  rewrittenRegister,
+} from "../../../runtime/parts/coordination/barriers/register.ts";
 import { measureProgress } from "../../../support/cluster/measureProgress.ts";
 
 const { routing } = rewrittenRegister({ durable: true, partitions: 2 });

@@ -1,6 +1,9 @@
 import fc from "fast-check";
 import { ChannelOutput } from "../../../../../runtime/parts/coordination/channels/channelOutput.ts";
-import { ChannelReports, type ChannelReport } from "../../../../../runtime/parts/coordination/channels/channelReports.ts";
+import {
+  ChannelReports,
+  type ChannelReport,
+} from "../../../../../runtime/parts/coordination/channels/channelReports.ts";
 import type { InternalChannel } from "../../../../../runtime/wire/routing/routingTable.ts";
 import type { Message } from "../../../../../runtime/wire/message.ts";
 import { messageTo } from "../../../../support/messages.ts";

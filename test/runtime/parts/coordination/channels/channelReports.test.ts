@@ -1,4 +1,7 @@
-import { ChannelReports, type ChannelReport } from "../../../../../runtime/parts/coordination/channels/channelReports.ts";
+import {
+  ChannelReports,
+  type ChannelReport,
+} from "../../../../../runtime/parts/coordination/channels/channelReports.ts";
 import type { InternalChannel } from "../../../../../runtime/wire/routing/routingTable.ts";
 import { coordinationHandler } from "../../../../../runtime/wire/reservedHandlers.ts";
 import { messageTo } from "../../../../support/messages.ts";

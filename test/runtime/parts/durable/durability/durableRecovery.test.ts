@@ -1,5 +1,9 @@
 /** Every value that an activation stores can be snapshotted and recovered. */
-import { DurableState, SIZE_LIMITS, type SizeLimits } from "../../../../../runtime/parts/durable/durability/durableState.ts";
+import {
+  DurableState,
+  SIZE_LIMITS,
+  type SizeLimits,
+} from "../../../../../runtime/parts/durable/durability/durableState.ts";
 import { createMembrane } from "../../../../../runtime/parts/membrane/createMembrane.ts";
 import { encodeChanges } from "./encodeChanges.ts";
 

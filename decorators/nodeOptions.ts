@@ -35,11 +35,6 @@ function parseNodeOptions(environment: Environment): readonly NodeOption[] {
   });
 }
 
-/** Lists the modules that `NODE_OPTIONS` preloads. */
-export function preloadsOf(environment: Environment): readonly string[] {
-  return parseNodeOptions(environment).flatMap(({ name, value = [] }) => (PRELOADS.includes(name) ? value : []));
-}
-
 /** Returns the environment for a child process. */
 export function withoutPreloads(environment: Environment): Environment {
   return withOptions(environment, ({ name }) => !PRELOADS.includes(name) && !DEBUGGERS.includes(name));

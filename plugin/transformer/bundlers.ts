@@ -11,13 +11,13 @@ import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
 import { lowerDecorators } from "./lowerDecorators.ts";
 import { prepareSource } from "./transform.ts";
 import { transpile } from "./transpile.ts";
-import { nearestConfig, requireSharedSettings } from "../internal.ts";
+import { nearestConfig } from "../internal.ts";
 import { bindModule, isProjectModule } from "../loader/bindModule.ts";
 
 type Framework = UnpluginContextMeta["framework"];
 
-/** Returns the program of a protocol's worker threads, in the form that `attachBuild` takes, and the paths of its modules. */
-export type PackWorker = (protocol: BuiltProtocol) => Promise<{ program: string; inputs: readonly string[] }>;
+/** Returns the program of a protocol's worker threads, in the form that `attachBuild` takes. */
+export type PackWorker = (protocol: BuiltProtocol) => Promise<string>;
 
 export function createBundlerPlugins(
   options: BundlerOptions,
@@ -25,18 +25,7 @@ export function createBundlerPlugins(
   protocols: BuiltProtocols,
   packWorker: PackWorker,
 ): UnpluginOptions[] {
-  const application = new Set<string>();
-  const threadsByFolder = new Map<string, readonly string[]>();
-  const packAndRecord: PackWorker = async (protocol) => {
-    const packed = await packWorker(protocol);
-    threadsByFolder.set(protocol.folder, packed.inputs);
-    return packed;
-  };
-  // A bundle has no sources that its start could check.
-  const buildEnd = (): void => {
-    for (const threads of threadsByFolder.values()) requireSharedSettings({ application: [...application], threads });
-  };
-  return [attachRewrites(options, framework, protocols, packAndRecord), { ...bindModules(application), buildEnd }];
+  return [attachRewrites(options, framework, protocols, packWorker), bindModules()];
 }
 
 function attachRewrites(
@@ -48,7 +37,7 @@ function attachRewrites(
   /** Vite's server and Vitest leave the sources where they are, so workers can load those. */
   let isServed = false;
   async function printProgram(protocol: BuiltProtocol): Promise<string> {
-    const program = isServed || !protocol.isWritten ? "undefined" : `"${(await packWorker(protocol)).program}"`;
+    const program = isServed || !protocol.isWritten ? "undefined" : `"${await packWorker(protocol)}"`;
     return `\nfunction ${programFunction(protocol)}() { return ${program}; }\n`;
   }
   // Vitest shows the line of an error, but does not name its file.
@@ -118,14 +107,11 @@ function attachRewrites(
 /**
  * Binds promises, timers and inputs to the hosts, and keeps the names of classes. It runs last, so that the project's
  * own compiler sees the source.
- *
- * @param seen Receives the path of each module of the project.
  */
-function bindModules(seen: Set<string>): UnpluginOptions {
+function bindModules(): UnpluginOptions {
   let loaders: BuildOptions["loader"];
   const handler = (code: string, file: string): { code: string; map: string | null } | undefined => {
     if (!isProjectModule(file) || !existsSync(file)) return undefined;
-    seen.add(file);
     return bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
   };
   const config = (build: BuildOptions): void => {

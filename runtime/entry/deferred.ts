@@ -1,5 +1,4 @@
 /** The functions of `riven/runtime` whose code is imported by their first call. */
-import { callerFile } from "../../decorators/callerFile.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { Client } from "../client/client.ts";
 import type { NodeClass } from "../system/system.ts";
@@ -43,11 +42,10 @@ export async function service<R extends object, Arguments extends readonly unkno
   ...[options = {}]: OptionsOfService<Arguments>
 ): Promise<RunningService<R>> {
   if ("data" in options) requireDataPath(options.data);
-  const caller = callerFile(service);
   const { startService, connectToService } = await DEFERRED.service.load();
   const target = role as unknown as NodeClass;
   const isRemote = "cluster" in options && (options.cluster as unknown) !== undefined;
-  return isRemote ? connectToService(target, options, connect) : startService(target, options as ThreadOptions, caller);
+  return isRemote ? connectToService(target, options, connect) : startService(target, options as ThreadOptions);
 }
 
 /** Makes `args` required if the constructor has a required parameter. */
@@ -74,8 +72,7 @@ export async function start(options: StartOptions): Promise<EmbeddedSystem> {
   requireDataPath(options.data);
   requireBuild(options);
   if (options.threads === undefined) return startOnThisThread(options);
-  const caller = callerFile(start);
-  return (await DEFERRED.threads.load()).startThreads(options, caller);
+  return (await DEFERRED.threads.load()).startThreads(options);
 }
 
 /**

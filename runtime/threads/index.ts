@@ -2,12 +2,4 @@
 export { temporaryDirectory } from "../parts/durable/storage/temporaryDirectory.ts";
 export { findChangedSource, findSourceRoot, withAncestors } from "../system/requireCurrent.ts";
 export { describeMissingBuild, findGenerated } from "./builtServices.ts";
-export {
-  applicationFile,
-  INPUTS_FILE,
-  MODULES_FILE,
-  PROGRAM_FILE,
-  stampOf,
-  statOf,
-  type ProgramJob,
-} from "./workerProgram.ts";
+export { INPUTS_FILE, PROGRAM_FILE, stampOf, statOf, type ProgramJob } from "./workerProgram.ts";

@@ -60,13 +60,12 @@ const APPLICATION = passiveDriver(SERVICE_CLIENT, []);
 export async function startService<R extends object>(
   role: NodeClass,
   options: ThreadOptions,
-  caller: string | undefined,
 ): Promise<RunningService<R>> {
   const { args = [], data, ports, log = standardLog() } = options;
   const name = nameOfService(role);
   const threads = countThreads(options.threads);
   if (data === undefined && describeDurable(role).length > 0) throw needsDirectory(name);
-  const program = await prepareProgram([role], "service", log, caller);
+  const program = await prepareProgram([role], "service", log);
   try {
     const built = await loadBuiltServices(role);
     if (data === undefined && built.uses?.includes("journals") === true) throw needsDirectory(name);

@@ -39,11 +39,11 @@ export interface ThreadSettings {
 }
 
 /** Implements `start` of `riven/runtime` with the option `threads`. */
-export async function startThreads(options: StartOptions, caller: string | undefined): Promise<EmbeddedSystem> {
+export async function startThreads(options: StartOptions): Promise<EmbeddedSystem> {
   const { system, rewritten = system.rewritten, log = standardLog() } = options;
   const threads = countThreads(options.threads);
   const roles = system.roles.map(({ role }) => role);
-  const program = await prepareProgram(roles, rewritten === undefined ? "roles" : "rewrite", log, caller);
+  const program = await prepareProgram(roles, rewritten === undefined ? "roles" : "rewrite", log);
   try {
     return await embedOnThreads({ ...options, log }, { program: program.module, threads, mayExitWhenIdle: false });
   } finally {

@@ -12,7 +12,6 @@ import {
   existsSync,
   mkdirSync,
   readFileSync,
-  realpathSync,
   statSync,
   type Stats,
   symlinkSync,
@@ -29,7 +28,7 @@ import { gunzipSync } from "node:zlib";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { callerFile } from "../../decorators/callerFile.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
-import { preloadsOf, withoutPreloads } from "../../decorators/nodeOptions.ts";
+import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../parts/durable/storage/temporaryDirectory.ts";
 import { withAncestors } from "../system/requireCurrent.ts";
 import type { Log } from "../wire/transport.ts";
@@ -47,23 +46,11 @@ export interface ProgramJob {
   readonly conditions: readonly string[];
   /** Receives {@link PROGRAM_FILE} and {@link INPUTS_FILE}. */
   readonly directory: string;
-  /** True if the directory has a current program, so that only the application must be checked. */
-  readonly isCompiled: boolean;
-  /** The paths of the modules from which the application's others are reached. They must not configure the threads' packages. */
-  readonly application: readonly string[];
 }
 
 export const PROGRAM_FILE = "worker.mjs";
 /** Holds the result of {@link stampOf} for each input of the program, by path. */
 export const INPUTS_FILE = "inputs.json";
-
-/** Lists the author's modules in the program. It is empty if they load no package. */
-export const MODULES_FILE = "modules.json";
-
-/** Names the file that is like {@link INPUTS_FILE} for the check of one application, such as one file of tests. */
-export function applicationFile(application: readonly string[]): string {
-  return `application-${createHash("sha256").update(application.join("\n")).digest("hex").slice(0, 16)}.json`;
-}
 
 export interface WorkerProgram {
   readonly module: string | ProgramInMemory;
@@ -78,29 +65,22 @@ const BUNDLER_HELP =
 /** With `Promise.all([service(A), service(B)])`, two jobs would otherwise build one folder at the same time. */
 let previousJob: Promise<void> = Promise.resolve();
 
-/**
- * @param caller The module that starts the threads.
- * @throws Error with the compiler's diagnostics, when the application configures a package of the threads, or when the
- *   program is a bundle without Riven's plugin.
- */
+/** @throws Error with the compiler's diagnostics, or when the program is a bundle without Riven's plugin. */
 export async function prepareProgram(
   roles: readonly RoleClass[],
   content: ProgramJob["content"],
   log: Log,
-  caller: string | undefined,
 ): Promise<WorkerProgram> {
   const [first] = roles as readonly [RoleClass];
   const embedded = attachedBuilds.get(first)?.program;
   if (embedded !== undefined) return unpack(embedded, first);
   const modules = [...new Set(roles.map(pathOfRole))];
   const cached = cacheFor(modules, content);
-  const application = rootsOfApplication(caller);
-  const isCompiled = cached !== undefined && isCurrent(join(cached, INPUTS_FILE));
-  if (isCompiled && isChecked(cached, application))
+  if (cached !== undefined && isCurrent(join(cached, INPUTS_FILE)))
     return { module: join(cached, PROGRAM_FILE), release: () => undefined };
   const directory = cached === undefined ? directoryForJob(first) : { path: cached, release() {} };
   try {
-    const request = { modules, content, conditions: exportConditions(), isCompiled, application };
+    const request = { modules, content, conditions: exportConditions() };
     const job = previousJob.then(() => runJob({ ...request, directory: directory.path }, first, log));
     previousJob = job.catch(() => undefined);
     await job;
@@ -136,23 +116,6 @@ export function statOf(path: string): Stats | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Lists the program's entry, the modules that Node has loaded before it, and the caller, which may be a test. */
-function rootsOfApplication(caller: string | undefined): readonly string[] {
-  const flagged = process.execArgv.map((option) => option.replace(/^--(?:import|require)=/, ""));
-  const preloaded = [...flagged, ...preloadsOf(process.env)];
-  const entries = [process.argv[1], process.env["pm_exec_path"]].flatMap((entry) => entry ?? []);
-  // `node dist/main` omits the extension.
-  const completed = entries.flatMap((entry) => ["", ".js", ".ts", "/index.js", "/index.ts"].map((end) => entry + end));
-  const paths = [...preloaded, ...completed, caller ?? ""].map(pathOf);
-  return [...new Set(paths.filter((path) => statOf(path)?.isFile() === true).map((path) => realpathSync(path)))];
-}
-
-function isChecked(directory: string, application: readonly string[]): boolean {
-  const list = join(directory, MODULES_FILE);
-  const loadsNoPackage = existsSync(list) && readFileSync(list, "utf8") === "[]";
-  return loadsNoPackage || isCurrent(join(directory, applicationFile(application)));
 }
 
 function isCurrent(stamps: string): boolean {

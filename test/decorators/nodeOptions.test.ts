@@ -1,4 +1,4 @@
-import { preloadsOf, withoutPreloads } from "../../decorators/nodeOptions.ts";
+import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 
 const YARN = '--require "/my app/.pnp.cjs" --experimental-loader file:///my%20app/.pnp.loader.mjs';
 
@@ -9,8 +9,4 @@ it.each([
   [`${YARN} --loader ts-node/esm`, YARN],
 ])("removes the preloads of %s", (given, kept) => {
   expect(withoutPreloads({ NODE_OPTIONS: given, HOME: "/" })).toEqual({ NODE_OPTIONS: kept, HOME: "/" });
-});
-
-it("lists the preloads without their quotes", () => {
-  expect(preloadsOf({ NODE_OPTIONS: '-r "a b.cjs" --title c --import=d' })).toEqual(["a b.cjs", "d"]);
 });

@@ -6,16 +6,14 @@
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { basename, dirname, extname, join, relative, resolve } from "node:path";
-import { isProjectModule, isRivenFile } from "../../plugin/loader/bindModule.ts";
+import { isRivenFile } from "../../plugin/loader/bindModule.ts";
 import { readDigests } from "../../plugin/loader/markCurrent.ts";
 import {
-  applicationFile,
   describeMissingBuild,
   findChangedSource,
   findGenerated,
   findSourceRoot,
   INPUTS_FILE,
-  MODULES_FILE,
   PROGRAM_FILE,
   stampOf,
   statOf,
@@ -29,9 +27,7 @@ import { tuneV8ForShortRuns } from "../tuneV8.ts";
 const EXTENSIONS = ["ts", "tsx", "mts", "cts", "js", "jsx", "mjs", "cjs", "json"];
 
 try {
-  const job = JSON.parse(process.argv[2] ?? "") as ProgramJob;
-  if (!job.isCompiled) await prepare(job);
-  await checkApplication(job);
+  await prepare(JSON.parse(process.argv[2] ?? "") as ProgramJob);
 } catch (error) {
   process.stdout.write(error instanceof Error ? error.message : String(error));
   process.exitCode = 1;
@@ -71,9 +67,7 @@ async function writeProgram(
   try {
     const begun = statSync(draft).ctimeMs;
     const candidates: string[] = [];
-    const specifiers: string[] = [];
     const onImport = (specifier: string, folder: string): void => {
-      specifiers.push(specifier);
       candidates.push(...candidatesOf(specifier, folder));
     };
     const options = { outfile: join(draft, PROGRAM_FILE), conditions, onImport };
@@ -84,11 +78,7 @@ async function writeProgram(
     if (mustBeAnalysed && bundled.some(isUnanalysed)) return false;
     const configuration = ["tsconfig.json", "package.json"].flatMap((name) => manifestIn(dirname(first), name) ?? []);
     writeStamps(join(draft, INPUTS_FILE), [...bundled, ...analysed, ...candidates, ...configuration], begun);
-    writeFileSync(
-      join(draft, MODULES_FILE),
-      JSON.stringify(specifiers.some(mayNamePackage) ? bundled.filter(isProjectModule) : []),
-    );
-    for (const name of [`${PROGRAM_FILE}.map`, PROGRAM_FILE, MODULES_FILE, INPUTS_FILE])
+    for (const name of [`${PROGRAM_FILE}.map`, PROGRAM_FILE, INPUTS_FILE])
       renameSync(join(draft, name), join(directory, name));
     return true;
   } finally {
@@ -96,24 +86,11 @@ async function writeProgram(
   }
 }
 
-/** @throws Error when the application configures a package of which the threads have their own copies. */
-async function checkApplication({ directory, application }: ProgramJob): Promise<void> {
-  const threads = JSON.parse(readFileSync(join(directory, MODULES_FILE), "utf8")) as readonly string[];
-  if (threads.length === 0) return;
-  const { requireSharedSettings } = await import("../../plugin/internal.ts");
-  const begun = Date.now();
-  writeStamps(join(directory, applicationFile(application)), requireSharedSettings({ application, threads }), begun);
-}
-
 /** A file that was saved after `begun` may have been read in its earlier version. */
 function writeStamps(file: string, inputs: readonly string[], begun: number): void {
   const isSettled = (path: string): boolean => (statOf(path)?.ctimeMs ?? 0) <= begun;
   const stamps = inputs.map((path) => [path, isSettled(path) ? stampOf(path) : "unknown"]);
   writeFileSync(file, JSON.stringify(Object.fromEntries(stamps)));
-}
-
-function mayNamePackage(specifier: string): boolean {
-  return !isBuiltin(specifier) && !/^(?:\.|riven(?:\/|$))/.test(specifier);
 }
 
 function isTypeScript(path: string): boolean {

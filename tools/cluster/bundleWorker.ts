@@ -73,31 +73,21 @@ function isAuthorsSource(path: string): boolean {
   return isTypeScriptSource(path) && !isRivenFile(path);
 }
 
-interface PackedWorker {
-  /** In the form that `attachBuild` takes. */
-  readonly program: string;
-  readonly inputs: readonly string[];
-}
-
 /**
- * Returns a program that needs no other file.
+ * Returns a program that needs no other file, in the form that `attachBuild` takes.
  *
  * @param root The folder to which the paths in its stack traces are relative.
  * @param external The packages that it loads from `node_modules` instead.
  */
-export async function packWorker(
-  modules: WorkerModules,
-  root: string,
-  external: readonly string[],
-): Promise<PackedWorker> {
+export async function packWorker(modules: WorkerModules, root: string, external: readonly string[]): Promise<string> {
   const directory = temporaryDirectory("riven-worker-");
   try {
     const outfile = join(directory.path, "worker.mjs");
-    const inputs = await bundleWorker(modules, { outfile, standaloneRoot: root, external });
+    await bundleWorker(modules, { outfile, standaloneRoot: root, external });
     const map = JSON.parse(readFileSync(`${outfile}.map`, "utf8")) as { readonly sources: readonly string[] };
     const sources = map.sources.map((source) => `bundle:${relative(root, resolve(dirname(outfile), source))}`);
     const text = withInlineMap({ code: readFileSync(outfile, "utf8"), map: JSON.stringify({ ...map, sources }) });
-    return { program: gzipSync(text).toString("base64"), inputs };
+    return gzipSync(text).toString("base64");
   } finally {
     directory.release();
   }

@@ -32,17 +32,17 @@ it("runs no preload in the compiler's process", async () => {
   process.env["NODE_OPTIONS"] = `--require ${JSON.stringify(preload)}`;
   expect(await takeTicket()).toBe(1);
   // No other test caches this kind of program, and its removal makes the next run compile again.
-  const { module } = await prepareProgram([Tickets], "roles", log, undefined);
+  const { module } = await prepareProgram([Tickets], "roles", log);
   rmSync(join(module as string, ".."), { recursive: true });
 });
 
 it("names the signal that has ended the compiler's process", async () => {
   process.env["NODE_OPTIONS"] = "--max-old-space-size=1";
-  await expect(prepareProgram([Tickets], "roles", log, undefined)).rejects.toThrow(/process ended with SIG/);
+  await expect(prepareProgram([Tickets], "roles", log)).rejects.toThrow(/process ended with SIG/);
 });
 
 it("runs a bundled program without a temporary directory", async () => {
-  const { module } = await prepareProgram([Tickets], "service", log, undefined);
+  const { module } = await prepareProgram([Tickets], "service", log);
   attachedBuilds.set(Tickets, { services, program: gzipSync(readFileSync(module as string)).toString("base64") });
   jest.spyOn(os, "tmpdir").mockReturnValue(join(folder, "absent"));
   expect(await takeTicket()).toBe(1);

@@ -33,6 +33,7 @@ const entries = {
 const layers = {
   plugin: [
     "loader",
+    "link",
     "model",
     "core",
     "analysis",
@@ -184,19 +185,19 @@ module.exports = {
       "verifier-is-independent",
       "The verifier checks the compiler, so it must not share the compiler's code, even indirectly.",
       { path: "^tools/(verify|simulator)/" },
-      { path: "^plugin/", pathNot: "^plugin/loader/", reachable: true },
+      { path: "^plugin/", pathNot: "^plugin/(loader|link)/", reachable: true },
     ),
     forbid(
       "loader-imports-no-pass",
-      "The verifier and deployed programs use the loader, and must not get the compiler with it.",
-      { path: "^plugin/loader/" },
-      { path: ["^plugin/", ...typescript], pathNot: "^plugin/loader/" },
+      "The verifier and deployed programs use the loader and the linker, and must not get the compiler with them.",
+      { path: "^plugin/(loader|link)/" },
+      { path: ["^plugin/", ...typescript], pathNot: "^plugin/(loader|link)/" },
     ),
     forbid(
       "run-files-can-be-bundled",
       "A deployed run.ts imports riven/testing for its invariants, and bundling needs Riven's files on disk.",
       { path: "^tools/testing/" },
-      { path: "^tools/cluster/bundleModules\\.ts$", reachable: true },
+      { path: "^plugin/link/link\\.ts$", reachable: true },
     ),
     forbid(
       "proof-and-trials-are-independent",
@@ -207,9 +208,9 @@ module.exports = {
     ...Object.entries(entries).map(([product, files]) =>
       forbid(
         "entry-files-only",
-        `Tools import ${product} through its entry files. The loader and the transformer are open to them.`,
+        `Tools import ${product} through its entry files. The loader, the linker and the transformer are open to them.`,
         { path: "^tools/" },
-        { path: `^${product}/`, pathNot: [...exactly(files), "^plugin/(loader|transformer)/[^/]+$"] },
+        { path: `^${product}/`, pathNot: [...exactly(files), "^plugin/(loader|link|transformer)/[^/]+$"] },
       ),
     ),
     forbid(

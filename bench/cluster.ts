@@ -12,7 +12,7 @@ import lockServer from "../samples/lock-server/run.ts";
 import paxosRewrite from "../samples/paxos/rewritten/index.ts";
 import { describeMachine } from "../tools/performance/bench/machine.ts";
 import { median } from "../tools/performance/measure/statistics.ts";
-import { createBundle } from "../tools/cluster/deploy/bundle.ts";
+import { createBundle } from "../plugin/link/linkServer.ts";
 import { ClusterUnderLoad } from "../tools/cluster/local/clusterUnderLoad.ts";
 import paxos from "./cluster/paxos.run.ts";
 import twopc from "./cluster/twopc.run.ts";

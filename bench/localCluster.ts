@@ -12,7 +12,7 @@ import {
   type Program,
   type RewrittenSystem,
 } from "../runtime/index.ts";
-import { createBundle } from "../tools/cluster/deploy/bundle.ts";
+import { createBundle } from "../plugin/link/linkServer.ts";
 import { issueCertificates } from "../tools/cluster/deploy/issueCertificates.ts";
 import { planCluster } from "../tools/cluster/deploy/planCluster.ts";
 import { nodeOn } from "../tools/performance/measure/cores.ts";

@@ -65,7 +65,6 @@ export {
   writeProcessRecord,
 } from "./tcp/process/processDirectory.ts";
 export { prepareWrite } from "./embedded/logStream.ts";
-export { PROM_CLIENT } from "./tcp/process/defaultRegistries.ts";
 export { jsonLog, startNode, type StartNodeOptions } from "./tcp/process/startNode.ts";
 export { type ProcessUsage, usageOf } from "./tcp/process/usage.ts";
 export { standBy } from "./tcp/process/standBy.ts";

@@ -4,7 +4,7 @@ import { basename, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { compileProject, compileWithPlan, openProject } from "../../plugin/internal.ts";
 import type { RewrittenSystem, RoleRoutes, SystemDefinition } from "../../runtime/index.ts";
-import { createBundle } from "../../tools/cluster/deploy/bundle.ts";
+import { createBundle } from "../../plugin/link/linkServer.ts";
 import { ClusterUnderLoad } from "../../tools/cluster/local/clusterUnderLoad.ts";
 import { describeMachine } from "../../tools/performance/bench/machine.ts";
 import { median } from "../../tools/performance/measure/statistics.ts";

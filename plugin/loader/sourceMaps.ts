@@ -35,14 +35,14 @@ export function traceToProtocol(json: string, file: string): string {
   return JSON.stringify(encodedMap(presortedDecodedMap({ version: 3, names: [], sources, mappings })));
 }
 
-/** Reduces the map of a bundle to some of its sources. It names them relative to `root`, and omits their text. */
+/** Reduces the map of a bundle to some of its sources. It names them relative to the bundle, and omits their text. */
 export function selectSources(
+  map: string,
   bundle: string,
-  root: string,
   isKept: (file: string) => boolean,
 ): mapping.EncodedSourceMap {
   const { TraceMap, decodedMappings, encodedMap, presortedDecodedMap } = loadMapping();
-  const whole = new TraceMap(readFileSync(`${bundle}.map`, "utf8"));
+  const whole = new TraceMap(map);
   const files = whole.resolvedSources.map((source) => pathOf(source, bundle));
   const kept = [...new Set(files)].filter((file) => isKept(file) && existsSync(file));
   const indices = files.map((file) => kept.indexOf(file));
@@ -53,6 +53,6 @@ export function selectSources(
       return index < 0 ? [] : [[segment[0], index, segment[2], segment[3]]];
     }),
   );
-  const sources = kept.map((file) => relative(root, file).replaceAll("\\", "/"));
+  const sources = kept.map((file) => relative(dirname(bundle), file).replaceAll("\\", "/"));
   return encodedMap(presortedDecodedMap({ version: 3, names: [], sources, mappings }));
 }

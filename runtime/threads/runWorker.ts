@@ -1,4 +1,4 @@
-/** The code of a worker thread. The program that tools/cluster/bundleWorker.ts writes calls it. */
+/** The code of a worker thread. The program that plugin/link/entries.ts writes calls it. */
 import { once } from "node:events";
 import { parentPort, workerData, type MessagePort } from "node:worker_threads";
 import { describeRole } from "../../decorators/markers.ts";

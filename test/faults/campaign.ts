@@ -9,7 +9,7 @@ import { readJournal } from "../../runtime/parts/durable/durability/readJournal.
 import { initCluster, queryCluster, type ProcessStatus } from "../../runtime/tcp/process/operator.ts";
 import { historyInvariants } from "../../runtime/system/invariants.ts";
 import type { LogRecord } from "../../samples/twopc/protocol.ts";
-import { createBundle } from "../../tools/cluster/deploy/bundle.ts";
+import { createBundle } from "../../plugin/link/linkServer.ts";
 import { issueCertificates } from "../../tools/cluster/deploy/issueCertificates.ts";
 import { planCluster } from "../../tools/cluster/deploy/planCluster.ts";
 import { CRASHES, drawSchedule, type Fault, type Injection, type Round, type ScheduleOptions } from "./schedule.ts";

@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { parseArgs, promisify } from "node:util";
 import { type ClusterFile, readClusterFile } from "../../runtime/tcp/cluster/clusterFile.ts";
 import { main } from "../../tools/cli/main.ts";
-import { bundleModules } from "../../tools/cluster/bundleModules.ts";
+import { bundleModules } from "../../plugin/link/link.ts";
 
 export const { values } = parseArgs({
   options: { load: { type: "string" }, base: { type: "string" }, only: { type: "string" }, help: { type: "boolean" } },

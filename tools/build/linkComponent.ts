@@ -13,8 +13,8 @@ import {
 } from "esbuild";
 import type { PureComponent } from "../../decorators/ahead.ts";
 import { folderWith, importOf, type ComponentSource } from "../../plugin/internal.ts";
-import { isEsModule } from "../cluster/bundleModules.ts";
-import { withoutComments } from "../cluster/withoutComments.ts";
+import { isEsModule } from "../../plugin/link/link.ts";
+import { withoutComments } from "../../plugin/link/withoutComments.ts";
 
 const WORKER = fileURLToPath(new URL(`../../runtime/ahead/runPureWorker${extname(import.meta.url)}`, import.meta.url));
 

@@ -7,7 +7,7 @@ import { createUnplugin, type UnpluginInstance } from "unplugin";
 import { outputIndex } from "../../plugin/internal.ts";
 import type { BundlerOptions, RivenOptions } from "../../plugin/transformer/adaptModule.ts";
 import { createBundlerPlugins } from "../../plugin/transformer/bundlers.ts";
-import { packWorker } from "../cluster/bundleWorker.ts";
+import { packWorker } from "../../plugin/link/linkWorker.ts";
 import { verifiedProtocols } from "./verifiedProtocols.ts";
 
 export type { BundlerOptions, RivenOptions };

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { hasService } from "../../plugin/internal.ts";
 import { type AccessOptions, CLUSTER_FILE, readClusterFile, roleOf } from "../../runtime/index.ts";
 import type { DataOptions } from "../cluster/data/dataCommands.ts";
-import { createBundle, type Bundle, type BundleSources } from "../cluster/deploy/bundle.ts";
+import { createBundle, type Bundle, type BundleSources } from "../../plugin/link/linkServer.ts";
 import { UsageError } from "../usageError.ts";
 import type { RivenCommand } from "./command.ts";
 import { displayPath, existingFolder } from "./folder.ts";

@@ -2,7 +2,7 @@
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { temporaryDirectory } from "../../runtime/index.ts";
-import { bundleModules } from "../cluster/bundleModules.ts";
+import { bundleModules } from "../../plugin/link/link.ts";
 import { nearestConfig } from "../../plugin/internal.ts";
 
 type Namespace = { readonly [name: string]: unknown };

@@ -20,8 +20,8 @@ import {
   withAncestors,
   type ProgramJob,
 } from "../../runtime/threads/index.ts";
-import { bundleWorker } from "../cluster/bundleWorker.ts";
-import { manifestIn } from "../cluster/bundleModules.ts";
+import { linkWorker } from "../../plugin/link/linkWorker.ts";
+import { manifestIn, writeProgram as write } from "../../plugin/link/link.ts";
 import { tuneV8ForShortRuns } from "../tuneV8.ts";
 
 const EXTENSIONS = ["ts", "tsx", "mts", "cts", "js", "jsx", "mjs", "cjs", "json"];
@@ -71,11 +71,10 @@ async function writeProgram(
       candidates.push(...candidatesOf(specifier, folder));
     };
     const options = { outfile: join(draft, PROGRAM_FILE), conditions, onImport };
-    const bundled = await bundleWorker(
-      { roles: modules, rewritten: index, sources: findSources(first, index) },
-      options,
-    );
+    const program = await linkWorker({ roles: modules, rewritten: index, sources: findSources(first, index) }, options);
+    const bundled = program.inputs;
     if (mustBeAnalysed && bundled.some(isUnanalysed)) return false;
+    write(program, options);
     const configuration = ["tsconfig.json", "package.json"].flatMap((name) => manifestIn(dirname(first), name) ?? []);
     writeStamps(join(draft, INPUTS_FILE), [...bundled, ...analysed, ...candidates, ...configuration], begun);
     for (const name of [`${PROGRAM_FILE}.map`, PROGRAM_FILE, INPUTS_FILE])

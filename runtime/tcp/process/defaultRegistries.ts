@@ -6,7 +6,7 @@ import { Module } from "node:module";
 import type { Registry } from "prom-client";
 
 /** Matches the path of the package's main module. */
-export const PROM_CLIENT = /[\\/]prom-client[\\/]index\.js$/;
+const PROM_CLIENT = /[\\/]prom-client[\\/]index\.js$/;
 
 const bundled: Registry[] = [];
 

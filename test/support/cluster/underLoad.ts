@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import type { SystemDefinition } from "../../../runtime/index.ts";
-import { createBundle } from "../../../tools/cluster/deploy/bundle.ts";
+import { createBundle } from "../../../plugin/link/linkServer.ts";
 import { type ClusterRunOptions, ClusterUnderLoad } from "../../../tools/cluster/local/clusterUnderLoad.ts";
 
 export interface UnderLoadOptions extends Omit<ClusterRunOptions, "bundle"> {

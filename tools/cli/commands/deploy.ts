@@ -39,7 +39,7 @@ import {
 } from "../clusterOptions.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
-import type { BundleSources } from "../../cluster/deploy/bundle.ts";
+import type { BundleSources } from "../../../plugin/link/linkServer.ts";
 import { loadMigration } from "../conversionOptions.ts";
 import { displayPath, explainWriteErrors, writeFiles } from "../folder.ts";
 import { wholeNumber } from "../numbers.ts";

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { Option } from "commander";
 import { runInMemory } from "../../cluster/load/runInMemory.ts";
 import { hasFailed, type RunResult } from "../../cluster/load/runResult.ts";
-import { manifestIn } from "../../cluster/bundleModules.ts";
+import { manifestIn } from "../../../plugin/link/link.ts";
 import { runAsCluster } from "../../cluster/local/clusterUnderLoad.ts";
 import { bundleProgram, withExternalOption } from "../clusterOptions.ts";
 import type { RivenCommand } from "../command.ts";

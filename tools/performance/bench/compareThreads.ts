@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { availableCores } from "../../../runtime/index.ts";
-import { bundleWorker } from "../../cluster/bundleWorker.ts";
+import { writeProgram } from "../../../plugin/link/link.ts";
+import { linkWorker } from "../../../plugin/link/linkWorker.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import type { TimedCalls } from "../measure/measurements.ts";
 import { withMeasuringProgram, type MeasuringProgram } from "../measure/measuringProgram.ts";
@@ -53,7 +54,11 @@ async function measure(
 
   const worker = join(bound.directory, "worker.mjs");
   const rewrittenModule = launch.rewrittenPath;
-  await withUsageErrors(() => bundleWorker({ roles: roleModules, rewritten: rewrittenModule }, { outfile: worker }));
+  const options = { outfile: worker };
+  writeProgram(
+    await withUsageErrors(() => linkWorker({ roles: roleModules, rewritten: rewrittenModule }, options)),
+    options,
+  );
   progress("threads: making the calls directly and on threads");
   const threads = availableCores();
   const data = mkdtempSync(join(parent, "riven-data-"));

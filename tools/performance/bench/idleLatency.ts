@@ -1,7 +1,7 @@
 /** Measures the latency of one command at a time with real processes, which shows the cost of the hops that a rewrite adds. */
 import { dirname } from "node:path";
-import { manifestIn } from "../../cluster/bundleModules.ts";
-import { createBundle } from "../../cluster/deploy/bundle.ts";
+import { manifestIn } from "../../../plugin/link/link.ts";
+import { createBundle } from "../../../plugin/link/linkServer.ts";
 import type { RunResult } from "../../cluster/load/runResult.ts";
 import { ClusterUnderLoad } from "../../cluster/local/clusterUnderLoad.ts";
 import type { Contender } from "./contenders.ts";

@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { withoutPreloads } from "../../../decorators/nodeOptions.ts";
 import { temporaryDirectory } from "../../../runtime/index.ts";
-import { bundleModules } from "../../cluster/bundleModules.ts";
+import { bundleModules } from "../../../plugin/link/link.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { nodeOn } from "./cores.ts";
 import { FailedWorkload } from "./failedWorkload.ts";

@@ -5,9 +5,9 @@
 import { createRequire, isBuiltin } from "node:module";
 import { isProjectModule } from "../../../plugin/loader/bindModule.ts";
 import { packageOf } from "../../../plugin/loader/packageOf.ts";
-import { bundleModules } from "../../cluster/bundleModules.ts";
+import { bundleModules } from "../../../plugin/link/link.ts";
 import { errorText } from "../../errorText.ts";
-import { compileBundle, evaluatorOf, type Require } from "./compileBundle.ts";
+import { compileBundle, evaluatorOf, type Require } from "../../../plugin/link/compileBundle.ts";
 import { createPackageHost } from "./packageHost.ts";
 
 export interface PackageCopies {

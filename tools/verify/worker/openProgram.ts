@@ -3,12 +3,12 @@ import { createRequire, isBuiltin } from "node:module";
 import { dirname, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ProtocolSchema } from "../../../decorators/schema.ts";
-import { bundleModules } from "../../cluster/bundleModules.ts";
+import { bundleModules } from "../../../plugin/link/link.ts";
 import { isProjectModule } from "../../../plugin/loader/bindModule.ts";
 import { PROBE, probeBranches } from "../../../plugin/loader/probeBranches.ts";
 import { BranchCounter } from "../branches.ts";
 import { isolatedFieldsOf } from "../campaign/isolation.ts";
-import { compileBundle, evaluatorOf, type Require } from "./compileBundle.ts";
+import { compileBundle, evaluatorOf, type Require } from "../../../plugin/link/compileBundle.ts";
 import { copyPackages, isModuleApi, type PackageCopies } from "./copyPackages.ts";
 import { loadProgram, type Loader, type Program, type Sources } from "./loadProgram.ts";
 

@@ -1,7 +1,7 @@
 /** Loads a protocol and its unwritten output, and verifies one against the other within a budget of steps. */
 import { pathToFileURL } from "node:url";
 import type { RewrittenSystem, RoutingTable } from "../../../runtime/index.ts";
-import { bundleModules } from "../../cluster/bundleModules.ts";
+import { bundleModules } from "../../../plugin/link/link.ts";
 import { defaultOf } from "../../cluster/importedModule.ts";
 import type { VerificationJob, VerificationReport } from "./job.ts";
 import type { Program } from "./loadProgram.ts";

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { createBundle } from "../../../../tools/cluster/deploy/bundle.ts";
+import { createBundle } from "../../../../plugin/link/linkServer.ts";
 import rewritten from "../../../fixtures/counter/rewritten/index.ts";
 import system from "../../../fixtures/counter/run.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";

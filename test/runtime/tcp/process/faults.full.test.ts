@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { nodeOfProcess, requireProcess } from "../../../../runtime/tcp/cluster/clusterFile.ts";
 import { initCluster } from "../../../../runtime/tcp/process/operator.ts";
-import { createBundle } from "../../../../tools/cluster/deploy/bundle.ts";
+import { createBundle } from "../../../../plugin/link/linkServer.ts";
 import { Client, Leases, Seats } from "../../../faults/leases/protocol.ts";
 import rewritten from "../../../faults/leases/rewritten/index.ts";
 import system from "../../../faults/leases/run.ts";

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client as Connected, connect } from "riven/runtime";
 import { type ClusterFile, parseAddress, requireProcess } from "../../../../runtime/index.ts";
-import { createBundle } from "../../../../tools/cluster/deploy/bundle.ts";
+import { createBundle } from "../../../../plugin/link/linkServer.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { init, status } from "../../../../tools/cluster/process/processCommands.ts";
 import { withFreePorts } from "../../../runtime/tcp/process/localCluster.ts";

@@ -1,47 +1,31 @@
 /** Compiles the program that worker threads run: the modules of the roles, their rewrite, and the runtime's entry. */
-import { readFileSync } from "node:fs";
 import { dirname, extname, join, relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
-import { isRivenFile, withInlineMap } from "../../plugin/loader/bindModule.ts";
-import { isTypeScriptSource } from "../../plugin/loader/findAheadModules.ts";
-import type { RewrittenModule } from "../../plugin/loader/rewriteInPlace.ts";
-import { temporaryDirectory } from "../../runtime/threads/index.ts";
-import { bundleModules, isEsModule, type BundleOptions } from "./bundleModules.ts";
+import { isRivenFile, withInlineMap } from "../loader/bindModule.ts";
+import { isTypeScriptSource } from "../loader/findAheadModules.ts";
+import type { RewrittenModule } from "../loader/rewriteInPlace.ts";
+import { printWorkerEntry, type WorkerEntry } from "./entries.ts";
+import { isEsModule, link, type BundleOptions, type LinkedProgram } from "./link.ts";
 import { rewritePredictors } from "./rewritePredictors.ts";
 
-const RUN_WORKER = fileURLToPath(
-  new URL(`../../runtime/threads/runWorker${extname(import.meta.url)}`, import.meta.url),
-);
-
-export interface WorkerModules {
-  /** The absolute paths of the modules that export the roles. */
-  readonly roles: readonly string[];
-  /** The absolute path of `rewritten/index.ts` or of its compiled form, unless the system runs as written. */
-  readonly rewritten: string | undefined;
+export interface WorkerModules extends WorkerEntry {
   /** For compiled modules: the folder of the TypeScript sources from which those beside the roles were compiled. */
   readonly sources?: string | undefined;
 }
 
-/** Writes the program, and returns its inputs as {@link bundleModules} does. */
-export async function bundleWorker(
-  { roles, rewritten, sources }: WorkerModules,
+export async function linkWorker(
+  modules: WorkerModules,
   options: Pick<BundleOptions, "outfile" | "standaloneRoot" | "external" | "conditions" | "onImport">,
-): Promise<readonly string[]> {
-  const names = roles.map((_, index) => `module${String(index)}`);
-  const entry = [
-    `import { runWorker } from ${JSON.stringify(RUN_WORKER)};`,
-    ...roles.map((path, index) => `import * as ${String(names[index])} from ${JSON.stringify(path)};`),
-    rewritten === undefined ? "const rewritten = undefined;" : `import rewritten from ${JSON.stringify(rewritten)};`,
-    `await runWorker([${names.join(", ")}], rewritten);`,
-  ].join("\n");
+): Promise<LinkedProgram> {
+  const { roles, rewritten, sources } = modules;
+  const entry = printWorkerEntry(modules);
   const schema = rewritten && join(dirname(rewritten), `schema${extname(rewritten)}`);
-  const bundle = (replaced: ReadonlyMap<string, string>): Promise<readonly string[]> => {
+  const bundle = (replaced: ReadonlyMap<string, string>): Promise<LinkedProgram> => {
     // The main thread checks the sources. Formatting this stack would make each worker parse its whole source map.
     const change = (path: string, text: string): string =>
       path === schema ? text.replace("stack: new Error().stack", "stack: undefined") : (replaced.get(path) ?? text);
     const rewrite = (path: string, text: string): Promise<string> => Promise.resolve(change(path, text));
-    return bundleModules({ ...options, entry, rewrite, tsconfig: undefined, withRiven: true });
+    return link({ ...options, entry, rewrite, tsconfig: undefined, withRiven: true });
   };
   const folder = dirname(roles[0] ?? "");
   const external = options.standaloneRoot === undefined ? undefined : (options.external ?? []);
@@ -50,9 +34,10 @@ export async function bundleWorker(
   const replaced = asCompiled(predictors, sources, folder);
   if (replaced.size === 0) return bundle(replaced);
   // The project's compiler may have changed the paths of imports. Those of the source then lead to other sources, or nowhere.
-  const inputs = await bundle(replaced).catch((): readonly string[] => []);
+  const program = await bundle(replaced).catch(() => undefined);
+  const inputs = program?.inputs ?? [];
   const isSameProgram = [...replaced.keys()].every((path) => inputs.includes(path)) && !inputs.some(isAuthorsSource);
-  return isSameProgram ? inputs : bundle(new Map());
+  return program !== undefined && isSameProgram ? program : bundle(new Map());
 }
 
 /** Returns the JavaScript of rewritten sources, by the paths that their compiled files would have. */
@@ -80,15 +65,8 @@ function isAuthorsSource(path: string): boolean {
  * @param external The packages that it loads from `node_modules` instead.
  */
 export async function packWorker(modules: WorkerModules, root: string, external: readonly string[]): Promise<string> {
-  const directory = temporaryDirectory("riven-worker-");
-  try {
-    const outfile = join(directory.path, "worker.mjs");
-    await bundleWorker(modules, { outfile, standaloneRoot: root, external });
-    const map = JSON.parse(readFileSync(`${outfile}.map`, "utf8")) as { readonly sources: readonly string[] };
-    const sources = map.sources.map((source) => `bundle:${relative(root, resolve(dirname(outfile), source))}`);
-    const text = withInlineMap({ code: readFileSync(outfile, "utf8"), map: JSON.stringify({ ...map, sources }) });
-    return gzipSync(text).toString("base64");
-  } finally {
-    directory.release();
-  }
+  const linked = await linkWorker(modules, { outfile: join(root, "worker.mjs"), standaloneRoot: root, external });
+  const map = JSON.parse(linked.map) as { readonly sources: readonly string[] };
+  const sources = map.sources.map((source) => `bundle:${source}`);
+  return gzipSync(withInlineMap({ code: linked.code, map: JSON.stringify({ ...map, sources }) })).toString("base64");
 }

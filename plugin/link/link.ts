@@ -7,14 +7,8 @@ import { readFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, OnLoadResult, Plugin } from "esbuild";
-import {
-  bindModule,
-  isProjectModule,
-  isRivenFile,
-  withCheapNames,
-  withInlineMap,
-} from "../../plugin/loader/bindModule.ts";
-import { markCurrent } from "../../plugin/loader/markCurrent.ts";
+import { bindModule, isProjectModule, isRivenFile, withCheapNames, withInlineMap } from "../loader/bindModule.ts";
+import { markCurrent } from "../loader/markCurrent.ts";
 import { withoutComments } from "./withoutComments.ts";
 
 export interface BundleOptions {
@@ -49,18 +43,44 @@ export interface BundleOptions {
   readonly external?: readonly string[] | undefined;
 }
 
+export interface LinkedProgram {
+  readonly code: string;
+  /** The source map, as JSON. */
+  readonly map: string;
+  /** The absolute paths of the files that the program contains or loads, and of the installed packages' manifests. */
+  readonly inputs: readonly string[];
+  /** The absolute paths of those modules of Riven that contribute code. */
+  readonly rivenModules: readonly string[];
+}
+
+/** Links a program and writes it, with its source map. Returns its inputs. */
+export async function bundleModules(options: BundleOptions): Promise<readonly string[]> {
+  const program = await link(options);
+  writeProgram(program, options);
+  return program.inputs;
+}
+
+export function writeProgram(
+  { code, map, inputs }: LinkedProgram,
+  { outfile, standaloneRoot }: Pick<BundleOptions, "outfile" | "standaloneRoot">,
+): void {
+  writeFileSync(`${outfile}.map`, map);
+  writeFileSync(outfile, code);
+  if (standaloneRoot === undefined) linkPackages(inputs, dirname(outfile));
+}
+
 /**
- * Writes the bundle. Installed JavaScript remains external and is loaded from its own location.
+ * Links a program in memory. Installed JavaScript remains external and is loaded from its own location.
  *
- * @returns the absolute paths of the files that the bundle contains or loads, and of the installed packages' manifests.
  * @throws Error with the source location when a module cannot be compiled.
  */
-export async function bundleModules(options: BundleOptions): Promise<readonly string[]> {
+export async function link(options: BundleOptions): Promise<LinkedProgram> {
   const { entry, outfile, tsconfig, overlay = {}, standaloneRoot } = options;
+  const root = standaloneRoot ?? process.cwd();
   const inputs = new Set<string>();
   const { build } = await import(/* webpackIgnore: true */ "esbuild"); // loaded lazily, because most applications never bundle
   try {
-    const { outputFiles } = await build({
+    const { outputFiles, metafile } = await build({
       stdin: { contents: entry, resolveDir: dirname(fileURLToPath(import.meta.url)), sourcefile: "program" },
       outfile,
       bundle: true,
@@ -73,6 +93,7 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       sourcesContent: false,
       logLevel: "silent",
       write: false,
+      metafile: true,
       define: {
         "import.meta": IMPORT_META,
         __dirname: `${IMPORT_META}.dirname`,
@@ -80,17 +101,21 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       },
       banner: { js: REQUIRE },
       plugins: [observed(options), overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
-      ...(standaloneRoot !== undefined && { absWorkingDir: standaloneRoot }),
+      absWorkingDir: root,
       ...(tsconfig !== undefined && { tsconfig }),
     });
-    for (const { path, text } of outputFiles) {
-      const isShipped = standaloneRoot !== undefined && path === outfile;
-      const code = withCheapNames(text);
-      writeFileSync(path, isShipped ? withoutComments(code) : code);
-    }
-    const files = [...inputs].sort();
-    if (standaloneRoot === undefined) linkPackages(files, dirname(outfile));
-    return files;
+    const textOf = (file: string): string => outputFiles.find(({ path }) => path === file)?.text ?? "";
+    const code = withCheapNames(textOf(outfile));
+    const rivenModules = Object.values(metafile.outputs)
+      .flatMap((output) => Object.entries(output.inputs))
+      .flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 ? resolve(root, path) : []))
+      .filter(isRivenFile);
+    return {
+      code: standaloneRoot === undefined ? code : withoutComments(code),
+      map: textOf(`${outfile}.map`),
+      inputs: [...inputs].sort(),
+      rivenModules,
+    };
   } catch (error) {
     throw describe(error);
   }

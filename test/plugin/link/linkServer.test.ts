@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Bundle, createBundle } from "../../../../tools/cluster/deploy/bundle.ts";
-import { writeFiles } from "../../../support/writeFiles.ts";
+import { type Bundle, createBundle } from "../../../plugin/link/linkServer.ts";
+import { writeFiles } from "../../support/writeFiles.ts";
 
 const folder = join(process.cwd(), "test/.tmp", `shipped-${String(process.pid)}`);
 const RUN = `// private note

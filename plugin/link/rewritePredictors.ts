@@ -1,8 +1,8 @@
 /** Activates the predictors of services in a program that will host them. The verifier's programs have none. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { isTypeScriptSource } from "../../plugin/loader/findAheadModules.ts";
-import { buildInPlace, type InPlaceOptions, type RewrittenModule } from "../../plugin/loader/rewriteInPlace.ts";
+import { isTypeScriptSource } from "../loader/findAheadModules.ts";
+import { buildInPlace, type InPlaceOptions, type RewrittenModule } from "../loader/rewriteInPlace.ts";
 
 /**
  * @param folder The folder of a protocol's sources.

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryDirectory } from "../../../runtime/index.ts";
-import { bundleModules } from "../../../tools/cluster/bundleModules.ts";
+import { bundleModules } from "../../../plugin/link/link.ts";
 import { writeFiles } from "../../support/writeFiles.ts";
 
 const folder = join(process.cwd(), "test/.tmp", `bundle-${String(process.pid)}`);

@@ -1,0 +1,80 @@
+/** Prints the entry module of each kind of program. Its static imports decide what the program holds of Riven. */
+import { existsSync } from "node:fs";
+import { extname } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { ProtocolSchema } from "../../decorators/schema.ts";
+import { BUNDLE_URL } from "./link.ts";
+
+export interface WorkerEntry {
+  /** The absolute paths of the modules that export the roles. */
+  readonly roles: readonly string[];
+  /** The absolute path of `rewritten/index.ts` or of its compiled form, unless the system runs as written. */
+  readonly rewritten: string | undefined;
+}
+
+export function printWorkerEntry({ roles, rewritten }: WorkerEntry): string {
+  return `import { runWorker } from ${quote(ownModule("runtime/threads/runWorker"))};
+    ${printModules(roles)}
+    ${printRewritten(rewritten)}
+    await runWorker(modules, rewritten);`;
+}
+
+export interface ServerEntry {
+  /** The absolute path of the module whose default export is the system. */
+  readonly modulePath: string;
+  /** Describes the system that the command line has generated. The bundle generates it too if that module is absent. */
+  readonly generated?:
+    { readonly spec: unknown; readonly style: string; readonly modules?: readonly string[] } | undefined;
+  /** The absolute path of the module whose default export is the rewrite, if there is one. */
+  readonly rewrittenPath: string | undefined;
+  readonly schema: ProtocolSchema | undefined;
+  /** The absolute path, the name and the digest of a migration module. */
+  readonly migration?: { readonly path: string; readonly name: string; readonly digest: string } | undefined;
+}
+
+/** Stands for the digest of a server's code, which the code itself contains. */
+export const BUILD_PLACEHOLDER = "riven-build-digest";
+
+export function printServerEntry(entry: ServerEntry): string {
+  const { rewrittenPath, schema, migration } = entry;
+  const migrating =
+    migration &&
+    `import roles from ${quote(migration.path)};
+    program.system.migration = ${quote({ name: migration.name, digest: migration.digest })};
+    program.migration = { ...program.system.migration, roles: new Map(Object.entries(roles)) };`;
+  return `import { runBundle } from ${quote(ownModule("tools/cluster/process/bundleMain"))};
+    ${printSystem(entry)}
+    ${printRewritten(rewrittenPath)}
+    const schema = ${schema === undefined ? "system.schema" : `JSON.parse(${quote(quote(schema))})`};
+    const program = { system: { ...system, schema }, rewritten, build: "${BUILD_PLACEHOLDER}" };
+    ${migrating ?? ""}
+    process.exit(await runBundle(program, process.argv.slice(2), ${BUNDLE_URL}));`;
+}
+
+function printSystem({ modulePath, generated }: ServerEntry): string {
+  if (generated === undefined || existsSync(modulePath)) return `import system from ${quote(modulePath)};`;
+  const { spec, style, modules = [] } = generated;
+  return `import { generateSystem } from ${quote(ownModule("tools/simulator/workload/generateSystem"))};
+    ${printModules(modules)}
+    const system = generateSystem(JSON.parse(${quote(quote(spec))}), modules, ${quote(style)});`;
+}
+
+/** Declares `modules`, the list of their namespaces. */
+function printModules(paths: readonly string[]): string {
+  const nameOf = (_: string, index: number): string => `module${String(index)}`;
+  const imports = paths.map((path, index) => `import * as ${nameOf(path, index)} from ${quote(path)};`);
+  return `${imports.join("\n")} const modules = [${paths.map(nameOf).join(", ")}];`;
+}
+
+function printRewritten(path: string | undefined): string {
+  return path === undefined ? "const rewritten = undefined;" : `import rewritten from ${quote(path)};`;
+}
+
+/** Locates one of Riven's modules, which is TypeScript in the repository and JavaScript in the package. */
+export function ownModule(stem: string): string {
+  return fileURLToPath(new URL(`../../${stem}${extname(import.meta.url)}`, import.meta.url));
+}
+
+function quote(value: unknown): string {
+  return JSON.stringify(value);
+}

@@ -177,7 +177,7 @@ export {
   unlistedInstance,
 } from "./wire/address.ts";
 export type { HandlerOf, PayloadOf, ReplyOf } from "./client/client.ts";
-export { nextTurn } from "./host/inbox.ts";
+export { nextTurn } from "./wire/asyncContext.ts";
 export { decodePayload } from "./wire/codec/payloadDecoder.ts";
 export { resetEncoder } from "./wire/codec/output.ts";
 export { ByteBlock } from "./wire/codec/block.ts";

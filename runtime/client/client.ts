@@ -12,7 +12,7 @@ import { setMaxListeners } from "node:events";
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { Arguments } from "../../decorators/references.ts";
 import type { NodeRuntime } from "../host/nodeRuntime.ts";
-import { LONGEST_TIMEOUT } from "../host/processClock.ts";
+import { LONGEST_TIMEOUT } from "../system/lifetime.ts";
 import { roleOf } from "../wire/routing/roleHandlers.ts";
 import { callsApplication } from "../system/callsApplication.ts";
 import type { DeployedAsk, Deployment } from "../system/deployment.ts";
@@ -28,7 +28,7 @@ import { Deadlines } from "./deadlines.ts";
 import { PendingCall, type Completion } from "./pendingCall.ts";
 import { deployProxies } from "./proxyDriver.ts";
 import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../system/replies.ts";
-import { targetOf } from "../system/references.ts";
+import { targetOf } from "../system/targets.ts";
 import { isResumption } from "../wire/reservedHandlers.ts";
 
 /**

@@ -10,7 +10,7 @@ import { followPath } from "../wire/routing/fieldPaths.ts";
 import { printRejection, type WrittenPayload } from "../wire/schema/inputRules.ts";
 import { argumentListOf } from "../system/argumentLists.ts";
 import { type DeployedHandler, type DeployedRole, type Deployment, receives } from "../system/deployment.ts";
-import { routeFinderOf, targetOf, type ReferencedNode } from "../system/references.ts";
+import { routeFinderOf, targetOf, type ReferencedNode } from "../system/targets.ts";
 import { findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { PayloadTooLarge } from "../wire/codec/payloadError.ts";

@@ -8,7 +8,7 @@
 import { SpanKind, SpanStatusCode, trace, type Span } from "@opentelemetry/api";
 import { remoteFrames } from "../system/errors.ts";
 import type { Outcome } from "../system/replies.ts";
-import { traceOf } from "../host/fragmentSpans.ts";
+import { traceOf } from "../batches/spans.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
 import type { DeployedNode } from "../wire/address.ts";
 import { encodedOf } from "../wire/codec/block.ts";

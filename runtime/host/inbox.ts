@@ -1,11 +1,8 @@
 import type { Lookahead } from "./interfaces/lookahead.ts";
 import { MessageList, takeMessages, type Arrival } from "../wire/arrival.ts";
-import { inEmptyContext } from "../wire/asyncContext.ts";
+import { inEmptyContext, nextTurn } from "../wire/asyncContext.ts";
 import type { Message } from "../wire/message.ts";
 import { turnsByCpuTime, UNLIMITED_TURN, type TurnCheck, type TurnLimit } from "./turnLimit.ts";
-
-/** Runs a function in the next turn of the event loop, even after a test has installed fake timers. */
-export const nextTurn: (run: () => void) => void = setImmediate;
 
 /** The process whose messages an inbox queues. */
 export interface Recipient {

@@ -2,7 +2,7 @@
 import { lookaheadSourceOf, OPEN_LOOKAHEAD, type Lookahead, type LookaheadHost } from "./interfaces/lookahead.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { ComponentHost } from "./componentHost.ts";
-import { isAbandoned } from "./openRequests.ts";
+import { isAbandoned } from "../system/lifetime.ts";
 
 /** Returns undefined unless one of the hosts runs a service whose predictors the compiler has prepared. */
 export function openLookahead(

@@ -7,29 +7,9 @@
  * gone, it no longer delays the stop, and a request that is still queued is skipped.
  */
 import { DEFAULT_DEADLINE } from "../../decorators/markers.ts";
-import type { Deployment } from "../system/deployment.ts";
-import type { Extensions, Message } from "../wire/message.ts";
+import { isAbandoned, type RequestLifetime } from "../system/lifetime.ts";
+import type { Message } from "../wire/message.ts";
 
-type Lifetime = Pick<Extensions, "expires" | "caller">;
-
-/** Tests whether a request has passed its deadline, or the incarnation that has sent it has ended. */
-export function isAbandoned({ expires, caller }: Lifetime): boolean {
-  if (expires === undefined) return false;
-  return caller?.hasEnded === true || (expires !== Infinity && performance.now() >= expires);
-}
-
-/** Adds the deadline to the request of a host, which reads no clock. */
-export function withDeadline({ roles }: Deployment, message: Message): Message {
-  if (message.ask === undefined || message.stream !== undefined || message.expires !== undefined) return message;
-  const route = roles.get(message.destination.role)?.handlers.get(message.handler);
-  if (route?.ask === undefined || route.internal || route.isOrdered === true) return message;
-  const limited = message.extend();
-  limited.expires = performance.now() + route.ask.deadline;
-  return limited;
-}
-
-/** The longest that a clean stop waits for open requests. Kubernetes kills a process after thirty seconds. */
-export const DRAIN_MILLISECONDS = 20_000;
 const LEAST_SWEEP = 1024;
 
 /** The messages whose handlers have suspended, and not ended. */
@@ -40,7 +20,7 @@ export class OpenRequests {
   readonly names = new Set<string>();
   /** The number of suspended handlers, including those for which no caller waits. */
   suspended = 0;
-  readonly #lifetimes = new Map<object, Lifetime>();
+  readonly #lifetimes = new Map<object, RequestLifetime>();
   #sweepAt = LEAST_SWEEP;
 
   /** Records the handler of the current message. One without a deadline, as with `@On`, gets the default. */

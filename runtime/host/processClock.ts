@@ -2,6 +2,7 @@
  * Fires the timers of one host in real time. A coordinator that runs `this.timers.abort.set(1000, m.id)` for each
  * transaction, and clears it at the commit, has thousands pending. They cost one Node timeout in all.
  */
+import { LONGEST_TIMEOUT } from "../system/lifetime.ts";
 import type { TimerClock } from "./interfaces/asyncPart.ts";
 
 type Key = string | undefined;
@@ -42,8 +43,6 @@ interface Pending {
 
 /** Node's timeouts have millisecond resolution, so an alarm may fire this much early. */
 const TOLERANCE_MILLISECONDS = 1;
-/** Node replaces a longer timeout with 1 ms, so longer delays use several timeouts. */
-export const LONGEST_TIMEOUT = 2 ** 31 - 1;
 
 /** Calls `fire` at an interval of any length. */
 export function setLongInterval(fire: () => void, milliseconds: number): NodeJS.Timeout {

@@ -5,7 +5,7 @@
 import type { DeadLetter } from "./interfaces/step.ts";
 import { InputError, printRejection } from "../wire/schema/inputRules.ts";
 import type { DeployedHandler, Deployment } from "../system/deployment.ts";
-import type { ReferencedNode } from "../system/references.ts";
+import type { ReferencedNode } from "../system/targets.ts";
 import type { Request } from "../system/replies.ts";
 import { printLogical, type DeployedInstance } from "../wire/address.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";

@@ -12,31 +12,16 @@
 import { BOUND, type RoleClass } from "../../decorators/binding.ts";
 import { argumentListOf } from "./argumentLists.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
-import {
-  unlistedInstance,
-  type DeployedInstance,
-  type DeployedNode,
-  type LogicalAddress,
-  UNLISTED,
-} from "../wire/address.ts";
+import { type DeployedNode, type LogicalAddress, UNLISTED } from "../wire/address.ts";
 import { roleOf } from "../wire/routing/roleHandlers.ts";
 import { rememberView } from "../state/membraneViews.ts";
 import { howToAddClients } from "./system.ts";
-import { followPath } from "../wire/routing/fieldPaths.ts";
+import { routeFinderOf, targetOf, type ReferencedNode } from "./targets.ts";
 
 /** Collects the messages of the running activation. */
 export interface MessageSender {
   /** @returns the promise of the reply, if the handler has one. */
   send(target: ReferencedNode, handler: DeployedHandler, payload: unknown): unknown;
-}
-
-/** The node that a reference names. `node` is undefined when the deployment has no node with that id. */
-export interface ReferencedNode {
-  readonly role: string;
-  readonly id: string;
-  readonly node: DeployedNode | undefined;
-  /** Indexed by component, then partition. Empty when the node does not exist. */
-  readonly instances: readonly (readonly DeployedInstance[])[];
 }
 
 /** A reference to a node. Each role has a subclass with one method for each of its handlers. */
@@ -270,20 +255,4 @@ export function sendPayload(reference: object, message: string, payload: unknown
   const method = Reflect.get(reference, message) as Send;
   return (payloadSenders.get(method) ?? method).call(reference as NodeReference, payload) as
     Promise<unknown> | undefined;
-}
-
-/** Returns the function that finds the route of a payload, for a message that the role receives. */
-export function routeFinderOf(role: DeployedRole, message: string): (payload: unknown) => DeployedHandler {
-  const routes = [...role.handlers.values()].filter((route) => !route.internal && route.message === message);
-  const last = routes.at(-1) as DeployedHandler;
-  const { variant } = last;
-  if (variant === undefined) return () => last;
-  const variants = new Map<unknown, DeployedHandler>(routes.map((route) => [route.variant?.value, route]));
-  // Any route refuses a payload that is of no variant.
-  return (payload) => variants.get(followPath(payload, variant.path)) ?? last;
-}
-
-export function targetOf(role: DeployedRole, id: string): ReferencedNode {
-  const instances = role.instances.get(id) ?? (role.isOpen ? [[unlistedInstance(role.name, id)]] : []);
-  return { role: role.name, id, node: instances[0]?.[0]?.node, instances };
 }

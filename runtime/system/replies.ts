@@ -9,7 +9,7 @@
  */
 import { describeError, errorClassesOf, errorOfRejection, rejectionOf } from "./errors.ts";
 import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
-import { targetOf, type ReferencedNode } from "./references.ts";
+import { targetOf, type ReferencedNode } from "./targets.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
 import { UNRESTRICTED } from "../wire/codec/payloadRules.ts";

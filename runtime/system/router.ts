@@ -11,7 +11,7 @@
 import { partitionOfMessage } from "../wire/routing/partitionOf.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { DeployedHandler } from "./deployment.ts";
-import type { ReferencedNode } from "./references.ts";
+import type { ReferencedNode } from "./targets.ts";
 import { followPath } from "../wire/routing/fieldPaths.ts";
 
 /** Consecutive Fibonacci numbers, of which the larger is prime. */

@@ -6,7 +6,7 @@
  * occasions that are passed over, so a slow service and a busy machine pay next to nothing.
  */
 import { performance } from "node:perf_hooks";
-import { nextTurn } from "../host/inbox.ts";
+import { nextTurn } from "../wire/asyncContext.ts";
 
 const POLL_MILLISECONDS = 0.1;
 const MOST_PASSES = 1023;

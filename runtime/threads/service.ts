@@ -5,7 +5,7 @@ import { describeDurable, describeHandlers, describeRole } from "../../decorator
 import { ancestorsOf } from "../../decorators/metadata.ts";
 import { SERVICE_CLIENT } from "../../decorators/schema.ts";
 import { NotSent, type Client } from "../client/client.ts";
-import { DRAIN_MILLISECONDS } from "../host/openRequests.ts";
+import { DRAIN_MILLISECONDS } from "../system/lifetime.ts";
 import type { Program } from "../system/membership.ts";
 import { requireCurrent } from "../system/requireCurrent.ts";
 import { defaultIds, passiveDriver, type NodeClass, type Ports, type RewrittenSystem } from "../system/system.ts";

@@ -1,6 +1,6 @@
 /** The main thread's end of a system on threads. It carries the messages of all clients, and answers the ports. */
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
-import { DRAIN_MILLISECONDS } from "../host/openRequests.ts";
+import { DRAIN_MILLISECONDS } from "../system/lifetime.ts";
 import type { PortCalls } from "../host/interfaces/asyncPart.ts";
 import { serverInstances } from "../system/membership.ts";
 import type { Message } from "../wire/message.ts";
@@ -13,7 +13,7 @@ import type { CauseTable } from "./causeTable.ts";
 import { ThreadLinks } from "./threadLinks.ts";
 import type { Workers } from "./workers.ts";
 import { takeMessages } from "../wire/arrival.ts";
-import { nextTurn } from "../host/inbox.ts";
+import { nextTurn } from "../wire/asyncContext.ts";
 
 type OnAdmitted = (message: Message) => void;
 

@@ -1,5 +1,5 @@
 /** The transport of a worker thread. */
-import { withDeadline } from "../host/openRequests.ts";
+import { withDeadline } from "../system/lifetime.ts";
 import type { TurnLimit } from "../host/turnLimit.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import type { Message } from "../wire/message.ts";

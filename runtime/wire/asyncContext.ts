@@ -51,3 +51,6 @@ export function inEmptyContext<T>(work: () => T): T {
 export function inContextOf<T>(cause: Cause | undefined, work: () => T): T {
   return cause?.run === undefined ? inEmptyContext(work) : cause.run(work);
 }
+
+/** Runs a function in the next turn of the event loop, even after a test has installed fake timers. */
+export const nextTurn: (run: () => void) => void = setImmediate;

@@ -7,10 +7,10 @@
  */
 import type { Bound } from "../../wire/routing/routingTable.ts";
 import type { SealedColumns } from "../../system/coordinationLayout.ts";
-import type { DeployedRole, Deployment } from "../../system/deployment.ts";
+import type { DeployedRole } from "../../system/deployment.ts";
 import type { DeployedInstance } from "../../wire/address.ts";
 import type { Message, Emit } from "../../wire/message.ts";
-import type { Log, Transport } from "../../wire/transport.ts";
+import type { FencesOptions, SenderFences } from "../../system/senderFences.ts";
 import type { CoordinationContext, HostCoordination, Participant } from "./participant.ts";
 import type { CallPure } from "../../../decorators/ambient.ts";
 
@@ -28,34 +28,10 @@ export interface CoordinationPart {
   createPrecomputed(role: DeployedRole, counters: AheadCounters): Precomputed;
 }
 
-/** Keeps the order of the messages that the instances of one process send to a node with a coordinator. */
-export interface Fences {
-  /** The weight, in bytes, of the messages that wait for a receiver which makes progress. */
-  readonly held: number;
-  /** Sends the messages that may leave now. {@link flush} sends the others. */
-  send(sender: DeployedInstance, messages: readonly Message[]): void;
-  /** Removes a message that still waits. Returns false if it does not. */
-  withdraw(message: Message): boolean;
-  /** Removes and returns all messages that wait. */
-  withdrawAll(): readonly Message[];
-  /** Must see every arrival. Returns true for a returning fence, which no host handles. */
-  receive(message: Message): boolean;
+/** The fences of a process whose instances may also receive some. */
+export interface Fences extends SenderFences {
   /** Takes a fence in place of its delivery to a host. */
   answer(receiver: DeployedInstance, coordination: HostCoordination | undefined, fence: Message): void;
-  /** Must be called when the link to these instances is reset, before anything is sent on the next one. */
-  forget(instances: readonly DeployedInstance[]): void;
-  /** Must be called at the end of every turn, before the transport flushes. */
-  flush(): void;
-  stop(): void;
-}
-
-export interface FencesOptions {
-  readonly deployment: Deployment;
-  readonly transport: Pick<Transport, "send" | "isDisconnected" | "wouldHold">;
-  /** Schedules a turn. */
-  readonly wake: () => void;
-  readonly log: Log;
-  readonly onDrop: (sender: DeployedInstance, message: Message, reason: string) => void;
 }
 
 /** Records the pure calls of the component that computes ahead. */

@@ -3,7 +3,7 @@
  * incarnation, and still send replies. Siblings that share its work drain with it, and report what they have left.
  */
 import { setTimeout as elapse } from "node:timers/promises";
-import { DRAIN_MILLISECONDS } from "../../host/openRequests.ts";
+import { DRAIN_MILLISECONDS } from "../../system/lifetime.ts";
 import type { DeployedRole } from "../../system/deployment.ts";
 import { coordinationKind } from "../../wire/reservedHandlers.ts";
 import type { RemainingWork } from "../transport/control.ts";

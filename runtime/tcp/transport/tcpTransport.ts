@@ -8,7 +8,7 @@ import { conflictOf, findConflicts, partyOf, type VersionConflict } from "../clu
 import type { Deployment } from "../../system/deployment.ts";
 import type { DeployedInstance, LogicalAddress } from "../../wire/address.ts";
 import type { Message } from "../../wire/message.ts";
-import { withDeadline } from "../../host/openRequests.ts";
+import { withDeadline } from "../../system/lifetime.ts";
 import { dial, type Connection, CONNECTION_PROBLEMS } from "./connection.ts";
 import {
   readHello,

@@ -8,7 +8,7 @@ import { BatchWriter } from "../../../runtime/batches/batchWriter.ts";
 import { numberingOf } from "../../../runtime/batches/numbering.ts";
 import { PeerAddresses, type Peer } from "../../../runtime/batches/peerAddresses.ts";
 import { ReceivedBatch } from "../../../runtime/batches/receivedBatch.ts";
-import { nextTurn } from "../../../runtime/host/inbox.ts";
+import { nextTurn } from "../../../runtime/wire/asyncContext.ts";
 import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
 import type { Parts } from "../../../runtime/host/interfaces/parts.ts";
 import type { RoleRoutes } from "../../../runtime/wire/routing/routingTable.ts";

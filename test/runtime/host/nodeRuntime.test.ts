@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
-import { nextTurn } from "../../../runtime/host/inbox.ts";
+import { nextTurn } from "../../../runtime/wire/asyncContext.ts";
 import { UNLIMITED_TURN } from "../../../runtime/host/turnLimit.ts";
 import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
 import { ProcessClock } from "../../../runtime/host/processClock.ts";

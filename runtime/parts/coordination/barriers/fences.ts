@@ -10,11 +10,12 @@
  * delay a fence, and their messages wait for none, so there is no deadlock. Waiting is network delay to every proof.
  */
 import { randomUUID } from "node:crypto";
-import { isAbandoned, withDeadline } from "../../../host/openRequests.ts";
-import type { Fences, FencesOptions } from "../../../host/interfaces/coordinationPart.ts";
+import { isAbandoned, withDeadline } from "../../../system/lifetime.ts";
+import type { Fences } from "../../../host/interfaces/coordinationPart.ts";
+import type { FencesOptions } from "../../../system/senderFences.ts";
 import type { HostCoordination, ConfirmedLevel } from "../../../host/interfaces/participant.ts";
 import type { Deployment } from "../../../system/deployment.ts";
-import { targetOf } from "../../../system/references.ts";
+import { targetOf } from "../../../system/targets.ts";
 import { printInstance, printLogical, type DeployedInstance, UNLISTED } from "../../../wire/address.ts";
 import { decodePayload } from "../../../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../wire/codec/payloadEncoder.ts";

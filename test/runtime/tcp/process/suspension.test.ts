@@ -1,6 +1,6 @@
 import { After, Every, On, OnStart, Role, timers } from "riven";
 import { instances, system } from "riven/runtime";
-import { nextTurn } from "../../../../runtime/host/inbox.ts";
+import { nextTurn } from "../../../../runtime/wire/asyncContext.ts";
 import { NodeRuntime } from "../../../../runtime/host/nodeRuntime.ts";
 import { deploy } from "../../../../runtime/system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../../../../runtime/wire/address.ts";

@@ -1,5 +1,5 @@
 import { On, Role, type Ref } from "../../../../decorators/index.ts";
-import { isAbandoned } from "../../../../runtime/host/openRequests.ts";
+import { isAbandoned } from "../../../../runtime/system/lifetime.ts";
 import { deploy } from "../../../../runtime/system/deployment.ts";
 import { MessageList, type Arrival } from "../../../../runtime/wire/arrival.ts";
 import { instances, system } from "../../../../runtime/system/system.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { ApplicationClient, NotSent, type Client } from "../../../../../runtime/client/client.ts";
-import { nextTurn } from "../../../../../runtime/host/inbox.ts";
+import { nextTurn } from "../../../../../runtime/wire/asyncContext.ts";
 import { NodeRuntime } from "../../../../../runtime/host/nodeRuntime.ts";
 import { partitionOf } from "../../../../../runtime/wire/routing/partitionOf.ts";
 import type { HandlerRoute, LevelRoute, RoleRoutes } from "../../../../../runtime/wire/routing/routingTable.ts";

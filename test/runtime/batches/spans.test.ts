@@ -1,5 +1,5 @@
 import { trace } from "@opentelemetry/api";
-import { traceOf } from "../../../runtime/host/fragmentSpans.ts";
+import { traceOf } from "../../../runtime/batches/spans.ts";
 
 it("passes on only a trace context that a link accepts", () => {
   const spanId = "b".repeat(16);

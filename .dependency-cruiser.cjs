@@ -103,7 +103,7 @@ const layers = {
   "tools/cluster": ["repartition", "data", "load", "process", "deploy", "local"],
   "tools/performance": ["measure", "bench", "optimizer"],
   "tools/verify": ["durability", "refinement", "campaign", "counterexample", "worker"],
-  "tools/simulator": ["workload", "host", "trace", "schedulers", "faults"],
+  "tools/simulator": ["observe", "workload", "host", "trace", "schedulers", "faults"],
 };
 
 const exactly = (paths) => paths.map((path) => `^${path.replaceAll(".", "\\.")}$`);

@@ -1,6 +1,6 @@
 /** Tools import the runtime only through this file, which loads all of it. `riven/runtime` is entry/index.ts. */
 export { ALL_PARTS } from "./embedded/allParts.ts";
-export type { TimerClock } from "./host/interfaces/asyncPart.ts";
+export type { SchedulerOptions, TimerClock } from "./host/interfaces/asyncPart.ts";
 export { certifiedId, Clients, connect } from "./tcp/process/connect.ts";
 export {
   checkClusterFile,
@@ -40,12 +40,11 @@ export { describeProblems, inspectData, quote, readRecords } from "./parts/durab
 export type { JournalEntry } from "./state/journals.ts";
 export { ComponentHost } from "./host/componentHost.ts";
 export { type Watchdog, type HostCounters } from "./host/hostOptions.ts";
-export { type DeadLetter } from "./host/interfaces/step.ts";
+export type { DeadLetter, HandlerPermissions } from "./host/interfaces/step.ts";
 export { NodeRuntime } from "./host/nodeRuntime.ts";
 export { OutcomeUnknown } from "./system/replies.ts";
-export { CONTINUATIONS, INITIAL_PROMISES } from "./parts/async/continuations.ts";
 export { type InputKind, Inputs, type InputSource, type InputValues, type Named } from "./host/scope/inputs.ts";
-export { OwnershipError } from "./host/ownershipError.ts";
+export { OwnershipError, printKey } from "./host/ownershipError.ts";
 export { createTcpRuntime, type TcpRuntime } from "./tcp/process/tcpRuntime.ts";
 export { nodeShapeOf } from "./tcp/process/nodeProcess.ts";
 export {
@@ -70,7 +69,7 @@ export { type ProcessUsage, usageOf } from "./tcp/process/usage.ts";
 export { standBy } from "./tcp/process/standBy.ts";
 export { BackPressure } from "./tcp/relay/backPressure.ts";
 export { Relay } from "./tcp/relay/relay.ts";
-export { clone } from "./state/plainView.ts";
+export { clone, printable } from "./state/plainView.ts";
 export { mergeShares, shareOf } from "./wire/routing/shares.ts";
 export { ownerOf } from "./wire/routing/ownerOf.ts";
 export { partitionOf } from "./wire/routing/partitionOf.ts";
@@ -79,6 +78,7 @@ export type {
   ComponentRoute,
   HandlerRoute,
   KeyFunction,
+  KeyValue,
   ReplicatedRoute,
   RoleRoutes,
   RoutingTable,
@@ -91,7 +91,17 @@ export { roleSchemaOf } from "./wire/schema/inputRules.ts";
 export { isWidening } from "./parts/durable/durability/isWidening.ts";
 export { printMismatch } from "./wire/schema/printMismatch.ts";
 export { FieldSlot } from "./state/changes.ts";
-export type { CellAspect, CellPath, CellStep, StateObserver } from "./state/stateObserver.ts";
+export type { AccessListener, CellAspect, CellStep, StateMembrane, ViewTracker, ViewTraps } from "./state/membrane.ts";
+export { isImmutable, rawOf } from "./state/membraneViews.ts";
+export { isEntry } from "./state/isolatedEntries.ts";
+export { define } from "./state/properties.ts";
+export { forwardPrivateFields, isHidden, stateKeys } from "./state/hiddenProperties.ts";
+export { currentKey, type ParentLink } from "./parts/membrane/parentLinks.ts";
+export { frozenMap, frozenSet } from "./wire/codec/frozenCollections.ts";
+export { typedArrayTag } from "./wire/codec/typedArrays.ts";
+export type { MembraneOptions } from "./host/interfaces/membranePart.ts";
+export type { Parts } from "./host/interfaces/parts.ts";
+export { OwnershipCheck } from "./host/ownershipCheck.ts";
 export { lockDirectory } from "./parts/durable/storage/directoryLock.ts";
 export {
   type ExchangeOptions,
@@ -182,7 +192,7 @@ export { decodePayload } from "./wire/codec/payloadDecoder.ts";
 export { resetEncoder } from "./wire/codec/output.ts";
 export { ByteBlock } from "./wire/codec/block.ts";
 export { findNaN } from "./wire/codec/findNaN.ts";
-export { classOf, kindOf } from "./wire/codec/plainData.ts";
+export { classOf, isInstance, isMap, isOfClass, kindOf } from "./wire/codec/plainData.ts";
 export { printInOrder, printPayload } from "./wire/codec/printPayload.ts";
 export { createMessage, type Extensions, Message, type MessageParts, type ReplyAddress } from "./wire/message.ts";
 export {

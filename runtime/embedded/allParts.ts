@@ -11,7 +11,7 @@ PART_MODULES.membrane.module = membrane;
 PART_MODULES.durable.module = durable;
 PART_MODULES.coordination.module = coordination;
 
-export const ALL_PARTS: Parts = {
+export const ALL_PARTS: Required<Parts> = {
   async: continuations.asyncPart,
   membrane: membrane.membranePart,
   durable: durable.durablePart,

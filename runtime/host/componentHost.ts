@@ -234,11 +234,6 @@ export class ComponentHost {
     return this.#assembly.membrane.canUndo;
   }
 
-  /** Returns a read-only view of the node between activations. Using the view has no effect on the host. */
-  inspect(): object {
-    return this.#assembly.membrane.inspect(this.instance.id);
-  }
-
   /** The `this` of the handlers. Between activations, callers must only read it. */
   get view(): object {
     return this.#assembly.membrane.view;

@@ -93,7 +93,6 @@ function unwatched(instance: object): StateMembrane {
     rollback: noop,
     conclude: noop,
     peek: noop,
-    inspect: () => instance,
     canUndo: true,
     hasUsedEntry: () => false,
     closeRecords: noop,
@@ -256,14 +255,14 @@ export class HostAssembly {
   }
 
   #createOwnershipCheck(): OwnershipCheck | undefined {
-    const { deployment, instance, comparesRoutingKeys } = this.options;
+    const { deployment, instance, Ownership = OwnershipCheck } = this.options;
     const { role, route, deployed } = this.routes;
     const routes = deployment.table.roles[role.name];
     // The check decides which messages escalate.
     const isNeeded = deployed.loans.size > 0;
     const isWanted = deployment.system.checkOwnership !== false || isNeeded;
     const isChecked = route?.state !== undefined && isWanted;
-    return isChecked ? routes && new OwnershipCheck(routes, role, instance, comparesRoutingKeys === true) : undefined;
+    return isChecked ? routes && new Ownership(routes, role, instance) : undefined;
   }
 
   /** Protects and checks the code of a server before any of it runs. Returns whether it may create continuations. */
@@ -281,11 +280,10 @@ export class HostAssembly {
   }
 
   #createScheduler(): ContinuationScheduler | undefined {
-    const { parts, observer } = this.options;
+    const { parts } = this.options;
     if (parts.async === undefined) return undefined;
     return new parts.async.Scheduler({
       scope: this.scope,
-      observer: this.routes.role.external ? undefined : observer,
       save: () => {
         const { caller, request } = this.outbox;
         const restoreOwnership = this.ownership?.save();
@@ -437,30 +435,25 @@ export class HostAssembly {
   }
 
   #wrapState(object: object): StateMembrane {
-    const { observer, tracksAll, parts } = this.options;
+    const { parts } = this.options;
     const { role, deployed } = this.routes;
     if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
     const schema = roleSchemaOf(this.options.deployment.schema, role.name);
     const { durableFrozen: frozen, isolated, foreign } = schema ?? {};
     if (schema?.durableAliases === true) this.durability?.state.keepAliases();
     const loansNeedViews = this.ownership?.needsViews(object) === true;
-    const isWatched = this.durability !== undefined || observer !== undefined || tracksAll === true;
-    if (!isWatched && !loansNeedViews) return plainState(object, { guard: this.ownership, isolated, foreign });
-    const primitives = this.#durablePrimitives();
-    const own = this.coordination?.own ?? [];
-    // A restart would repeat the fault of a logged round, so an instance with those must be able to undo it.
-    const undoesFaults = own.length > 0 || loansNeedViews;
-    const watchers = { guard: this.ownership, durable: this.durability, continuations: this.continuations };
-    const membrane = requirePart(parts, "membrane", this.instance);
-    return membrane.createMembrane(object, {
-      ...watchers,
-      observer,
-      primitives,
+    if (parts.membrane === undefined && this.durability === undefined && !loansNeedViews)
+      return plainState(object, this.ownership);
+    return requirePart(parts, "membrane", this.instance).createMembrane(object, {
+      guard: this.ownership,
+      durable: this.durability,
+      continuations: this.continuations,
+      primitives: this.#durablePrimitives(),
       frozen,
       isolated,
       foreign,
-      tracksAll,
-      undoesFaults,
+      // A restart would repeat the fault of a logged round, so an instance with those must be able to undo it.
+      undoesFaults: (this.coordination?.own?.length ?? 0) > 0 || loansNeedViews,
     });
   }
 

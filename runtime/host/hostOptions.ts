@@ -13,8 +13,8 @@ import type { Deployment } from "../system/deployment.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 import type { Storage } from "./interfaces/durablePart.ts";
 import type { Emit } from "../wire/message.ts";
+import type { OwnershipCheck } from "./ownershipCheck.ts";
 import type { OwnershipError } from "./ownershipError.ts";
-import type { StateObserver } from "../state/stateObserver.ts";
 import type { InputSource } from "./scope/inputs.ts";
 import type { CallPure } from "../../decorators/ambient.ts";
 
@@ -48,24 +48,10 @@ export interface ComponentHostOptions {
   readonly onCrash?: ((error: Error) => void) | undefined;
   /** Supplies the clock and the random draws. @defaultValue those of the machine */
   readonly inputs?: InputSource | undefined;
-  /**
-   * Requires each accessed key to equal the routing key of its message. This also finds the violations that happen to
-   * stay within one partition.
-   *
-   * @defaultValue false
-   */
-  readonly comparesRoutingKeys?: boolean | undefined;
+  /** Replaces the ownership check by a stricter one. */
+  readonly Ownership?: typeof OwnershipCheck | undefined;
   /** Receives an explanation for each message that fails input validation. */
   readonly onRejected?: ((rejection: string) => void) | undefined;
-  /** Observes the reads and writes of handlers. External roles are not observed. */
-  readonly observer?: StateObserver | undefined;
-  /**
-   * Tracks the state even if nothing else requires that. The ownership check then also finds writes inside constant
-   * fields.
-   *
-   * @defaultValue false
-   */
-  readonly tracksAll?: boolean | undefined;
   /**
    * Leaves it to the caller to `advance` a coordinator's due rounds, so that it can tell their activations apart.
    *

@@ -47,7 +47,6 @@ export class OwnershipCheck implements StateGuard {
   readonly instance: DeployedInstance;
   readonly #routes: RoleRoutes;
   readonly #partitions: number;
-  readonly #isExact: boolean;
   readonly #rules = new Map<string, Rule>();
   readonly #timers = new Map<string, RestrictedLocation | undefined>();
   readonly #fields = new Map<string, RestrictedLocation | undefined>();
@@ -59,16 +58,13 @@ export class OwnershipCheck implements StateGuard {
   readonly #writes = listenToTargets(this.#checkWrite, () => undefined);
   /** Containers that this activation stored above the routing key. Until it ends, it fills them unobserved. */
   readonly #inserted: (readonly [KeyedPlace, object])[] = [];
-  #routingKey: KeyValue | typeof NO_KEY = NO_KEY;
   /** The last routing key that was found to belong to this partition. */
   #owned: unknown = NO_KEY;
 
-  /** @param isExact Requires each key to equal the routing key of its message, not only to share its partition. */
-  constructor(routes: RoleRoutes, role: DeployedRole, instance: DeployedInstance, isExact: boolean) {
+  constructor(routes: RoleRoutes, role: DeployedRole, instance: DeployedInstance) {
     this.instance = instance;
     this.#routes = routes;
     const own = routes.components[instance.component];
-    this.#isExact = isExact;
     this.#partitions = own?.partitions ?? 1;
     for (const [component, { state = {}, replicates = [] }] of Object.entries(routes.components))
       for (const path of [...Object.keys(state), ...replicates]) this.#rules.set(path, { component });
@@ -155,29 +151,18 @@ export class OwnershipCheck implements StateGuard {
     }
   }
 
-  begin(scope: HandlerPermissions, payload: unknown, from: { readonly id: string } | undefined): void {
+  begin(scope: HandlerPermissions, _payload: unknown, _from: { readonly id: string } | undefined): void {
     this.scope = scope;
     if (this.#inserted.length !== 0) this.#inserted.length = 0;
-    if (!this.#isExact) return;
-    this.epoch++;
-    this.#owned = this.#routingKey = NO_KEY;
-    try {
-      if (scope.key !== undefined && from !== undefined) this.#routingKey = scope.key(payload as never, from);
-    } catch {
-      // The message has no key; see `partitionOfMessage`.
-    }
   }
 
-  /** Returns a function that restores the scope and the key of the running code, for its continuations. */
+  /** Returns a function that restores the scope of the running code, for its continuations. */
   save(): () => void {
     const { scope } = this;
-    const routingKey: KeyValue | typeof NO_KEY = this.#routingKey;
     return () => {
       for (const [place, container] of this.#inserted.splice(0)) place.checkContent(container);
       this.epoch++;
       this.scope = scope;
-      this.#routingKey = routingKey;
-      this.#owned = NO_KEY;
     };
   }
 
@@ -220,11 +205,7 @@ export class OwnershipCheck implements StateGuard {
   /** Tests whether the running activation may access the entries that a routing key owns. */
   owns(key: unknown): boolean {
     if (key === this.#owned) return true;
-    const routingKey = this.#routingKey;
-    const isOwned =
-      routingKey === NO_KEY
-        ? partitionOf(key as KeyValue, this.#partitions) === this.instance.partition
-        : isSameKey(key, routingKey);
+    const isOwned = partitionOf(key as KeyValue, this.#partitions) === this.instance.partition;
     if (isOwned) this.#owned = key;
     return isOwned;
   }
@@ -234,14 +215,12 @@ export class OwnershipCheck implements StateGuard {
    * `partitionOfMessage`.
    */
   get ownsKeyless(): boolean {
-    return this.#routingKey === NO_KEY && this.instance.partition === 0;
+    return this.instance.partition === 0;
   }
 
   /** Says why {@link owns} refuses a routing key. */
   explain(key: KeyValue): string {
-    return this.#routingKey === NO_KEY
-      ? `which belongs to partition ${String(partitionOf(key, this.#partitions))}`
-      : `although its message is routed by the key ${printKey(this.#routingKey)}`;
+    return `which belongs to partition ${String(partitionOf(key, this.#partitions))}`;
   }
 
   /**
@@ -585,13 +564,6 @@ function readingsOf(keys: readonly unknown[], areNames: readonly boolean[]): rea
 function valuesNamed(name: string): readonly unknown[] {
   const candidates = [Number(name), /^-?\d+$/.test(name) ? BigInt(name) : 0n, true, false, null, undefined];
   return [...candidates.filter((value) => String(value) === name), name];
-}
-
-/** Compares as the routing hash does: tuples by their segments, and 0 and NaN each as one value. */
-function isSameKey(a: unknown, b: unknown): boolean {
-  if (Array.isArray(a) && Array.isArray(b))
-    return a.length === b.length && a.every((segment, index) => isSameKey(segment, b[index]));
-  return a === b || Object.is(a, b);
 }
 
 /** Most lists of exemptions are empty, and `includes` is a call into the engine. */

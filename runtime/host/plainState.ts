@@ -7,14 +7,12 @@
  */
 import { BOUND, isBound } from "../../decorators/binding.ts";
 import { containerOf } from "../../decorators/lattice.ts";
-import type { MembraneOptions } from "./interfaces/membranePart.ts";
 import { followPath } from "../wire/routing/fieldPaths.ts";
 import { FieldSlot, NO_ACTIVITY } from "../state/changes.ts";
 import { checkFields } from "../state/checkedFields.ts";
-import type { StateMembrane } from "../state/membrane.ts";
+import type { StateGuard, StateMembrane } from "../state/membrane.ts";
 import { sinkLoggers } from "../state/sinkLoggers.ts";
 import { declaredProperty, isObject } from "../wire/codec/plainData.ts";
-import { inspectState } from "./inspectState.ts";
 
 /** Lists the state fields of an instance, which are its own properties other than functions and topology bindings. */
 export function stateOf(instance: object): readonly FieldSlot[] {
@@ -29,7 +27,7 @@ export function stateOf(instance: object): readonly FieldSlot[] {
 /** @param tracked The fields that the membrane has taken, which are the durable ones. */
 export function plainState(
   instance: object,
-  { guard, isolated = [], foreign }: Pick<MembraneOptions, "guard" | "isolated" | "foreign">,
+  guard: StateGuard | undefined,
   tracked: ReadonlyMap<string, FieldSlot> = new Map(),
 ): StateMembrane {
   const setIdle = (isIdle: boolean): void => {
@@ -53,11 +51,6 @@ export function plainState(
     peek: (field) => {
       const slot = tracked.get(field);
       return containerOf(slot === undefined ? followPath(instance, field.split(".")) : slot.value);
-    },
-    inspect: (id) => {
-      // An object of a package cannot be copied, so an invariant gets such fields as they are.
-      const copied = foreign === true ? [...tracked.values()] : fields();
-      return inspectState(instance, new Map(copied.map((slot) => [slot.name, slot])), id, isolated);
     },
     canUndo: false,
     hasUsedEntry: () => false,

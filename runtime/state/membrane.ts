@@ -9,7 +9,6 @@
  * partition may use the entry `m.id`.
  */
 import type { Change, FieldSlot, OverlaidCollection, StateActivity } from "./changes.ts";
-import type { CellAspect, CellStep, StateObserver } from "./stateObserver.ts";
 
 export type FieldValue = Readonly<Pick<FieldSlot, "name" | "value">>;
 
@@ -27,8 +26,6 @@ export interface StateMembrane {
   rollback(): void;
   /** Returns a field's value without recording a read. The caller must not modify it. */
   peek(field: string): unknown;
-  /** Returns a read-only view of the instance between two activations. */
-  inspect(id: string): object;
   /** False if the volatile state is untracked, so that {@link rollback} cannot restore it. */
   readonly canUndo: boolean;
   /**
@@ -97,8 +94,8 @@ export type DeletionChecks = Map<string, () => void>;
 
 /** The part of `StateTracker` to which views report. */
 export interface ViewTracker {
-  readonly observer: StateObserver | undefined;
-  /** True if a deployment leaves this state untracked. Its views must then permit whatever the containers do. */
+  readonly listener?: AccessListener | undefined;
+  /** True if only the listener needs views. They must then permit whatever the containers do. */
   readonly isOnlyObserved: boolean;
   readonly hasFixedProperties: boolean;
   readonly changes: Change[];
@@ -108,10 +105,41 @@ export interface ViewTracker {
   recordOverlay(collection: OverlaidCollection): void;
   expose(value: unknown, holder: object, key: CellStep, location?: RestrictedLocation): unknown;
   adopt(value: unknown, holder: object, key: CellStep): unknown;
-  putsBack(previous: unknown, next: unknown, holder: object, key: CellStep): boolean;
-  noteHolder(value: object, holder: object, key: CellStep): void;
-  noteRead(container: object, key: CellStep, value: unknown): void;
-  noteWrite(container: object, key: CellStep, value: unknown): void;
+}
+
+/** A key, index or property name. */
+export type CellStep = string | number | bigint | boolean | null | undefined;
+
+/**
+ * The aspect of a cell that an access touches.
+ *
+ * - `value`: the value at the path, as in `map.get(k)`, `set.has(x)`, a field or a property.
+ * - `size`: the number of entries of the collection at the path.
+ * - `order`: the sequence of its entries. Iteration reads it; insertion, deletion and `clear` write it.
+ */
+export type CellAspect = "value" | "size" | "order";
+
+/** The hooks through which the simulator sees each access to tracked state. A deployment has no listener. */
+export interface AccessListener {
+  /** Records that `holder`, which may be a field, stores a container under a key. */
+  noteHolder(container: object, holder: object, key: CellStep): void;
+  noteField(name: string, value: unknown): void;
+  noteRead(container: object, key: unknown, value: unknown): void;
+  noteWrite(container: object, key: unknown, value: unknown): void;
+  /** Reports an assignment to a field, or to an entry that exists. */
+  noteStore(previous: unknown, next: unknown, holder: object, key: unknown): void;
+  /** Reports an added or deleted entry. */
+  noteEntry(container: object, key: unknown, value: unknown, size: number): void;
+  /** These two concern a container's size or order, or the content of a byte array or a date. */
   noteReadOf(container: object, aspect: CellAspect, value: unknown): void;
   noteWriteOf(container: object, aspect: CellAspect, value: unknown, commutes: boolean): void;
+  /** Ends an activation. The byte arrays of one that commits may have changed. */
+  finish(bytes?: StateActivity["bytes"]): void;
+  /** Creates the view of a record or an array that {@link ViewTracker.isOnlyObserved}. */
+  createView<T extends object>(raw: T, traps: ViewTraps<T>, tracker: ViewTracker): T;
 }
+
+/** The traps that report accesses. They ignore their target. */
+export type ViewTraps<T extends object> = Required<
+  Pick<ProxyHandler<T>, "get" | "set" | "has" | "ownKeys" | "getOwnPropertyDescriptor" | "deleteProperty">
+>;

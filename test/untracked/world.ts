@@ -1,7 +1,7 @@
 /** Runs the hosts of a deployment under a seeded schedule, and records everything that they do. */
 import { replayFields } from "../../runtime/parts/durable/durability/durableReplay.ts";
-import { ComponentHost } from "../../runtime/host/componentHost.ts";
-import { ALL_PARTS } from "../../runtime/embedded/allParts.ts";
+import type { ComponentHost } from "../../runtime/host/componentHost.ts";
+import { createHost } from "../support/observedHost.ts";
 import { originals, rawOf } from "../../runtime/state/membraneViews.ts";
 import type { Deployment } from "../../runtime/system/deployment.ts";
 import { describeError } from "../../runtime/system/errors.ts";
@@ -129,8 +129,7 @@ export class World {
     this.#logs.set(instance.number, log);
     const timerOf = (handler: string, key: string | undefined): string =>
       JSON.stringify([instance.number, handler, key]);
-    const host: ComponentHost = new ComponentHost({
-      parts: ALL_PARTS,
+    const host: ComponentHost = createHost({
       deployment: this.deployment,
       instance,
       incarnation: this.#incarnation,

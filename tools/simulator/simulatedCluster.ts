@@ -9,12 +9,14 @@ import {
   type Message,
   type OwnershipError,
   resumptionOf,
-  ALL_PARTS,
   isChannelControl,
 } from "../../runtime/index.ts";
 import { changesOf, withoutIdleWrites, type Access } from "./trace/access.ts";
 import { permutableOrders } from "./keyOrders.ts";
 import { inOwnProcess } from "./loadedCode.ts";
+import { ExactOwnership } from "./observe/exactOwnership.ts";
+import { inspectHost } from "./observe/inspectState.ts";
+import { observedParts } from "./observe/observedParts.ts";
 import { Recorder } from "./trace/recorder.ts";
 import { PASS_THROUGH, type Interceptor } from "./interceptor.ts";
 import { takeDeferredCall } from "./host/deferredCalls.ts";
@@ -205,6 +207,11 @@ export class SimulatedCluster<Owner> {
     return this.#released;
   }
 
+  /** Returns a read-only view of an instance between activations. */
+  inspect(instance: DeployedInstance): object {
+    return inspectHost(this.#deployment, this.hostOf(instance));
+  }
+
   /** Returns the host of an instance's current process. Only {@link perform} may make it run a handler. */
   hostOf(instance: DeployedInstance): ComponentHost {
     return this.#slotOf(instance).current.host;
@@ -324,14 +331,14 @@ export class SimulatedCluster<Owner> {
       if (resumptionOf(timer.handler) !== undefined) this.continuing.add(instance);
       this.#recorder.timer(instance, timer, "write", change);
     });
+    const isExternal = this.#deployment.roles.get(instance.role)?.external === true;
     const create = (): ComponentHost =>
       new ComponentHost({
-        parts: ALL_PARTS,
+        parts: observedParts(isExternal ? undefined : this.#recorder.observerFor(instance)),
         inputs: this.#inputs,
         onCrash: ({ message }) => this.crashes.push(message),
         deployment: simulatePort(inOwnProcess(this.#deployment, instance), instance),
         instance,
-        observer: this.#recorder.observerFor(instance),
         storage: () => storage,
         clock,
         incarnation,
@@ -346,8 +353,7 @@ export class SimulatedCluster<Owner> {
         },
         onFailure: ({ error, isRolledBack, isAnswered, handler }) =>
           (this.#failure ??= { error, isRolledBack, ...(isAnswered && !isRolledBack && { request: handler }) }),
-        comparesRoutingKeys: true,
-        tracksAll: true,
+        Ownership: ExactOwnership,
         callerAdvances: true,
         onViolation: (error) => {
           this.#failure = { error, isRolledBack: true };

@@ -167,7 +167,7 @@ class Simulation {
 
   run(): SimulatedRun {
     for (; this.#now < this.#maxSteps && this.#cluster.violation === undefined; this.#now++) {
-      this.#watch?.(this.#now, this.#deployment, (instance) => this.#cluster.hostOf(instance).inspect());
+      this.#watch?.(this.#now, this.#deployment, (instance) => this.#cluster.inspect(instance));
       if (this.#now === LONG_STEPS && this.#deployment.system.generated?.style === "long") this.#external.retire();
       const move = this.#longTurns?.next ?? this.#injectAndChoose();
       if (move === undefined) return this.#summary(true);

@@ -6,7 +6,6 @@
  */
 import type { HostScope } from "../scope/hostScope.ts";
 import type { InitialTimers } from "../scope/initialTimers.ts";
-import type { StateObserver } from "../../state/stateObserver.ts";
 import type { DeployedAsk, Deployment } from "../../system/deployment.ts";
 import type { MessageSender } from "../../system/references.ts";
 import type { DeployedInstance, LogicalAddress } from "../../wire/address.ts";
@@ -127,9 +126,17 @@ export interface ContinuationScheduler {
   receiveReply(message: string, reply: Message): void;
 }
 
+/** The hooks through which the simulator follows continuations. A deployment has no listener. */
+export interface OriginListener {
+  /** An activation uses the promises or the locals that the activation of this name has created. */
+  onVisit(name: string, isInitial: boolean): void;
+  /** A continuation of `handler` runs next or, without one, the code of the running activation again. */
+  onResume(handler: string | undefined): void;
+}
+
 export interface SchedulerOptions {
   readonly scope: HostScope;
-  readonly observer: StateObserver | undefined;
+  readonly listener?: OriginListener;
   readonly open?: OpenHandlers | undefined;
   /** Returns a function that makes the host treat the running code as that of the current activation again. */
   readonly save: () => () => void;

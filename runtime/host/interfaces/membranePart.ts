@@ -1,12 +1,11 @@
 /**
- * The interface to the optional part that gives handlers views of their state, for a log, an observer or a loan.
+ * The interface to the optional part that gives handlers views of their state, for a log or a loan.
  *
  * A protocol needs it for `@Durable() rows = new Map()`. In `this.rows.get(m.id).count++`, the views tell the log which
  * entry has changed, and allow the write to be undone. The host has only these types.
  */
 import type { FieldSlot } from "../../state/changes.ts";
-import type { RestrictedLocation, StateGuard, StateMembrane } from "../../state/membrane.ts";
-import type { StateObserver } from "../../state/stateObserver.ts";
+import type { AccessListener, RestrictedLocation, StateGuard, StateMembrane } from "../../state/membrane.ts";
 import type { ContinuationScheduler } from "./asyncPart.ts";
 import type { ActivationLog } from "./durablePart.ts";
 
@@ -16,7 +15,7 @@ export interface MembranePart {
 }
 
 export interface MembraneOptions {
-  readonly observer?: StateObserver | undefined;
+  readonly listener?: AccessListener | undefined;
   readonly guard?: StateGuard | undefined;
   /**
    * Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance.
@@ -30,8 +29,6 @@ export interface MembraneOptions {
   readonly isolated?: readonly string[] | undefined;
   /** See `RoleSchema.foreign`. */
   readonly foreign?: boolean | undefined;
-  /** Tracks state that a deployment would not. */
-  readonly tracksAll?: boolean | undefined;
   /** Tracks all state, so that the host can undo any activation. */
   readonly undoesFaults?: boolean;
   /** Tracks the durable fields, if there are any. */

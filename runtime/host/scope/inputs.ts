@@ -20,7 +20,7 @@ export interface InputValues {
   readonly bytes: Uint8Array;
   /** Identifies a timer or a request among those of all incarnations of an instance. */
   readonly name: string;
-  /** Identifies a suspended activation for an observer. */
+  /** Identifies a suspended activation for the simulator. */
   readonly origin: string;
 }
 

@@ -73,12 +73,6 @@ export interface Alarm {
   readonly isAwaitedAtExit?: () => boolean;
 }
 
-/** The name under which the observer sees continuations. No field can have it. */
-export const CONTINUATIONS = "#continuations";
-/**
- * The same for the promises of the constructor. One cell stands for all of them, although each instance has its own.
- */
-export const INITIAL_PROMISES = "#constructor";
 /** A handler gets a warning once this many of its activations have each compared more containers than `SLOW_WORK`. */
 const SLOW_ACTIVATIONS = 20;
 const SLOW_WORK = 500;
@@ -148,7 +142,7 @@ export class Continuations {
   }
 
   /**
-   * Records an access to the promises or the locals of an origin. The observer sees all of them as one cell.
+   * Records an access to the promises or the locals of an origin.
    *
    * @returns true if they are older than the running activation, so that a rollback must restore them.
    */
@@ -357,7 +351,7 @@ export class Continuations {
     this.#origin = origin;
     this.#scope.resume(origin.handler, origin.inherited, origin.cause);
     origin.restore?.();
-    this.#options.observer?.onResume?.(origin.createdIn === this.#scope.activation ? undefined : origin.handler);
+    this.#options.listener?.onResume(origin.createdIn === this.#scope.activation ? undefined : origin.handler);
     const resumes = origin.ranIn !== this.#scope.activation;
     if (resumes) {
       this.hasResumed = true;
@@ -390,14 +384,8 @@ export class Continuations {
   }
 
   #report(origin: OriginActivation): void {
-    const { observer } = this.#options;
     this.isUsed = true;
-    if (observer === undefined) return;
-    const path = {
-      field: origin.name === origin.handler ? INITIAL_PROMISES : CONTINUATIONS,
-      keys: [(origin.name ??= this.inputs.name("origin"))],
-    };
-    observer.onRead(path, "value", "suspended");
-    observer.onWrite(path, "value", [], false);
+    const isInitial = origin.name === origin.handler;
+    this.#options.listener?.onVisit((origin.name ??= this.inputs.name("origin")), isInitial);
   }
 }

@@ -7,10 +7,9 @@ import { isBound } from "../../../decorators/binding.ts";
 import { OPAQUE } from "../../../decorators/ambient.ts";
 import { isMap, isOfClass, VIEWED } from "../../wire/codec/plainData.ts";
 import { declaredPrototypeOf, interceptLateProperties } from "./lateProperties.ts";
-import type { DeletionChecks, RestrictedLocation, ViewTracker } from "../../state/membrane.ts";
+import type { CellStep, DeletionChecks, RestrictedLocation, ViewTracker } from "../../state/membrane.ts";
 import { forgetView, inheritsFrom, originals, rawOf, rememberView } from "../../state/membraneViews.ts";
 import { printable } from "../../state/plainView.ts";
-import type { CellStep } from "../../state/stateObserver.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import type { RawRecord } from "../../state/properties.ts";
 import { dataEntries, reachesMutable } from "../../state/walkReferences.ts";
@@ -119,8 +118,8 @@ export function anchorInitial(slots: readonly { readonly name: string; value: un
       forgetView(known.raw);
     }
     const raw = known?.raw ?? (isOfClass(value) && canAnchor(value) ? anchor(value, tracker, true) : value);
-    // A closure reaches the instance without a path, so the observer must know the path beforehand.
-    tracker.noteHolder(raw, holder, key);
+    // A closure reaches the instance without a path, so the listener must know the path beforehand.
+    tracker.listener?.noteHolder(raw, holder, key);
     seen.add(raw);
     return raw;
   };

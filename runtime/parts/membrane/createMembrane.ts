@@ -1,6 +1,6 @@
 /**
- * The membrane sits between a handler and its node's state. It rolls back an activation after a fault, and reports
- * reads and writes to an optional observer.
+ * The membrane sits between a handler and its node's state. It tells the log what an activation has changed, and
+ * rolls that back after a fault.
  *
  * Fields become accessors on the instance itself, so closures that captured `this` use them too. Handlers receive views
  * of containers: a wrapper class for a Map or Set, and a Proxy for a record or array. A container that a handler
@@ -21,7 +21,6 @@ import { ENTRIES } from "../../../decorators/ambient.ts";
 import { BOUND, type RoleClass } from "../../../decorators/binding.ts";
 import { containerOf } from "../../../decorators/lattice.ts";
 import { describeDurableClasses } from "../../../decorators/markers.ts";
-import { inspectState } from "../../host/inspectState.ts";
 import { plainState, stateOf } from "../../host/plainState.ts";
 import type { MembraneOptions } from "../../host/interfaces/membranePart.ts";
 import { memberOf, partOf } from "../../wire/routing/fieldPaths.ts";
@@ -37,9 +36,6 @@ import { installDormantField, installField, installLateFields } from "./membrane
 import { StateTracker } from "./membraneTracker.ts";
 import { hasFixedProperty } from "./trackedRecord.ts";
 
-/** The one cell that stands for untracked state. */
-const VOLATILE_STATE = { field: "(volatile state)", keys: [] };
-
 /**
  * Wraps the state of a constructed role or component. State is every own property, except for the functions and
  * topology bindings that no handler has replaced. Afterwards the instance must be accessed only through the membrane.
@@ -48,8 +44,7 @@ const VOLATILE_STATE = { field: "(volatile state)", keys: [] };
  * it could not be undone.
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
-  const { observer, guard, durable } = options;
-  const tracker = new StateTracker(observer, guard);
+  const { listener, guard, durable } = options;
   const initial = new Map<string, unknown>(
     Reflect.ownKeys(instance).map((name) => [String(name), Object.getOwnPropertyDescriptor(instance, name)?.value]),
   );
@@ -57,8 +52,11 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const primitives = options.primitives?.filter((name) => !(ENTRIES in Object(initial.get(name))));
   const mayLogObjects = primitives === undefined || durable?.state.names.some((name) => !primitives.includes(name));
   const needsViews = options.undoesFaults === true || mayLogObjects === true;
-  tracker.isTracked = needsViews || options.tracksAll === true || observer !== undefined;
-  tracker.isOnlyObserved = observer !== undefined && !needsViews;
+  const isOnlyObserved = listener !== undefined && !needsViews;
+  if (!needsViews && !isOnlyObserved && durable === undefined) return plainState(instance, guard);
+  const tracker = new StateTracker(guard, listener);
+  tracker.isTracked = needsViews || isOnlyObserved;
+  tracker.isOnlyObserved = isOnlyObserved;
   tracker.instance = instance;
   if (durable !== undefined && mayLogObjects === true) refuseNativePrivates(instance);
   const tracksVolatile = tracker.isTracked && options.foreign !== true;
@@ -97,16 +95,14 @@ function connectLog(
 }
 
 function trackDurableFields(instance: object, tracker: StateTracker, options: MembraneOptions): StateMembrane {
-  const { guard, durable, observer } = options;
+  const { guard, durable } = options;
   durable?.state.watch(tracker);
-  const plain = plainState(instance, options, tracker.slots);
+  const plain = plainState(instance, guard, tracker.slots);
   return {
     ...plain,
     begin: () => {
       tracker.begin();
       plain.begin();
-      // Any activation may change the volatile state, so the verifier must keep the order of all.
-      observer?.onWrite(VOLATILE_STATE, "value", undefined, false);
     },
     conclude: () => {
       tracker.conclude();
@@ -146,7 +142,6 @@ function trackAllFields(
     anchorInitial(slots, tracker);
     for (const { name, value } of slots) restrictHelpers(value, guard?.field(name));
   }
-  if (tracker.observer !== undefined) tracker.findHelpers();
   installLateFields(instance, tracker);
   const overlaps = durable?.state.watch(tracker);
   const held = continuations && (continuations.held = new HeldState(tracker, durable?.state));
@@ -169,7 +164,6 @@ function trackAllFields(
       guard?.conclude(tracker);
     },
     peek: (field) => containerOf(partOf(tracker.slots.get(memberOf(field))?.value, field)),
-    inspect: (id) => inspectState(instance, tracker.slots, id, isolated),
     canUndo: true,
     hasUsedEntry: () => (tracker.entries?.used.size ?? 0) > 0 || held?.hasRemovedEntry() === true,
     closeRecords: () => tracker.closeRecords(),

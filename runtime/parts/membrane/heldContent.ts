@@ -1,7 +1,6 @@
 /** Finds the changes to a container without a view, by comparing its content. */
 import type { Change, ChangeListener, RawCollection } from "../../state/changes.ts";
-import type { StateTracker } from "./membraneTracker.ts";
-import type { CellStep } from "../../state/stateObserver.ts";
+import type { AccessListener } from "../../state/membrane.ts";
 import { isFrozenCollection } from "../../wire/codec/frozenCollections.ts";
 import { define, isNumeral, type RawRecord } from "../../state/properties.ts";
 import { isMap, isSet, isCollection } from "../../wire/codec/plainData.ts";
@@ -58,19 +57,19 @@ export class Replaced implements Change {
   }
 
   /** Reports the writes as the container's view would have. */
-  observe(tracker: StateTracker): void {
+  observe(listener: AccessListener): void {
     const { container, before } = this;
-    if (isDate(container)) return tracker.noteWriteOf(container, "value", container, false);
+    if (isDate(container)) return listener.noteWriteOf(container, "value", container, false);
     const isArray = Array.isArray(container);
     for (const key of new Set([...this.#removed, ...this.#written])) {
       if (isArray && key === "length") {
-        tracker.noteWriteOf(container, "size", container.length, false);
+        listener.noteWriteOf(container, "size", container.length, false);
         continue;
       }
-      tracker.noteWrite(container, key as CellStep, this.#after.get(key));
+      listener.noteWrite(container, key, this.#after.get(key));
       if (isArray || (before.has(key) && !this.#removed.includes(key))) continue;
-      tracker.noteWriteOf(container, "size", this.#after.size, true);
-      tracker.noteWriteOf(container, "order", key, false);
+      listener.noteWriteOf(container, "size", this.#after.size, true);
+      listener.noteWriteOf(container, "order", key, false);
     }
   }
 }

@@ -14,7 +14,7 @@ import type { StateTracker } from "./membraneTracker.ts";
 import { replaceKeys } from "./membraneSettle.ts";
 import { keyOf, rawOf, viewOf } from "../../state/membraneViews.ts";
 import { forgetNameLists } from "./trackedRecord.ts";
-import type { CellStep } from "../../state/stateObserver.ts";
+import type { CellStep } from "../../state/membrane.ts";
 import { needsAnchor } from "./anchoredInstance.ts";
 import { childrenOf, mayCapture } from "../../state/walkReferences.ts";
 import { isFrozenCollection } from "../../wire/codec/frozenCollections.ts";
@@ -45,7 +45,7 @@ export class HeldState implements HeldValues {
   #revived: SuspendedActivation | undefined;
   /** True if the running activation has run the code of any such holder. */
   #hasRevived = false;
-  /** A continuation is never rolled back, so its changes matter only to a log or an observer. */
+  /** A continuation is never rolled back, so its changes matter only to a log or a listener. */
   readonly #needsChanges: boolean;
   readonly #shared = new SharedValues({
     isState: (container) => this.#isState(container),
@@ -63,7 +63,7 @@ export class HeldState implements HeldValues {
   constructor(tracker: StateTracker, log?: ContainerLog) {
     this.#log = log;
     this.#tracker = tracker;
-    this.#needsChanges = tracker.observer !== undefined || log !== undefined;
+    this.#needsChanges = tracker.listener !== undefined || log !== undefined;
   }
 
   begin(): void {
@@ -115,9 +115,9 @@ export class HeldState implements HeldValues {
       const owner = this.#pins.get(container)?.owner;
       return (owner === undefined || leaderOf(owner) !== leader) && seen.add(container);
     });
-    const { observer, exposed, fresh } = this.#tracker;
+    const { listener, exposed, fresh } = this.#tracker;
     const holdsMany = leader.idle !== undefined || seen.size > FEW_HELD;
-    if (holdsMany && observer === undefined && !this.#hasRevived) {
+    if (holdsMany && listener === undefined && !this.#hasRevived) {
       this.#hasIdle = true;
       const unused = [...seen].filter((container) => exposed.get(container) === undefined && !fresh.has(container));
       leader.held = [];
@@ -203,11 +203,12 @@ export class HeldState implements HeldValues {
       return isSame && order.next().done === true ? [] : [new Replaced(container, before)];
     });
     for (const change of changes) tracker.record(change);
-    if (tracker.observer === undefined) return;
+    const { listener } = tracker;
+    if (listener === undefined) return;
     // Any entry may have been read.
     for (const [container, before] of watched)
-      for (const [key, value] of before) tracker.noteRead(container, key as CellStep, value);
-    for (const change of changes) change.observe(tracker);
+      for (const [key, value] of before) listener.noteRead(container, key, value);
+    for (const change of changes) change.observe(listener);
   }
 
   /**
@@ -303,7 +304,7 @@ export class HeldState implements HeldValues {
         tracker.hasStoredCode ||= mayHideLocals(key) || mayHideLocals(value);
         if (isContainer(key) && tracker.exposed.get(key) === undefined) stored.add(key);
         if (!isContainer(value) || tracker.exposed.get(value) !== undefined || tracker.isFrozenData(value)) continue;
-        tracker.noteHolder(value, container, key as CellStep);
+        tracker.listener?.noteHolder(value, container, key as CellStep);
         stored.add(value);
       }
     }
@@ -311,17 +312,17 @@ export class HeldState implements HeldValues {
     this.#hasIdle = false;
     tracker.exposed.forEach(pin);
     for (const bytes of tracker.bytes.keys()) pin(bytes, bytes);
-    // A timer of an entry changes it without passing its Map. A fault there is fatal anyway, so only an observer cares.
-    if (tracker.entries !== undefined && tracker.observer !== undefined)
+    // A timer of an entry changes it without passing its Map. A fault there is fatal anyway, so only a listener cares.
+    if (tracker.entries !== undefined && tracker.listener !== undefined)
       for (const holder of ran) holder.entries = [...tracker.entries.used];
     if (tracker.hasStoredCode) for (const holder of ran) holder.storesCode = true;
     tracker.hasStoredCode = false;
   }
 
-  /** Tests whether a timer can run apart from its creator. An observer orders the two by their common origin. */
+  /** Tests whether a timer can run apart from its creator. The verifier orders the two by their common origin. */
   mayDetach(creator: SuspendedActivation, captures: Captures): boolean {
-    const { observer, instance } = this.#tracker;
-    return observer === undefined && creator.storesCode !== true && holdsNothing(captures, instance);
+    const { listener, instance } = this.#tracker;
+    return listener === undefined && creator.storesCode !== true && holdsNothing(captures, instance);
   }
 
   /** Tests whether code must receive some child of a container in another form than the state holds. */

@@ -51,7 +51,7 @@ function defineField(instance: object, name: string, tracker: StateTracker, acce
 function track(slot: FieldSlot, tracker: StateTracker): Accessor {
   const { name } = slot;
   tracker.slots.set(name, slot);
-  const { observer } = tracker;
+  const { listener } = tracker;
   const location = tracker.guard?.field(name);
   const restricted = location?.read === undefined ? undefined : location;
   // Most fields always hold the same collection, so its view is cached.
@@ -60,14 +60,14 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
   const expose = (container: object): unknown => {
     const exposed = tracker.expose(container, slot, undefined, location);
     const isPermanent = !tracker.isTracked || exposed === quickViewOf(container) || isLattice(container);
-    if (tracker.observer === undefined && isPermanent) [viewed, view] = [container, exposed];
+    if (listener === undefined && isPermanent) [viewed, view] = [container, exposed];
     return exposed;
   };
   return {
     get: () => {
       restricted?.read?.(slot.value);
       const current = slot.value;
-      observer?.onRead({ field: name, keys: [] }, "value", current);
+      listener?.noteField(name, current);
       if (typeof current !== "object" || current === null) return current;
       return current === viewed ? view : expose(current);
     },
@@ -95,8 +95,7 @@ function assign(slot: FieldSlot, next: unknown, tracker: StateTracker): void {
     tracker.record(new FieldChange(slot, previous));
     slot.value = next;
   }
-  if (tracker.observer !== undefined && !tracker.putsBack(previous, next, slot, undefined))
-    tracker.observer.onWrite({ field: slot.name, keys: [] }, "value", next, false);
+  tracker.listener?.noteStore(previous, next, slot, undefined);
 }
 
 /**
@@ -107,7 +106,7 @@ export function installLateFields(instance: object, tracker: StateTracker): void
   interceptLateProperties(instance, {
     read: (name) => {
       tracker.guard?.field(name)?.read?.();
-      tracker.observer?.onRead({ field: name, keys: [] }, "value", undefined);
+      tracker.listener?.noteField(name, undefined);
     },
     add: (name, inherited) => installField(instance, name, inherited, tracker),
   });

@@ -4,5 +4,5 @@ import { StateTracker } from "./membraneTracker.ts";
 
 export const membranePart: MembranePart = {
   createMembrane,
-  createLoanViews: () => Object.assign(new StateTracker(undefined), { isTracked: false }),
+  createLoanViews: () => Object.assign(new StateTracker(), { isTracked: false }),
 };

@@ -1,5 +1,5 @@
 /** Incorporates the containers that an activation created into the state. */
-import type { CellStep } from "../../state/stateObserver.ts";
+import type { CellStep } from "../../state/membrane.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import { isMap, isSet, VIEWED, isObject } from "../../wire/codec/plainData.ts";
 import { isEntry } from "../../state/isolatedEntries.ts";

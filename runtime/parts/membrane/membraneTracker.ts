@@ -1,4 +1,4 @@
-/** Maintains the undo log and the container views of one instance, and reports accesses to its observer. */
+/** Maintains the undo log and the container views of one instance. */
 import { isProxy } from "node:util/types";
 import { isBound } from "../../../decorators/binding.ts";
 import { INTL_CLASSES } from "../../../decorators/constants.ts";
@@ -8,8 +8,15 @@ import { bytesOf } from "../../wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
 import { type Change, FieldSlot, type OverlaidCollection, type RawCollection } from "../../state/changes.ts";
 import type { IsolatedEntries } from "../../state/isolatedEntries.ts";
-import type { DeletionChecks, RestrictedLocation, StateGuard, TrackedState } from "../../state/membrane.ts";
-import { pathsTo, replaceIn, stillHolds, type ParentLink } from "./membranePaths.ts";
+import type {
+  AccessListener,
+  CellStep,
+  DeletionChecks,
+  RestrictedLocation,
+  StateGuard,
+  TrackedState,
+} from "../../state/membrane.ts";
+import { replaceIn, type ParentLink } from "./parentLinks.ts";
 import { settle, settleKeys } from "./membraneSettle.ts";
 import {
   isImmutable,
@@ -23,7 +30,6 @@ import {
   viewOf,
 } from "../../state/membraneViews.ts";
 import { OpenRecords } from "./openRecords.ts";
-import type { CellAspect, CellPath, CellStep, StateObserver } from "../../state/stateObserver.ts";
 import { TrackedArray } from "./trackedArray.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
@@ -92,33 +98,12 @@ export class StateTracker implements TrackedState {
   private readonly dates = new Map<Date, number>();
   readonly fieldDeletions: DeletionChecks = new Map();
   readonly deletions = { always: new Set<DeletionChecks>(), once: new Set<DeletionChecks>() };
-  private readonly holders = new WeakMap<object, ParentLink[]>();
-  /** The shortest paths of the initial instances of classes that a field, or another such instance, holds. */
-  private readonly helpers = new Map<object, ParentLink>();
-  /** How often this activation has reached or stored a container through each holder. Only an observer needs that. */
-  private readonly usedHolders = new Map<ParentLink, number>();
-  /** The containers for which the observer has seen a write. */
-  private readonly written = new WeakSet<object>();
   private readonly latticeContents = new WeakSet<object>();
 
   constructor(
-    readonly observer: StateObserver | undefined,
     readonly guard?: StateGuard,
+    readonly listener?: AccessListener,
   ) {}
-
-  /** Finds the helper objects in the initial state. Only an observer needs them. */
-  findHelpers(): void {
-    const add = (value: unknown, holder: object, key: CellStep): void => {
-      if (typeof value !== "object" || value === null) return;
-      if (isBound(value) || !isOfClass(value)) return;
-      if (!this.helpers.has(value)) this.helpers.set(value, { holder, key });
-      this.noteHolder(value, holder, key);
-    };
-    for (const slot of this.slots.values()) add(slot.value, slot, undefined);
-    for (const helper of this.helpers.keys())
-      for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(helper)))
-        add(value, helper, name);
-  }
 
   /** True if nothing awaits a check, a commit or a rollback, as after most activations of an untracked instance. */
   private get isUnused(): boolean {
@@ -171,7 +156,7 @@ export class StateTracker implements TrackedState {
       if (Object.is(date.getTime(), time)) continue;
       this.record({ undo: () => date.setTime(time), report: (to) => to.entry(date, TIME) });
       this.dates.set(date, date.getTime());
-      if (this.observer !== undefined) this.noteWriteOf(date, "value", date, false);
+      this.listener?.noteWriteOf(date, "value", date, false);
     }
   }
 
@@ -194,7 +179,7 @@ export class StateTracker implements TrackedState {
   expose(value: unknown, holder: object, key: CellStep, location?: RestrictedLocation): unknown {
     if (typeof value !== "object" || value === null) return value;
     if (!this.isTracked) return this.exposeUntracked(value, holder, location);
-    if (this.observer !== undefined) this.noteHolder(value, holder, key);
+    this.listener?.noteHolder(value, holder, key);
     if (this.entries?.claim(value, holder) === true) return this.useEntry(value);
     if (this.fresh.size !== 0 && this.fresh.has(value)) return this.exposeFresh(value);
     if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
@@ -207,7 +192,7 @@ export class StateTracker implements TrackedState {
   /** Records that the running code may change an isolated entry. */
   useEntry(entry: object): object {
     this.entries?.used.add(entry);
-    if (this.observer !== undefined) this.noteWriteOf(entry, "value", entry, false);
+    this.listener?.noteWriteOf(entry, "value", entry, false);
     return entry;
   }
 
@@ -252,14 +237,14 @@ export class StateTracker implements TrackedState {
 
   /** Tests for frozen durable data that needs no view, and so is identical to what a package has kept. */
   isFrozenData(container: object): boolean {
-    return this.observer === undefined && this.frozen?.has(container) === true && !isCollection(container);
+    return this.listener === undefined && this.frozen?.has(container) === true && !isCollection(container);
   }
 
   /** Exposes a container that has no view in this activation yet. */
   private exposeOther(value: object, holder: object, key: CellStep): unknown {
-    if (this.isFrozenData(value) || (this.observer === undefined && isImmutable(value))) return value;
+    if (this.isFrozenData(value) || (this.listener === undefined && isImmutable(value))) return value;
     if (isPlainRecord(value)) {
-      const mayOpenRecords = this.opensRecords && !this.hasFixedProperties && this.observer === undefined;
+      const mayOpenRecords = this.opensRecords && !this.hasFixedProperties && this.listener === undefined;
       // A lattice retains the view of its content across activations, so that record cannot be opened.
       const isOpen = mayOpenRecords && !isLattice(holder) && this.opened.open(value, this);
       return this.exposed.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
@@ -285,7 +270,7 @@ export class StateTracker implements TrackedState {
       this.checkPlacement(value, holder);
       return value;
     }
-    this.noteHolder(value, holder, key); // a continuation may change it without having received it from the membrane
+    this.listener?.noteHolder(value, holder, key); // a continuation may change it without having received it from the membrane
     this.fresh.add(this.exposeFresh(value));
     if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
       this.storedInstances.push({ holder, key, value });
@@ -294,7 +279,7 @@ export class StateTracker implements TrackedState {
 
   /** Stores an entry, or a new Map of entries. Neither counts as fresh, because the commit must not search it. */
   private adoptIsolated(value: object, holder: object, key: CellStep): object {
-    this.noteHolder(value, holder, key);
+    this.listener?.noteHolder(value, holder, key);
     if (this.entries?.claim(value, holder) === true) this.entries.used.add(value);
     return value;
   }
@@ -302,7 +287,7 @@ export class StateTracker implements TrackedState {
   /** Unwraps `value` and records `holder` as its parent. Returns undefined if the value is not yet in the state. */
   reclaim(value: object, holder: object, key: CellStep): object | undefined {
     const raw = rawOf(value) ?? (this.isOpen(value) ? value : undefined);
-    if (raw !== undefined) this.noteHolder(raw, holder, key);
+    if (raw !== undefined) this.listener?.noteHolder(raw, holder, key);
     return raw;
   }
 
@@ -311,60 +296,13 @@ export class StateTracker implements TrackedState {
     return this.exposed.get(value) === value;
   }
 
-  /**
-   * Returns the paths at which a read counts. A constant may be stored under many keys, and reading it under one says
-   * nothing about the others. If a continuation holds it, the activation that obtained it has reported the read of its
-   * entry.
-   */
-  private pathsRead(container: object): readonly CellPath[] {
-    return this.pathsObserved(container, this.written.has(container) ? undefined : this.usedHolders);
-  }
-
-  /** Names a helper object by its shortest path, as the compiler does, whichever reference a handler has followed. */
-  private pathsObserved(container: object, used?: ReadonlyMap<ParentLink, number>): readonly CellPath[] {
-    return pathsTo(container, this.holders, (all, held) => {
-      const initialParent = this.helpers.get(held);
-      if (initialParent !== undefined && stillHolds(initialParent, held)) return [initialParent];
-      return used === undefined ? all : all.filter((parent) => used.has(parent));
-    });
-  }
-
-  private pathsWritten(container: object): readonly CellPath[] {
-    this.written.add(container);
-    return this.pathsObserved(container);
-  }
-
-  /** Reports a read of one entry. Callers first check that there is an observer. */
-  noteRead(container: object, key: CellStep, value: unknown): void {
-    for (const { field, keys } of this.pathsRead(container)) {
-      this.observer?.onRead({ field, keys: [...keys, key] }, "value", value);
-    }
-  }
-
-  /** Reports a write of one entry. Callers first check that there is an observer. */
-  noteWrite(container: object, key: CellStep, value: unknown): void {
-    for (const { field, keys } of this.pathsWritten(container)) {
-      this.observer?.onWrite({ field, keys: [...keys, key] }, "value", value, false);
-    }
-  }
-
-  /** Reports a read of a container's size or order, or of a byte array's content. */
-  noteReadOf(container: object, aspect: CellAspect, value: unknown): void {
-    for (const path of this.pathsRead(container)) this.observer?.onRead(path, aspect, value);
-  }
-
-  /** Reports a change to a container's size or order, or to a byte array's content. */
-  noteWriteOf(container: object, aspect: CellAspect, value: unknown, commutes: boolean): void {
-    for (const path of this.pathsWritten(container)) this.observer?.onWrite(path, aspect, value, commutes);
-  }
-
   commit(): void {
     if (this.isUnused) return;
     this.closeRecords();
     for (const collection of this.overlaid) collection.applyOverlay();
     if (this.fresh.size !== 0) settle(this.fresh.members, this);
     if (this.storedInstances.length !== 0) this.anchorStored();
-    if (this.observer !== undefined) this.noteChangedBytes();
+    this.listener?.finish(this.bytes);
     this.finish();
   }
 
@@ -372,7 +310,7 @@ export class StateTracker implements TrackedState {
   anchorNew(value: object, holder: object, key: CellStep): object | undefined {
     if (this.entries?.claim(value, holder) === true || !needsAnchor(value)) return undefined;
     const raw = anchor(value, this);
-    this.noteHolder(raw, holder, key);
+    this.listener?.noteHolder(raw, holder, key);
     return raw;
   }
 
@@ -409,7 +347,7 @@ export class StateTracker implements TrackedState {
     if (this.storedInstances.length !== 0) this.storedInstances.length = 0;
     this.exposed.clear();
     this.entries?.used.clear();
-    if (this.usedHolders.size !== 0) this.usedHolders.clear();
+    this.listener?.finish();
     this.opensRecords = true;
     this.patterns = undefined;
     if (this.bytes.size !== 0) this.bytes.clear();
@@ -476,51 +414,11 @@ export class StateTracker implements TrackedState {
 
   /** Saves the content of a typed array, whose writes no view can see. */
   exposeBytes(array: ArrayBufferView): ArrayBufferView {
-    if (this.observer !== undefined) this.noteReadOf(array, "value", array);
+    this.listener?.noteReadOf(array, "value", array);
     const bytes = bytesOf(array);
     if (!this.bytes.has(bytes)) this.bytes.set(bytes, new Uint8Array(bytes)); // `Buffer.slice` would not copy
     return array;
   }
-
-  private noteChangedBytes(): void {
-    for (const [bytes, before] of this.bytes) {
-      if (bytes.some((byte, index) => byte !== before[index])) this.noteWriteOf(bytes, "value", bytes, false);
-    }
-  }
-
-  /**
-   * Tests whether a store, which has adopted `next`, puts back the container that the activation has found in the cell.
-   * That is no write. Any other store is one, even of a constant that is already there: in another order, or on another
-   * replica, it would change the cell.
-   */
-  putsBack(previous: unknown, next: unknown, holder: object, step: CellStep): boolean {
-    if (typeof next !== "object" || next === null || previous !== next) return false;
-    const used = findHolder(this.holders.get(next), holder, step);
-    return used !== undefined && (this.usedHolders.get(used) ?? 0) > 1;
-  }
-
-  /** Records that `holder` stores a container under a key. */
-  noteHolder(value: object, holder: object, step: CellStep): void {
-    if (this.observer === undefined) return;
-    const key = keyIn(holder, step);
-    const known = this.holders.get(value);
-    const found = findHolder(known, holder, step);
-    const used = found ?? { holder, key };
-    // Only a write needs all holders.
-    if (known === undefined || isImmutable(value)) this.holders.set(value, [used]);
-    else if (found === undefined) known.push(used);
-    if (known !== undefined && known.length > (this.observer.maxHolders ?? Infinity)) known.splice(1, 1);
-    this.usedHolders.set(used, (this.usedHolders.get(used) ?? 0) + 1);
-  }
-}
-
-/** The indices of an array can shift, so they name no location. */
-function keyIn(holder: object, step: CellStep): CellStep {
-  return Array.isArray(holder) ? undefined : step;
-}
-
-function findHolder(known: readonly ParentLink[] | undefined, holder: object, step: CellStep): ParentLink | undefined {
-  return known?.find((other) => other.holder === holder && Object.is(other.key, keyIn(holder, step)));
 }
 
 /**

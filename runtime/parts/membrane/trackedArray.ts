@@ -3,7 +3,6 @@ import { VIEWED } from "../../wire/codec/plainData.ts";
 import type { Change, ChangeListener } from "../../state/changes.ts";
 import type { RestrictedLocation, ViewTracker } from "../../state/membrane.ts";
 import { inheritsFrom } from "../../state/membraneViews.ts";
-import { permissiveView } from "./permissiveView.ts";
 import { printable } from "../../state/plainView.ts";
 import { REFUSING_TRAPS, TrackedRecord } from "./trackedRecord.ts";
 import { indexOf, isNumeral, type RawRecord } from "../../state/properties.ts";
@@ -142,7 +141,9 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
 
   static proxyFor(raw: unknown[], tracker: ViewTracker, location?: RestrictedLocation): unknown[] {
     const traps = new TrackedArray(raw, tracker, location);
-    traps.proxy = tracker.isOnlyObserved ? permissiveView(raw, traps, tracker) : new Proxy(STAND_IN, traps);
+    traps.proxy =
+      (tracker.isOnlyObserved ? tracker.listener?.createView(raw, traps, tracker) : undefined) ??
+      new Proxy(STAND_IN, traps);
     return traps.proxy;
   }
 
@@ -152,7 +153,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (index >= 0) {
       const location = this.location?.entry(index, false);
       const value = raw[index];
-      if (tracker.observer !== undefined) tracker.noteRead(raw, index, value);
+      tracker.listener?.noteRead(raw, index, value);
       return tracker.expose(value, raw, index, location);
     }
     if (property === VIEWED) return inheritsFrom(view, this.proxy) ? undefined : raw;
@@ -170,7 +171,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
   has(_target: unknown[], property: string | symbol): boolean {
     const index = indexOf(property);
     if (index >= 0) this.location?.entry(index, false);
-    if (index >= 0 && this.tracker.observer !== undefined) this.tracker.noteRead(this.raw, index, this.raw[index]);
+    if (index >= 0) this.tracker.listener?.noteRead(this.raw, index, this.raw[index]);
     return Reflect.has(this.raw, property);
   }
 
@@ -204,8 +205,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     } else if (Object.isFrozen(raw)) {
       return false;
     }
-    if (tracker.observer !== undefined && !tracker.putsBack(before, next, raw, index))
-      tracker.noteWrite(raw, index, next);
+    tracker.listener?.noteStore(before, next, raw, index);
     if (raw.length !== length) this.noteLengthWrite(true);
     return true;
   }
@@ -214,13 +214,13 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     const { raw, tracker } = this;
     const index = indexOf(property);
     if (index >= 0) this.location?.entry(index, false)?.write();
-    if (index >= 0 && tracker.observer !== undefined) tracker.noteRead(raw, index, raw[index]);
+    if (index >= 0) tracker.listener?.noteRead(raw, index, raw[index]);
     if (property === "length" || !Object.hasOwn(raw, property)) return Reflect.deleteProperty(raw, property);
     if (index < 0) return this.writeNamed(property).deleteProperty({}, property);
     const change = new RangeChange(raw, index, index + 1);
     if (!Object.isExtensible(raw) || !Reflect.deleteProperty(raw, property)) return false;
     tracker.changes.push(change);
-    if (tracker.observer !== undefined) tracker.noteWrite(raw, index, undefined);
+    tracker.listener?.noteWrite(raw, index, undefined);
     return true;
   }
 
@@ -229,7 +229,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
    */
   splice(offset: number, count: number, values: readonly unknown[]): unknown[] | undefined {
     const { raw, tracker } = this;
-    const isObserved = tracker.observer !== undefined || this.location !== undefined;
+    const isObserved = tracker.listener !== undefined || this.location !== undefined;
     if (isObserved || !canSplice(raw, values) || !canMoveElements(raw)) return undefined;
     const start = spliceStart(raw, offset);
     const removed = raw.slice(start, start + Math.max(0, Math.trunc(count) || 0));
@@ -246,7 +246,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     const { raw, tracker } = this;
     const location = this.location?.entry(Number(name), false);
     const value: unknown = Reflect.get(raw, name);
-    if (tracker.observer !== undefined) tracker.noteRead(raw, name, value);
+    tracker.listener?.noteRead(raw, name, value);
     return tracker.expose(value, raw, name, location);
   }
 
@@ -280,15 +280,15 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     const isDone = Reflect.set(raw, "length", value);
     if (!isDone && raw.length === before) return false;
     tracker.changes.push(change);
-    if (tracker.observer === undefined) return isDone;
-    for (let index = raw.length; index < before; index++) tracker.noteWrite(raw, index, undefined);
+    if (tracker.listener === undefined) return isDone;
+    for (let index = raw.length; index < before; index++) tracker.listener.noteWrite(raw, index, undefined);
     this.noteLengthWrite(false);
     return isDone;
   }
 
   private noteLengthRead(): void {
     this.location?.whole();
-    if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "size", this.raw.length);
+    this.tracker.listener?.noteReadOf(this.raw, "size", this.raw.length);
   }
 
   /**
@@ -296,7 +296,7 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
    * not.
    */
   private noteLengthWrite(commutes: boolean): void {
-    if (this.tracker.observer !== undefined) this.tracker.noteWriteOf(this.raw, "size", this.raw.length, commutes);
+    this.tracker.listener?.noteWriteOf(this.raw, "size", this.raw.length, commutes);
   }
 }
 Object.assign(TrackedArray.prototype, REFUSING_TRAPS);

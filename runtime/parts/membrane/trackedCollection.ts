@@ -4,11 +4,10 @@ import { isFrozenCollection, frozenMap } from "../../wire/codec/frozenCollection
 import { VIEWED } from "../../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { OverlaidCollection, RawCollection } from "../../state/changes.ts";
-import type { RestrictedLocation, ViewTracker } from "../../state/membrane.ts";
+import type { CellStep, RestrictedLocation, ViewTracker } from "../../state/membrane.ts";
 import { keyOf } from "../../state/membraneViews.ts";
 import { addNewerMethods } from "../../state/newerMethods.ts";
 import { printable, unobservedView } from "../../state/plainView.ts";
-import type { CellStep } from "../../state/stateObserver.ts";
 
 /**
  * Buffers removals, and the insertions that follow them, until the activation commits. A Map cannot reinsert an entry
@@ -86,7 +85,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     this.#location = location;
   }
 
-  /** Reads an entry without notifying the observer. For a Set, it tells whether the key is a member. */
+  /** Reads an entry without notifying the listener. For a Set, it tells whether the key is a member. */
   abstract peek(key: unknown): unknown;
   protected abstract moveTail(tail: C): void;
 
@@ -98,7 +97,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
   get size(): number {
     this.location?.whole();
     const size = this.currentSize();
-    if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "size", size);
+    this.tracker.listener?.noteReadOf(this.raw, "size", size);
     return size;
   }
 
@@ -106,7 +105,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     const key = keyOf(given);
     this.location?.entry(key, false);
     const { tracker } = this;
-    if (tracker.observer !== undefined) tracker.noteRead(this.raw, key as CellStep, this.peek(key));
+    tracker.listener?.noteRead(this.raw, key, this.peek(key));
     return this.contains(key);
   }
 
@@ -116,10 +115,10 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     this.refuseIfReceived();
     const { tracker, raw } = this;
     const present = this.contains(key);
-    if (tracker.observer !== undefined) tracker.noteRead(raw, key as CellStep, this.peek(key));
+    tracker.listener?.noteRead(raw, key, this.peek(key));
     if (!present) return false;
     this.remove(key);
-    if (tracker.observer !== undefined) this.noteEntry(key, undefined);
+    this.noteEntry(key, undefined);
     return true;
   }
 
@@ -129,10 +128,9 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     const { tracker, raw } = this;
     const keys = this.currentKeys();
     for (const key of keys) this.remove(key);
-    if (tracker.observer === undefined) return;
-    for (const key of keys) tracker.noteWrite(raw, key as CellStep, undefined);
-    tracker.noteWriteOf(raw, "size", 0, false);
-    tracker.noteWriteOf(raw, "order", undefined, false);
+    for (const key of keys) tracker.listener?.noteWrite(raw, key, undefined);
+    tracker.listener?.noteWriteOf(raw, "size", 0, false);
+    tracker.listener?.noteWriteOf(raw, "order", undefined, false);
   }
 
   applyOverlay(): void {
@@ -166,7 +164,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     return overlay === undefined ? raw.size : raw.size - overlay.removed.size + overlay.tail.size;
   }
 
-  /** Lists the keys in order without notifying the observer. */
+  /** Lists the keys in order without notifying the listener. */
   currentKeys(): unknown[] {
     const { overlay, raw } = this;
     if (overlay === undefined) return [...raw.keys()];
@@ -180,18 +178,16 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   /** Reports an added or deleted entry. */
   protected noteEntry(key: unknown, value: unknown): void {
-    this.tracker.noteWrite(this.raw, key as CellStep, value);
-    this.tracker.noteWriteOf(this.raw, "size", this.currentSize(), true);
-    this.tracker.noteWriteOf(this.raw, "order", key, false);
+    this.#tracker.listener?.noteEntry(this.#raw, key, value, this.currentSize());
   }
 
   /** Iterates live, like Map and Set: entries added during the iteration are visited, and removed ones are skipped. */
   protected iterate<T>(method: IteratingMethod, project: (key: unknown) => T): CollectionIterator<T> {
     this.location?.whole();
-    if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "order", this.currentKeys());
+    this.tracker.listener?.noteReadOf(this.raw, "order", this.currentKeys());
     return new CollectionIterator(this, method, (key) => {
       this.location?.entry(key, false);
-      if (this.tracker.observer !== undefined) this.tracker.noteRead(this.raw, key as CellStep, this.peek(key));
+      this.tracker.listener?.noteRead(this.raw, key, this.peek(key));
       return project(key);
     });
   }

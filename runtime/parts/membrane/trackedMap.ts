@@ -2,7 +2,7 @@
 import { type Change, type ChangeListener, Inserted } from "../../state/changes.ts";
 import { type CollectionIterator, type Overlay, TrackedCollection, impersonate } from "./trackedCollection.ts";
 import { keyOf } from "../../state/membraneViews.ts";
-import type { CellStep } from "../../state/stateObserver.ts";
+import type { CellStep } from "../../state/membrane.ts";
 
 type RawMap = Map<unknown, unknown>;
 
@@ -35,7 +35,7 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     const { tracker } = this;
     const location = this.location?.entry(key, false);
     const value = this.overlay === undefined ? this.raw.get(key) : this.peek(key);
-    if (tracker.observer !== undefined) tracker.noteRead(this.raw, key as CellStep, value);
+    tracker.listener?.noteRead(this.raw, key, value);
     return typeof value === "object" && value !== null
       ? tracker.expose(value, this.raw, key as CellStep, location)
       : value;
@@ -56,7 +56,7 @@ export class TrackedMap extends TrackedCollection<RawMap> {
       const change = new Inserted(raw, key);
       raw.set(key, next);
       tracker.changes.push(change);
-      if (tracker.observer !== undefined) this.noteEntry(key, next);
+      this.noteEntry(key, next);
     }
     return this;
   }
@@ -93,12 +93,12 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     const previous = this.peek(key);
     if (overlay.tail.has(key)) {
       overlay.tail.set(key, next);
-      this.noteOverwriting(key, previous, next);
+      this.tracker.listener?.noteStore(previous, next, this.raw, key);
     } else if (this.contains(key)) {
       this.overwrite(key, previous, next);
     } else {
       this.writableTail(overlay).set(key, next);
-      if (this.tracker.observer !== undefined) this.noteEntry(key, next);
+      this.noteEntry(key, next);
     }
     return this;
   }
@@ -108,13 +108,7 @@ export class TrackedMap extends TrackedCollection<RawMap> {
       this.tracker.record(new Overwritten(this.raw, key, previous));
       this.raw.set(key, next);
     }
-    this.noteOverwriting(key, previous, next);
-  }
-
-  private noteOverwriting(key: unknown, previous: unknown, next: unknown): void {
-    const { tracker, raw } = this;
-    if (tracker.observer !== undefined && !tracker.putsBack(previous, next, raw, key as CellStep))
-      tracker.noteWrite(raw, key as CellStep, next);
+    this.tracker.listener?.noteStore(previous, next, this.raw, key);
   }
 }
 impersonate(TrackedMap, Map);

@@ -4,7 +4,6 @@ import { classOf, VIEWED } from "../../wire/codec/plainData.ts";
 import { type Change, type ChangeListener, Inserted } from "../../state/changes.ts";
 import type { RestrictedLocation, ViewTracker } from "../../state/membrane.ts";
 import { inheritsFrom } from "../../state/membraneViews.ts";
-import { permissiveView } from "./permissiveView.ts";
 import { isStack, printable } from "../../state/plainView.ts";
 import { isOwnAccessor } from "../../state/walkReferences.ts";
 import { define, indexOf, type RawRecord } from "../../state/properties.ts";
@@ -226,7 +225,9 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
 
   static proxyFor(raw: RawRecord, tracker: ViewTracker, location?: RestrictedLocation): RawRecord {
     const traps = new TrackedRecord(raw, tracker, location);
-    traps.proxy = tracker.isOnlyObserved ? permissiveView(raw, traps, tracker) : new Proxy(standInFor(raw), traps);
+    traps.proxy =
+      (tracker.isOnlyObserved ? tracker.listener?.createView(raw, traps, tracker) : undefined) ??
+      new Proxy(standInFor(raw), traps);
     return traps.proxy;
   }
 
@@ -238,25 +239,24 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     if (this.isMember(name)) return Reflect.get(raw, name, view);
     const location = this.locationToRead(name);
     const value: unknown = Reflect.get(raw, name, isStack(raw, name) ? raw : view);
-    if (tracker.observer === undefined && (typeof value !== "object" || value === null)) return value;
+    if (tracker.listener === undefined && (typeof value !== "object" || value === null)) return value;
     const isOwn = Object.hasOwn(raw, name);
-    if (tracker.observer !== undefined) tracker.noteRead(raw, name, isOwn ? value : undefined);
+    tracker.listener?.noteRead(raw, name, isOwn ? value : undefined);
     return isOwn ? tracker.expose(value, raw, name, location) : value;
   }
 
   has(_target: RawRecord, name: string | symbol): boolean {
     const { raw, tracker } = this;
     if (typeof name === "string") this.locationToRead(name);
-    if (typeof name === "string" && tracker.observer !== undefined) {
-      tracker.noteRead(raw, name, Object.hasOwn(raw, name) ? raw[name] : undefined);
-    }
+    if (typeof name === "string")
+      tracker.listener?.noteRead(raw, name, Object.hasOwn(raw, name) ? raw[name] : undefined);
     return Reflect.has(raw, name);
   }
 
   ownKeys(): (string | symbol)[] {
     const { raw, tracker } = this;
     this.location?.whole();
-    if (tracker.observer !== undefined) tracker.noteReadOf(raw, "order", Object.keys(raw));
+    tracker.listener?.noteReadOf(raw, "order", Object.keys(raw));
     return Reflect.ownKeys(raw);
   }
 
@@ -287,7 +287,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     if (typeof name === "symbol") return Reflect.deleteProperty(raw, name);
     this.location?.entry(name, true)?.write();
     // Deleting an absent property changes nothing, but still observes its absence.
-    if (tracker.observer !== undefined) tracker.noteRead(raw, name, Object.hasOwn(raw, name) ? raw[name] : undefined);
+    tracker.listener?.noteRead(raw, name, Object.hasOwn(raw, name) ? raw[name] : undefined);
     if (!Object.hasOwn(raw, name)) return Reflect.deleteProperty(raw, name);
     // No rollback could add the property again, or put it back before a fixed one.
     if (!Object.isExtensible(raw) || (tracker.hasFixedProperties && hasFixedProperty(raw))) return false;
@@ -330,18 +330,13 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     } else if (Object.isFrozen(raw)) {
       return false;
     }
-    if (tracker.observer !== undefined && !tracker.putsBack(previous, next, raw, name))
-      tracker.noteWrite(raw, name, next);
+    tracker.listener?.noteStore(previous, next, raw, name);
     return true;
   }
 
   /** Reports an added or deleted property. */
   private noteEntry(name: string, value: unknown): void {
-    const { tracker, raw } = this;
-    if (tracker.observer === undefined) return;
-    tracker.noteWrite(raw, name, value);
-    tracker.noteWriteOf(raw, "size", Object.keys(raw).length, true);
-    tracker.noteWriteOf(raw, "order", name, false);
+    this.tracker.listener?.noteEntry(this.raw, name, value, Object.keys(this.raw).length);
   }
 }
 Object.assign(TrackedRecord.prototype, REFUSING_TRAPS);

@@ -1,7 +1,7 @@
 /** The view of a Set in the state. */
 import { type CollectionIterator, TrackedCollection, impersonate } from "./trackedCollection.ts";
 import { keyOf } from "../../state/membraneViews.ts";
-import type { CellStep } from "../../state/stateObserver.ts";
+import type { CellStep } from "../../state/membrane.ts";
 import { Inserted } from "../../state/changes.ts";
 
 type RawSet = Set<unknown>;
@@ -14,7 +14,7 @@ export class TrackedSet extends TrackedCollection<RawSet> {
     this.refuseIfReceived();
     if (this.contains(member)) {
       // The set is unchanged, but this still conflicts with a removal of the same member.
-      if (tracker.observer !== undefined) tracker.noteWrite(this.raw, member as CellStep, true);
+      tracker.listener?.noteWrite(this.raw, member, true);
       return this;
     }
     const stored =
@@ -29,7 +29,7 @@ export class TrackedSet extends TrackedCollection<RawSet> {
     } else {
       this.writableTail(this.overlay).add(stored);
     }
-    if (tracker.observer !== undefined) this.noteEntry(stored, true);
+    this.noteEntry(stored, true);
     return this;
   }
 

@@ -1,14 +1,13 @@
 import { On, Role, type Ref } from "../../../decorators/index.ts";
-import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
-import { ComponentHost } from "../../../runtime/host/componentHost.ts";
+import type { ComponentHost } from "../../../runtime/host/componentHost.ts";
+import { createHost, type HostOptions } from "../../support/observedHost.ts";
 import { type Message, MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../../../runtime/wire/message.ts";
 import { printInstance, type DeployedInstance } from "../../../runtime/wire/address.ts";
 import { partitionOf } from "../../../runtime/wire/routing/partitionOf.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
 import { banking, Depositor, rewrittenBanking, type Customer } from "./banking.ts";
-import type { ComponentHostOptions } from "../../../runtime/host/hostOptions.ts";
 import type { ActivationFailure, DeadLetter } from "../../../runtime/host/interfaces/step.ts";
 import { messageTo } from "../../support/messages.ts";
 
@@ -20,7 +19,7 @@ interface Stage {
   readonly lost: DeadLetter[];
 }
 
-function host(deployment: Deployment, name: string, options: Partial<ComponentHostOptions> = {}): Stage {
+function host(deployment: Deployment, name: string, options: Partial<HostOptions> = {}): Stage {
   const instance = deployment.instances.find((candidate) => printInstance(candidate) === name);
   if (instance === undefined) throw new Error(`No ${name} among ${deployment.instances.map(printInstance).join(", ")}`);
   const stage = {
@@ -28,8 +27,7 @@ function host(deployment: Deployment, name: string, options: Partial<ComponentHo
     failures: [] as ActivationFailure[],
     lost: [] as DeadLetter[],
   };
-  const created = new ComponentHost({
-    parts: ALL_PARTS,
+  const created = createHost({
     deployment,
     instance,
     emit: (messages) => stage.emitted.push(messages),

@@ -1,9 +1,9 @@
 import { On, Role } from "../../../decorators/index.ts";
-import { ComponentHost } from "../../../runtime/host/componentHost.ts";
+import { createHost } from "../../support/observedHost.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
-import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
 import { messageTo } from "../../support/messages.ts";
+import { inspectHost } from "../../../tools/simulator/observe/inspectState.ts";
 
 @Role()
 class Inspector {
@@ -22,8 +22,7 @@ it.each([false, true])("freezes a payload that no code changes only for tracked 
   const [instance] = deployment.instances;
   if (instance === undefined) throw new Error("The system needs an inspector.");
   const ignore = (): void => undefined;
-  const host = new ComponentHost({
-    parts: ALL_PARTS,
+  const host = createHost({
     deployment,
     instance,
     tracksAll,
@@ -32,5 +31,5 @@ it.each([false, true])("freezes a payload that no code changes only for tracked 
     onDeadLetter: ignore,
   });
   host.deliver(messageTo(instance, "look", instance.node, { id: "a" }));
-  expect(host.inspect()).toHaveProperty("isFrozen", tracksAll);
+  expect(inspectHost(deployment, host)).toHaveProperty("isFrozen", tracksAll);
 });

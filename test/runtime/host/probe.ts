@@ -1,9 +1,8 @@
 /** Hosts a role whose handlers run whatever a test gives them. */
 import { After, Durable, Every, GrowSet, On, Role, Tally, timers, type Ref } from "../../../decorators/index.ts";
-import { ComponentHost } from "../../../runtime/host/componentHost.ts";
-import type { ComponentHostOptions } from "../../../runtime/host/hostOptions.ts";
+import type { ComponentHost } from "../../../runtime/host/componentHost.ts";
+import { createHost, type HostOptions } from "../../support/observedHost.ts";
 import type { OwnershipError } from "../../../runtime/host/ownershipError.ts";
-import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
 import type { RoleRoutes } from "../../../runtime/wire/routing/routingTable.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
@@ -73,7 +72,7 @@ export class Stage {
   /** @param records The log, which a later stage may recover from. */
   constructor(
     routes?: RoleRoutes,
-    options: Partial<ComponentHostOptions> & { readonly partition?: number; readonly checkOwnership?: boolean } = {},
+    options: Partial<HostOptions> & { readonly partition?: number; readonly checkOwnership?: boolean } = {},
     readonly records: Uint8Array[] = [],
   ) {
     const { partition = 0, checkOwnership = true } = options;
@@ -83,8 +82,7 @@ export class Stage {
     const deployment = deploy(definition, { rewritten });
     const instance = deployment.instances[partition];
     if (instance === undefined) throw new Error("There is no such partition.");
-    this.host = new ComponentHost({
-      parts: ALL_PARTS,
+    this.host = createHost({
       deployment,
       instance,
       storage: () => ({

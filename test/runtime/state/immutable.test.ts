@@ -7,6 +7,7 @@ import { isImmutable } from "../../../runtime/state/membraneViews.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
 import type { Storage } from "../../../runtime/host/interfaces/durablePart.ts";
 import type { ActivationFailure } from "../../../runtime/host/interfaces/step.ts";
+import { inspectHost } from "../../../tools/simulator/observe/inspectState.ts";
 
 const freeze = Object.freeze;
 
@@ -87,7 +88,7 @@ it("keeps a frozen payload intact and immutable, even across a crash", () => {
   const deliver = (host: ComponentHost, handler: string, payload: object): unknown =>
     host.deliver(messageTo(instance, handler, client, payload));
   const lettersOf = (host: ComponentHost): unknown => [
-    ...(host.inspect() as { readonly letters: ReadonlyMap<string, unknown> }).letters,
+    ...(inspectHost(deployment, host) as { readonly letters: ReadonlyMap<string, unknown> }).letters,
   ];
 
   const first = start();

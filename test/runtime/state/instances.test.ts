@@ -1,11 +1,12 @@
 import { Durable } from "../../../decorators/index.ts";
 import { replayFields } from "../../../runtime/parts/durable/durability/durableReplay.ts";
 import { DurableState } from "../../../runtime/parts/durable/durability/durableState.ts";
-import { createMembrane } from "../../../runtime/parts/membrane/createMembrane.ts";
+import { createMembrane } from "../../support/observedHost.ts";
 import type { StateMembrane } from "../../../runtime/state/membrane.ts";
-import type { CellPath } from "../../../runtime/state/stateObserver.ts";
+import type { CellPath } from "../../../tools/simulator/observe/stateObserver.ts";
 import { encodePartitionState } from "../../../tools/cluster/repartition/partitionState.ts";
 import { encodeChanges } from "../parts/durable/durability/encodeChanges.ts";
+import { inspectState } from "../../../tools/simulator/observe/inspectState.ts";
 
 class Account {
   private cents = 0;
@@ -130,7 +131,9 @@ describe("an instance in the state", () => {
     const node = new Role();
     const { membrane } = watch(node);
     run(membrane, "rollback", () => (node.link.next.next.balance = ++node.link.role.count));
-    expect([node.count, (membrane.inspect("a") as Role).link.next.balance]).toEqual([0, 0]);
+    expect([node.count, (inspectState(membrane.view, membrane.fields(), "a", []) as Role).link.next.balance]).toEqual([
+      0, 0,
+    ]);
   });
 
   it("is rolled back if it is a Date", () => {

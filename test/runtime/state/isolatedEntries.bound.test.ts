@@ -1,7 +1,7 @@
 /** The entries of an isolated field, in an instance whose other state is tracked. */
 import MiniSearch from "minisearch";
 import { Role } from "../../../decorators/index.ts";
-import type { CellPath } from "../../../runtime/index.ts";
+import type { CellPath } from "../../../tools/simulator/observe/stateObserver.ts";
 import { Actor as Base, Stage, type Entry } from "../parts/async/stage.ts";
 
 /** Knows its instances by identity, and has a function that captures `this`. */

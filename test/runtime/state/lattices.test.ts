@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "../../../decorators/index.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { DurableState } from "../../../runtime/parts/durable/durability/durableState.ts";
-import { createMembrane } from "../../../runtime/parts/membrane/createMembrane.ts";
+import { createMembrane } from "../../support/observedHost.ts";
 import type { StateMembrane } from "../../../runtime/state/membrane.ts";
 import { contentsOf, latticeActivations, Ledger, applyStep } from "../../decorators/latticeSteps.ts";
 import { encodeChanges } from "../parts/durable/durability/encodeChanges.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
-import { createMembrane } from "../../../runtime/parts/membrane/createMembrane.ts";
-import type { StateObserver } from "../../../runtime/state/stateObserver.ts";
+import { createMembrane } from "../../support/observedHost.ts";
+import type { StateObserver } from "../../../tools/simulator/observe/stateObserver.ts";
 import { activations, copyOf, dump, perform, Sample } from "./stateSteps.ts";
 
 const silent: StateObserver = { onRead: () => undefined, onWrite: () => undefined };

@@ -1,7 +1,7 @@
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
-import { createMembrane } from "../../../runtime/parts/membrane/createMembrane.ts";
-import type { StateObserver } from "../../../runtime/state/stateObserver.ts";
+import { createMembrane } from "../../support/observedHost.ts";
+import type { StateObserver } from "../../../tools/simulator/observe/stateObserver.ts";
 
 class Leader {
   round = 0;

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { createMembrane } from "../../../runtime/parts/membrane/createMembrane.ts";
+import { createMembrane } from "../../support/observedHost.ts";
 
 class Store {
   entries: Record<string, number> = {};

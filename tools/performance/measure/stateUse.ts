@@ -1,5 +1,6 @@
 /** Describes how activations use the state, in enough detail to tell which of them would leave a partition. */
-import type { ComponentHost, StateObserver } from "../../../runtime/index.ts";
+import type { ComponentHost } from "../../../runtime/index.ts";
+import type { StateObserver } from "../../simulator/observe/stateObserver.ts";
 import type { FieldSize } from "./measurements.ts";
 
 type Path = Parameters<StateObserver["onRead"]>[0];

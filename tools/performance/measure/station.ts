@@ -1,12 +1,7 @@
 /** One instance on its real host, with a virtual clock and a log that syncs at the end of each turn. */
-import {
-  ComponentHost,
-  type DeployedInstance,
-  type Deployment,
-  type Message,
-  type StateObserver,
-  ALL_PARTS,
-} from "../../../runtime/index.ts";
+import { ComponentHost, type DeployedInstance, type Deployment, type Message } from "../../../runtime/index.ts";
+import type { StateObserver } from "../../simulator/observe/stateObserver.ts";
+import { observedParts } from "../../simulator/observe/observedParts.ts";
 import { seededInputs } from "./seededInputs.ts";
 import { simulatePort } from "../../simulator/workload/simulatePort.ts";
 import type { CallPure } from "../../../decorators/ambient.ts";
@@ -55,11 +50,10 @@ export class Station {
     const { emit, onProblem, observer } = surroundings;
     this.#surroundings = surroundings;
     this.host = new ComponentHost({
-      parts: ALL_PARTS,
+      parts: observedParts(deployment.roles.get(instance.role)?.external === true ? undefined : observer),
       deployment: simulatePort(deployment, instance, false),
       instance,
       emit,
-      observer,
       callPure: surroundings.callPure,
       onFailure: ({ handler, error }) => {
         this.counts.failures++;

@@ -4,7 +4,8 @@
  * speed of the machine, and timers fire about as often as they would in production. The simulator's schedulers would
  * fire them arbitrarily.
  */
-import type { DeployedInstance, Deployment, Message, StateObserver } from "../../../runtime/index.ts";
+import type { DeployedInstance, Deployment, Message } from "../../../runtime/index.ts";
+import type { StateObserver } from "../../simulator/observe/stateObserver.ts";
 import { entry } from "../../collections.ts";
 import { Station, type Input } from "./station.ts";
 import type { CallPure } from "../../../decorators/ambient.ts";

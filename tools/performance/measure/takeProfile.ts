@@ -5,9 +5,9 @@ import {
   type DeployedInstance,
   type Message,
   resumptionOf,
-  type StateObserver,
   isChannelControl,
 } from "../../../runtime/index.ts";
+import type { StateObserver } from "../../simulator/observe/stateObserver.ts";
 import { sum, entry } from "../../collections.ts";
 import { median } from "./statistics.ts";
 import type {

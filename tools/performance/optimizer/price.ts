@@ -16,7 +16,8 @@ import {
   rotates,
   runEverywhere,
 } from "../../../plugin/model/index.ts";
-import { CONTINUATIONS, partitionOf, replyHandler, resumptionOf } from "../../../runtime/index.ts";
+import { partitionOf, replyHandler, resumptionOf } from "../../../runtime/index.ts";
+import { CONTINUATIONS } from "../../simulator/observe/stateObserver.ts";
 import { total } from "../../collections.ts";
 import type { Calibration, HandlerProfile, HotValue, Prices, PureCalls, RoleProfile } from "../measure/measurements.ts";
 import { PRICES } from "./fittedPrices.ts";

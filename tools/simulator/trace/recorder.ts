@@ -1,11 +1,5 @@
-import type {
-  CellAspect,
-  CellPath,
-  CellStep,
-  DeployedInstance,
-  DeployedNode,
-  StateObserver,
-} from "../../../runtime/index.ts";
+import type { CellAspect, CellStep, DeployedInstance, DeployedNode } from "../../../runtime/index.ts";
+import type { CellPath, StateObserver } from "../observe/stateObserver.ts";
 import { entry } from "../../collections.ts";
 import type { Access, AccessKind, Cell } from "./access.ts";
 import { printObserved, printStep } from "./observed.ts";

@@ -20,14 +20,8 @@
  * 3. The journals are equal at the end. Every activation appended the same records as in the original, unless a crash
  *    interrupted it before it logged anything. In that case the same crash loses the original's record.
  */
-import {
-  CONTINUATIONS,
-  decodePayload,
-  type DeployedNode,
-  type Deployment,
-  INITIAL_PROMISES,
-  printPayload,
-} from "../../../runtime/index.ts";
+import { decodePayload, type DeployedNode, type Deployment, printPayload } from "../../../runtime/index.ts";
+import { CONTINUATIONS, INITIAL_PROMISES } from "../../simulator/observe/stateObserver.ts";
 import { entry } from "../../collections.ts";
 import {
   changesOf,

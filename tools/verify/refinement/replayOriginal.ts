@@ -136,7 +136,7 @@ export function replayOriginal(
     const initially = new Map(internal.map((instance) => [instance, cluster.durableFields(instance)]));
     const starts = new StartHandlers();
     for (const instance of internal) starts.begin(instance, cluster.hostOf(instance).startHandlers);
-    observer.watch.begin((instance) => cluster.hostOf(instance).inspect());
+    observer.watch.begin((instance) => cluster.inspect(instance));
     const steps = new Map<Activation, Step>();
     const ended = actions.every((action) => perform(action, cluster, starts, original, observer, steps));
     if (!ended) return { actions, steps, ended };

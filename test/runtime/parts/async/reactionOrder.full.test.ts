@@ -110,7 +110,6 @@ it(`runs reactions in the order of V8 (seed ${String(SEED)})`, async () => {
   const scope = new HostScope(machineInputs(), ASYNC_GLOBALS, () => fail());
   const host = new Continuations({
     scope,
-    observer: undefined,
     save: () => () => undefined,
     onStray: (error) => {
       throw error;

@@ -1,8 +1,8 @@
 /** Hosts a role whose handlers run whatever a test gives them, with a clock and a disk that the test controls. */
 import { Ask, Durable, On, peer, Role, type Ref } from "../../../../decorators/index.ts";
-import { ComponentHost } from "../../../../runtime/host/componentHost.ts";
+import type { ComponentHost } from "../../../../runtime/host/componentHost.ts";
+import { createHost, type HostOptions } from "../../../support/observedHost.ts";
 import type { ActivationFailure } from "../../../../runtime/host/interfaces/step.ts";
-import type { ComponentHostOptions } from "../../../../runtime/host/hostOptions.ts";
 import {
   decodePayload,
   deploy,
@@ -12,7 +12,6 @@ import {
   type RoleRoutes,
   system,
 } from "../../../../runtime/index.ts";
-import { ALL_PARTS } from "../../../../runtime/embedded/allParts.ts";
 import { SimulatedClock } from "../../../../tools/simulator/host/simulatedClock.ts";
 import { SimulatedStorage } from "../../../../tools/simulator/host/simulatedStorage.ts";
 import { messageTo } from "../../../support/messages.ts";
@@ -75,7 +74,7 @@ export class Actor {
   }
 }
 
-interface StageOptions extends Partial<ComponentHostOptions> {
+interface StageOptions extends Partial<HostOptions> {
   /** A subclass that is also named `Actor`. */
   readonly role?: typeof Actor;
   readonly routes?: RoleRoutes;
@@ -121,8 +120,7 @@ export class Stage {
     this.disk = disk;
     this.#role = role;
     this.#isSlow = isSlow === true;
-    this.host = new ComponentHost({
-      parts: ALL_PARTS,
+    this.host = createHost({
       tracksAll: true,
       deployment,
       instance: deployment.instances[0] as DeployedInstance,

@@ -7,7 +7,8 @@
  * replay checks the values of durable cells. An iteration order that is read only in a later incarnation still counts
  * as read from the beginning.
  */
-import { INITIAL_PROMISES, type DeployedInstance } from "../../../../runtime/index.ts";
+import type { DeployedInstance } from "../../../../runtime/index.ts";
+import { INITIAL_PROMISES } from "../../../simulator/observe/stateObserver.ts";
 import { entry } from "../../../collections.ts";
 import type { Access, Activation, Cell, Fragment, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";

@@ -8,6 +8,7 @@ import { coordinationHandler } from "../../../../../runtime/wire/reservedHandler
 import { SimulatedStorage } from "../../../../../tools/simulator/host/simulatedStorage.ts";
 import { Cluster } from "./cluster.ts";
 import { messageTo } from "../../../../support/messages.ts";
+import { inspectHost } from "../../../../../tools/simulator/observe/inspectState.ts";
 
 describe("a partition that has voted", () => {
   it("handles no message before the commit, which other partitions may already have applied", () => {
@@ -79,7 +80,7 @@ describe("a round that is repeated after a crash", () => {
     const deliver = (handler: string, payload: object, round?: number): unknown =>
       host.deliver(messageTo(instance, handler, instance.node, payload, { round }));
     deliver("arm", { key: "repeated" }, 1);
-    expect(host.inspect()).toMatchObject({ last: "repeated" });
+    expect(inspectHost(deployment, host)).toMatchObject({ last: "repeated" });
     deliver(coordinationHandler("release", "main"), { round: 1 });
     deliver("arm", { key: "new" }, 2);
     expect(armed).toEqual(["new"]);

@@ -1,10 +1,9 @@
 /** Hosts for the hub's two components, on a network that the test controls. */
-import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
-import type { ComponentHostOptions } from "../../../../../runtime/host/hostOptions.ts";
 import type { Channels } from "../../../../../runtime/host/interfaces/coordinationPart.ts";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
 import { deploy, type Deployment } from "../../../../../runtime/system/deployment.ts";
-import { ComponentHost } from "../../../../../runtime/host/componentHost.ts";
+import type { ComponentHost } from "../../../../../runtime/host/componentHost.ts";
+import { createHost, type HostOptions } from "../../../../support/observedHost.ts";
 import type { Message } from "../../../../../runtime/wire/message.ts";
 import type { InternalChannel } from "../../../../../runtime/wire/routing/routingTable.ts";
 import { isChannelControl } from "../../../../../runtime/wire/reservedHandlers.ts";
@@ -20,11 +19,10 @@ export class HubComponent {
   readonly reports: Message[] = [];
   readonly log: string[] = [];
 
-  constructor(deployment: Deployment, component: string, options: Partial<ComponentHostOptions> = {}) {
+  constructor(deployment: Deployment, component: string, options: Partial<HostOptions> = {}) {
     const instance = deployment.instances.find((one) => one.component === component && one.role === "Hub");
     if (instance === undefined) throw new Error(`The hub has no ${component}.`);
-    this.host = new ComponentHost({
-      parts: ALL_PARTS,
+    this.host = createHost({
       tracksAll: true,
       deployment,
       instance,

@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import fc from "fast-check";
 import { applyChanges, Copy, pack, type Graph } from "../../../../../runtime/parts/coordination/loans/objectGraph.ts";
-import { createMembrane } from "../../../../../runtime/parts/membrane/createMembrane.ts";
+import { createMembrane } from "../../../../support/observedHost.ts";
 import { copyPayload } from "../../../../../runtime/wire/codec/messageCodec.ts";
 
 const NAMES = { classes: new Map(), findNode: undefined };

@@ -1,16 +1,7 @@
 /** Locates containers in the state, so that accesses can be reported by path. */
-import { contentOf as contentOfLattice, isLattice } from "../../../decorators/lattice.ts";
-import { FieldSlot } from "../../state/changes.ts";
-import type { CellPath, CellStep } from "../../state/stateObserver.ts";
-import { TrackedMap } from "./trackedMap.ts";
-import { rawOf, viewOf } from "../../state/membraneViews.ts";
-import { isMap, isObject } from "../../wire/codec/plainData.ts";
-
-/** A current or former parent of a container. */
-export interface ParentLink {
-  readonly holder: object;
-  readonly key: CellStep;
-}
+import { contentOf, isLattice } from "../../../decorators/lattice.ts";
+import { currentKey, FieldSlot, rawOf, type CellStep, type ParentLink } from "../../../runtime/index.ts";
+import type { CellPath } from "./stateObserver.ts";
 
 /** A mesh or a grid has exponentially many paths, so only this many continue past each shared container. */
 const MAX_ROUTES = 4;
@@ -42,7 +33,7 @@ export function pathsTo(
         if (holder.value === top) paths.push({ field: holder.name, keys });
       } else if (isLattice(holder)) {
         // A lattice's container has the same path as the lattice.
-        if (contentOfLattice(holder) === top) routes.push({ top: holder, below, keys });
+        if (contentOf(holder) === top) routes.push({ top: holder, below, keys });
       } else if (holder !== top && !below.includes(holder)) {
         const step = currentKey(holder, key, top);
         if (step !== undefined) routes.push({ top: holder, below: [...below, top], keys: [step.key, ...keys] });
@@ -55,35 +46,4 @@ export function pathsTo(
 /** Tests whether a field or a record still holds a container. */
 export function stillHolds({ holder, key }: ParentLink, container: object): boolean {
   return holder instanceof FieldSlot ? holder.value === container : currentKey(holder, key, container) !== undefined;
-}
-
-/** Returns the current key of `container` in `holder`. Only array elements can change their key. */
-function currentKey(holder: object, key: CellStep, container: object): { readonly key: CellStep } | undefined {
-  // A holder that a continuation knows has views as its children during an activation.
-  const matches = (child: unknown): boolean => child === container || (isObject(child) && rawOf(child) === container);
-  if (Array.isArray(holder)) {
-    const found = holder.indexOf(container);
-    const index = found < 0 ? holder.findIndex(matches) : found;
-    return index < 0 ? undefined : { key: index };
-  }
-  return matches(contentOf(holder, key)) ? { key } : undefined;
-}
-
-function contentOf(holder: object, key: CellStep): unknown {
-  if (isMap(holder)) {
-    const view = viewOf(holder);
-    return view instanceof TrackedMap ? view.peek(key) : holder.get(key);
-  }
-  return (holder as { readonly [name: string]: unknown })[String(key)];
-}
-
-/** Replaces a container in its holder, if it is still there. */
-export function replaceIn(holder: object, key: CellStep, container: object, next: object): void {
-  if (holder instanceof FieldSlot) {
-    if (holder.value === container) holder.value = next;
-    return;
-  }
-  const step = currentKey(holder, key, container);
-  if (step !== undefined && isMap(holder)) holder.set(step.key, next);
-  else if (step !== undefined) Reflect.set(holder, String(step.key), next);
 }

@@ -1,5 +1,5 @@
 /** An observer must not change what code does to state that a deployment leaves untracked. */
-import { createMembrane } from "../../../runtime/parts/membrane/createMembrane.ts";
+import { createMembrane } from "../../../support/observedHost.ts";
 
 interface Order {
   items: string[];

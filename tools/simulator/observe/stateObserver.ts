@@ -7,24 +7,13 @@
  * For `{ id: "a" }`, the observer hears of a read and a write of the `value` at `{ field: "totals", keys: ["a"] }`. If
  * the entry is new, it also hears that the `size` and the `order` of `totals` have changed.
  */
-
-/** A key, index or property name. */
-export type CellStep = string | number | bigint | boolean | null | undefined;
+import type { CellAspect, CellStep } from "../../../runtime/index.ts";
 
 /** A field and the keys that lead from it to a cell. */
 export interface CellPath {
   readonly field: string;
   readonly keys: readonly CellStep[];
 }
-
-/**
- * The aspect of a cell that an access touches.
- *
- * - `value`: the value at the path, as in `map.get(k)`, `set.has(x)`, a field or a property.
- * - `size`: the number of entries of the collection at the path.
- * - `order`: the sequence of its entries. Iteration reads it; insertion, deletion and `clear` write it.
- */
-export type CellAspect = "value" | "size" | "order";
 
 export interface StateObserver {
   /**
@@ -42,3 +31,8 @@ export interface StateObserver {
    */
   onResume?(handler: string | undefined): void;
 }
+
+/** The name under which the observer sees continuations. No field can have it. */
+export const CONTINUATIONS = "#continuations";
+/** The same for the promises of the constructor. One cell stands for all of them, although each instance has its own. */
+export const INITIAL_PROMISES = "#constructor";

@@ -1,10 +1,11 @@
-import { Counter, GrowSet, On, peers, Role, timers, type Ref } from "../../../decorators/index.ts";
-import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
-import { messageTo } from "../../support/messages.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
-import { ComponentHost } from "../../../runtime/host/componentHost.ts";
-import type { StateObserver } from "../../../runtime/state/stateObserver.ts";
-import { instances, system } from "../../../runtime/system/system.ts";
+import { Counter, GrowSet, On, peers, Role, timers, type Ref } from "../../../../decorators/index.ts";
+import { messageTo } from "../../../support/messages.ts";
+import { deploy } from "../../../../runtime/system/deployment.ts";
+import type { ComponentHost } from "../../../../runtime/host/componentHost.ts";
+import { createHost } from "../../../support/observedHost.ts";
+import type { StateObserver } from "../../../../tools/simulator/observe/stateObserver.ts";
+import { instances, system } from "../../../../runtime/system/system.ts";
+import { inspectHost } from "../../../../tools/simulator/observe/inspectState.ts";
 
 @Role({ external: true })
 abstract class Client {
@@ -66,8 +67,7 @@ function createKeeper(): { readonly host: ComponentHost; readonly inspect: () =>
     onWrite: ({ field }) => accesses.push(`wrote ${field}`),
   };
   const nothing = (): void => undefined;
-  const host = new ComponentHost({
-    parts: ALL_PARTS,
+  const host = createHost({
     deployment,
     instance,
     observer,
@@ -75,7 +75,7 @@ function createKeeper(): { readonly host: ComponentHost; readonly inspect: () =>
     onFailure: nothing,
     onDeadLetter: nothing,
   });
-  return { host, inspect: () => host.inspect() as Keeper, accesses };
+  return { host, inspect: () => inspectHost(deployment, host) as Keeper, accesses };
 }
 
 function keep(host: ComponentHost, name: string, n: number): void {

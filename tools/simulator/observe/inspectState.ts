@@ -10,25 +10,48 @@
  *
  * The `sort` would reorder the log of a running node. On the view it throws.
  */
-import { typedArrayTag } from "../wire/codec/typedArrays.ts";
-import { contentOf, isLattice, latticeOver, type LatticeContent } from "../../decorators/lattice.ts";
-import { frozenMap, frozenSet } from "../wire/codec/frozenCollections.ts";
-import { classOf, isInstance, isMap, kindOf } from "../wire/codec/plainData.ts";
-import type { FieldSlot } from "../state/changes.ts";
-import { isBound } from "../../decorators/binding.ts";
-import { isDate } from "../wire/codec/dates.ts";
-import { isEntry } from "../state/isolatedEntries.ts";
-import { rawOf } from "../state/membraneViews.ts";
-import { define, type RawRecord } from "../state/properties.ts";
-import { forwardPrivateFields, isHidden, stateKeys } from "../state/hiddenProperties.ts";
+import { isBound } from "../../../decorators/binding.ts";
+import { contentOf, isLattice, latticeOver, type LatticeContent } from "../../../decorators/lattice.ts";
+import {
+  classOf,
+  define,
+  forwardPrivateFields,
+  frozenMap,
+  frozenSet,
+  isDate,
+  isEntry,
+  isHidden,
+  isInstance,
+  isMap,
+  kindOf,
+  rawOf,
+  roleSchemaOf,
+  stateKeys,
+  typedArrayTag,
+  type ComponentHost,
+  type Deployment,
+  type FieldSlot,
+} from "../../../runtime/index.ts";
 
-/** @param slots The instance's state fields. */
+/** Returns the view of a host's object. That of a client, a front or a coordinator has no state of the protocol. */
+export function inspectHost({ roles, schema }: Deployment, { instance, view, fields }: ComponentHost): object {
+  const role = roles.get(instance.role);
+  const component = role?.components.find(({ name }) => name === instance.component);
+  if (role?.external !== false || component?.isFront !== false || component.coordinates !== undefined) return view;
+  const { isolated = [], foreign = false } = roleSchemaOf(schema, instance.role) ?? {};
+  // An object of a package cannot be copied, so an invariant gets such fields as they are.
+  const copied = fields.filter(({ name }) => !foreign || component.durable.includes(name));
+  return inspectState(view, copied, instance.id, isolated);
+}
+
+/** @param fields The instance's state fields. */
 export function inspectState(
   instance: object,
-  slots: ReadonlyMap<string, FieldSlot>,
+  fields: Iterable<FieldSlot>,
   id: string,
   isolated: readonly string[],
 ): object {
+  const slots = new Map([...fields].map((slot) => [slot.name, slot]));
   const { constructor } = instance;
   const className = constructor.name;
   const view = Object.create(constructor.prototype as object) as object; // bypasses the late-field prototype
@@ -90,7 +113,7 @@ function copy(value: unknown, copies = new Map<object, object>()): unknown {
 }
 
 function copyRecord(record: object, copies: Map<object, object>): object {
-  const result = Object.create(classOf(record) ?? Object.prototype) as RawRecord;
+  const result = Object.create(classOf(record) ?? Object.prototype) as Record<string, unknown>;
   copies.set(record, result);
   for (const name of stateKeys(record)) {
     const value: unknown = Reflect.get(record, name);

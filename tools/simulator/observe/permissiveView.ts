@@ -5,17 +5,11 @@
  * The engine lets a proxy report a fixed property, or refuse new ones, only if its target does. Each of these views
  * therefore has a target of its own, to which it copies such facts.
  */
-import type { ViewTracker } from "../../state/membrane.ts";
-import { printable } from "../../state/plainView.ts";
-
-/** The traps that report accesses. They ignore their target. */
-type Traps<T extends object> = Required<
-  Pick<ProxyHandler<T>, "get" | "set" | "has" | "ownKeys" | "getOwnPropertyDescriptor" | "deleteProperty">
->;
+import { printable, type ViewTracker, type ViewTraps } from "../../../runtime/index.ts";
 
 type Name = string | symbol;
 
-export function permissiveView<T extends object>(raw: T, traps: Traps<T>, tracker: ViewTracker): T {
+export function permissiveView<T extends object>(raw: T, traps: ViewTraps<T>, tracker: ViewTracker): T {
   const target = (Array.isArray(raw) ? [] : Object.create(Reflect.getPrototypeOf(raw))) as T;
   return new Proxy(printable(target), new PermissiveTraps(raw, traps, tracker));
 }
@@ -25,7 +19,7 @@ class PermissiveTraps<T extends object> implements ProxyHandler<T> {
 
   constructor(
     private readonly raw: T,
-    private readonly traps: Traps<T>,
+    private readonly traps: ViewTraps<T>,
     private readonly tracker: ViewTracker,
   ) {}
 
@@ -105,7 +99,7 @@ class PermissiveTraps<T extends object> implements ProxyHandler<T> {
   }
 
   private noteWrite(name: Name, value: unknown): void {
-    if (typeof name === "string") this.tracker.noteWrite(this.raw, name, value);
+    if (typeof name === "string") this.tracker.listener?.noteWrite(this.raw, name, value);
   }
 }
 

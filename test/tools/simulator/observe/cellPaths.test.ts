@@ -1,4 +1,4 @@
-import { createMembrane } from "../../../runtime/parts/membrane/createMembrane.ts";
+import { createMembrane } from "../../../support/observedHost.ts";
 
 interface Peer {
   seen: number;
